@@ -12,7 +12,7 @@ namespace glasslog::storage {
 
 // Both syncs are necessary. Without the first, the rename can reach the disk before the content,
 // and a power loss leaves an empty file. Without the second, the old content can come back after
-// the caller has acted on the new one.
+// the caller has acted on the new one. The property `checkpoints-complete` checks the first case.
 std::vector<DiskOp> write_atomically(const std::string& path, Bytes content, FileSlot slot) {
     const std::string temporary = path + std::string(temporary_suffix);
     std::vector<DiskOp> operations;
@@ -36,6 +36,8 @@ std::string parent_of(const std::string& path) {
 AtomicFile::AtomicFile(runtime::Executor& executor, runtime::Disk& disk, std::string path)
     : path_(std::move(path)), executor_(executor), runner_(executor, disk) {}
 
+// One write runs at a time. Two would share the temporary file, and the older content could be
+// renamed last. After an error nobody knows which content is durable, so all later writes fail.
 void AtomicFile::write(Bytes content, runtime::IoDone<void> done) {
     if (failure_) {
         executor_.post(gate_.wrap([done = std::move(done), failure = *failure_]() mutable {

@@ -65,6 +65,8 @@ void LogDirectories::take(OpenedDirectory opened) {
     if (opened_.size() == size()) return resolve_copies();
     const OpenedDirectory& first = opened_.front();
     how_.owner.cluster_id = first.meta.cluster_id;
+    // A node that has data formats no further directory. An empty one may be a disk that is not
+    // mounted, whose replicas would start again without their records.
     if (!first.partitions.empty()) how_.format.reset();
     if (how_.format) {
         const std::uint64_t high = runtime_.random.draw("uuid", "directory");
@@ -117,6 +119,8 @@ void LogDirectories::promote(std::size_t index,
         const std::string path = at(index).partition_path(name);
         opened.partitions.push_back(opened.partition_in(name, path));
         opened.partitions.back().topic_id = *topic_id;
+        // The move was interrupted, so nobody has closed this log. It is recovered as after a
+        // crash.
         opened.clean_shutdown.reset();
         runner_.run(run_in_order({RenamePath{folder, path}, SyncDirectory{at(index).path()}}),
                     then_resolve());
@@ -134,6 +138,9 @@ void LogDirectories::merge() {
     std::multimap<PartitionName, FoundPartition> sorted;
     for (std::size_t index = 0; index < size(); ++index) {
         const OpenedDirectory& one = opened_[index];
+        // The shutdown was clean only if all directories have the same marker. A disk that was
+        // replaced or restored has another one or none, and the controller must learn that its
+        // replicas may lack records before it elects one.
         if (one.clean_shutdown != all.clean_shutdown) all.clean_shutdown.reset();
         for (std::size_t kind = 0; kind < checkpoint_kind_count; ++kind)
             all.checkpoints[kind].insert(one.checkpoints[kind].begin(),

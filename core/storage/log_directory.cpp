@@ -279,6 +279,8 @@ void LogDirectory::State::read_meta() {
     });
 }
 
+// A directory of another node or cluster is refused. If two disks were mixed up, this node would
+// serve the other's logs as its own, and count as in sync without having its committed records.
 void LogDirectory::State::check_meta(const MetaProperties& meta) {
     if (const auto complaint = ownership_complaint(meta, opening_->how))
         return fail_open(unusable(meta_file, *complaint));
@@ -301,7 +303,7 @@ void LogDirectory::State::write_meta() {
 
 // The marker is valid for one start: it is removed, durably, before anything else is written. If it
 // came back after a power loss, the next start would trust logs with torn tails, and the controller
-// would take the replicas for complete.
+// would take the replicas for complete. The property `synced-is-durable` checks it.
 void LogDirectory::State::read_clean_marker() {
     read_file(in(clean_file), [this](Expected<Content, IoError> content) {
         if (!content) return fail_open(content.error());
@@ -318,8 +320,10 @@ void LogDirectory::State::read_clean_marker() {
     });
 }
 
-// A process that was killed may have created folders and files without syncing them. If a sync of
-// that process has failed, Linux reports the error once again here; recovery removes what was lost.
+// A process that was killed may have created folders and files without syncing them. This process
+// finds them and would never sync their names, so a power loss could take a whole partition with
+// its synced records. If a sync of that process has failed, Linux reports the error once again
+// here; recovery removes what was lost.
 void LogDirectory::State::sync_all() {
     run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& first) {
         if (first) return read_checkpoint(CheckpointKind::recovery_point);

@@ -13,6 +13,7 @@ enum class MayLast : std::uint8_t { go, stay };
 // Counts the segments from `first` on that satisfy `goes`, up to the first one that must be kept. A
 // segment with uncommitted records always stays. Otherwise the leader could delete a record before
 // any follower has it, and still acknowledge it when they have skipped to the new log start.
+// `PartitionLog::State::apply_retention` asserts it.
 template <typename F>
 std::size_t count_from(std::size_t first,
                        std::span<const SegmentSummary> segments,

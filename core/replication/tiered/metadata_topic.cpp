@@ -45,6 +45,8 @@ MetadataTopic::MetadataTopic(const runtime::Runtime& runtime, const std::string&
 
 void MetadataTopic::apply(metadata::ImagePtr image) {
     const metadata::Topic* const topic = image->find_topic(metadata::remote_log_metadata_topic);
+    // A topic that is created again begins at offset 0. With the old positions, this broker would
+    // skip its first records, and judge segments by states that no other broker has.
     if (topic_ != nullptr && (topic == nullptr || topic->id != topic_->id)) {
         gate_.close();
         logs_.clear();
@@ -123,7 +125,9 @@ void MetadataTopic::fetch(PartitionIndex index) {
         if (!reading.waiting.empty()) fetch(index);
         for (Waiting& one : served) {
             // A new leader can hide the caller's record behind a stale high watermark. Success
-            // would make the caller believe that it has seen all earlier records.
+            // would make the caller believe that it has seen all earlier records. `lead` would then
+            // move the log start past a segment that it does not know, and delete it later. The
+            // property `tiers-complete` checks it.
             const bool is_behind = outcome && before < one.upto;
             one.done(is_behind ? topic_error("its leader has changed") : outcome);
         }
@@ -147,6 +151,8 @@ Expected<void, IoError> MetadataTopic::take(Reading& reading, const Fetched& ans
     ByteView rest = batches.view();
     while (const auto batch = protocol::BatchView::read(rest)) {
         if (!batch->is_crc_right()) return topic_error("a batch has a wrong CRC");
+        // Each record is replayed once. A repeated `copying` would bring back a segment that was
+        // deleted, and its `copied` would make replicas rely on objects that are gone.
         if (batch->base_offset() >= reading.position && !batch->is_control()) replay(*batch);
         reading.position = std::max(reading.position, batch->next_offset());
         rest = rest.subspan(batch->size());

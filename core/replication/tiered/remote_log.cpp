@@ -10,7 +10,9 @@ namespace glasslog::replication {
 namespace {
 
 // States only advance, so that two leaders agree on who came first. A late `copied` must not revive
-// a segment whose objects are being removed, and a late abort must not delete a finished copy.
+// a segment whose objects are being removed, and a late abort must not delete a finished copy. In
+// both cases, replicas would delete local records that the store does not have. The property
+// `tiers-complete` checks it.
 bool is_next_state(RemoteState state, const RemoteSegmentUpdate& update) {
     const bool is_abort =
         update.custom_metadata && as_text(update.custom_metadata->view()) == only_if_copying;
@@ -41,7 +43,7 @@ std::vector<RemoteSpan> cover(
 // Two logs that have the same epoch at an offset have the same records up to there. Offsets alone
 // prove nothing. Suppose that A copies 0 to 9 in epoch 1, and B is elected uncleanly and writes
 // other records from 5 on. If B took A's segment for its own, it would delete the only copy of its
-// records, and serve A's instead.
+// records, and serve A's instead. The property `tiers-complete` checks it.
 Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
     const Offset end = std::min(segment.end(), lineage.log_end);
     // Only offsets for which the replica knows an epoch can be compared. The others are trusted,
@@ -135,7 +137,8 @@ ChainPtr RemoteLog::chain(const Lineage& lineage, TieringRule rule) {
     for (const auto& [id, segment] : segments_) {
         // Only `copied` guarantees that all objects exist. If an unfinished copy counted, as with
         // the planted mistake counts_started, the local segment could be deleted and the upload
-        // then fail.
+        // then fail. `RemoteScan::get` asserts it for reads, and the property `tiers-complete`
+        // checks it for deletions.
         const bool counts =
             segment.state == RemoteState::copied ||
             (segment.state == RemoteState::copying && rule == TieringRule::counts_started);

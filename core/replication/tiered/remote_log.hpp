@@ -48,7 +48,8 @@ struct Chain {
 
     // Returns what retention judges: the spans below the local segments, then these. Each record
     // counts once, so a span gets its share of the bytes of its segment. If a copied segment
-    // counted on both tiers, retention.bytes would delete too early (KAFKA-20732).
+    // counted on both tiers, retention.bytes would delete too early (KAFKA-20732). The property
+    // `tiers-complete` checks it.
     std::vector<storage::SegmentSummary> with_local(
         std::span<const storage::SegmentSummary> local) const;
 };

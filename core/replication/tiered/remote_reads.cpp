@@ -74,7 +74,8 @@ void RemoteReads::read(const Replica& replica,
     RemoteQuery query{request, replica.log().local_start()};
     query.read.upto = std::min(request.upto, query.local_start);
     // The local aborts are collected first, because retention can delete the segment of a marker
-    // during the read. Neither tier would then report the abort.
+    // during the read. Neither tier would then report the abort. The property `no-aborted-read`
+    // checks it.
     if (isolation == IsolationLevel::read_committed)
         query.local_aborted = replica.find_aborted({query.local_start, query.local_start}).found;
     auto answer = [this, nothing, name = replica.name(), done = std::move(done)](
@@ -95,6 +96,9 @@ void RemoteReads::read(const Replica& replica,
     // The deadline always leaves time for a read from the cache.
     deadline = std::max(deadline, now + Duration::milliseconds(2));
     const Source source{replica.id(), replica.state()->epochs.latest(), isolation};
+    // This Fetch takes over a late read only if that asked for nothing more. With a higher `upto`
+    // it could return records that this client must not see yet, and with another isolation level
+    // it could lack the aborted transactions.
     for (auto& [ticket, scan] : scans_) {
         const storage::ReadRequest& begun = scan.read;
         if (scan.done || scan.source != source || begun.from != request.from ||
@@ -156,7 +160,8 @@ bool RemoteReads::try_scan(std::uint64_t ticket, const PartitionId& id, const Re
     if (replica == nullptr || replica->state() == nullptr) return false;
     ChainPtr chain = metadata_.log_of(id).chain(replica->lineage(), rule_);
     // Only a plain read is complete without the later segments. A missing one could have the marker
-    // that aborts these records, or the first record with the wanted time.
+    // that aborts these records, or the first record with the wanted time. `RemoteScan::start`
+    // asserts it.
     const bool needs_all = query.timestamp || query.local_aborted;
     const std::size_t first = chain->span_from(query.read.from);
     if (first == chain->spans.size() || chain->spans[first].from > query.read.from) return false;
@@ -230,6 +235,8 @@ void RemoteReads::search_largest(OffsetRequest request,
     if (replica == nullptr || !replica->has_remote_part()) return done(local);
     const storage::PartitionLog& log = replica->log();
     const ChainPtr chain = metadata_.log_of(replica->id()).chain(replica->lineage(), rule_);
+    // A segment whose metadata is not read yet could have the largest timestamp. The client gets an
+    // error and retries, instead of a wrong offset.
     if (chain->covered_from(log.log_start()) < log.local_start())
         return done({.error = WireError::kafka_storage_error});
     for (const RemoteSpan& span : chain->spans) {
@@ -257,6 +264,8 @@ void RemoteReads::search(const OffsetRequest& request,
                 {.error = is_late ? WireError::request_timed_out : WireError::kafka_storage_error});
         }
         if (const auto& found = result->found) {
+            // A read_committed consumer that got an offset beyond the last stable one would seek
+            // past records of a transaction that is still open.
             if (found->offset >= readable_end) return done({});
             return done({WireError::none,
                          found->timestamp.milliseconds(),
@@ -266,7 +275,9 @@ void RemoteReads::search(const OffsetRequest& request,
         list_local_(request,
                     gate_.wrap([this, request, local_start, done = std::move(done)](
                                    const ListOffsetReply& reply) mutable {
-                        // Neither search has seen a segment that was deleted between them.
+                        // Neither search has seen a segment that was deleted between them: it was
+                        // local for the first, and gone for the second. The client would skip its
+                        // records, so the search starts again.
                         const Replica* const now = find_(request.partition);
                         const bool has_moved = now != nullptr && now->has_remote_part() &&
                                                now->log().local_start() != local_start;
@@ -295,8 +306,10 @@ void RemoteReads::read_history(const Replica& replica,
                       }));
 }
 
-// The last offset and its epoch identify the leader's history. Its epochs show which of the earlier
-// segments belong to it.
+// The last offset and its epoch identify the leader's history, and its epochs show which of the
+// earlier segments belong to it. After an unclean election, a segment of the former leader can end
+// at the same offset. A follower that began after that one would take over the epochs and producers
+// of records that the partition has lost.
 void RemoteReads::read_epochs(const PartitionId& id,
                               const LeaderTiers& leader,
                               runtime::IoDone<storage::History> done) {
@@ -340,7 +353,7 @@ void RemoteReads::read_producers(const RemoteSegment& segment,
         if (!producers) return done(store_error(producers.error().text()));
         // Without the producers, this replica would as leader store a retry twice, and would not
         // know the transactions that are open at the end of the segment. The planted mistake
-        // skips_producers omits them.
+        // skips_producers omits them. The property `no-duplicate-in-log` checks the retries.
         if (rule_ != TieringRule::skips_producers) history.producers = std::move(*producers);
         done(std::move(history));
     };

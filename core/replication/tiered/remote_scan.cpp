@@ -63,6 +63,9 @@ void RemoteScan::start(runtime::IoDone<RemoteResult> done) {
     CHECK(span_ < chain_->spans.size() && span().from <= read.from,
           "the read would skip a hole at {}",
           read.from);
+    CHECK(!(query_.timestamp || query_.local_aborted) ||
+              chain_->covered_from(read.from) >= query_.local_start,
+          "the scan would miss an abort or a time");
     result_.read.next = read.from;
     if (query_.timestamp) {
         while (span().segment.max_timestamp < query_.timestamp->milliseconds() &&
@@ -94,7 +97,7 @@ void RemoteScan::get(const RemoteSpan& span,
 
 // A transaction is listed in the segment of its marker, which can be any later one. If only the
 // index of the segment that is read counted, a transaction that is aborted after a roll would pass
-// for committed.
+// for committed. The property `no-aborted-read` checks it.
 void RemoteScan::find_aborted() {
     const std::vector<RemoteSpan>& spans = chain_->spans;
     for (; aborted_span_ < spans.size(); ++aborted_span_) {
@@ -113,7 +116,9 @@ void RemoteScan::add_aborted(const Bytes& index) {
     const RemoteSpan& later = chain_->spans[aborted_span_++];
     auto entries = log::decode_transaction_index(index.view(), later.segment.base);
     if (!entries) return fail(entries.error().text());
-    // A marker outside the span is reported by another segment, or belongs to another history.
+    // A marker outside the span is reported by another segment, or belongs to another history. An
+    // abort from a history that an unclean election has replaced would hide the committed records
+    // that have taken its offsets.
     const Offset upto = std::min(later.upto, query_.local_start);
     std::erase_if(*entries, [&](const log::AbortedTransaction& one) {
         return one.last_offset < later.from || one.last_offset >= upto;

@@ -116,7 +116,9 @@ void RemoteTasks::run_queued() {
 }
 
 // Lets the replica know what the store has, and returns it. Returns nullptr if it has no log or is
-// truncating it: its epochs then still describe records that are about to be replaced.
+// truncating it: its epochs then still describe records that are about to be replaced. A copy of
+// those would match, and retention would delete their successors without a copy.
+// `Replica::set_copies` asserts it.
 Replica* RemoteTasks::report_copies(const PartitionId& id) {
     Replica* const replica = replicas_.find(id);
     if (replica == nullptr || replica->state() == nullptr || replica->has_failed() ||
@@ -165,7 +167,8 @@ void RemoteTasks::step(const PartitionId& id) {
 // The log start of a replica can be too low: it was saved before a crash, or the former leader has
 // deleted segments. It then moves to the first segment that exists. But a segment may also be
 // missing because its metadata has not been read yet. If a new leader moved the log start past it,
-// the next step would delete it. So the leader first proves that it has read everything.
+// the next step would delete it. So the leader first proves that it has read everything. The
+// property `tiers-complete` checks it.
 bool RemoteTasks::lead(Replica& replica, Task& task) {
     const storage::PartitionLog& log = replica.log();
     // This planted mistake gives up all records that are only in the store (KAFKA-15351).
@@ -225,7 +228,7 @@ void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
                                  {retention_time_, state.log_start, state.high_watermark})
             .count();
     // Retention only moves the log start. The objects go in later steps, so that this leader never
-    // offers an offset whose segment it has deleted.
+    // offers an offset whose segment it has deleted. `step` asserts it.
     if (count > 0) replica.advance_log_start(all[count - 1].end);
 }
 

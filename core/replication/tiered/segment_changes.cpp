@@ -45,9 +45,10 @@ void trace_segment(runtime::Trace& sink, const RemoteSegment& segment) {
 
 }  // namespace
 
-// Returns false if no segment can be copied. A segment must be below the last stable offset: above
-// it, records can still be truncated, and transactions are undecided. It must also be flushed,
-// because only then are its index files and the snapshot at its end complete.
+// Returns false if no segment can be copied. A segment must be below the last stable offset. Above
+// it, the next leader can replace records that the store would keep, and a transaction can be
+// undecided. It must also be flushed: before that, its index files and the snapshot at its end are
+// incomplete, and a copy with half a .txnindex would show aborted records as committed.
 bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
     const storage::PartitionLog& log = replica.log();
     const std::vector<storage::SegmentSummary> local = log.segments();
@@ -134,7 +135,8 @@ std::vector<RemoteTasks::ObjectChange> RemoteTasks::objects_of(const RemoteSegme
 
 // `epoch` is the one in which this broker led when it described the segment. If it has followed
 // another leader since, a truncation may have replaced the files during the upload. The objects
-// would then have other records than their metadata says, so the copy is given up.
+// would then have other records than their metadata says, so the copy is given up. The property
+// `tiers-complete` checks it.
 void RemoteTasks::upload(const RemoteSegment& segment,
                          std::vector<ObjectChange> objects,
                          LeaderEpoch epoch,
@@ -160,6 +162,8 @@ void RemoteTasks::upload(const RemoteSegment& segment,
             return give_up(replaced, std::move(done));
         auto finished = [=, this, done = std::move(done)](Expected<void, IoError> written) mutable {
             // After an error, `copied` may be committed all the same, so the objects must stay.
+            // Replicas that read it delete their local segments, and these objects are then the
+            // only copy. The property `tiers-complete` checks it.
             if (!written) return done(std::move(written));
             // If another leader's `deleting` came first, this record has had no effect.
             if (state_of(segment.id) != RemoteState::copied)
@@ -177,7 +181,7 @@ void RemoteTasks::upload(const RemoteSegment& segment,
 // The objects are removed only when `deleting` has been read back and has taken effect. Suppose
 // that B abandons an unfinished copy of A, but A's `copied` is committed first. Replicas may
 // already have deleted their local segments, so B's record has no effect (only_if_copying), and B
-// must leave the objects alone.
+// must leave the objects alone. The property `tiers-complete` checks it.
 void RemoteTasks::delete_segment(const RemoteSegment& segment, Done done) {
     auto marked = [this, segment, done = std::move(done)](Expected<void, IoError> written) mutable {
         if (!written || state_of(segment.id) != RemoteState::deleting)

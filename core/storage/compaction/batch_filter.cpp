@@ -48,14 +48,16 @@ Expected<void, std::string> BatchFilter::decode(const BatchView& batch) {
 Expected<bool, std::string> BatchFilter::map(const log::BatchFacts& facts, ByteView bytes) {
     if (facts.base_offset >= end_) return false;
     CHECK(survey_ || !facts.is_transactional, "the outcome of the transaction is unknown");
-    // If an aborted a=2 replaced the committed a=1, read_committed consumers would get neither.
+    // If an aborted a=2 replaced the committed a=1, read_committed consumers would get neither. The
+    // property `compaction-keeps-latest` checks it.
     if (facts.is_control || is_aborted(facts)) return true;
     TRY(decode(*BatchView::read(bytes)));
     for (const RecordView& record : records_) {
         const Offset offset = facts.base_offset + record.offset_delta;
         if (offset < plan_.dirty.start || !record.key || map_.put(*record.key, offset)) continue;
         // The map is full, and this record stays dirty. If it counted as clean, no pass would ever
-        // map it, and the older values of its key could outlive a tombstone here.
+        // map it, and the older values of its key could outlive a tombstone here. The property
+        // `compaction-keeps-latest` checks it.
         end_ = offset;
         return false;
     }
@@ -76,13 +78,15 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
     // A tombstone stays until its horizon. A consumer that has read a=1 must still find the
     // tombstone when it gets there, or it keeps the key for ever. The time counts from the first
     // pass, which has removed the older values, and not from the timestamp of the tombstone
-    // (KIP-534). The planted mistake tombstone_dropped_early does not wait.
+    // (KIP-534). The planted mistake tombstone_dropped_early does not wait. The property
+    // `compaction-keeps-latest` checks it.
     const bool drops_tombstones = (horizon && *horizon <= plan_.request.now) ||
                                   plan_.rule == CompactionRule::tombstone_dropped_early;
     std::erase_if(records_, [&](const RecordView& record) {
         const Offset offset = facts.base_offset + record.offset_delta;
         // From end_ on, keys are not mapped and transactions may be undecided. Below it, a record
         // goes if it was aborted, has no key, is an expired tombstone, or has a successor.
+        // `CompactionJob::copy` asserts the limit.
         if (offset >= end_) return false;
         const bool is_removed = drops_all || !record.key || (drops_tombstones && !record.value) ||
                                 map_.find(*record.key) > offset;
@@ -108,7 +112,7 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
 // Removes the marker from records_ if it may go, and returns its delete horizon. That begins only
 // when no batch of its transaction is left: to a replica that copies the log, records without their
 // marker would be a transaction that never ends. The planted mistake marker_dropped_early overlooks
-// these batches.
+// these batches. `follow_transaction` asserts it.
 std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
                                                    std::optional<WallTime> horizon) {
     const auto transaction = transactions_.find(facts.producer_id);
@@ -139,7 +143,8 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
 // header it would, as leader, store a retry twice or refuse the next batch. The last committed
 // batch counts, too, because it becomes the last one if the later ones are truncated. If the
 // producer's epoch has no batch, its markers stay instead, because only they fence the older
-// epochs. The planted mistake producer_batch_dropped keeps none of these.
+// epochs. The planted mistake producer_batch_dropped keeps none of these. The property
+// `producer-state-kept` checks that the last batch stays.
 bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
     const auto found = plan_.producers.find(facts.producer_id);
     if (found == plan_.producers.end() || plan_.rule == CompactionRule::producer_batch_dropped)
@@ -152,7 +157,8 @@ bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
 }
 
 // An aborted transaction stays in the index for one more pass than its records: a Fetch may have
-// read them just before the swap.
+// read them just before the swap. It looks up the aborts afterwards, and without the entry its
+// consumer would take the records for committed.
 std::optional<log::AbortedTransaction> BatchFilter::follow_transaction(const log::BatchFacts& facts,
                                                                        const FilteredBatch& kept) {
     if (facts.is_transactional && !facts.is_control) {
@@ -162,6 +168,9 @@ std::optional<log::AbortedTransaction> BatchFilter::follow_transaction(const log
     }
     if (!facts.marker) return std::nullopt;
     const auto ended = transactions_.extract(facts.producer_id);
+    CHECK(ended.empty() || !ended.mapped().has_kept_batch || kept.removed.empty() ||
+              plan_.rule == CompactionRule::marker_dropped_early,
+          "a transaction would lose its marker before its batches");
     if (ended.empty() || facts.marker->kind != log::EndMarker::Kind::abort) return std::nullopt;
     Offset stable = facts.last_offset + 1;
     for (const auto& [producer, open] : transactions_)
@@ -193,7 +202,8 @@ Expected<FilteredBatch, std::string> BatchFilter::filter(const log::BatchFacts& 
         // Even without records, some headers carry information. The first batch of an epoch gives a
         // follower the start of that epoch, by which logs are compared. The last batch of a segment
         // shows recovery which old segments a swap replaces, and that no tail was lost. The last
-        // one of the range lets readers advance to its end.
+        // one of the range lets readers advance to its end. `CompactionJob::copy` asserts that a
+        // segment keeps its last batch.
         const bool needs_header = begins_epoch || place == Place::ends_segment ||
                                   facts.last_offset + 1 >= end_ || is_last_of_producer(facts);
         if (records_.empty() && !needs_header) {

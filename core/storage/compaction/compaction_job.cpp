@@ -83,7 +83,8 @@ void CompactionJob::advance() {
     if (batch == nullptr) return segment_ended();
     const log::BatchFacts& facts = batch->facts;
     const SegmentSummary& segment = plan_.segments[place_.segment];
-    // The CRC does not cover the base offset.
+    // The CRC does not cover the base offset. If damage turned 5 into 500, an old value would pass
+    // for the latest of its key, and the real one would be removed.
     if (facts.base_offset < segment.base || facts.last_offset >= segment.end)
         return reject(batch->position, "the offsets are outside this segment");
     scanned_bytes_ += facts.size_bytes;
@@ -145,7 +146,7 @@ void CompactionJob::end_map() {
 // fit the 32 bits of an index entry. Segments below the log start are not merged with others, so
 // that retention can delete them. The segment at replay_start keeps its base. Merged into its
 // predecessor, it would make recovery begin at an earlier snapshot, whose open transactions may
-// have lost their markers.
+// have lost their markers. `Cleaner::swap` asserts it.
 void CompactionJob::begin_group() {
     const SegmentSummary& first = plan_.segments[place_.segment];
     cleaned_.emplace();
@@ -177,6 +178,9 @@ void CompactionJob::copy(const ScannedBatch& batch) {
                        scanner_->batch(),
                        is_last ? BatchFilter::Place::ends_segment : BatchFilter::Place::inside);
     if (!kept) return reject(batch.position, kept.error());
+    CHECK(kept->removed.empty() || kept->removed.back() < filter_.end(),
+          "an undecided record would be removed");
+    CHECK(!is_last || !kept->bytes.empty(), "recovery would not know what the swap replaces");
     note_removed(kept->removed);
     if (kept->bytes.empty()) return;
     // A delete horizon makes the timestamps of the records longer.
@@ -239,7 +243,7 @@ void CompactionJob::create(SegmentFile kind) {
 
 // The swap deletes the old segments. If the new one were only in the page cache, a power loss would
 // destroy records that had been durable for weeks. The planted mistake swap_without_sync takes that
-// risk.
+// risk. The property `synced-is-durable` checks it.
 void CompactionJob::sync_and_close() {
     if (plan_.rule != CompactionRule::swap_without_sync) queue_.emplace_back(SyncFile{target_slot});
     queue_.emplace_back(CloseFile{target_slot});

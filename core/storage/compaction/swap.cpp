@@ -30,7 +30,8 @@ std::optional<SegmentFileName> parse_with(std::string_view name, std::string_vie
 // Adds the steps after the commit of a swap. The `.log.swap` is the only sign that the old segments
 // are obsolete, so it keeps its name until their removal is durable. Otherwise a crash could leave
 // the new segment 0 to 19 beside the old one that begins at 10. The indexes get their names after
-// the log, because recovery removes them as old ones while the `.log.swap` exists.
+// the log, because recovery removes them as old ones while the `.log.swap` exists. The properties
+// `log-intact` and `indexes-agree` check the outcome after each crash.
 void finish_swap(std::vector<DiskOp>& operations,
                  const std::string& directory,
                  std::span<const Offset> bases) {
@@ -137,7 +138,9 @@ Step SwapRecovery::operator()(const Completion& completion) {
     return operation;
 }
 
-// The new segment replaces those that begin below its end.
+// The new segment replaces those that begin below its end. It keeps the last batch of its group
+// (BatchFilter::filter), so these are all old segments that have batches, and no others. The
+// property `compaction-keeps-latest` checks it.
 std::optional<IoError> SwapRecovery::scan() {
     const Committed swap = committed_.front();
     const auto path = [&] {
@@ -185,7 +188,7 @@ std::string cleaned_path(const std::string& directory, Offset base, SegmentFile 
 // The swap is committed when no `.cleaned` file is left. The first sync makes all `.cleaned` names
 // durable, so that no `.swap` file can appear without its companions. The second one commits: if an
 // old segment were removed before it, a crash could undo the swap and leave neither version of the
-// records.
+// records. The property `compaction-keeps-latest` checks it.
 std::vector<DiskOp> swap_operations(const std::string& directory, std::span<const Offset> bases) {
     std::vector<DiskOp> operations{SyncDirectory{directory}};
     const auto rename = [&](SegmentFile kind) {

@@ -24,7 +24,7 @@ bool TransactionSurvey::add(const log::BatchFacts& facts) {
 }
 
 // A pass ends before the first transaction without a marker. If its a=2 replaced a=1 and it then
-// aborted, the key would have no value.
+// aborted, the key would have no value. The property `compaction-keeps-latest` checks it.
 Offset TransactionSurvey::decided_end() const {
     Offset end = end_;
     for (const auto& [producer, first] : open_)
@@ -35,7 +35,8 @@ Offset TransactionSurvey::decided_end() const {
 bool TransactionSurvey::is_aborted(const log::BatchFacts& facts) const {
     if (!facts.is_transactional || facts.is_control) return false;
     // The producer's next abort counts only if its transaction had begun by this batch. Otherwise
-    // it would also discard the transactions that the producer has committed before.
+    // it would also discard the transactions that the producer has committed before. The property
+    // `compaction-keeps-latest` checks it.
     const auto next = aborted_.lower_bound({facts.producer_id, facts.base_offset});
     return next != aborted_.end() && next->first.first == facts.producer_id &&
            next->second <= facts.base_offset;

@@ -79,6 +79,7 @@ void PartitionLog::State::begin_segment(Offset base) {
 //   truncated to 40 and rolls at 50, recovery would not scan the segment that ends at 50.
 // - The new segment begins after a legitimate gap in the offsets, which recovery accepts.
 // - The old segment is the first of a new log, whose loss would look like retention.
+// `Flusher::queue` asserts the last two cases, and the property `log-intact` checks the first.
 void PartitionLog::State::create_segment(Offset base, std::shared_ptr<Flush> sealed) {
     if (failure_) return;
     sealed->file = active_file_;
@@ -125,7 +126,8 @@ void PartitionLog::State::create_files(Offset base,
                         begin_writing(base, sealed, is_flushed);
                     };
                     // The appends to the old segment complete first. The completion of a later one
-                    // would report their records as written, too.
+                    // would report their records as written, too. The leader could then acknowledge
+                    // a batch that a crash of the process loses. `begin_writing` asserts it.
                     if (writes_in_flight_ == 0) return begin();
                     on_written_ = std::move(begin);
                 });
@@ -134,6 +136,7 @@ void PartitionLog::State::create_files(Offset base,
 void PartitionLog::State::begin_writing(Offset base,
                                         std::shared_ptr<Flush> sealed,
                                         bool is_flushed) {
+    CHECK(writes_in_flight_ == 0, "an append would overtake one to the old segment");
     if (Segment* segment = find_segment(base)) segment->file = active_file_;
     if (is_flushed) {
         flusher_.flushed(sealed->base, sealed->end);
@@ -143,6 +146,11 @@ void PartitionLog::State::begin_writing(Offset base,
     exclusive_over();
 }
 
+// Files are cut, renamed or closed only when nothing else works on them. Suppose that the log is
+// truncated to 40 while the segment that ends at 50 is being flushed. The flush would end later,
+// and move the recovery point over new records that nobody has synced. The caller has set
+// is_exclusive_, so no new write or sync begins. `run_rebuild`, `rename_deleted` and `close_now`
+// assert it.
 void PartitionLog::State::when_settled(Action action) {
     on_settled_.push_back(std::move(action));
     check_settled();
@@ -238,6 +246,7 @@ void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> d
     }
     CHECK(writes_in_flight_ == 0, "a write would land behind the cut");
     CHECK(!flusher_.is_busy(), "a flush would move the recovery point beyond the cut");
+    CHECK(!cleaner_.is_running(), "a swap would bring the removed records back");
     active_file_.reset();
     for (Segment& segment : segments_)
         segment.file.reset();
@@ -266,9 +275,13 @@ void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> d
 }
 
 void PartitionLog::State::rebuilt(RecoveredLog& recovered) {
-    // A checkpoint with the recovery point from before the truncation may be being written.
+    // A checkpoint with the recovery point from before the truncation may be being written. If it
+    // says 100 and create_segment() assumed less, a roll at 50 would not flush first, and recovery
+    // would trust a segment whose tail a power loss has taken.
     saved_recovery_point_ = std::max(saved_recovery_point_, recovery_point_);
     adopt(recovered);
+    // The records that replace the removed ones are dirty. If they counted as clean, no pass would
+    // map their keys, and older values would stay for ever.
     cleaner_.set_clean_end(std::min(cleaner_.clean_end(), active().base));
     trace::emit(
         runtime_.trace,
@@ -304,11 +317,14 @@ void PartitionLog::State::apply_retention(WallTime now,
     // A tiered log rolls here, too, because only sealed segments are copied.
     if (verdict.count() == all.size()) begin_segment(log_end_);
     // A tiered log keeps each segment until the store has it. If the store is down, local retention
-    // would otherwise delete records that must be kept for retention.ms.
+    // would otherwise delete records that must be kept for retention.ms. `delete_oldest` asserts
+    // it.
     if (config_.is_tiered) {
         input.high_watermark = std::min(high_watermark, std::max(copied_end_, log_start_));
         verdict = judge_retention(config_.retention, all, input);
     }
+    CHECK(verdict.count() == 0 || all[verdict.count() - 1].end <= high_watermark,
+          "retention would delete uncommitted records");
     if (verdict.count() > 0) delete_oldest(verdict.count());
     const RetentionResult result{verdict, log_start_};
     in_order([this, result, done = std::move(done)]() mutable {
@@ -349,8 +365,10 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
 }
 
 // Renames the oldest segment first, and each one durably. In any other order a crash could leave
-// the segments 0 and 20 without 10, and consumers would skip its records without an error.
+// the segments 0 and 20 without 10, and consumers would skip its records without an error. The
+// property `log-intact` checks it.
 void PartitionLog::State::rename_deleted(std::vector<Offset> bases) {
+    CHECK(!flusher_.is_busy(), "a flush would create files of a deleted segment");
     std::vector<DiskOp> operations;
     const auto rename = [&](Offset base, SegmentFile kind) {
         const std::string path = path_of(base, kind);
@@ -396,6 +414,8 @@ void PartitionLog::State::close(runtime::IoDone<void> done) {
 
 void PartitionLog::State::close_now(runtime::IoDone<void> done) {
     if (refuse_failed(done)) return exclusive_over();
+    // The marker of a clean shutdown follows, and the next start verifies nothing.
+    CHECK(writes_in_flight_ == 0 && !flusher_.is_busy(), "unsynced records would count as clean");
     active_->seal();
     Flush last{.base = active().base,
                .end = log_end_,

@@ -27,7 +27,7 @@ trace::OffsetList removed_offsets(const CleanedSegment& cleaned) {
 }  // namespace
 
 // Only durable records may replace older ones. If a=2 were unsynced when it replaced a=1, a power
-// loss would leave the key without any value.
+// loss would leave the key without any value. `plan_of` asserts it.
 std::vector<SegmentSummary> PartitionLog::Cleaner::durable_segments() const {
     std::vector<SegmentSummary> segments = log_.summaries();
     segments.pop_back();
@@ -40,7 +40,8 @@ bool PartitionLog::Cleaner::has_sealed_segment() const {
 }
 
 // Returns the end of the batches that a pass may read. If an uncommitted a=2 replaced the committed
-// a=1, and the next leader made this replica truncate a=2, both values would be gone.
+// a=1, and the next leader made this replica truncate a=2, both values would be gone. `plan_of`
+// asserts it.
 Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) const {
     const Offset durable = std::min(log_.recovery_point_, log_.segments_.back().base);
     // This planted mistake ignores the high watermark.
@@ -48,7 +49,8 @@ Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) con
     return std::min(durable, request.high_watermark);
 }
 
-// The range also ends at the first open transaction, whose records may yet be aborted.
+// The range also ends at the first open transaction. If its a=2 replaced a=1 and it then aborted,
+// the key would have no value. The property `compaction-keeps-latest` checks it.
 DirtyRange PartitionLog::Cleaner::range_of(const CompactionRequest& request) const {
     const Offset open = log_.producers_.first_open_transaction().value_or(log_.log_end_);
     return dirty_range(durable_segments(),
@@ -59,7 +61,9 @@ DirtyRange PartitionLog::Cleaner::range_of(const CompactionRequest& request) con
 
 bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
                                    const CompactionRequest& request) const {
-    // After a restart, the high watermark can be below records that were cleaned before.
+    // After a restart, the high watermark can be below records that were cleaned before. A pass for
+    // an expired horizon would then change records that this replica does not know to be committed,
+    // so it waits. `plan_of` asserts it.
     if (range.start > readable_end(request)) return false;
     if (horizon_ && *horizon_ <= request.now) return true;
     if (range.end == range.start || readable_end(request) == blocked_at_) return false;
@@ -155,7 +159,7 @@ void PartitionLog::Cleaner::run_slice() {
 
 void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) {
     // A cancelled pass has copied segments that may be about to be truncated or deleted. Swapping
-    // its files in would bring those records back.
+    // its files in would bring those records back. `swap` asserts it.
     if (!outcome || is_cancelled_ || log_.failure_) return discard(outcome);
     for (std::size_t i = 0; i < pass_->files.size(); ++i)
         pass_->files[i] = pass_->runner.keep(CompactionJob::slots[i]);
@@ -173,7 +177,8 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
         case CompactionJob::Pause::over:
             blocked_at_ = job.is_blocked() ? readable_end(job.plan().request) : no_offset;
             // The range counts as clean only here, after its last swap. No later pass maps it, so
-            // older values that an interrupted pass had left behind would stay for ever.
+            // older values that an interrupted pass had left behind would stay for ever. The
+            // property `compaction-keeps-latest` checks it.
             if (job.filter().end() > job.plan().dirty.start || job.plan().has_expired_horizon) {
                 clean_end_ = job.filter().clean_end();
                 horizon_ = job.filter().latest_horizon();
@@ -218,6 +223,9 @@ void PartitionLog::Cleaner::swap() {
     CHECK(!is_cancelled_, "a truncation or retention may have changed the segments");
     stage_ = Stage::swapping;
     const CleanedSegment& cleaned = *pass_->job.cleaned();
+    const Offset replay_start = pass_->job.plan().replay_start;
+    CHECK(replay_start <= cleaned.segment.base || replay_start >= cleaned.end,
+          "the swap would delete the snapshot from which recovery replays");
     // The files are closed first. Otherwise the reactor would free the blocks of a large file when
     // it closes it.
     for (const Offset base : cleaned.bases)
@@ -278,7 +286,9 @@ void PartitionLog::Cleaner::give_up(const std::string& reason) {
                            reason));
 }
 
-// A `.cleaned` file that stays would make recovery undo the swap of a later segment.
+// Recovery takes a `.cleaned` file for the sign of an uncommitted swap, at its base or later. If
+// one stayed at 0, and a crash interrupted the swap at 20 after its old segments are gone, recovery
+// would delete the new one as well. So if the removal fails, no further pass begins.
 void PartitionLog::Cleaner::discard(Expected<void, IoError> outcome) {
     pass_->timer.cancel();
     pass_->files = {};

@@ -43,6 +43,7 @@ public:
 
     // Calls start(done) at once, or after the swap. No swap begins until `done` is called.
     // Otherwise a read could take a position from the old index, and apply it to the new file.
+    // `swap` asserts it.
     template <typename T, typename Start>
     void read(runtime::IoDone<T> done, Start start) {
         if (stage_ == Stage::draining || stage_ == Stage::swapping || holds_reads_) {

@@ -18,7 +18,9 @@ void PartitionLog::State::assign_epoch(LeaderEpoch epoch, Offset start) {
 }
 
 // A follower can get records of an older epoch than the latest: this replica was elected then, but
-// has appended nothing, so that epoch has no records.
+// has appended nothing, so that epoch has no records. It is removed. Otherwise the records of epoch
+// 4 would count as epoch 5, and a comparison with the leader's log would truncate at the wrong
+// offset.
 void PartitionLog::State::follow_epoch(const log::BatchFacts& facts) {
     const LeaderEpoch latest = epochs_.latest().value_or(no_leader_epoch);
     if (facts.leader_epoch == latest || facts.leader_epoch < LeaderEpoch(0)) return;
@@ -45,6 +47,9 @@ void PartitionLog::State::epochs_changed(Offset from) {
     if (config_.saves_epochs_at_once) save_epochs();
 }
 
+// A write covers only the changes before it. If epoch 5 begins while the file for epoch 4 is
+// written, and the completion released the recovery point, it would pass records whose epoch a
+// crash loses. So unsaved_epochs_ is reset only if nothing has changed meanwhile.
 void PartitionLog::State::save_epochs() {
     if (failure_ || unsaved_epochs_ == Offset(INT64_MAX)) return;
     const std::string text = log::encode_epoch_checkpoint(stored_epochs_);

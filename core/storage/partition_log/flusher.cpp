@@ -37,7 +37,8 @@ PartitionLog::Flusher::Flusher(State& log)
 
 // Recovery trusts everything below the recovery point, so a flush covers all files of a segment.
 // Without its .txnindex, for example, aborted records would count as committed. The records come
-// first, because a snapshot at the end of a segment is taken as proof that they are synced.
+// first, because a snapshot at the end of a segment is taken as proof that they are synced. The
+// properties `synced-is-durable` and `indexes-agree` check the records and the indexes.
 std::vector<DiskOp> PartitionLog::Flusher::operations_of(Flush& flush) const {
     std::vector<DiskOp> operations;
     operations.emplace_back(SyncFile{sealed_slot});
@@ -61,6 +62,7 @@ std::vector<DiskOp> PartitionLog::Flusher::operations_of(Flush& flush) const {
 }
 
 void PartitionLog::Flusher::queue(Flush flush) {
+    CHECK(!flush.ends_with_gap && log_.is_named_, "recovery would not notice a lost tail");
     flushes_.push_back(std::move(flush));
     if (!runner_.is_running()) flush_next();
 }
@@ -79,7 +81,9 @@ void PartitionLog::Flusher::flush_next() {
                 });
 }
 
-// Segments are flushed in order, so everything below `end` is durable.
+// Segments are flushed in order, so everything below `end` is durable. If the segment at 10
+// overtook the one at 0, the recovery point would be 20, and recovery would not see a tail that the
+// segment at 0 has lost.
 void PartitionLog::Flusher::flushed(Offset base, Offset end) {
     CHECK(base <= log_.recovery_point_, "a segment before {} is not durable", base);
     ++flushes_done_;
@@ -91,7 +95,9 @@ void PartitionLog::Flusher::flushed(Offset base, Offset end) {
     sync_step();
 }
 
-// One sync runs at a time; requests that arrive meanwhile share the next one.
+// One sync runs at a time; requests that arrive meanwhile share the next one. They cannot join the
+// running sync, which may have begun before their records were written: a power loss would take
+// records that were reported as durable. The property `synced-is-durable` checks it.
 void PartitionLog::Flusher::sync(Offset upto, runtime::IoDone<Offset> done) {
     if (log_.refuse_failed(done)) return;
     if (!next_sync_) next_sync_ = SyncRequest{};
@@ -101,7 +107,7 @@ void PartitionLog::Flusher::sync(Offset upto, runtime::IoDone<Offset> done) {
 }
 
 // The first sync of a new log also syncs its directory. Otherwise a power loss could take the name
-// of the file, and with it all of its synced records.
+// of the file, and with it all of its synced records. The property `synced-is-durable` checks it.
 void PartitionLog::Flusher::start_sync() {
     syncing_ = std::exchange(next_sync_, std::nullopt);
     if (log_.is_named_) return sync_active_file();
@@ -127,7 +133,8 @@ void PartitionLog::Flusher::sync_active_file() {
 void PartitionLog::Flusher::sync_step() {
     if (!syncing_ || !syncing_->is_file_synced) return;
     // Earlier segments must be durable, too. If one of them lost its tail, recovery would delete
-    // the active segment behind the hole, although its records were reported as synced.
+    // the active segment behind the hole, although its records were reported as synced. The
+    // property `synced-is-durable` checks it.
     if (flushes_done_ < syncing_->flush_number) return;
     SyncRequest finished = *std::exchange(syncing_, std::nullopt);
     durable_to(finished.upto);

@@ -57,7 +57,9 @@ void PartitionLog::Mover::list(const std::string& folder,
 }
 
 // Files only grow, except by a truncation or a compaction. These are counted when they end, so the
-// first pass after that notices every one that has overlapped an earlier pass.
+// first pass after that notices every one that has overlapped an earlier pass. It copies everything
+// again: a segment that was cut and has grown to its former size looks unchanged, and the copy
+// would keep the removed records. `rename` asserts it.
 void PartitionLog::Mover::begin_pass() {
     const bool is_outdated =
         std::exchange(rewrite_count_, log_.rewrite_count_) != log_.rewrite_count_;
@@ -188,6 +190,7 @@ void PartitionLog::Mover::begin_last_pass() {
 // partition, and the broker would refuse to start.
 void PartitionLog::Mover::rename() {
     CHECK(log_.is_exclusive_ && log_.writes_in_flight_ == 0, "the copy would lack an append");
+    CHECK(rewrite_count_ == log_.rewrite_count_, "the copy would have removed records");
     const std::string text = encode_partition_metadata(plan_.topic_id);
     std::vector<DiskOp> completion =
         write_atomically(plan_.future + "/partition.metadata", Bytes::copy_of(as_bytes(text)));

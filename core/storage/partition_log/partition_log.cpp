@@ -86,8 +86,9 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
         [this, how, recovered, done = std::move(done)](Expected<void, IoError> outcome) mutable {
             if (!outcome) return answer<Loaded>(std::move(done), Unexpected{outcome.error()});
             adopt(*recovered);
-            // A checkpoint beyond the log end describes records that are gone. Their successors are
-            // dirty.
+            // A checkpoint beyond the log end describes records that are gone. If the records that
+            // take their offsets counted as clean, no pass would map their keys, and older values
+            // would stay for ever.
             cleaner_.set_clean_end(how.clean_end <= log_end_ ? how.clean_end : Offset(0));
             trace_recovery(how, recovered->report);
             answer<Loaded>(std::move(done),
@@ -110,6 +111,9 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     if (active().size_bytes == 0) active().modified_at = now;
     active().created_at = active().modified_at;
     stored_epochs_ = std::move(recovered.epochs);
+    CHECK(stored_epochs_.entries().empty() ||
+              stored_epochs_.entries().back().start <= recovered.log_end,
+          "new records would get an epoch whose records are gone");
     epochs_ = stored_epochs_;
     epochs_.truncate_from_start(recovered.log_start);
     producers_ = log::ProducerState(config_.producer_count_max, rules_.duplicates);
@@ -287,6 +291,7 @@ void PartitionLog::State::write(Bytes batches, Written what, runtime::IoDone<voi
             });
         return;
     }
+    CHECK(!failure_, "the append would follow a hole");
     ++writes_in_flight_;
     active_file_->append(Payload(std::move(batches)),
                          gate_.wrap([this, what = std::move(what), done = std::move(done)](
@@ -367,7 +372,8 @@ void PartitionLog::State::advance_log_start(Offset start) {
 
 // Every later call fails with `error`, and so do the syncs that are waiting. Nothing is retried:
 // Linux drops the pages of a failed sync and reports success for the next one, and an append after
-// a failed one would leave a hole in the file.
+// a failed one would leave a hole in the file. `write` asserts it for appends, and the property
+// `failed-sync-stops` checks it for syncs.
 void PartitionLog::State::fail(const IoError& error) {
     if (failure_) return;
     failure_ = error;
@@ -506,6 +512,8 @@ Offset PartitionLog::synced_end() const {
     return state_->synced_end_;
 }
 
+// The result stays below the records whose epochs are not saved. Recovery does not scan below it,
+// so after a crash these records would count as those of the previous epoch (epochs_changed).
 Offset PartitionLog::recovery_point() const {
     return std::min(state_->recovery_point_, state_->unsaved_epochs_);
 }

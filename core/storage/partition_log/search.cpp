@@ -301,6 +301,8 @@ void PartitionLog::Search::open_segment(Offset base, runtime::IoDone<void> then)
     Segment* segment = log_.find_segment(base);
     if (segment == nullptr) return then(Unexpected{gone(base)});
     if (segment->file != nullptr) return then({});
+    // A roll adds its segment in memory at once, but creates the file later. The read waits for
+    // that; otherwise it would fail although its offset is in the log.
     if (base >= log_.recovery_point_ && (log_.is_exclusive_ || !log_.pipeline_.empty())) {
         log_.pipeline_.emplace_back([this, base, then = std::move(then)]() mutable {
             if (log_.failure_) return then(Unexpected{*log_.failure_});
@@ -377,6 +379,8 @@ void PartitionLog::Search::forget_index(Offset base) {
     std::erase(cached_indexes_, base);
 }
 
+// Called when a truncation or a swap changes the files. A remembered position would point into the
+// middle of a batch of the new file, or beyond the wanted one, whose records a consumer would skip.
 void PartitionLog::Search::forget(Offset begin, Offset end) {
     std::erase_if(cached_indexes_, [&](Offset base) { return base >= begin && base < end; });
     hints_ = {};

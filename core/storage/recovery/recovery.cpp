@@ -174,7 +174,8 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
         const auto owner = found.find(name.base);
         const bool is_index = name.kind != SegmentFile::log && name.kind != SegmentFile::snapshot;
         // An index without its log is left from a deletion. A later segment with the same base
-        // would inherit its positions and aborted transactions.
+        // would inherit its positions and aborted transactions. The property `indexes-agree` checks
+        // it.
         if (is_index && owner == found.end()) {
             queue_.emplace_back(RemovePath{segment_path(name.base, name.kind), {}});
         } else if (name.kind == SegmentFile::offset_index) {
@@ -243,6 +244,7 @@ Step RecoveryJob::load_aborted() {
 // Tries the newest usable snapshot, then older ones, down to the first segment. After an unclean
 // shutdown, snapshots in the part that will be scanned are not used. If one were taken at 20 and
 // the scan cut the log at 15, the retry of a lost batch would be acknowledged as a duplicate.
+// `finish_log` asserts it.
 Step RecoveryJob::next_snapshot() {
     if (found_.empty()) return make_plan();
     Offset limit = candidate_ ? *candidate_ - 1 : Offset(INT64_MAX);
@@ -286,8 +288,11 @@ Step RecoveryJob::load_snapshot() {
 }
 
 // Selects the segments to read: those that the snapshot does not cover, after an unclean shutdown
-// also those from the recovery point on, and always the last one. The checkpoint can be older than
-// a truncation, so the last segment may have unsynced records even below the recovery point.
+// also those from the recovery point on, and always the last one. Suppose that the checkpoint says
+// 100, and the log is truncated to 40 and grows to 45 before a power loss. The last five records
+// may be torn, although they are below the recovery point. They can only be in the last segment,
+// because a roll below the saved recovery point flushes first (create_segment). `open_sealed`
+// asserts that no segment beyond the recovery point is skipped.
 Step RecoveryJob::make_plan() {
     if (plan_.restart_at) {
         forget_everything();
@@ -317,7 +322,8 @@ Step RecoveryJob::make_plan() {
 
 void RecoveryJob::forget_everything() {
     // The snapshots are removed durably before a new segment exists. After a crash, recovery would
-    // otherwise apply an old snapshot to the new records.
+    // otherwise apply an old snapshot to the new records. The property `producer-state-kept` checks
+    // it.
     for (const Offset offset : snapshots_)
         queue_.emplace_back(
             RemovePath{segment_path(offset, SegmentFile::snapshot), IfMissing::go_on});
@@ -404,14 +410,14 @@ Step RecoveryJob::finish_log() {
         log.log_end = log.log_start;
     }
     // An epoch that begins at or beyond the log end has lost its records. If it stayed, the records
-    // that take their offsets would be attributed to it.
+    // that take their offsets would be attributed to it. `PartitionLog::State::adopt` asserts it.
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
     must_write_epochs_ |=
         log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));
     write_epochs_if_changed();
     remove_snapshots();
     // The name of the newest segment may not be durable yet. A power loss would then take the whole
-    // file, although its records are synced.
+    // file, although its records are synced. The property `synced-is-durable` checks it.
     if (log.report.scanned_segment_count > 0) queue_.emplace_back(SyncDirectory{plan_.directory});
     return go(Phase::done);
 }
@@ -431,7 +437,7 @@ void RecoveryJob::enqueue(std::vector<DiskOp> operations) {
 // Snapshots beyond the log end are removed durably before the log is used. If the log is cut from
 // 20 to 15 and grows to 25, the next start would trust a snapshot at 20 that describes other
 // batches. Among the rest, the newest is kept, and so are those at the base of a segment, which are
-// deleted with it.
+// deleted with it. The property `producer-state-kept` checks it.
 void RecoveryJob::remove_snapshots() {
     const auto beyond = snapshots_.upper_bound(result_->log_end);
     result_->snapshot_end = result_->segments.front().base;

@@ -24,6 +24,8 @@ constexpr std::size_t max_timestamp_at = 35;  // in the header of a batch
 Step RecoveryJob::open_sealed() {
     const Found& found = found_[current_];
     segment_.end = found_[current_ + 1].base;
+    CHECK(plan_.open.shutdown == Shutdown::clean || segment_.end <= plan_.open.recovery_point,
+          "a segment that may be torn is not verified");
     const std::uint64_t size = *found.time_index_bytes;
     const auto wanted =
         static_cast<std::size_t>(std::min<std::uint64_t>(size, 2 * time_index_entry_bytes));
@@ -128,12 +130,12 @@ Step RecoveryJob::scan_opened(const Completion& completion) {
     segment_.size_bytes = completion.size;
     // A plausible length proves nothing. Pages reach the disk in any order, so after a power loss a
     // batch can have its header and its end, but zeros in between. The planted mistake trust_length
-    // accepts it. The other passes read only synced data.
+    // accepts it. The other passes read only synced data. The property `log-intact` checks it.
     const bool checks_crc = pass_ == Pass::recover && plan_.rule != RecoveryRule::trust_length;
     scanner_.emplace(0, completion.size, checks_crc ? CheckCrc::yes : CheckCrc::no);
     // After a failed sync, the page cache can contain batches that the disk does not have, and that
     // no later sync will write. They would pass the scan, count as durable, and vanish in the next
-    // power loss. So the scan reads from the disk.
+    // power loss. So the scan reads from the disk. The property `synced-is-durable` checks it.
     const bool is_opening = !plan_.cut_at && !plan_.restart_at;
     if (is_opening && pass_ == Pass::recover)
         return ask(DropCache{active_slot}, Phase::scan_reloaded);
@@ -156,7 +158,9 @@ Step RecoveryJob::scan_on() {
 // Adds a complete batch to the segment. When it does not belong there, returns the reason.
 std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     const log::BatchFacts& facts = batch.facts;
-    // The checksum does not cover the base offset, so a batch must also fit its place.
+    // The checksum does not cover the base offset, so a batch must also fit its place. If a torn
+    // write turned offset 18 into 2, the log would have two records at 2, and its indexes would be
+    // out of order. `finish_log` asserts that the segments do not overlap.
     if (facts.base_offset < segment_.end)
         return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
     const bool fits = facts.base_offset >= segment_.base &&
@@ -194,10 +198,13 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
 }
 
 Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
-    // The `tail` pass starts from an index that may itself be wrong, so it never cuts.
+    // The `tail` pass starts from an index that may itself be wrong, so it never cuts. An entry
+    // that points into the middle of a batch looks like a torn write, and intact records would be
+    // lost. The `recover` pass needs no index, and decides instead.
     if (pass_ == Pass::tail) return recover_last_segment(broken.reason);
     // These records were synced, so no crash explains the damage. Cutting here would silently
-    // discard acknowledged records, in this segment and in all later ones.
+    // discard acknowledged records, in this segment and in all later ones. The property
+    // `synced-is-durable` checks it.
     if (pass_ == Pass::rebuild)
         return fail(
             fmt::format("{}: {} at position {}, below the recovery point: synced records are "
@@ -205,6 +212,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                         segment_file_name(segment_.base, SegmentFile::log),
                         broken.reason,
                         broken.position));
+    CHECK(current_ >= first_recovered_, "synced records would be cut");
     // Later segments are deleted before the file is cut, so a crash in between leaves only a
     // longer log, which is cut again. In the other order, segment 0 could end at offset 8 while
     // segment 10 still exists, and the replica would claim offsets 8 and 9 without having them.
@@ -216,7 +224,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
     drop_segments_from(current_ + 1);
     // If the torn bytes stayed, new batches would follow them, and the next recovery would cut
     // those off although they were synced. The planted mistake keep_torn_tail leaves them, except
-    // in a truncation.
+    // in a truncation. The property `log-intact` checks it.
     if (plan_.rule != RecoveryRule::keep_torn_tail || plan_.cut_at) {
         report.cut_bytes = segment_.size_bytes - broken.position;
         segment_.size_bytes = broken.position;
@@ -229,7 +237,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
 // 10 were kept after one that ends at 8, this replica would confirm 8 and 9 without having them.
 // Two kinds of gap are legitimate: an append has begun the next segment at an offset that does not
 // fit into this one, or compaction has removed the records. In the second case, a later producer
-// snapshot proves that this segment was synced.
+// snapshot proves that this segment was synced. `pass_finished` asserts that no other gap stays.
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
@@ -263,7 +271,7 @@ Step RecoveryJob::scan_ended() {
         }
         // After a crash of the process the batches are complete, but possibly only in the page
         // cache. The recovery point is about to pass them, so no later start would notice if a
-        // power loss tore them.
+        // power loss tore them. The property `synced-is-durable` checks it.
         queue_.emplace_back(SyncFile{active_slot});
         write_aborted();
     }
@@ -280,7 +288,8 @@ Step RecoveryJob::scan_ended() {
 }
 
 // Replaces the .txnindex by what the scan has found, so that it lists no marker that was cut off.
-// finish_log() syncs the directory.
+// finish_log() syncs the directory. An abort that stayed listed would hide the committed records
+// that take its offsets. The property `indexes-agree` checks it.
 void RecoveryJob::write_aborted() {
     const Found& found = found_[current_];
     const std::string file = segment_path(found.base, SegmentFile::txn_index);
@@ -295,7 +304,8 @@ void RecoveryJob::write_aborted() {
 // when retention has deleted the older segments.
 void RecoveryJob::write_missing_snapshot(Offset next_base) {
     // The producers are those at next_base only if this segment was replayed, and the loaded
-    // snapshot is not from a later offset. Any other state would be trusted by the next start.
+    // snapshot is not from a later offset. Any other state would be trusted by the next start. The
+    // property `producer-state-kept` checks it.
     const bool is_known = current_ >= first_replayed_ && next_base >= producers_end_;
     if (!is_known || !snapshots_.insert(next_base).second) return;
     enqueue(write_atomically(segment_path(next_base, SegmentFile::snapshot),
@@ -304,6 +314,7 @@ void RecoveryJob::write_missing_snapshot(Offset next_base) {
 }
 
 Step RecoveryJob::pass_finished() {
+    CHECK(pass_ != Pass::recover || !has_hole(), "the log would claim records that it lacks");
     if (is_last()) result_->active = std::move(indexes_);
     result_->segments.push_back(std::exchange(segment_, {}));
     scanner_.reset();
@@ -312,7 +323,8 @@ Step RecoveryJob::pass_finished() {
 }
 
 // Deletes the newest segment first, and each one durably. In any other order a crash could leave
-// the segments 0 and 20 without 10, and below the recovery point no scan would find that hole.
+// the segments 0 and 20 without 10, and below the recovery point no scan would find that hole. The
+// property `log-intact` checks it.
 void RecoveryJob::drop_segments_from(std::size_t index) {
     for (std::size_t i = found_.size(); i > index; --i) {
         const Offset base = found_[i - 1].base;
