@@ -5,6 +5,7 @@
 // does not need to read the topic again (KAFKA-16105). It reads only when it is asked to.
 
 #include "core/metadata/driver/broker_channel.hpp"
+#include "core/protocol/batch/record_batch.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/replication/tiered/remote_log.hpp"
 #include "core/runtime/gate.hpp"
