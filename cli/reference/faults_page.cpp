@@ -2,8 +2,8 @@
 
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/language/parser/token_reader.hpp"
-#include "sim/world/fault_kind.hpp"
 
 #include <fmt/format.h>
 

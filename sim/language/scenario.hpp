@@ -5,6 +5,7 @@
 // docs/reference/scenario-language.md.
 
 #include "core/base/time.hpp"
+#include "sim/faults/crash_model.hpp"
 #include "sim/language/chaos_lines.hpp"
 #include "sim/language/claims.hpp"
 #include "sim/language/condition_function.hpp"
@@ -13,7 +14,6 @@
 #include "sim/language/steps.hpp"
 #include "sim/language/worker_load.hpp"
 #include "sim/world/config.hpp"
-#include "sim/world/disk/crash_model.hpp"
 
 #include <cstdint>
 #include <map>

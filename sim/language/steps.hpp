@@ -3,9 +3,9 @@
 // The conditions and steps of a parsed scenario. The grammar: docs/reference/scenario-language.md.
 
 #include "core/base/time.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/language/security.hpp"
 #include "sim/language/zookeeper_loads.hpp"
-#include "sim/world/fault_kind.hpp"
 
 #include <cstdint>
 #include <optional>

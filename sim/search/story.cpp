@@ -6,9 +6,9 @@
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/search/happens_before.hpp"
 #include "sim/specification/catalogue.hpp"
-#include "sim/world/fault_kind.hpp"
 
 #include <fmt/format.h>
 

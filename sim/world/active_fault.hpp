@@ -3,7 +3,7 @@
 // An injected fault. The world owns it; the network, disk or clock that it affects counts its
 // effects.
 
-#include "sim/world/fault.hpp"
+#include "sim/faults/fault.hpp"
 
 #include <cstdint>
 

@@ -14,9 +14,9 @@
 
 #include "core/runtime/runtime.hpp"
 #include "core/trace/event.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/world/config.hpp"
 #include "sim/world/disk/disk_image.hpp"
-#include "sim/world/fault_kind.hpp"
 #include "sim/world/network/link_filter.hpp"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 
-// Parses and prints the faults of the catalogue, sim/world/fault_kind.hpp.
+// Parses and prints the faults of the catalogue, sim/faults/fault_kind.hpp.
 
 #include "sim/language/parser/step_parser.hpp"
 

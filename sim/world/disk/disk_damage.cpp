@@ -1,8 +1,8 @@
 // DiskDrive, continued: what crashes and injected faults do to the disk.
 
 #include "core/trace/kinds.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/world/disk/sim_disk.hpp"
-#include "sim/world/fault_kind.hpp"
 
 #include <algorithm>
 #include <iterator>

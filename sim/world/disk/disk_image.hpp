@@ -13,7 +13,7 @@
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/runtime/disk.hpp"
-#include "sim/world/disk/crash_model.hpp"
+#include "sim/faults/crash_model.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,7 @@
 #include "sim/world/network/topology.hpp"
 
 #include "core/base/overloaded.hpp"
-#include "sim/world/fault_kind.hpp"
+#include "sim/faults/fault_kind.hpp"
 
 #include <boost/graph/adjacency_matrix.hpp>
 #include <boost/graph/bron_kerbosch_all_cliques.hpp>

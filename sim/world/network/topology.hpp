@@ -4,7 +4,7 @@
 // it to decide which quorums and leaders can exist.
 
 #include "core/base/ids.hpp"
-#include "sim/world/fault.hpp"
+#include "sim/faults/fault.hpp"
 
 #include <set>
 #include <span>

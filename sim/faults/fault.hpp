@@ -10,7 +10,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
-#include "sim/world/disk/crash_model.hpp"
+#include "sim/faults/crash_model.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,4 +1,4 @@
-#include "sim/world/disk/crash_model.hpp"
+#include "sim/faults/crash_model.hpp"
 
 namespace glasslog::sim {
 

@@ -1,4 +1,4 @@
-#include "sim/world/fault_kind.hpp"
+#include "sim/faults/fault_kind.hpp"
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"

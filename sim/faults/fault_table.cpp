@@ -2,7 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/phrase.hpp"
-#include "sim/world/fault_kind.hpp"
+#include "sim/faults/fault_kind.hpp"
 
 #include <tuple>
 #include <type_traits>

@@ -5,7 +5,7 @@
 // chaos, `glasslog up --scenario` and docs/reference/faults.md derive from these rows.
 
 #include "core/trace/kinds/scenario.hpp"
-#include "sim/world/fault.hpp"
+#include "sim/faults/fault.hpp"
 
 #include <array>
 #include <cstdint>
