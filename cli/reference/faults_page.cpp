@@ -2,6 +2,7 @@
 
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/faults/fault_kind.hpp"
 #include "sim/language/parser/token_reader.hpp"
 

@@ -25,9 +25,8 @@ bool is_fault_step(const SharedRun& run, const std::string& step) {
         return index < words.size() && run.nodes.contains(words[index]) ? words[index] : "";
     };
     if (words.size() > 1 && node_at(1) == node_at(3)) return false;
-    const Translator fill;
     return std::ranges::any_of(faults(), [&](const Fault& fault) {
-        return fill(fault.step, node_at(1), node_at(3)) == step;
+        return fault.step(node_at(1), node_at(3)) == step;
     });
 }
 

@@ -10,22 +10,6 @@ namespace {
 
 using trace::NodeState;
 
-constexpr Fault fault_table[] = {
-    {"crash", tr_later("Crash"), "crash %1", Needs::running_node, false},
-    {"power-loss", tr_later("Power loss"), "power-loss %1", Needs::running_node, false},
-    {"stop", tr_later("Shut down cleanly"), "stop %1", Needs::running_node, false},
-    {"restart", tr_later("Restart"), "restart %1", Needs::ended_node, false},
-    {"pause", tr_later("Pause the process"), "pause %1", Needs::running_node, false},
-    {"resume", tr_later("Resume the process"), "resume %1", Needs::paused_node, false},
-    {"isolate", tr_later("Cut off from all others"), "cut %1 | others", Needs::running_node, true},
-    {"skew", tr_later("Set the clock 5 s ahead"), "clock-skew %1 by 5s", Needs::running_node, true},
-    {"slow-disk", tr_later("Slow down the disk"), "slow-disk %1 x100", Needs::running_server, true},
-    {"full-disk", tr_later("Fill the disk"), "full-disk %1 after 0", Needs::running_server, true},
-    {"dead-store", tr_later("Take the store down"), "dead-store", Needs::store, true},
-    {"cut", tr_later("Cut the link"), "cut %1 | %2", Needs::link, true},
-    {"clog", tr_later("Hold all messages"), "clog %1 | %2", Needs::link, true},
-    {"slow-link", tr_later("Delay by 500 ms"), "slow-link %1 | %2 by 500ms", Needs::link, true}};
-
 // Null unless a scenario can name the node.
 const trace::NodePicture* named_node(const trace::Snapshot& now, NodeId id) {
     const auto found = now.nodes->find(id);
@@ -33,39 +17,69 @@ const trace::NodePicture* named_node(const trace::Snapshot& now, NodeId id) {
 }
 
 // Returns why the fault does not apply, or "" if it does.
-std::string refusal(Needs needs, const trace::NodePicture& node, Translator tr) {
+std::string refusal(const sim::FaultKind& kind, const trace::NodePicture& node, Translator tr) {
     const bool is_paused = node.state == NodeState::paused;
     const bool is_running = node.state == NodeState::up || is_paused;
     const bool is_server = trace::is_server(node.role);
-    if (needs == Needs::ended_node) return is_running ? tr("the node is running") : "";
-    if (needs == Needs::paused_node) return is_paused ? "" : tr("the node is not paused");
-    if (needs == Needs::running_server && !is_server) return tr("select a broker or a controller");
+    if (kind.needs == sim::NodeNeed::down) return is_running ? tr("the node is running") : "";
+    if (kind.needs == sim::NodeNeed::paused) return is_paused ? "" : tr("the node is not paused");
+    if (kind.part == sim::FaultPart::disk && !is_server)
+        return tr("select a broker or a controller");
     return is_running ? "" : tr("the node is not running");
 }
 
 }  // namespace
 
+std::string Fault::step(const std::string& node, const std::string& peer) const {
+    const std::string nodes[]{node, is_against_others ? sim::other_nodes_word : peer};
+    return sim::fault_step_text(kind, nodes, {&value, 1});
+}
+
 std::span<const Fault> faults() {
-    return fault_table;
+    using sim::kind_of;
+    static const Fault menu[]{
+        {"crash", tr_later("Crash"), kind_of(sim::Crash{})},
+        {"power-loss", tr_later("Power loss"), kind_of(sim::PowerLoss{})},
+        {"stop", tr_later("Shut down cleanly"), kind_of(sim::FaultOperation::stop)},
+        {"restart", tr_later("Restart"), kind_of(sim::Restart{})},
+        {"pause", tr_later("Pause the process"), kind_of(sim::Pause{})},
+        {"resume", tr_later("Resume the process"), kind_of(sim::FaultOperation::resume)},
+        {.name = "isolate",
+         .label = tr_later("Cut off from all others"),
+         .kind = kind_of(sim::Cut{}),
+         .is_against_others = true},
+        {"skew",
+         tr_later("Set the clock 5 s ahead"),
+         kind_of(sim::ClockSkew{}),
+         Duration::seconds(5)},
+        {"slow-disk", tr_later("Slow down the disk"), kind_of(sim::SlowDisk{}), std::int64_t{100}},
+        {"full-disk", tr_later("Fill the disk"), kind_of(sim::FullDisk{}), std::int64_t{0}},
+        {"dead-store", tr_later("Take the store down"), kind_of(sim::DeadStore{})},
+        {"cut", tr_later("Cut the link"), kind_of(sim::Cut{})},
+        {"clog", tr_later("Hold all messages"), kind_of(sim::Clog{})},
+        {"slow-link",
+         tr_later("Delay by 500 ms"),
+         kind_of(sim::SlowLink{}),
+         Duration::milliseconds(500)}};
+    return menu;
 }
 
 Expected<std::string, std::string> step_of(const Fault& fault,
                                            const trace::Snapshot& now,
                                            const std::string& selected,
                                            Translator tr) {
-    const Translator fill;
-    if (fault.needs == Needs::store) {
+    if (fault.kind.part == sim::FaultPart::store) {
         if (now.copies->empty()) return Unexpected{tr("nothing is in a store")};
-        return std::string(fault.step);
+        return fault.step();
     }
-    if (fault.needs != Needs::link) {
+    if (!fault.needs_link()) {
         const auto id = node_in(selected);
         if (!id) return Unexpected{tr("click a node first")};
         const trace::NodePicture* const node = named_node(now, *id);
         if (node == nullptr) return Unexpected{tr("the node has not started yet")};
-        std::string reason = refusal(fault.needs, *node, tr);
+        std::string reason = refusal(fault.kind, *node, tr);
         if (!reason.empty()) return Unexpected{std::move(reason)};
-        return fill(fault.step, node->name);
+        return fault.step(node->name);
     }
     const auto ends = link_in(selected);
     if (!ends) return Unexpected{tr("click a link first")};
@@ -76,13 +90,13 @@ Expected<std::string, std::string> step_of(const Fault& fault,
         return link_id(link.from, link.to) == selected && link.state == trace::LinkState::cut;
     });
     if (is_cut) return Unexpected{tr("the link is already cut")};
-    return fill(fault.step, one->name, other->name);
+    return fault.step(one->name, other->name);
 }
 
 bool is_lasting(std::string_view step) {
-    const auto verb_of = [](std::string_view text) { return text.substr(0, text.find(' ')); };
-    return std::ranges::any_of(fault_table, [&](const Fault& fault) {
-        return fault.is_lasting && verb_of(fault.step) == verb_of(step);
+    const std::string_view first_word = step.substr(0, step.find(' '));
+    return std::ranges::any_of(faults(), [&](const Fault& fault) {
+        return fault.is_lasting() && fault.kind.first_word() == first_word;
     });
 }
 

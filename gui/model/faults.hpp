@@ -1,33 +1,37 @@
 #pragma once
 
-// The faults that a user can inject into a simulation, as steps of the scenario language.
+// The menu of faults that a user can inject into a simulation. It chooses faults of the catalogue
+// and values for them. Their spelling, their needs and their endings come from the catalogue.
 
 #include "core/base/expected.hpp"
 #include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
+#include "sim/faults/fault_kind.hpp"
 
 #include <span>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace glasslog::gui {
 
-// The selection that a fault needs.
-enum class Needs : std::uint8_t {
-    running_node,
-    running_server,
-    paused_node,
-    ended_node,
-    link,
-    store
-};
-
-// In `step`, %1 and %2 are the names of nodes. A lasting fault stays until it is healed.
+// One entry of the menu.
 struct Fault {
-    const char* name;
+    const char* name;  // of the window's command
     const char* label;
-    const char* step;
-    Needs needs;
-    bool is_lasting;
+    const sim::FaultKind& kind;
+    sim::FaultArgument value = {};   // for the first parameter of the kind
+    bool is_against_others = false;  // the second node is all other nodes
+
+    bool needs_link() const { return kind.has_two_nodes() && !is_against_others; }
+
+    // A lasting fault stays until it is healed. A pause has an entry of its own that ends it.
+    bool is_lasting() const {
+        return kind.ends_by == sim::FaultEnding::healing && kind.part != sim::FaultPart::process;
+    }
+
+    // Returns the step of the scenario language. It ignores the nodes that the fault does not need.
+    std::string step(const std::string& node = {}, const std::string& peer = {}) const;
 };
 
 std::span<const Fault> faults();

@@ -9,6 +9,7 @@
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/text/verdict.hpp"
 #include "gui/scene/page_layout.hpp"
+#include "sim/faults/fault_kind.hpp"
 
 #include <algorithm>
 
@@ -107,7 +108,8 @@ std::string actions_json(const Session& session) {
     if (const auto partition = gui::partition_in(session.selected)) {
         const auto* const leader = trace::leader_of(gui::replicas_of(session.now(), *partition));
         const std::string name = leader == nullptr ? "" : session.now().node_name(leader->node);
-        if (!name.empty()) add(session.tr("Crash the leader, %1", name), "crash " + name);
+        const std::string crash = sim::fault_step_text(sim::kind_of(sim::Crash{}), {&name, 1}, {});
+        if (!name.empty()) add(session.tr("Crash the leader, %1", name), crash);
     }
     for (const gui::Fault& fault : gui::faults()) {
         if (const auto step = step_of(fault, session.now(), session.selected, session.tr))

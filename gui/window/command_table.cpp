@@ -227,7 +227,7 @@ Menu fault_menu() {
     Section of_nodes;
     Section of_links;
     for (const Fault& fault : faults())
-        (fault.needs == Needs::link ? of_links : of_nodes).push_back(fault_command(fault));
+        (fault.needs_link() ? of_links : of_nodes).push_back(fault_command(fault));
     const auto needs_setting = [](MainWindow& w) {
         const Session& s = w.session();
         const bool has_none = setting_steps(s.now(), s.selected).empty();

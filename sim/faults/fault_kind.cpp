@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/faults/duration_text.hpp"
 
 #include <fmt/format.h>
 
@@ -38,13 +39,36 @@ std::vector<NodeId> nodes_among(std::span<const FaultArgument> arguments) {
 }
 
 std::string struck_node_name(NodeId node, const std::vector<std::string>& names) {
-    if (node == no_node) return "others";
+    if (node == no_node) return other_nodes_word;
     const auto index = static_cast<std::size_t>(node.value()) - 1;
     return index < names.size() ? names[index] : fmt::format("node-{}", node);
 }
 
 std::string whole_milliseconds(Duration time) {
     return fmt::format("{}ms", time.milliseconds());
+}
+
+// Returns what follows the first word of a fault, with a leading space.
+std::string arguments_text(const FaultKind& kind,
+                           std::span<const std::string> nodes,
+                           std::span<const FaultArgument> values,
+                           std::string (*time_text)(Duration)) {
+    std::string out;
+    if (kind.nodes != FaultNodes::none) out += " " + nodes[0];
+    if (kind.has_two_nodes()) out += (kind.nodes == FaultNodes::link ? " | " : " -> ") + nodes[1];
+    for (std::size_t at = 0; at < values.size(); ++at) {
+        const FaultParameter& parameter = kind.parameters.at(at);
+        const std::string value =
+            std::visit(overloaded{[](std::monostate) { return std::string(); },
+                                  [&](Duration time) { return time_text(time); },
+                                  [](const CrashModel& model) { return text(model); },
+                                  [](const auto& plain) { return fmt::format("{}", plain); }},
+                       values[at]);
+        if (value.empty()) continue;
+        if (!parameter.keyword.empty()) out += fmt::format(" {}", parameter.keyword);
+        out += fmt::format(" {}{}{}", parameter.prefix, value, parameter.suffix);
+    }
+    return out;
 }
 
 }  // namespace
@@ -77,26 +101,10 @@ std::vector<NodeId> nodes_of(const Fault& fault) {
     return nodes_among(arguments_of(fault));
 }
 
-std::string arguments_text(const FaultKind& kind,
-                           std::span<const std::string> nodes,
-                           std::span<const FaultArgument> values,
-                           std::string (*time_text)(Duration)) {
-    std::string out;
-    if (kind.nodes != FaultNodes::none) out += " " + nodes[0];
-    if (kind.has_two_nodes()) out += (kind.nodes == FaultNodes::link ? " | " : " -> ") + nodes[1];
-    for (std::size_t at = 0; at < values.size(); ++at) {
-        const FaultParameter& parameter = kind.parameters.at(at);
-        const std::string value =
-            std::visit(overloaded{[](std::monostate) { return std::string(); },
-                                  [&](Duration time) { return time_text(time); },
-                                  [](const CrashModel& model) { return text(model); },
-                                  [](const auto& plain) { return fmt::format("{}", plain); }},
-                       values[at]);
-        if (value.empty()) continue;
-        if (!parameter.keyword.empty()) out += fmt::format(" {}", parameter.keyword);
-        out += fmt::format(" {}{}{}", parameter.prefix, value, parameter.suffix);
-    }
-    return out;
+std::string fault_step_text(const FaultKind& kind,
+                            std::span<const std::string> nodes,
+                            std::span<const FaultArgument> values) {
+    return std::string(kind.first_word()) + arguments_text(kind, nodes, values, duration_text);
 }
 
 trace::kinds::FaultInjected fault_event(const FaultKind& kind,

@@ -2,7 +2,8 @@
 
 // The catalogue of faults. One row of fault_table.cpp says all about a fault: how a scenario writes
 // it, what it needs, what carries it out and how it ends. The parser, the printer, the step runner,
-// chaos, `glasslog up --scenario` and docs/reference/faults.md derive from these rows.
+// chaos, `glasslog up --scenario`, the window's menu and docs/reference/faults.md derive from these
+// rows.
 
 #include "core/trace/kinds/scenario.hpp"
 #include "sim/faults/fault.hpp"
@@ -36,7 +37,10 @@ enum class FaultNodes : std::uint8_t {
     direction,  // half-open b1 -> p1
 };
 
-// Which of two nodes may be `others`, that is, all other nodes.
+// The word that stands for all other nodes.
+inline constexpr const char* other_nodes_word = "others";
+
+// Which of two nodes may be `others`.
 enum class OthersAllowed : std::uint8_t { never, second, either };
 
 // One argument after the nodes, such as "by 5ms" or "x10".
@@ -164,12 +168,11 @@ bool heals(const Fault& fault);
 // Returns the nodes that the fault names, at most two. no_node stands for all others.
 std::vector<NodeId> nodes_of(const Fault& fault);
 
-// Returns what follows the first word of a fault, with a leading space: " b1 | p1 by 5ms". `values`
-// belong to the parameters of the kind, and `time_text` writes a duration.
-std::string arguments_text(const FaultKind& kind,
-                           std::span<const std::string> nodes,
-                           std::span<const FaultArgument> values,
-                           std::string (*time_text)(Duration));
+// Returns the fault as a scenario writes it: "slow-link b1 | p1 by 5ms". `nodes` has at least as
+// many names as the kind needs, and `values` belong to its parameters.
+std::string fault_step_text(const FaultKind& kind,
+                            std::span<const std::string> nodes,
+                            std::span<const FaultArgument> values);
 
 // Returns the trace event for the beginning of a fault. `arguments` are its nodes and then the
 // values of its parameters, and names[i] is the name of node i + 1.

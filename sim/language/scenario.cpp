@@ -1,6 +1,7 @@
 #include "sim/language/scenario.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/member_parser.hpp"

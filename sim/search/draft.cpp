@@ -1,5 +1,6 @@
 #include "sim/search/draft.hpp"
 
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
 #include <fmt/format.h>

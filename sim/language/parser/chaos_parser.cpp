@@ -1,6 +1,7 @@
 #include "sim/language/parser/chaos_parser.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/parser/security_parser.hpp"
 

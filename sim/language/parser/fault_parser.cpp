@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/parse.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/security_parser.hpp"
 
 #include <fmt/format.h>
@@ -32,10 +33,10 @@ Read<const FaultKind*> take_link_sign(TokenReader& line, const FaultKind& named)
 
 Read<void> take_two_nodes(TokenReader& line, const Vocabulary& words, FaultStep& step) {
     Vocabulary choices = words;
-    if (step.kind->others == OthersAllowed::either) choices.nodes.emplace_back("others");
+    if (step.kind->others == OthersAllowed::either) choices.nodes.emplace_back(other_nodes_word);
     step.nodes.push_back(TRY(take_node(line, choices)));
     step.kind = TRY(take_link_sign(line, *step.kind));
-    if (step.kind->others == OthersAllowed::second) choices.nodes.emplace_back("others");
+    if (step.kind->others == OthersAllowed::second) choices.nodes.emplace_back(other_nodes_word);
     // A connection of a node to itself never fails.
     std::erase(choices.nodes, step.nodes.front());
     step.nodes.push_back(TRY(take_node(line, choices)));
@@ -160,8 +161,7 @@ std::vector<FaultArgument> values_in_chaos(const FaultKind& kind) {
 }
 
 std::string print_fault(const FaultStep& step) {
-    std::string out(step.kind->first_word());
-    out += arguments_text(*step.kind, step.nodes, step.values, duration_text);
+    std::string out = fault_step_text(*step.kind, step.nodes, step.values);
     if (step.lasting) out += " for " + duration_text(*step.lasting);
     if (!step.label.empty()) out += " as " + step.label;
     return out;

@@ -1,5 +1,6 @@
 #include "sim/language/parser/member_parser.hpp"
 
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 
 #include <fmt/format.h>

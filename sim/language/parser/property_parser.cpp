@@ -2,6 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/parser/security_parser.hpp"
 #include "sim/specification/catalogue.hpp"

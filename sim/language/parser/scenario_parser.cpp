@@ -4,6 +4,7 @@
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/base/text/phrase.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/changes.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/cluster_parser.hpp"

@@ -1,5 +1,7 @@
 #include "sim/language/parser/security_parser.hpp"
 
+#include "sim/faults/duration_text.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>

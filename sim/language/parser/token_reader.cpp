@@ -2,6 +2,7 @@
 
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 
 #include <fmt/format.h>
@@ -253,18 +254,6 @@ std::optional<Duration> to_duration(std::string_view text) {
         return Duration::nanoseconds(ns);
     }
     return std::nullopt;
-}
-
-std::string duration_text(Duration duration) {
-    const std::int64_t ns = duration.nanoseconds();
-    for (const std::string_view name : {"s", "ms", "us"}) {
-        for (const Unit& unit : units) {
-            if (unit.name == name && ns % unit.nanoseconds == 0) {
-                return fmt::format("{}{}", ns / unit.nanoseconds, name);
-            }
-        }
-    }
-    return fmt::format("{}ns", ns);
 }
 
 std::optional<std::int64_t> to_thousandths(std::string_view text) {

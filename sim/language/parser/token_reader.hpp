@@ -108,6 +108,5 @@ std::optional<std::int64_t> to_thousandths(std::string_view text);
 std::string thousandths_text(std::int64_t thousandths);
 
 // "1.5s": the shortest text that to_duration() reads as the same.
-std::string duration_text(Duration duration);
 
 }  // namespace glasslog::sim

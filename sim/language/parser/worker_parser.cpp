@@ -1,5 +1,6 @@
 #include "sim/language/parser/worker_parser.hpp"
 
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <fmt/format.h>

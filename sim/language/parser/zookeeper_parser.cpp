@@ -1,6 +1,7 @@
 #include "sim/language/parser/zookeeper_parser.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "sim/faults/duration_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
