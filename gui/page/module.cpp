@@ -54,10 +54,18 @@ void reply(std::string_view text) {
     send_reply(text.data(), text.size());
 }
 
+// The page has little room for an error, so a long list of expected words is left out. Beside a
+// hint, which usually names the word that was meant, the list must be shorter still.
+InputError shortened(InputError error) {
+    const std::size_t expected_size_max = error.hint.empty() ? 120 : 40;
+    if (error.expected.size() > expected_size_max) error.expected.clear();
+    return error;
+}
+
 // The reply is the error; empty if the scenario is valid.
 std::optional<sim::Scenario> parse(std::string_view text) {
     auto scenario = sim::parse_scenario(text, "scenario");
-    reply(scenario ? "" : scenario.error().text());
+    reply(scenario ? "" : shortened(scenario.error()).text());
     return scenario ? std::optional(std::move(*scenario)) : std::nullopt;
 }
 
@@ -196,7 +204,7 @@ extern "C" {
 // scenario is valid.
 [[clang::export_name("find_error")]] std::int32_t find_error(const char* text, std::size_t size) {
     const auto scenario = sim::parse_scenario({text, size}, "scenario");
-    reply(scenario ? "" : scenario.error().message());
+    reply(scenario ? "" : shortened(scenario.error()).message());
     return scenario ? 0 : scenario.error().line;
 }
 

@@ -51,9 +51,6 @@ export function fill(container, inputs, build) {
     return true;
 }
 
-// The error of a scenario, without its long list of expected words if it has a suggestion or no room.
-export const shortError = (error) => error.replace(/; expected (?:.*(?=; did you mean)|[^;]{120,})/, "");
-
 // Assigns only a new value, because each assignment makes the browser lay out the page again.
 export function set(element, property, value) {
     if (element[property] !== value) element[property] = value;

@@ -1,6 +1,6 @@
 // The text of the scenario, and beside it the settings of the sandbox.
 
-import { button, el, fill, set, shortError, plural, tr } from "./dom.js";
+import { button, el, fill, set, plural, tr } from "./dom.js";
 import { expand, shorten } from "./library.js";
 import { isSandbox, settings, withChaos } from "./sandbox.js";
 import { Search, otherSeeds } from "./search.js";
@@ -60,7 +60,7 @@ export class Editor {
         const progress = this.#search ? plural("%2 of %3 seeds tried, %1 fails", "%2 of %3 seeds tried, %1 fail",
             this.#search.failures.length, this.#search.tried, this.#search.count) : this.#found;
         fill(this.error, [line, error, progress], () => error
-            ? button("error", tr("Line %1: %2", line, shortError(error)), () => this.#goTo(line), { class: "bad" })
+            ? button("error", tr("Line %1: %2", line, error), () => this.#goTo(line), { class: "bad" })
             : progress && el("p", {}, progress));
         this.#showSettings(text);
         this.#showButtons(text, error === "");

@@ -3,7 +3,7 @@
 import { Card } from "./card.js";
 import { Classroom, isInClass } from "./classroom.js";
 import { showLibrary, showShare } from "./dialogs.js";
-import { button, el, fill, language, set, shortError, tr } from "./dom.js";
+import { button, el, fill, language, set, tr } from "./dom.js";
 import { Editor, textLengthMax } from "./editor.js";
 import { baseOf, entries, entryOf, expand, nextOf, sandbox, textOf, twinOf } from "./library.js";
 import { compile } from "./module.js";
@@ -56,7 +56,7 @@ class App {
         if (text.length > textLengthMax) return tr("The text is too long.");
         if (baseOf(text) && !entryOf(text)) return tr("This page does not have the lesson %1.", baseOf(text));
         const error = this.page.check(expand(text));
-        if (error) return shortError(error);
+        if (error) return error;
         this.page.command(`open\n${text}`);
         this.#begin(null);
         return "";
