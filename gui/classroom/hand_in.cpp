@@ -42,11 +42,12 @@ bool may_follow(const SharedRun& run, const std::vector<Act>& before, const Act&
     if (!act.label.empty())
         return act.label.starts_with('f') && is_number(act.label.substr(1)) &&
                is_lasting(act.step) && is_fault_step(run, act.step);
-    if (act.step.starts_with("heal ")) return has_label(act.step.substr(5));
-    return is_fault_step(run, act.step) || run.settings.contains(act.step);
+    return has_label(act.healed_label()) || is_fault_step(run, act.step) ||
+           run.settings.contains(act.step);
 }
 
-// Reads a line such as "branch at 3201ms crash b1".
+// Reads a line such as "branch at 3201ms crash b1". It comes from a phone that we do not trust, so
+// unlike origin_of() this accepts only the form that scenario_text() writes.
 std::optional<Act> act_in(const std::string& line) {
     const std::vector<std::string> words = split(line, ' ');
     if (words.size() < 4 || words[0] != "branch" || words[1] != "at") return std::nullopt;

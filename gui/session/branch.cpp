@@ -1,6 +1,6 @@
 #include "gui/session/branch.hpp"
 
-#include "gui/model/text/sentences.hpp"
+#include "gui/model/text/language.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -13,59 +13,7 @@ using Steady = std::chrono::steady_clock;
 
 constexpr std::size_t chunk_events = 500;  // appended between two looks at the clock
 
-// The scenario of a trace, with the seed of its run instead of the default one.
-std::string scenario_of(const trace::TraceHeader& header) {
-    std::string text = header.configuration;
-    const std::size_t seed = text.find(" seed ", text.find("\nmodel "));
-    if (seed == text.npos) return text;
-    return text.replace(seed, text.find('\n', seed) - seed, fmt::format(" seed {}", header.seed));
-}
-
 }  // namespace
-
-Origin origin_of(const std::string& scenario) {
-    Origin origin;
-    for (std::string_view rest = scenario; !rest.empty();) {
-        const std::string line(rest.substr(0, rest.find('\n')));
-        rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-        const std::string code =
-            line.find('"') == line.npos ? line.substr(0, line.find('#')) : line;
-        const std::vector<std::string> words = split(code, ' ');
-        const auto time =
-            words.size() > 3 && words[0] == "branch" ? parse_time(words[2]) : std::nullopt;
-        if (!time || time->nanoseconds() % 1'000'000 != 0) {
-            origin.scenario += line + "\n";
-            continue;
-        }
-        const std::size_t step = code.find(words[2]) + words[2].size() + 1;
-        origin.acts.push_back(
-            act_of(*time, code.substr(step, code.find_last_not_of(' ') + 1 - step)));
-    }
-    std::ranges::stable_sort(origin.acts, {}, &Act::time);
-    return origin;
-}
-
-Act act_of(Instant time, const std::string& step) {
-    const std::vector<std::string> words = split(step, ' ');
-    if (words.size() < 3 || words[words.size() - 2] != "as" || step.ends_with('"'))
-        return {time, step, {}};
-    return {time, step.substr(0, step.rfind(" as ")), words.back()};
-}
-
-std::string scenario_text(const Origin& origin) {
-    std::string text = origin.scenario;
-    for (const Act& act : origin.acts) {
-        text += fmt::format("branch   at {}ms {}", (act.time - Instant()).milliseconds(), act.step);
-        text += act.label.empty() ? "\n" : " as " + act.label + "\n";
-    }
-    return text;
-}
-
-std::string with_change(const std::string& scenario, const std::string& change) {
-    std::vector<std::string> lines = split(scenario, '\n');
-    std::erase_if(lines, [](const std::string& line) { return line.starts_with("change "); });
-    return join(lines, "\n") + "\nchange " + change + "\n";
-}
 
 bool Branch::take_batch() {
     Batch batch = source_->take();
@@ -74,7 +22,7 @@ bool Branch::take_batch() {
     if (batch.header && !run_.header()) {
         run_.set_header(*batch.header);
         if (run_.is_simulation() && origin_.scenario.empty())
-            origin_ = origin_of(scenario_of(*batch.header));
+            origin_ = origin_of(with_seed(batch.header->configuration, batch.header->seed));
     }
     const bool is_over = is_live_ && !waiting_.empty();  // a cluster can be reached again
     if (!batch.problem.empty() || is_over) problem_ = tr_both(batch.problem.c_str());

@@ -4,6 +4,7 @@
 // the simulator runs from the start (docs/contributing/decisions/0015-branches-run-again.md).
 
 #include "gui/model/run.hpp"
+#include "gui/session/origin.hpp"
 #include "gui/session/source.hpp"
 
 #include <chrono>
@@ -13,35 +14,6 @@
 #include <vector>
 
 namespace glasslog::gui {
-
-// One step of the scenario language that a user has added. label: of a fault that can be healed.
-struct Act {
-    Instant time;
-    std::string step;
-    std::string label;
-};
-
-// `step` may end with "as LABEL".
-Act act_of(Instant time, const std::string& step);
-
-// How a branch was made. A run that was opened has no parent. from: the time of the first act that
-// the parent does not have. continues: it replaces its parent on the timeline.
-struct Origin {
-    std::optional<std::size_t> parent;
-    Instant from;
-    std::string scenario;  // without the acts
-    std::vector<Act> acts;
-    bool continues = false;
-};
-
-// The `branch` lines of a scenario become its acts.
-Origin origin_of(const std::string& scenario);
-
-// The scenario with a `branch` line for each act.
-std::string scenario_text(const Origin& origin);
-
-// The scenario with this `change` line instead of its own. change: "p1 acks=all".
-std::string with_change(const std::string& scenario, const std::string& change);
 
 // Receives the events of one source into a Run.
 class Branch {

@@ -147,8 +147,8 @@ std::string Session::act_refusal() const {
 std::vector<std::string> Session::heal_steps() const {
     std::vector<std::string> steps;
     for (const Act& act : past().acts) {
-        if (!act.label.empty()) steps.push_back("heal " + act.label);
-        if (act.step.starts_with("heal ")) std::erase(steps, act.step);
+        if (!act.label.empty()) steps.push_back(heal_step(act.label));
+        if (!act.healed_label().empty()) std::erase(steps, act.step);
     }
     return steps;
 }
