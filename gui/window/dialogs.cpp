@@ -292,12 +292,13 @@ void ask_what_to_export(MainWindow& window) {
                               tr("Hand-out with a page of answers (*.pdf)"),
                               tr("Trace since the mark, or around now (*.trace)"),
                               tr("Folder of frames since the mark, or around now (*)")};
+    const QStringList suffixes{"png", "svg", "pdf", "trace", ""};  // one for each filter
     QFileDialog* const dialog = file_dialog(window, filters);
     dialog->setAcceptMode(QFileDialog::AcceptSave);
-    dialog->setDefaultSuffix("png");
+    dialog->setDefaultSuffix(suffixes.front());
     dialog->selectFile(base_name(window));
-    QObject::connect(dialog, &QFileDialog::filterSelected, dialog, [dialog](const QString& filter) {
-        dialog->setDefaultSuffix(filter.section("(*.", 1).remove(')'));
+    QObject::connect(dialog, &QFileDialog::filterSelected, dialog, [=](const QString& filter) {
+        dialog->setDefaultSuffix(suffixes.value(filters.indexOf(filter)));
     });
     open_dialog(window, dialog, tr("Export"), [&window, dialog] {
         const bool is_folder = dialog->defaultSuffix().isEmpty();

@@ -176,9 +176,13 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
     return SentenceWriter(kind, names, tr).fill(pattern);
 }
 
-std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
+std::string event_text(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
     const std::string node = event.node == no_node ? "" : names.node_name(event.node) + ": ";
-    return short_time_text(event.time) + "  " + node + sentence(event, names, tr);
+    return node + sentence(event, names, tr);
+}
+
+std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
+    return short_time_text(event.time) + "  " + event_text(event, names, tr);
 }
 
 }  // namespace glasslog::gui

@@ -11,6 +11,9 @@ namespace glasslog::gui {
 // gives the bytes of a kind that this build does not have.
 std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr = {});
 
+// Returns the sentence after the name of its node: "b1: orders-0 appends 0 to 2".
+std::string event_text(const trace::Event& event, const trace::Snapshot& names, Translator tr);
+
 // Returns a line such as "1.250 s  b1: orders-0 appends 0 to 2".
 std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr);
 

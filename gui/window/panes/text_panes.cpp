@@ -130,11 +130,10 @@ QString InspectorPane::causes_html(trace::EventId id) {
     if (causes_.size() == 1) html += "<br>" + tr("No cause was recorded.");
     for (const trace::EventId cause : causes_) {
         const trace::Event& event = timeline.events()[*timeline.find(cause)];
-        const QString line = escaped(event_line(event, session.run().all(), session.tr));
         html += QStringLiteral("<br><a href='go:%1'>%2</a> ")
                     .arg(cause.value())
-                    .arg(line.section("  ", 0, 0));
-        html += line.section("  ", 1);
+                    .arg(escaped(short_time_text(event.time)));
+        html += escaped(event_text(event, session.run().all(), session.tr));
     }
     return html + "</p>";
 }
