@@ -17,6 +17,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,9 +47,16 @@ struct QuorumFlags {
     std::vector<std::string> endpoints;
 };
 
+enum class QuorumCommand : std::uint8_t { describe, add, remove, unregister, upgrade };
+
+std::string full_name(QuorumCommand command) {
+    constexpr std::array words{"describe", "add", "remove", "unregister", "upgrade"};
+    return fmt::format("quorum {}", words.at(static_cast<std::size_t>(command)));
+}
+
 // What was requested, for error messages.
 struct Asked {
-    std::string command;
+    QuorumCommand command = QuorumCommand::describe;
     bool is_change = false;
     bool is_by_brokers = true;
     std::string endpoints;
@@ -61,9 +70,9 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
                "caught up, or a majority of the voters is down. Check with glasslog quorum "
                "describe --replication, then try again";
     }
-    if (asked.is_change && asked.command == "quorum unregister")
+    if (asked.is_change && asked.command == QuorumCommand::unregister)
         return "the leader did not confirm the change in time, but it may have been made";
-    if (asked.is_change && asked.command == "quorum upgrade") {
+    if (asked.is_change && asked.command == QuorumCommand::upgrade) {
         return "the leader did not confirm the upgrade in time, but it may have been made: check "
                "with glasslog quorum upgrade --dry-run. A majority of the voters must be running";
     }
@@ -82,9 +91,9 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
 }
 
 std::string advice_on_invalid(const Asked& asked) {
-    if (asked.command == "quorum unregister")
+    if (asked.command == QuorumCommand::unregister)
         return "first remove it with glasslog quorum remove ID, and stop it";
-    if (asked.command == "quorum remove")
+    if (asked.command == QuorumCommand::remove)
         return "the last voter cannot be removed: add another one first, with glasslog quorum add";
     return "a voter needs an id from 0 on, a directory id, the endpoint of a controller (not the "
            "port for clients), and support for the kraft.version of the quorum";
@@ -101,9 +110,9 @@ std::string advice(const client::ClientError& error, const Asked& asked) {
     if (error.code == WireError::not_leader_or_follower || error.code == WireError::not_controller)
         return "the quorum has no leader: is a majority of the voters running?";
     if (error.code == WireError::unsupported_version) {
-        if (asked.command == "quorum describe")
+        if (asked.command == QuorumCommand::describe)
             return "a cluster in ZooKeeper mode has no quorum; try: glasslog zk get /controller";
-        if (asked.command == "quorum unregister")
+        if (asked.command == QuorumCommand::unregister)
             return "upgrade the cluster with: glasslog quorum upgrade --release-version 4.4";
         return "adding and removing voters needs kraft.version 1; a quorum that uses "
                "controller.quorum.voters has version 0; upgrade it with: glasslog quorum upgrade";
@@ -123,7 +132,7 @@ std::string advice(const client::ClientError& error, const Asked& asked) {
 
 ExitCode refuse(const client::ClientError& error, const Asked& asked) {
     if (error.cause == client::Cause::closed) return ExitCode::interrupted;
-    fmt::print(stderr, "glasslog {}: {}\n", asked.command, error.text());
+    fmt::print(stderr, "glasslog {}: {}\n", full_name(asked.command), error.text());
     const std::string hint = advice(error, asked);
     if (!hint.empty()) fmt::print(stderr, "  {}\n", hint);
     return ExitCode::failed;
@@ -131,7 +140,7 @@ ExitCode refuse(const client::ClientError& error, const Asked& asked) {
 
 // Connects to the brokers or controllers, and runs `work`.
 template <typename Work>
-ExitCode with_quorum(const std::string& command, const QuorumFlags& flags, Work work) {
+ExitCode with_quorum(QuorumCommand command, const QuorumFlags& flags, Work work) {
     const bool is_by_brokers = flags.controllers.empty();
     ClientFlags client_flags = flags.client;
     if (!is_by_brokers) client_flags.bootstrap = flags.controllers;
@@ -139,7 +148,7 @@ ExitCode with_quorum(const std::string& command, const QuorumFlags& flags, Work 
     if (!config) {
         InputError error = config.error();
         if (!is_by_brokers) error.where = "--bootstrap-controller";
-        return complain(command, error);
+        return complain(full_name(command), error);
     }
     Session session(*config);
     QuorumAdmin admin(
@@ -184,7 +193,7 @@ ExitCode describe(const QuorumFlags& flags) {
         }
         return {};
     };
-    return with_quorum("quorum describe", flags, work);
+    return with_quorum(QuorumCommand::describe, flags, work);
 }
 
 // --- add ----------------------------------------------------------------------------------------
@@ -286,7 +295,7 @@ ExitCode add(const QuorumFlags& flags) {
     using Done = Expected<void, client::ClientError>;
     const auto voter =
         flags.config_file.empty() ? voter_from_flags(flags) : voter_from_config(flags.config_file);
-    if (!voter) return complain("quorum add", voter.error());
+    if (!voter) return complain(full_name(QuorumCommand::add), voter.error());
     if (flags.is_rehearsal) {
         const Json json = change_json("would-add", voter->id, voter->directory_id);
         fmt::print("{}\n", flags.is_json ? to_line(json) : "would add " + text_of(*voter));
@@ -311,7 +320,7 @@ ExitCode add(const QuorumFlags& flags) {
         fmt::print("{}\n", flags.is_json ? to_line(json) : "added " + text_of(*voter));
         return {};
     };
-    return with_quorum("quorum add", flags, work);
+    return with_quorum(QuorumCommand::add, flags, work);
 }
 
 // --- remove -------------------------------------------------------------------------------------
@@ -328,7 +337,7 @@ ExitCode remove(const QuorumFlags& flags) {
     std::optional<Uuid> given;
     if (!flags.directory_id.empty()) {
         const auto parsed = parse_directory_id(flags.directory_id);
-        if (!parsed) return complain("quorum remove", parsed.error());
+        if (!parsed) return complain(full_name(QuorumCommand::remove), parsed.error());
         given = *parsed;
     }
     const NodeId id(*flags.node);
@@ -355,7 +364,7 @@ ExitCode remove(const QuorumFlags& flags) {
         fmt::print("{}\n", flags.is_json ? to_line(change_json("removed", id, directory)) : words);
         return {};
     };
-    return with_quorum("quorum remove", flags, work);
+    return with_quorum(QuorumCommand::remove, flags, work);
 }
 
 ExitCode unregister(const QuorumFlags& flags) {
@@ -379,7 +388,7 @@ ExitCode unregister(const QuorumFlags& flags) {
         fmt::print("{}\n", flags.is_json ? to_line(json) : words);
         return {};
     };
-    return with_quorum("quorum unregister", flags, work);
+    return with_quorum(QuorumCommand::unregister, flags, work);
 }
 
 // --- upgrade ------------------------------------------------------------------------------------
@@ -395,7 +404,7 @@ ExitCode upgrade_release(const QuorumFlags& flags) {
     using Done = Expected<void, client::ClientError>;
     const metadata::Release* const release = metadata::find_release(flags.release);
     if (release == nullptr) {
-        return complain("quorum upgrade",
+        return complain(full_name(QuorumCommand::upgrade),
                         InputError{"--release-version",
                                    fmt::format("unknown release '{}'", flags.release),
                                    fmt::format("one up to {}", metadata::releases().back().name),
@@ -417,7 +426,7 @@ ExitCode upgrade_release(const QuorumFlags& flags) {
         fmt::print("{}\n", flags.is_json ? to_line(json) : words);
         return {};
     };
-    return with_quorum("quorum upgrade", flags, work);
+    return with_quorum(QuorumCommand::upgrade, flags, work);
 }
 
 ExitCode upgrade(const QuorumFlags& flags) {
@@ -439,7 +448,7 @@ ExitCode upgrade(const QuorumFlags& flags) {
         fmt::print("{}\n", flags.is_json ? to_line(json) : words);
         return {};
     };
-    return with_quorum("quorum upgrade", flags, work);
+    return with_quorum(QuorumCommand::upgrade, flags, work);
 }
 
 // --- command line -------------------------------------------------------------------------------

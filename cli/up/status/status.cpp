@@ -60,8 +60,7 @@ std::string zxid_text(std::int64_t zxid) {
 }
 
 bool has_brokers(const ClusterRows& rows) {
-    return std::ranges::any_of(rows.nodes,
-                               [](const NodeRow& row) { return row.roles.starts_with("broker"); });
+    return std::ranges::any_of(rows.nodes, &NodeRow::is_broker);
 }
 
 // "-" for an unknown number.
@@ -200,6 +199,7 @@ ClusterRows fold_rows(const ClusterPlan& plan,
         NodeRow row{.id = node.id,
                     .pid = facts[i].pid,
                     .roles = node.roles(),
+                    .is_broker = node.broker.has_value(),
                     .state = state_of(facts[i]),
                     .ending = facts[i].ending};
         if (view != nullptr) add_view(*view, row);

@@ -51,6 +51,7 @@ struct NodeRow {
     NodeId id = no_node;
     int pid = -1;
     std::string roles;
+    bool is_broker = false;
     NodeState state = NodeState::down;
     QuorumRole role = QuorumRole::unknown;
     Offset log_end = no_offset;
