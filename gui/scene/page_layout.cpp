@@ -117,7 +117,8 @@ void Handout::add_question(const Stop& stop, const Stop* reveal) {
     y = page.paragraph(column_at(page, y), tr_(stop.text), task_letters) + 4;
     y = page.paragraph(column_at(page, y), task + tr_(question.text), question_letters) + 4;
     for (std::size_t i = 0; i < question.choices.size(); ++i) {
-        const Box half = column_at(page, y + 22 * double(i / 2));
+        const std::size_t row = i / 2;
+        const Box half = column_at(page, y + 22 * double(row));
         const std::string text = "☐ " + choice_letter(i) + "  " + tr_(question.choices[i]);
         const Point at(half.x + half.width / 2 * double(i % 2), half.y + 10);
         page.text_at(at, text, task_letters.fitted(text, half.width / 2 - 8));

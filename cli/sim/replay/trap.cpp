@@ -83,6 +83,7 @@ void hide_clocks() {
         std::size_t dash = 0;
         const std::uintptr_t begin = std::stoull(line, &dash, 16);
         const std::uintptr_t end = std::stoull(line.substr(dash + 1), nullptr, 16);
+        // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel gives the address as text.
         mprotect(reinterpret_cast<void*>(begin), end - begin, PROT_READ);
     }
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);

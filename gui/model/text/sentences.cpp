@@ -151,7 +151,7 @@ std::optional<Instant> parse_time(std::string_view text) {
     if (!number || unit == std::end(units)) return std::nullopt;
     const double time = double(*number) * unit->second / std::pow(10, double(digits.size() - dot));
     if (time >= 1e18) return std::nullopt;
-    return Instant::from_nanoseconds(std::int64_t(time + 0.5));
+    return Instant::from_nanoseconds(std::llround(time));
 }
 
 bool is_message(const trace::Event& event) {

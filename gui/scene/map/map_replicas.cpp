@@ -52,7 +52,8 @@ double draw_squares(Scene& scene, const View& view, const Replicas& logs, Box bo
     const auto columns = std::max<std::size_t>(1, std::size_t(box.width / step));
     for (std::size_t i = 0; i < logs.size(); ++i) {
         const ReplicaPicture& log = *logs[i];
-        const Point at = box.top_left() + Point(double(i % columns), double(i / columns)) * step;
+        const std::size_t row = i / columns;
+        const Point at = box.top_left() + Point(double(i % columns), double(row)) * step;
         const Box square{at.x, at.y, step * 0.76, step * 0.76};
         const std::string id = log_id(log.name);
         if (view.selected == id) scene.rectangle(square.grown(3), Look::solid(Color::ring, 2));
