@@ -111,8 +111,7 @@ std::string fault_syntax(const FaultKind& kind) {
     const char* const first = kind.nodes == sim::FaultNodes::server ? "SERVER" : "NODE";
     const std::string nodes[]{kind.others == sim::OthersAllowed::either ? "PEER" : first,
                               kind.others == sim::OthersAllowed::never ? "NODE" : "PEER"};
-    std::string out(kind.first_word());
-    out += sim::arguments_text(kind, nodes, {}, sim::duration_text);
+    std::string out = sim::fault_step_text(kind, nodes, {});
     for (const sim::FaultParameter& parameter : kind.parameters) {
         if (parameter.type == sim::FaultParameter::Type::absent) break;
         const std::string words = fmt::format("{}{}{}{}{}",

@@ -151,6 +151,7 @@ TEST(RowsTest, FindsAnUpwardInclude) {
     EXPECT_FALSE(may_include("sim/language/x.cpp", "sim/run/run.hpp"));
     EXPECT_FALSE(may_include("sim/run/x.cpp", "core/os/process.hpp"));
     EXPECT_FALSE(may_include("gui/window/x.cpp", "sim/run/run.hpp"));
+    EXPECT_FALSE(may_include("gui/window/x.cpp", "sim/world/world.hpp"));
     EXPECT_FALSE(may_include("core/unlisted/x.cpp", "core/base/bytes.hpp"));
 }
 

@@ -107,6 +107,4 @@ std::optional<std::int64_t> to_thousandths(std::string_view text);
 // The shortest text that to_thousandths() reads as the same.
 std::string thousandths_text(std::int64_t thousandths);
 
-// "1.5s": the shortest text that to_duration() reads as the same.
-
 }  // namespace glasslog::sim
