@@ -29,6 +29,12 @@ die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
 
 pause() { read -rt "$1" <> <(:) || true; }
 
+# json_value KEY JSON: the first value of this key, which is a number, a list of numbers or a plain string.
+json_value() {
+    local pattern="\"$1\":(\"([^\"]*)\"|\\[([0-9,]*)]|(-?[0-9]+))"
+    [[ $2 =~ $pattern ]] && echo "${BASH_REMATCH[2]}${BASH_REMATCH[3]}${BASH_REMATCH[4]}"
+}
+
 # wait_for SECONDS WHAT COMMAND…: until the command succeeds.
 wait_for() {
     local limit=$((SECONDS + $1)) what=$2
@@ -41,13 +47,14 @@ wait_for() {
 
 search() {
     say "1/4 the simulator tests the broker's replication, and finds a mistake that we plant in it: 5 s"
-    local report mistake=hw-truncation-loss
+    local report failure mistake=hw-truncation-loss
     note "Brokers crash, lose power and miss messages at random, while clients write."
     report=$("$ours" sim direct partitions --seeds 1..100) || die "a property is violated: $report"
     good "${report%%$'\n'*}"
     note "Now a restarted replica cuts its log at its high watermark, as in Kafka 0.10."
-    report=$("$ours" sim direct partitions --seeds 1..100 --mistake $mistake) && die "the mistake was not found"
-    grep -m 1 '^  seed [0-9]*: ' <<<"$report" | sed 's/^/ /' || die "the search failed: $report"
+    report=$("$ours" sim direct partitions --seeds 1..100 --mistake $mistake --json) && die "the mistake was not found"
+    failure=$(grep -m 1 '"code":1,' <<<"$report") || die "the search failed: $report"
+    note "seed $(json_value seed "$failure"): $(json_value verdict "$failure")"
     note "glasslog sim direct partitions --seed N --mistake $mistake --shrink prints the few steps that it needs."
 }
 
@@ -88,28 +95,33 @@ find_ports() {
 
 is_running() {
     kill -0 "$cluster_pid" 2>/dev/null || die "the cluster stopped: $(tail -n 3 "$out/up.log")"
-    grep -qs 'is running$' "$out/up.log"  # The file may not exist yet.
+    grep -qs '"event":"ready"' "$out/up.log"  # The file may not exist yet.
 }
 
 start_cluster() {
     find_ports
     bootstrap=127.0.0.1:$port,127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2))
-    "$ours" up --nodes 3 --data "$out/cluster" --port "$port" >"$out/up.log" 2>&1 &
+    "$ours" up --nodes 3 --data "$out/cluster" --port "$port" --json >"$out/up.log" 2>&1 &
     cluster_pid=$!
     wait_for 90 "the cluster did not start" is_running
 }
 
-# "partition 0  leader 3  epoch 0  replicas 3,2,1  isr 3,2,1"
-partition() {
-    "$ours" topic describe orders --bootstrap-server "$bootstrap" 2>/dev/null |
-        awk '$1 == "0" { print "partition 0  leader " $2 "  epoch " $3 "  replicas " $4 "  isr " $5 }'
+# partition_value KEY: one fact about the only partition.
+partition_value() {
+    json_value "$1" "$("$ours" topic describe orders --json --bootstrap-server "$bootstrap" 2>/dev/null | tr -d ' \n')"
 }
 
-leader() { partition | sed 's/.*leader \([-0-9]*\).*/\1/'; }
+leader() { partition_value leader; }
+
+# "partition 0  leader 3  epoch 0  replicas 3,2,1  isr 3,2,1"
+partition() {
+    echo "partition 0  leader $(leader)  epoch $(partition_value leader_epoch)" \
+        " replicas $(partition_value replicas)  isr $(partition_value isr)"
+}
 
 has_other_leader() { [[ "$(leader)" =~ ^[1-9]$ && "$(leader)" != "$killed" ]]; }
 
-are_all_in_sync() { partition | grep -q 'isr [0-9],[0-9],[0-9]$'; }
+are_all_in_sync() { [[ "$(partition_value isr)" == ?,?,? ]]; }
 
 # Writes the records in batches, so that the leader dies between them.
 feed() {
