@@ -137,5 +137,19 @@ TEST(ConditionCatalogueTest, AFailedExpectationSaysWhatItMeans) {
               "expected acked(p1) > 3, but the left side was 3 and the right side 3");
 }
 
+std::string summary_of_failure(const std::string& lines) {
+    std::vector<trace::kinds::Verdict> verdicts;
+    run_scenario(*parse_scenario(lines + "end at 1s\n", "x"), 1, collecting(verdicts));
+    return Phrase::unpack(verdicts.at(0).summary).text();
+}
+
+TEST(ConditionCatalogueTest, AFailedConditionClaimsNothingThatHasNotHappened) {
+    EXPECT_EQ(summary_of_failure("cluster ensemble 1\nload r resource unfenced\n"
+                                 "expect tokens-stale(r) == 1\n"),
+              "expected tokens-stale(r) == 1, but the left side was 0 and the right side 1");
+    EXPECT_EQ(summary_of_failure("cluster brokers b1\ntopic t\nat 0s check leader(t-0) != none\n"),
+              "expected leader(t-0) != none, but the left side was -1 and the right side -1");
+}
+
 }  // namespace
 }  // namespace glasslog::sim
