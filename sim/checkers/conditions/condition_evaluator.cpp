@@ -40,7 +40,13 @@ bool compare(std::int64_t left, Relation relation, std::int64_t right) {
     return false;
 }
 
-bool applies_to(const FalseMeaning& meaning, const Comparison& comparison) {
+// The meaning of a function that yields a node assumes that there is one: a partition without a
+// leader has not kept its leader.
+bool meaning_applies(const ConditionRow& row,
+                     const Comparison& comparison,
+                     std::optional<std::int64_t> left) {
+    if (row.function.yields == Yields::node && left == no_node.value()) return false;
+    const FalseMeaning& meaning = row.if_false;
     if (meaning.pattern == nullptr || meaning.relation != comparison.relation) return false;
     const auto* const number = std::get_if<Number>(&comparison.right);
     return !meaning.right || (number != nullptr && number->value == *meaning.right);
@@ -56,15 +62,15 @@ trace::kinds::Affected affected_by(const Call& call) {
 }
 
 // Completes a mismatch whose comparison and values are set.
-void interpret(Mismatch& mismatch, const Comparison& comparison) {
+void interpret(Mismatch& mismatch, const Comparison& comparison, std::optional<std::int64_t> left) {
     const auto* const call = std::get_if<Call>(&comparison.left);
-    const FalseMeaning known =
-        call == nullptr ? FalseMeaning{} : find_condition_row(call->function)->if_false;
+    const ConditionRow* const row = call == nullptr ? nullptr : find_condition_row(call->function);
     if (call != nullptr) mismatch.affected = affected_by(*call);
     if (!comparison.set.empty()) {
         mismatch.meaning =
             phrase("expected %1, but the left side was %2", mismatch.comparison, mismatch.found);
-    } else if (applies_to(known, comparison)) {
+    } else if (row != nullptr && meaning_applies(*row, comparison, left)) {
+        const FalseMeaning& known = row->if_false;
         mismatch.meaning = {known.pattern, {call->argument, mismatch.found, mismatch.wanted}};
         mismatch.is_damage = known.is_damage;
     } else {
@@ -325,7 +331,7 @@ std::optional<Mismatch> ConditionEvaluator::mismatch(
         first.comparison = print({comparison});
         first.found = text_of(comparison.left);
         if (comparison.set.empty()) first.wanted = text_of(comparison.right);
-        interpret(first, comparison);
+        interpret(first, comparison, value(comparison.left, bound));
         return first;
     }
     return std::nullopt;

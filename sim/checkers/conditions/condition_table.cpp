@@ -470,7 +470,7 @@ constexpr ConditionRow rows[]{
     {{"tokens-stale", Subject::zookeeper_client},
      "The commands that it has accepted although it had seen a higher token.",
      [](Asked c) -> Answer { return session_of(c).stale_count; },
-     {tr_later("a broker has obeyed an old controller")}},
+     {tr_later("a broker has obeyed an old controller"), Relation::equal, 0}},
 
     {{"exists", Subject::znode},
      "1 if the newest tree of any server has the znode, and else 0.",
