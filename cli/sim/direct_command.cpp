@@ -169,6 +169,10 @@ ExitCode explore_seed(const direct::ExploreOptions& options, const DirectFlags& 
 
 template <direct::Model M>
 ExitCode explore_seeds(const direct::ExploreOptions& options, const DirectFlags& flags) {
+    if (flags.is_shrunk || flags.is_traced) {
+        return complain(direct_path<M>(),
+                        "--shrink and --trace need one run; add --seed N or --replay FILE");
+    }
     const auto seeds = parse_seeds(flags.seeds);
     if (!seeds) {
         return complain(direct_path<M>(),
@@ -240,15 +244,20 @@ void add_model_flags(CLI::App& command, DirectFlags& flags) {
     command.add_option("--jobs N", flags.jobs, "Parallel processes for --seeds")
         ->capture_default_str()
         ->check(CLI::Range(1, 256));
-    command.add_option("--mistake,--rule NAME",
-                       flags.mistakes,
-                       "Plant a known mistake, to see which property fails");
+    auto* const mistake = command.add_option("--mistake,--rule NAME",
+                                             flags.mistakes,
+                                             "Plant a known mistake, to see which property fails");
     command.add_flag("--list", flags.is_listed, "List the mistakes that --mistake accepts");
-    command.add_option("--watch PROPERTY", flags.watched, "Check only this property");
+    auto* const watch =
+        command.add_option("--watch PROPERTY", flags.watched, "Check only this property");
     command.add_option("--strategy NAME",
                        flags.strategy,
                        "Choose faults only by this strategy (default: all in turn)");
-    command.add_option("--replay FILE", flags.file, "Run the commands in FILE")->excludes(seed);
+    // A script has its own `mistake` and `watch` lines.
+    command.add_option("--replay FILE", flags.file, "Run the commands in FILE")
+        ->excludes(seed)
+        ->excludes(mistake)
+        ->excludes(watch);
     command.add_flag("--shrink",
                      flags.is_shrunk,
                      "Remove all commands that the violation does not need");
