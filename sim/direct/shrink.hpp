@@ -1,7 +1,8 @@
 #pragma once
 
-// Shortens a run that violates a property until it is one-minimal: without any single command, or
-// with one node less, the violation is gone (delta debugging; Zeller and Hildebrandt, 2002).
+// Shortens a run that violates a property until it is one-minimal: without any single command,
+// the violation is gone (delta debugging; Zeller and Hildebrandt, 2002). The model says which
+// numbers of the header, such as that of the brokers, are lowered as well.
 
 #include "sim/direct/script.hpp"
 #include "sim/world/drop_chunks.hpp"
