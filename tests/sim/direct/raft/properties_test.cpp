@@ -84,6 +84,18 @@ TEST(PropertiesTest, SomePlansHaveFewWritesOrLongSnapshots) {
     EXPECT_GT(longest, 50U);
 }
 
+// Without the fast election, followers wait for the fetch timeout, as in Kafka.
+TEST(PropertiesTest, AboutHalfOfThePlansTurnTheFastElectionOff) {
+    std::size_t slow = 0;
+    for (std::uint64_t seed = 1; seed <= 600; ++seed) {
+        const Plan plan = Model::plan({}, seed % std::size(Model::strategies), seed);
+        slow += plan.world.timing.fast_election_delay_max == Duration{} ? 1U : 0U;
+    }
+
+    EXPECT_GT(slow, 200U);
+    EXPECT_LT(slow, 400U);
+}
+
 // Node 3 is leader, removes itself and crashes. By its own uncommitted record it restarts as an
 // observer. It votes while a snapshot that replaces this record is being installed, and is a voter
 // again afterwards. Seed 159606.
