@@ -28,7 +28,7 @@ void plan_world(Plan& plan, Dice& dice, const direct::ExploreOptions& options) {
     }
     if (world.kraft_version == 0) world.spares = 0;
     const bool is_fast = dice.holds(1, 2);
-    if (is_fast) world.timing.fast_election_delay_max = Duration::milliseconds(50);
+    if (!is_fast) world.timing.fast_election_delay_max = Duration{};
     world.seed = plan.seed;
 }
 
