@@ -56,6 +56,9 @@ void Applier::schedule() {
     }));
 }
 
+// The listener hears that it has lost the leadership before it gets further records. Suppose that
+// its record at 9 was truncated, and the next leader has committed another there. A controller that
+// still believed itself active would see the commit pass 9, and report its own write as done.
 void Applier::advance() {
     notify_leadership_lost();
     if (applied_ < log_.log_start()) return load_snapshot();
@@ -71,7 +74,7 @@ void Applier::notify_leadership_lost() {
 
 // A new leader's listener must first receive all records of earlier epochs. Suppose that the last
 // leader has committed "create topic t", and the controller here began to decide before it had that
-// record: it would create t a second time.
+// record: it would create t a second time. The property `controller-exclusion` checks it.
 void Applier::notify_leadership() {
     if (notified_epoch_ || !leadership_ || applied_ <= leadership_->epoch_start) return;
     notified_epoch_ = leadership_->epoch;
@@ -103,6 +106,9 @@ void Applier::load_snapshot() {
     log_.snapshots().load(id, gate_.wrap(std::move(loaded)));
 }
 
+// The read ends at the high watermark. The next leader may replace any record above it, and a
+// listener cannot undo a record: a broker would keep a topic that the cluster never created. The
+// property `only-committed-visible` checks it.
 void Applier::read_committed() {
     const MetadataLog::Wanted wanted{applied_, committed_, apply_bytes_max};
     if (const auto cached = log_.read_cached(wanted)) return notify_batches(*cached);

@@ -161,7 +161,8 @@ void ReplicatedLog::Driver::close() {
 }
 
 // A failed sync is never retried. The kernel may have dropped the dirty pages and report success
-// the next time, and the node would acknowledge records that are on no disk.
+// the next time, and the node would acknowledge records that are on no disk. `step_machine` asserts
+// it.
 void ReplicatedLog::Driver::fail(IoError error) {
     if (std::exchange(has_failed_, true)) return;
     tick_.cancel();
@@ -176,7 +177,8 @@ void ReplicatedLog::Driver::fail(IoError error) {
 // ---------------------------------------------------------------------------------------- steps
 
 // Events that arrive during a step are queued. The machine's state is ahead of the disk until the
-// effects are executed, so a nested step would issue its writes out of order.
+// effects are executed, so a nested step would issue its writes out of order. `MetadataLog::append`
+// asserts it.
 void ReplicatedLog::Driver::step(Input input) {
     inputs_.push_back(std::move(input));
     if (is_stepping_) return;
@@ -192,6 +194,7 @@ void ReplicatedLog::Driver::step(Input input) {
 }
 
 Effects ReplicatedLog::Driver::step_machine(const Event& event) {
+    CHECK(!has_failed_, "a node takes no step after a failed write or sync");
     const Instant now = runtime_.clock.now();
     if (!options_.on_step) return raft_->step(now, event);
     const Mark before = mark(raft_->state());
@@ -273,19 +276,17 @@ Bytes ReplicatedLog::Driver::bytes_of(const Append& append, const Input& input) 
         append.content);
 }
 
-// Keeps the messages that must wait for a sync. If the step asks for none, they are sent at once.
+// Keeps the messages that must wait for a sync.
 void ReplicatedLog::Driver::hold(Effects& effects) {
     if (!effects.sync) {
-        std::move(effects.send_after_sync.begin(),
-                  effects.send_after_sync.end(),
-                  std::back_inserter(effects.send));
-        std::move(effects.reply_after_sync.begin(),
-                  effects.reply_after_sync.end(),
-                  std::back_inserter(effects.reply));
+        CHECK(effects.send_after_sync.empty() && effects.reply_after_sync.empty(),
+              "a step that holds messages back asks for a sync");
         return;
     }
     // A sync that is running began before the writes of this step, and does not cover them. If it
-    // released a vote, a power loss could erase that vote after the candidate has counted it.
+    // released a vote, a power loss could erase that vote after the candidate has counted it. So
+    // the messages wait for the next sync. `end_sync` asserts it for records, which share that
+    // wait.
     held_.push_back({.sync_number = syncs_begun_ + 1,
                      .appended_end = effects.append.empty() ? Offset(0) : effects.append.back().end,
                      .sends = std::move(effects.send_after_sync),
@@ -295,7 +296,7 @@ void ReplicatedLog::Driver::hold(Effects& effects) {
 
 // Drops the messages that depend on truncated records; their requests get no response. A held fetch
 // acknowledges the records that its step appended. If it were sent after they are cut, their leader
-// would count a copy that does not exist.
+// would count a copy that does not exist. `end_sync` asserts it.
 void ReplicatedLog::Driver::drop_held_above(Offset end) {
     std::erase_if(held_, [&](const Held& held) {
         if (held.appended_end <= end) return false;
@@ -317,6 +318,7 @@ void ReplicatedLog::Driver::end_sync(Offset upto) {
     while (!held_.empty() && held_.front().sync_number <= syncs_begun_) {
         Held held = std::move(held_.front());
         held_.pop_front();
+        CHECK(held.appended_end <= upto, "a message is released when its records are durable");
         for (Send& one : held.sends)
             send(std::move(one));
         for (Reply& one : held.replies)
@@ -362,6 +364,7 @@ void ReplicatedLog::Driver::install_snapshot(SnapshotId id) {
         }
         trace::emit(runtime_.trace, kinds::QuorumSnapshot{id.end, id.epoch, 0, true});
         // The snapshot replaces every record, so no held acknowledgement is true any longer.
+        // `end_sync` asserts it.
         drop_held_above(Offset(0));
         log_.restart_at(id, gate_.wrap([this](const Expected<void, IoError>& done) {
             if (!done) fail(done.error());
@@ -376,8 +379,9 @@ void ReplicatedLog::Driver::take_snapshot(NewSnapshot snapshot, runtime::IoDone<
     const SnapshotId id = snapshot.id;
     CHECK(id.end <= applier_.applied(), "{} {}", id.end, applier_.applied());
     Snapshot content{.last_contained_time = snapshot.time, .records = std::move(snapshot.values)};
-    // The snapshot gets the voters at its end. A later change is perhaps not committed, and could
-    // not be undone once it is in a snapshot.
+    // The snapshot gets the voters at its end. Suppose that it took an uncommitted "remove C" from
+    // later in the log, which the next leader truncates. After a restart, this node would still
+    // count majorities without C, and no truncation could undo that.
     for (const VotersAt& voters : state().voter_history) {
         if (voters.offset >= id.end) break;
         content.kraft_version = voters.kraft_version;
@@ -614,8 +618,10 @@ void ReplicatedLog::Driver::queue_read(Answering what, const PendingReply& pendi
         return deliver(what.token, std::move(what.head), {});
     }
     auto job = [this, what = std::move(what), asked = pending.bytes_max](std::size_t left) mutable {
-        // In a later epoch, the log can have other records at the same offsets. The follower would
-        // append them although nobody has compared its log with theirs.
+        // A read can wait in the queue while this node loses the leadership and replaces offset 9.
+        // The response would still name the old epoch, so a follower in that epoch would append the
+        // new record 9, although nobody has compared its log with the records before that one. The
+        // property `log-matching` checks it.
         if (is_alive() && state().epoch == what.head.view.epoch)
             return start_read(std::move(what), std::min(asked, left));
         what.head.error = WireError::fenced_leader_epoch;

@@ -148,6 +148,7 @@ void MetadataLog::opened(Expected<storage::Loaded, IoError> loaded) {
     is_open_ = true;
     const SnapshotId newest = found_.snapshot.value_or(SnapshotId{});
     // Without that snapshot, the node would apply the rest of the log to an incomplete state.
+    // `Applier::load_snapshot` asserts that it exists.
     if (newest.end < loaded->log_start) {
         return fail_open({.subject = path_,
                           .detail = fmt::format("the log begins at offset {}, but the snapshot "
@@ -156,6 +157,8 @@ void MetadataLog::opened(Expected<storage::Loaded, IoError> loaded) {
     }
     // The node crashed after it had fetched a snapshot, and before the snapshot replaced the log:
     // the log ends below the snapshot, or has a different record there. Complete the replacement.
+    // Otherwise the node would apply records of a deposed leader on top of the snapshot. The
+    // property `metadata-log-matching` checks it.
     const bool is_inside = newest.end > loaded->log_start && newest.end <= loaded->log_end;
     const bool is_other = is_inside && log_.epochs().epoch_at(newest.end - 1) != newest.epoch;
     if (newest.end > loaded->log_end || is_other) {
@@ -251,6 +254,7 @@ void MetadataLog::truncate(Offset end) {
     ++change_count_;
     // Suppose that a sync up to offset 10 is running, and the log is cut at 8 and gets new records
     // 8 and 9. That sync has not written them, so it must report 8, or they would be acknowledged.
+    // `check_round` asserts it.
     if (round_) round_->upto = std::min(round_->upto, end);
     log_.truncate_to(end, gate_.wrap([this](Expected<void, IoError> done) {
         if (!done) fail(std::move(done).error());
@@ -297,11 +301,13 @@ void MetadataLog::sync(UniqueFunction<void(Offset)> done) {
     }
 }
 
-// A sync is complete when both the log and quorum-state are durable. They are separate files, and a
-// vote that was released after the log alone could still be lost.
+// A sync is complete when both the log and quorum-state are durable. They are separate files. If
+// the sync of the log alone released a vote, a power loss could erase that vote, and the node could
+// vote again in the epoch. The property `vote-once` checks it.
 void MetadataLog::check_round() {
     if (!round_ || !round_->is_log_done || saves_done_ < round_->saves) return;
     Round over = *std::exchange(round_, std::nullopt);
+    CHECK(over.upto <= requested_end_, "a sync does not vouch for truncated records");
     over.done(over.upto);
 }
 
@@ -316,6 +322,8 @@ void MetadataLog::restart_at(SnapshotId snapshot, runtime::IoDone<void> done) {
 
 void MetadataLog::advance_start(Offset start, Offset high_watermark) {
     if (has_failed_ || is_closing_) return;
+    CHECK(std::ranges::count(snapshots_.all(), start, &SnapshotId::end) > 0,
+          "records are deleted only after their snapshot is durable");
     log_.advance_log_start(std::min(start, log_.log_end()));
     snapshots_.remove_below(start);
     log_.apply_retention(runtime_.clock.wall(),

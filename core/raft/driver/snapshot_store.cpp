@@ -128,6 +128,7 @@ void SnapshotStore::add(SnapshotId id) {
 // The content must be synced before this call, and the directory is synced after the rename. Only
 // then may the log below the snapshot be deleted. Otherwise a power loss could leave a truncated
 // file under the final name, or no file, when the records that it replaces are already gone.
+// `MetadataLog::advance_start` asserts it.
 void SnapshotStore::rename_to_final(SnapshotId id, runtime::IoDone<void> done) {
     std::vector<DiskOp> operations;
     operations.emplace_back(

@@ -52,7 +52,7 @@ void Stepper::on(const Refused& event) {
 
 // Asks whether this node could win, without raising any epoch (KIP-996). Without this pre-vote, a
 // node that is cut off would raise its epoch at every timeout, and on its return that epoch would
-// depose a working leader.
+// depose a working leader. The property `no-disruption` checks it.
 void Stepper::become_prospective() {
     CHECK(state_.is_voter(), "only a voter starts a pre-vote");
     CHECK(!is_leader(), "a leader starts no election");
@@ -98,10 +98,12 @@ void Stepper::handle_response(const Outstanding& sent, const VoteResponse& respo
     const Role role_before = state_.role;
     maybe_transition(response.view);
     // A vote counts only in the election that asked for it. A voter that granted it in epoch 5 is
-    // free to vote for another candidate in epoch 6.
+    // free to vote for another candidate in epoch 6. If it counted in epoch 6, too, both candidates
+    // could reach a majority with that one voter. The property `election-safety` checks it.
     if (state_.role != role_before || state_.epoch != sent.epoch) return;
     if (state_.role != Role::prospective && state_.role != Role::candidate) return;
     if (response.error != WireError::none) return back_off(sent.to);
+    CHECK(std::ranges::count(state_.election.granted, sent.to) == 0, "a vote counts once");
     auto& side = response.is_granted ? state_.election.granted : state_.election.rejected;
     side.push_back(sent.to);
     count_votes();
@@ -110,7 +112,10 @@ void Stepper::handle_response(const Outstanding& sent, const VoteResponse& respo
 void Stepper::count_votes() {
     CHECK(state_.role == Role::prospective || state_.role == Role::candidate);
     const VoterSet& voters = state_.voters();
-    // Only current voters count, because only their majorities are certain to overlap.
+    // Only current voters count, because only their majorities are certain to overlap. A fetched
+    // snapshot can replace the voters during an election; the vote of a removed node could then
+    // complete a majority that shares no voter with that of a rival. The property `election-safety`
+    // checks it.
     const auto count = [&](const std::vector<NodeId>& nodes) {
         return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), [&](NodeId id) {
             return voters.find(id) != nullptr;

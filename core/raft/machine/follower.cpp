@@ -16,6 +16,7 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     // Records are taken only from the leader of the current epoch, in response to a fetch of that
     // epoch. Only then has the sender compared this log with its own; the late response of a
     // deposed leader could make this node truncate records that the new leader has counted.
+    // `append_fetched` asserts it.
     if (!was_following || state_.role != Role::follower || state_.epoch != sent.epoch) {
         if (response.error != WireError::none) back_off(sent.to);
         return;
@@ -33,7 +34,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     // observer may have sent this fetch only to find the leader.
     if (state_.snapshot_fetch && state_.snapshot_fetch->is_installing) return;
     // The high watermark of this response must be ignored. Suppose that this node has x at offset
-    // 9, and the leader has committed y there. With a high watermark of 10, it would apply x.
+    // 9, and the leader has committed y there. With a high watermark of 10, it would apply x. The
+    // property `state-machine-safety` checks it.
     if (response.diverging) {
         // This planted mistake adopts it all the same.
         if (options_.rules.follower_commit == FollowerCommitRule::any_answer) {
@@ -48,7 +50,7 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
         // watermark nor above the log start has nothing new, and could move the log start back. One
         // from a later epoch than the leader's would make this log look newer in elections than it
         // is. A snapshot that ends between the log start and the high watermark passes; only the
-        // leader's rule excludes it.
+        // leader's rule excludes it. The property `snapshot-prefix` checks it.
         const bool is_newer = response.snapshot->end > state_.high_watermark ||
                               response.snapshot->end > state_.log_start;
         if (is_newer && response.snapshot->epoch <= state_.epoch)
@@ -62,7 +64,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
 // Correct nodes ignore a response without an outstanding request. Suppose that the duplicate of a
 // response with offsets 5 to 7 arrives when this node has acknowledged 5 to 9. If it cut its log to
 // take the response, it would lose 8 and 9, which the leader may have committed on its word. The
-// rest of this function is that planted mistake.
+// rest of this function is that planted mistake, which the property `no-committed-truncation`
+// finds.
 void Stepper::handle_late_fetch(RequestId id, const FetchResponse& response) {
     if (options_.rules.fetch_answer == FetchAnswerRule::expected_only) return;
     const bool is_from_leader = state_.role == Role::follower &&
@@ -76,11 +79,17 @@ void Stepper::handle_late_fetch(RequestId id, const FetchResponse& response) {
 }
 
 void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
+    CHECK(response.view.epoch == state_.epoch, "records come from the leader of this epoch");
+    CHECK(!state_.snapshot_fetch || !state_.snapshot_fetch->is_installing ||
+              options_.rules.fetch_answer != FetchAnswerRule::expected_only,
+          "no record is appended to a log that a snapshot is replacing");
     for (std::size_t i = 0; i < response.batches.size(); ++i) {
         const Batch& batch = response.batches[i];
         // The log must have no gap or empty batch, and its epochs must not decrease, or its last
         // epoch and its end would not identify its content. A batch from a later epoch than the
         // leader's would let this node win votes against logs that have more committed records.
+        // `MetadataLog::append` asserts that there is no gap, and `check_invariants` that no epoch
+        // is too high.
         const bool follows = batch.base == state_.log_end && batch.end > batch.base &&
                              batch.epoch >= state_.last_epoch() && batch.epoch <= state_.epoch;
         if (!follows) break;
@@ -89,7 +98,8 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
         effects_.append.push_back({batch.base, batch.end, batch.epoch, Fetched{id, i}});
         // New voters apply as soon as their record is in the log (Raft thesis 4.1). A follower
         // learns of commits late; if it waited for them, it could be two changes behind, and a
-        // majority of its voters need not overlap a majority of the current ones.
+        // majority of its voters need not overlap a majority of the current ones. The property
+        // `config-overlap` checks it.
         if (!batch.voters && !batch.kraft_version) continue;
         VotersAt changed = state_.voter_history.back();
         changed.offset = batch.end - 1;
@@ -100,9 +110,9 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
     }
     CHECK(state_.role == Role::follower, "only a follower copies records");
     if (effects_.append.empty()) return;
-    // The next fetch acknowledges these records, and waits for this sync: see send_fetch(). A
-    // broker's fetch commits nothing, so it needs no sync. The planted mistake of FlushRule omits
-    // the sync on voters, too.
+    // The next fetch acknowledges these records, so it waits for this sync; otherwise a power loss
+    // could erase a copy that the leader has counted (send_fetch). A broker's fetch commits
+    // nothing, so it needs no sync. The planted mistake of FlushRule omits the sync on voters, too.
     const bool must_flush =
         options_.can_vote && options_.rules.flush == FlushRule::before_acknowledging;
     if (must_flush) effects_.sync = true;
@@ -110,7 +120,8 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
 
 // Removes the records from `end` on. Committed records must never be removed, because they have
 // been applied and reported to clients. If the leader lacks them, other disks have lost data. This
-// node then stops, which preserves what may be the last copy.
+// node then stops, which preserves what may be the last copy. It cannot know of commits above its
+// own high watermark; the property `no-committed-truncation` checks those.
 void Stepper::truncate(Offset end) {
     CHECK(!is_leader(), "a leader never truncates its log");
     // The records below the log start are in a snapshot, so they are committed and cannot diverge.
@@ -122,11 +133,13 @@ void Stepper::truncate(Offset end) {
     }
     if (end >= state_.log_end) return;
     state_.log_end = end;
-    // The records that will take these offsets are not durable yet.
+    // The records that will take these offsets are not durable yet. If they inherited the sync of
+    // the removed ones, the next fetch would acknowledge them from the page cache.
+    // `check_invariants` asserts it.
     state_.synced_end = std::min(state_.synced_end, end);
     state_.epochs.truncate_from_end(end);
     // A voter change ends with its record. Otherwise this node would count majorities of a voter
-    // set that the quorum never adopted.
+    // set that the quorum never adopted. `check_invariants` asserts it.
     while (state_.voter_history.size() > 1 && state_.voter_history.back().offset >= end) {
         state_.voter_history.pop_back();
         effects_.has_role_changed = true;
@@ -137,6 +150,8 @@ void Stepper::truncate(Offset end) {
 
 // May be called only after a response has shown this log to be a prefix of the leader's log. The
 // leader can be further ahead than the batches of one response, so the log end is the limit.
+// Otherwise this node would call records committed that it has yet to fetch. `set_high_watermark`
+// asserts it.
 void Stepper::update_follower_high_watermark(Offset leader_high_watermark) {
     CHECK(!is_leader(), "a leader computes the high watermark itself");
     set_high_watermark(std::min(leader_high_watermark, state_.log_end));

@@ -14,7 +14,8 @@ namespace {
 
 // The directory id must match, too, unless the voter is static and has none. Suppose that B is
 // started with another disk, and acknowledges x, which A then commits. If B came back with its own
-// disk, B and C would be a majority without x, and could elect a leader that lacks it.
+// disk, B and C would be a majority without x, and could elect a leader that lacks it. The property
+// `quorum-backed` checks it.
 Progress* find_progress(std::vector<Progress>& all, const ReplicaKey& key) {
     const auto at = std::find_if(all.begin(), all.end(), [&](const Progress& one) {
         return one.key == key || (one.key.id == key.id && one.key.directory.is_zero());
@@ -64,6 +65,8 @@ void Stepper::on(const Read& event) {
     // A leader cannot know that it still leads. Suppose that A is cut off, and B is elected and
     // commits x. If A answered from memory, a client that has written x would not read it. So A
     // appends a record and answers when that is committed, which a deposed leader cannot achieve.
+    // B's majority has left A's epoch, and no longer fetches from A. The property
+    // `linearizable-read` checks it.
     const Instant deadline = now_ + options_.timing.request_timeout;
     state_.leading.reads.push_back({event.token, state_.log_end, deadline});
     append({state_.log_end, state_.log_end + 1, state_.epoch, Barrier{}});
@@ -80,7 +83,10 @@ FetchResponse Stepper::new_fetch_response() const {
     head.view = view();
     head.log_start = state_.log_start;
     // Until the leader has committed a record of its own epoch, its high watermark is the one that
-    // it had as a follower, which can be lower than what its predecessor has announced.
+    // it had as a follower, which can be lower than what its predecessor has announced. Suppose
+    // that A has announced 10, and B takes over knowing 7. A replica that took 7 for all that is
+    // committed would miss three records. The first record of the epoch lies above all that earlier
+    // leaders committed, so its commit ends the doubt. `serve_parked_fetches` asserts it.
     if (is_leader() && state_.leading.has_committed) head.high_watermark = state_.high_watermark;
     return head;
 }
@@ -90,9 +96,10 @@ WireError Stepper::fetch_error(const FetchRequest& request) const {
                              request.last_fetched_epoch >= LeaderEpoch(0) &&
                              request.last_fetched_epoch <= request.epoch;
     if (!is_possible) return WireError::invalid_request;
-    // A fetch counts only in the epoch in which it was sent. Since an older one was sent, its
-    // sender may have truncated the records that it acknowledges. The sender of a newer one may
-    // have voted for a candidate that lacks them.
+    // A fetch counts only in the epoch in which it was sent. Suppose that B's fetch of epoch 3
+    // acknowledges x and is delayed, while B truncates x under the leader of epoch 4. When A leads
+    // epoch 5, it would count a copy of x that is gone. The sender of a newer fetch may have voted
+    // for a candidate that lacks x. `record_fetch` asserts it.
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (request.epoch > state_.epoch) return WireError::unknown_leader_epoch;
     if (!is_leader()) return WireError::not_leader_or_follower;
@@ -107,7 +114,8 @@ bool Stepper::needs_snapshot(const FetchRequest& request) const {
     if (request.offset == Offset(0)) return true;
     // The epochs below the snapshot are gone, so divergence() cannot compare them. A follower whose
     // log ends at the snapshot, but in another epoch, has records that were never committed; it
-    // would keep them if it were sent the records that follow.
+    // would keep them if it were sent the records that follow. The property `log-matching` checks
+    // it.
     const LeaderEpoch epoch = request.last_fetched_epoch;
     if (epoch < state_.snapshot->epoch && request.offset <= state_.snapshot->end) return true;
     return request.offset == state_.log_start && state_.log_start > Offset(0) &&
@@ -117,7 +125,8 @@ bool Stepper::needs_snapshot(const FetchRequest& request) const {
 // Returns the end of the last epoch that both logs may share; nothing if the follower's log is a
 // prefix of this one. The offset alone proves nothing. Suppose that a follower fetches from offset
 // 10 with records 8 and 9 of epoch 3, and this leader has written other records there in epoch 4.
-// It would count the follower for records that the follower does not have, and commit them.
+// It would count the follower for records that the follower does not have, and commit them. The
+// property `log-matching` checks it.
 std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) const {
     // This planted mistake compares only the offsets.
     if (options_.rules.prefix == PrefixRule::offset_only) {
@@ -175,8 +184,12 @@ void Stepper::park_fetch(ParkedFetch fetch) {
 void Stepper::serve_parked_fetches() {
     if (state_.leading.fetches.empty()) return;
     const FetchResponse head = new_fetch_response();
+    CHECK(options_.rules.commit != CommitRule::own_epoch || head.high_watermark == no_offset ||
+              head.high_watermark > state_.leading.epoch_start,
+          "an announced high watermark covers the commits of earlier leaders");
     // The only voter sends no records before they are durable. After a power loss it would elect
-    // itself without them, and other nodes would have records that the quorum has lost.
+    // itself without them, and other nodes would have records that the quorum has lost. The
+    // property `lone-voter-durable` checks it.
     const bool is_alone = state_.voters().size() == 1 && state_.is_voter();
     const Offset end = is_alone ? state_.synced_end : state_.log_end;
     std::erase_if(state_.leading.fetches, [&](const ParkedFetch& fetch) {
@@ -223,11 +236,13 @@ Progress* Stepper::record_fetch(const FetchRequest& request) {
     std::erase_if(leading.reported_voters, [&](const Voter& one) {
         return one.voter_id == request.replica.id && key_of(one) != request.replica;
     });
+    CHECK(is_leader() && request.epoch == state_.epoch, "a fetch counts only in its own epoch");
     CHECK(request.offset <= state_.log_end, "only a prefix of the leader's log is acknowledged");
     progress->last_fetch = now_;
     progress->has_fetched = true;
-    // Fetches can overtake each other, and within an epoch a follower keeps what it has
-    // acknowledged.
+    // Fetches can overtake each other, so the highest offset counts. That is safe, because a
+    // follower has synced what it acknowledges, and only the leader of a later epoch can make it
+    // truncate a prefix of this log. The property `quorum-backed` checks it.
     progress->end = std::max(progress->end, request.offset);
     if (request.offset >= state_.log_end) {
         progress->has_caught_up = true;
@@ -238,7 +253,7 @@ Progress* Stepper::record_fetch(const FetchRequest& request) {
 
 // Check quorum: postpones the time at which the leader resigns if a majority has fetched since the
 // last call that did so. Observers do not count: brokers that still fetch would keep a leader in
-// office that can commit nothing.
+// office that can commit nothing. The property `progress` checks it.
 void Stepper::renew_quorum_deadline() {
     Leading& leading = state_.leading;
     const VoterSet& voters = state_.voters();
@@ -303,7 +318,8 @@ void Stepper::advance_high_watermark() {
         ends.push_back(voter.end);
     // The leader counts only what it has synced. Suppose that leader A has x in its page cache, and
     // B has x on disk. If A committed x and lost power, A and C could elect a leader without x. A
-    // leader that is removing itself does not count at all: the next election does not ask it.
+    // leader that is removing itself does not count at all: the next election does not ask it. The
+    // property `quorum-backed` checks it.
     if (state_.is_voter()) ends.push_back(state_.synced_end);
     const Offset end = std::min(majority_end(std::move(ends)), state_.log_end);
     // A majority is not enough for a record of an earlier epoch (Raft paper, figure 8). Suppose
@@ -338,7 +354,9 @@ void Stepper::advance_high_watermark() {
 
 void Stepper::set_high_watermark(Offset to) {
     CHECK(to <= state_.log_end, "the high watermark never passes the log end");
-    // A new leader can announce a lower value, but what was committed stays committed.
+    // What was committed stays committed. A follower can have learned 10 from the last leader, and
+    // then hear a lower value, or none, from a new one. If it went back, truncate() would no longer
+    // protect records that it has applied. `check_step` asserts it.
     if (to <= state_.high_watermark) return;
     state_.high_watermark = to;
     effects_.apply_upto = to;
@@ -346,8 +364,11 @@ void Stepper::set_high_watermark(Offset to) {
 
 void Stepper::complete_reads() {
     std::erase_if(state_.leading.reads, [&](const ParkedRead& read) {
-        // The barrier itself must be committed. The records before it may have been acknowledged
-        // before the read arrived, so they do not prove that this node was still leader.
+        // The barrier itself must be committed. Suppose that B's acknowledgement of the records
+        // before it is delayed while B helps to elect another leader, which commits x. That
+        // acknowledgement would complete a later read without x. The barrier was written after the
+        // read arrived, so a majority that fetches it was still in this epoch then. The property
+        // `linearizable-read` checks it.
         if (state_.high_watermark <= read.barrier) return false;
         effects_.reply.push_back({read.token, ReadReply{WireError::none, state_.high_watermark}});
         return true;
@@ -367,7 +388,8 @@ void Stepper::rebuild_progress() {
         Progress progress;
         if (const Progress* before = find_progress(known, key_of(voter))) progress = *before;
         // A static quorum does not identify disks, so the progress may be that of a former disk. If
-        // it were kept, the new disk would be counted for records that it never had.
+        // it were kept, the new disk would be counted for records that it never had. The property
+        // `quorum-backed` checks it.
         if (progress.key != key_of(voter)) progress.end = no_offset;
         progress.key = key_of(voter);
         leading.voters.push_back(std::move(progress));

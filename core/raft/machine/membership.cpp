@@ -28,19 +28,22 @@ WireError Stepper::voter_change_error(bool needs_dynamic_voters) const {
     const bool must_wait = options_.rules.reconfigure == ReconfigureRule::after_commit_in_own_epoch;
     // Two changes at once break the overlap. If {A, B, C} grew to {A, B, C, D, E} before B and C
     // had either record, then B and C would be a majority of the old voters, and A, D and E one of
-    // the new voters. Each group could elect a leader.
+    // the new voters. Each group could elect a leader. `append_voters` asserts it.
     if (must_wait && state_.leading.change) return WireError::request_timed_out;
     // An earlier leader may have begun a change that this one has never seen. Suppose that A, as
     // leader of {A, B, C, D}, appends "add E", sends it only to E, and is cut off. B is elected,
     // and commits "remove A" with C alone. A could then win with D and E, and overwrite that
     // record. B must first commit a record with three of the four old voters; then D rejects A, or
-    // A has truncated its change. (This is the correction of 2015 to the thesis.)
+    // A has truncated its change. (This is the correction of 2015 to the thesis.) `append_voters`
+    // asserts it.
     if (must_wait && !state_.leading.has_committed) return WireError::request_timed_out;
     if (needs_dynamic_voters && state_.kraft_version() < dynamic_voters) {
         return WireError::unsupported_version;
     }
     // The newest change in the log must be committed, whichever leader began it. Until then some
-    // voters may still use the set before it, which is two changes away from the next one.
+    // voters may still use the set before it, which is two changes away from the next one. Once it
+    // is committed, those voters can no longer win, because a majority has a newer log.
+    // `append_voters` asserts it.
     if (must_wait && state_.voter_history.back().offset >= state_.high_watermark) {
         return WireError::request_timed_out;
     }
@@ -56,7 +59,10 @@ void Stepper::handle_request(RequestToken token, const AddVoterRequest& request)
     }
     const WireError refusal = voter_change_error(true);
     if (refusal != WireError::none) return reply_to_change(token, refusal);
-    // Votes are counted by node id, so two disks of one node must never both be voters.
+    // A node id has one entry, so adding another disk of a voter would replace the old disk: two
+    // changes at once. If {A, B, C} became {A, B, C'}, then B and C would be a majority of the old
+    // voters, A and C' one of the new voters, and each pair could elect a leader. `handle_response`
+    // for the probe asserts it.
     if (state_.voters().find(id) != nullptr)
         return reply_to_change(token, WireError::duplicate_voter);
     // Only the planted mistake at_once gets here while a change is in progress.
@@ -78,6 +84,7 @@ void Stepper::handle_request(RequestToken token, const ProbeRequest&) {
 void Stepper::handle_response(const Outstanding& sent, const ProbeResponse& response) {
     // The response must belong to the change that is waiting. That change has blocked all others
     // since voter_change_error() admitted it in this epoch, so those checks still hold.
+    // `append_voters` asserts it.
     const bool is_expected = is_leader() && state_.epoch == sent.epoch && state_.leading.change &&
                              state_.leading.change->step == ChangeStep::probing &&
                              state_.leading.change->added.voter_id == sent.to;
@@ -91,9 +98,11 @@ void Stepper::handle_response(const Outstanding& sent, const ProbeResponse& resp
     if (!can) return fail_change(WireError::invalid_request);
     // A new voter counts at once. If one of three voters is down and an empty fourth is added, the
     // majority of three needs the new one, and nothing is committed until it has copied the log.
+    // The property `voter-caught-up` checks it.
     if (!is_caught_up(key_of(change.added))) return fail_change(WireError::request_timed_out);
     change.added.kraft_version_feature = response.kraft_version;
     change.target = state_.voters().with(change.added);
+    CHECK(change.target.size() > state_.voters().size(), "an added voter replaces no other");
     append_voters(std::move(change));
 }
 
@@ -230,11 +239,14 @@ void Stepper::fail_change(WireError error) {
 void Stepper::complete_change() {
     if (!is_leader() || !state_.leading.change) return;
     VoterChange& change = *state_.leading.change;
+    // The client hears of success only after the commit. An operator who switched off a removed
+    // voter earlier could see the next leader truncate the removal, and need that voter again.
     if (change.step != ChangeStep::committing || state_.high_watermark <= change.offset) return;
     reply_to_waiting_client(change, WireError::none);
     state_.leading.change.reset();
     // A leader that removes itself leads until the removal is committed. If it left earlier, the
-    // others might need its vote, and it would refuse them for their shorter logs.
+    // others might need its vote, and it would refuse them for their shorter logs. Afterwards it
+    // must go, because it cannot be elected again. The property `removed-leader-resigns` checks it.
     if (!state_.is_voter()) become_resigned();
 }
 

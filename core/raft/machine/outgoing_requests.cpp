@@ -1,6 +1,6 @@
 // Requests to other nodes. After every event, send_due_requests() sends all requests that the
 // current role needs and that are not outstanding, so a lost request is always repeated. Each node
-// gets one request at a time; after a role change, the new request replaces the outstanding one.
+// gets one request at a time; a role change abandons the outstanding ones (leave_role).
 
 #include "core/base/check.hpp"
 #include "core/raft/machine/stepper.hpp"
@@ -42,9 +42,16 @@ void Stepper::send_vote_requests() {
     };
     for (const Voter& voter : state_.voters().all()) {
         const NodeId id = voter.voter_id;
+        // A voter that has answered is not asked again. It would repeat its vote, and one voter
+        // could fill a majority. `handle_response` for votes asserts it.
         if (has(state_.election.granted, id) || has(state_.election.rejected, id) ||
             !can_send_to(id))
             continue;
+        // A request waits until the candidate's own vote is durable, also when it is a repetition.
+        // Suppose that A wins epoch 5, sends x, and loses power before its save is complete. It
+        // would restart in epoch 4, win epoch 5 again because its voters repeat their votes, and
+        // write y in place of x. A pre-vote binds nobody, and does not wait. The driver asserts the
+        // rule in `check_immediate_messages`.
         needs_durable_quorum_state_ |= state_.role == Role::candidate;
         send_request(id,
                      VoteRequest{state_.epoch,
@@ -112,7 +119,8 @@ void Stepper::send_request_to_leader() {
 // x, and could elect a leader that overwrites it. So a controller fetches only when its log is
 // synced, or after the sync of this step. This includes a controller that is not a voter, because
 // its fetches count as soon as it becomes one. A broker never counts, and does not wait. With the
-// planted mistake of FlushRule, no node waits.
+// planted mistake of FlushRule, no node waits. The driver asserts the rule in
+// `check_immediate_messages` and `end_sync`.
 void Stepper::send_fetch(NodeId to, Duration max_wait) {
     CHECK(!is_leader(), "a leader fetches from no other node");
     const bool must_flush =
@@ -171,9 +179,13 @@ bool Stepper::send_voter_change(NodeId leader) {
     return true;
 }
 
+// Each node gets one request at a time, so that a response describes the log as it still is.
+// Suppose that two fetches from offset 10 were open, and the leader answered both with "epoch 3
+// ends at 8". After the first, this node truncates, and fetches and acknowledges new records 8 and
+// 9. The second would make it cut those, too. An id is never used twice, so the response to an
+// abandoned request matches nothing.
 void Stepper::send_request(NodeId to, Request request, bool after_sync) {
-    CHECK(to != state_.self.id, "a node sends no request to itself");
-    std::erase_if(state_.outstanding, [&](const Outstanding& one) { return one.to == to; });
+    CHECK(can_send_to(to), "a request goes to another node, which has none outstanding");
     const RequestId id(++state_.request_count);
     state_.outstanding.push_back({to,
                                   id,

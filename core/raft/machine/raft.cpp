@@ -22,13 +22,15 @@ void open_quorum(State& state, const Options& options, const QuorumState& saved)
         state.epoch = logged;
         return;
     }
-    // A node that forgot its vote for A could vote for B in the same epoch, and both could win.
+    // A node that forgot its vote for A could vote for B in the same epoch, and both could win. The
+    // property `vote-once` checks it.
     state.voted = saved.voted;
     if (saved.leader == state.self.id) {
         // A leader sends records before they are on its own disk. Suppose that it sends x at offset
         // 9 in epoch 3, and loses x in a power loss. If it led epoch 3 again, it would write y at
         // offset 9. Logs are compared by epoch and offset, so a follower with x would pass for one
-        // with y, and the two would differ forever.
+        // with y, and the two would differ forever. So it restarts as resigned, and can lead only
+        // after an election in a new epoch. `become_leader` asserts it.
         if (state.is_voter()) state.role = Role::resigned;
         return;
     }
@@ -154,8 +156,9 @@ void Stepper::on(const Answered& event) {
     const auto at = std::find_if(state_.outstanding.begin(),
                                  state_.outstanding.end(),
                                  [&](const Outstanding& one) { return one.id == event.id; });
-    // Only the response to an outstanding request counts, and only once. Otherwise a duplicated
-    // vote could be counted twice, and make a majority of a minority.
+    // Only the response to an outstanding request counts, and only once. Suppose that, of five
+    // voters, only B grants A its vote, and the network repeats B's response. A would count three
+    // votes, and lead beside the winner of the other three. `handle_response` for votes asserts it.
     if (at == state_.outstanding.end()) {
         if (const auto* late = std::get_if<FetchResponse>(&event.response)) {
             handle_late_fetch(event.id, *late);
@@ -177,6 +180,8 @@ void Stepper::on(const Failed& event) {
     back_off(to);
 }
 
+// `upto` never covers records that have replaced truncated ones, because the driver lowers it at
+// each truncation (MetadataLog::truncate).
 void Stepper::on(const Synced& event) {
     if (event.upto <= state_.synced_end) return;
     state_.synced_end = std::min(event.upto, state_.log_end);
@@ -198,7 +203,8 @@ void Stepper::expire_requests() {
 // Ends every step: saves quorum-state if it has changed, holds back the messages that depend on it,
 // and sets the timer.
 void Stepper::finish() {
-    // Prospective and resigned are not persisted: quorum-state keeps the previous leader.
+    // Prospective and resigned are not persisted: quorum-state keeps the previous leader. Neither
+    // role changes the epoch or the vote, so a restart forgets no promise.
     const bool is_durable_role = state_.role != Role::resigned && state_.role != Role::prospective;
     const QuorumState now{state_.epoch,
                           is_durable_role ? state_.leader : state_.saved.leader,
@@ -217,7 +223,8 @@ void Stepper::finish() {
     // and loses power before the write reaches the disk. After the restart it would grant C its
     // vote in epoch 5, and both A and C would lead. This also holds for a candidate's vote for
     // itself, and for a repeated vote, because the save of the earlier step may not be durable yet.
-    // The planted mistake of VoteRule does not wait.
+    // The planted mistake of VoteRule does not wait. The driver asserts the rule in
+    // `check_immediate_messages`.
     if (needs_durable_quorum_state_ && options_.rules.vote == VoteRule::persist_before_reply) {
         effects_.sync = true;
         std::move(effects_.send.begin(),

@@ -41,7 +41,8 @@
 //    a different voter (is_self, find_progress).
 //
 // Timeouts, pre-votes and resigning only serve progress: no rule above depends on a clock. The
-// nodes must not lie, and disks must keep what they have synced.
+// nodes must not lie, and disks must keep what they have synced. CHECKs and invariants.cpp assert
+// what one node can see. Rules that span nodes are properties, which the simulator checks.
 //
 //   log_start <= high_watermark <= log_end,  synced_end <= log_end
 //

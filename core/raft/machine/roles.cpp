@@ -31,14 +31,14 @@ void Stepper::leave_role(WireError why) {
     state_.election.granted.clear();
     state_.election.rejected.clear();
     state_.unnotified_voters.clear();
-    // An installation that has begun will replace the log in any role. Until it is complete, the
-    // node must fetch neither records nor another snapshot: it would acknowledge records that the
-    // installation then discards.
+    // An installation that has begun will replace the log in any role, so the node must remember
+    // it. Otherwise it could append records from a new leader, acknowledge them, and then discard
+    // them with the old log. `append_fetched` and `on(SnapshotInstalled)` assert it.
     if (state_.snapshot_fetch && !state_.snapshot_fetch->is_installing)
         state_.snapshot_fetch.reset();
     // Responses to the requests of the former role must not count. A granted pre-vote looks like a
     // granted vote, but binds nobody: a candidate that counted a late one could win without a
-    // majority.
+    // majority. The property `election-safety` checks it.
     state_.outstanding.clear();
     state_.backoffs.clear();
     state_.voter_update_due = Instant::never();
@@ -56,7 +56,7 @@ void Stepper::become_unattached(LeaderEpoch epoch) {
     state_.role = Role::unattached;
     // The vote lasts as long as the epoch. A node that votes for A, times out and loses its
     // pre-vote returns here in the same epoch; if that cleared the vote, it could vote for B as
-    // well.
+    // well. `finish` asserts it.
     if (epoch > state_.epoch) state_.voted = {};
     state_.epoch = epoch;
     state_.leader = no_node;
@@ -135,7 +135,7 @@ void Stepper::become_resigned() {
 
 // True when the view has a valid epoch and a leader other than this node. A node never leads
 // because others say that it does: after a restart it may have lost unsynced records of that epoch,
-// and would write different ones at their offsets.
+// and would write different ones at their offsets. `become_follower` and `become_leader` assert it.
 bool Stepper::names_another_leader(const View& view) const {
     return view.leader >= NodeId(0) && view.leader != state_.self.id && view.epoch <= epoch_max;
 }
@@ -152,7 +152,8 @@ bool Stepper::enter_epoch_gradually(LeaderEpoch epoch) {
 
 // A broker has no vote, so it may follow the leader of a lower epoch, if its log has no records of
 // a higher one. Otherwise a single response from a server outside the quorum could keep it out of
-// the quorum forever.
+// the quorum forever. A voter must never go back, because it could vote in that epoch again.
+// `finish` asserts it.
 bool Stepper::can_return_to(LeaderEpoch epoch) const {
     const bool has_no_leader = state_.role == Role::unattached || state_.is_leader_gone;
     return !state_.can_vote && has_no_leader && epoch >= state_.last_epoch();
@@ -160,7 +161,9 @@ bool Stepper::can_return_to(LeaderEpoch epoch) const {
 
 // Handles the epoch and leader of any received request or response. The higher epoch wins. A node
 // that has voted in epoch 6 has compared the candidate's log with its own; if it went on to
-// acknowledge records of epoch 5, the old leader could commit records that the new one lacks.
+// acknowledge records of epoch 5, the old leader could commit records that the new one lacks. Its
+// fetches name epoch 6 instead, and the old leader refuses them (fetch_error). The property
+// `leader-completeness` checks it.
 void Stepper::maybe_transition(const View& view) {
     if (view.epoch > epoch_max || enter_epoch_gradually(view.epoch)) return;
     const bool is_other = names_another_leader(view);

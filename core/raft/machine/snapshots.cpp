@@ -9,6 +9,9 @@
 
 namespace glasslog::raft {
 
+// A snapshot cannot be truncated. If it contained x, and the next leader put y at that offset, this
+// node would keep the effect of x forever. So only applied records, which are committed, go into
+// it.
 void Stepper::on(const SnapshotTaken& event) {
     CHECK(event.id.end <= state_.high_watermark, "a snapshot contains only committed records");
     // A fetched snapshot may have overtaken this one, and the log start must not move back.
@@ -18,7 +21,8 @@ void Stepper::on(const SnapshotTaken& event) {
     state_.log_start = event.id.end;
     state_.epochs.truncate_from_start(event.id.end);
     // Keep the last voters below the snapshot's end, and all later ones. A later change can still
-    // be truncated, and then the former must apply again.
+    // be truncated, and then the former must apply again. If only an uncommitted change were left,
+    // it would outlive its record. `check_invariants` asserts it.
     auto& history = state_.voter_history;
     const auto first_above = std::find_if(history.begin(), history.end(), [&](const VotersAt& one) {
         return one.offset >= event.id.end;
@@ -36,6 +40,8 @@ void Stepper::handle_request(RequestToken token, const FetchSnapshotRequest& req
         head.error = error;
         reply(token, head);
     };
+    // Any snapshot has only committed records, but a piece also postpones the follower's election
+    // and this leader's resignation. So only the leader serves one, and only within its epoch.
     if (request.epoch < state_.epoch) return refuse(WireError::fenced_leader_epoch);
     if (request.epoch > state_.epoch) return refuse(WireError::unknown_leader_epoch);
     if (!is_leader()) return refuse(WireError::not_leader_or_follower);
@@ -53,7 +59,8 @@ void Stepper::handle_request(RequestToken token, const FetchSnapshotRequest& req
 void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotResponse& response) {
     maybe_transition(response.view);
     // Pieces count only from the leader that named the snapshot, and only until the last one: a
-    // later piece would overwrite a file that is being installed.
+    // later piece would overwrite a file that is being installed. The property `snapshot-prefix`
+    // checks it.
     const bool is_expected = state_.role == Role::follower && state_.epoch == sent.epoch &&
                              state_.snapshot_fetch && !state_.snapshot_fetch->is_installing;
     if (!is_expected) return;
@@ -67,7 +74,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotRespon
     }
     if (response.error != WireError::none) return back_off(sent.to);
     SnapshotFetch& fetch = *state_.snapshot_fetch;
-    // Pieces of two snapshots, or a repeated piece, would make a file that no node ever wrote.
+    // Pieces of two snapshots, or a repeated piece, would make a file that no node ever wrote. The
+    // property `snapshot-prefix` checks it.
     const bool fits = response.snapshot == fetch.id && response.position == fetch.position &&
                       response.byte_count > 0 &&
                       response.byte_count <= response.size - response.position;
@@ -90,15 +98,18 @@ void Stepper::on(const SnapshotInstalled& event) {
     state_.log_end = event.id.end;
     state_.synced_end = event.id.end;
     state_.epochs = {};
-    // The log is empty, but votes and fetches need the epoch of its last record. With epoch 0, this
-    // node would vote for candidates that lack the records of the snapshot.
+    // The log is empty, but votes and fetches need the epoch of its last record, so that of the
+    // snapshot stands in. Suppose that A and B have committed x in epoch 4, and B installs a
+    // snapshot with x. If B compared logs as if it had no records, it would vote for C, which lacks
+    // x. The property `leader-completeness` checks it.
     state_.epochs.assign(event.id.epoch, event.id.end);
     state_.voter_history = {event.voters};
     // By the voters of the snapshot, this node may no longer be a voter: then it ends its election.
+    // Otherwise it could lead a quorum that has removed it. `send_vote_requests` asserts it.
     if (!state_.is_voter() && state_.role == Role::prospective) abandon_pre_vote();
     if (!state_.is_voter() && state_.role == Role::candidate) become_unattached(state_.epoch);
     // Or it may be a voter again, if the replaced log contained its uncommitted removal: then it
-    // needs an election timeout.
+    // needs an election timeout. `check_invariants` asserts it.
     const bool has_no_timeout = !is_leader() && state_.role_deadline == Instant::never();
     if (state_.is_voter() && has_no_timeout) state_.role_deadline = now_ + election_timeout();
     effects_.has_role_changed = true;

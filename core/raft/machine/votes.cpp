@@ -18,7 +18,8 @@ bool Stepper::is_addressed_to_self(const ReplicaKey& voter) const {
 
 // The directory id identifies the disk (KIP-853). Suppose that A and B have committed x, and B's
 // disk is replaced by an empty one. If B answered as its former self, it would vote for C, which
-// lacks x, and C would lead without x.
+// lacks x, and C would lead without x. With a new directory id, B is a stranger whose vote nobody
+// asks for. The property `leader-completeness` checks it.
 bool Stepper::is_self(const ReplicaKey& voter) const {
     return voter.id == state_.self.id &&
            (voter.directory.is_zero() || voter.directory == state_.self.directory);
@@ -70,14 +71,16 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
                              (request.is_pre_vote ? request.last_epoch <= request.epoch
                                                   : request.last_epoch < request.epoch);
     if (!is_possible) return WireError::invalid_request;
-    // A node remembers only the vote of its current epoch, so it could be voting for the second
-    // time in an earlier one.
+    // A node remembers only the vote of its current epoch. If B voted for A in epoch 5, moved on to
+    // epoch 6, and then granted C's delayed request of epoch 5, both A and C could win epoch 5.
+    // `handle_request` asserts it.
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (!is_addressed_to_self(request.voter)) return WireError::invalid_voter_key;
     // A node without a voter set may have a replaced disk, so the request must name the disk.
     // Suppose that A and B have committed the upgrade to dynamic voters, and B loses its disk. C
     // has missed the upgrade, and asks by node id alone. With B's vote, C would lead without the
-    // committed records (docs/explanation/raft.md, "From static to dynamic voters").
+    // committed records (docs/explanation/raft.md, "From static to dynamic voters"). The property
+    // `leader-completeness` checks it.
     const bool names_disk = !request.voter.directory.is_zero();
     if (!names_disk && state_.voters().size() == 0) return WireError::invalid_voter_key;
     return WireError::none;
@@ -86,7 +89,9 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
 // The election restriction (Raft paper 5.4.1). Suppose that A and B have committed x, and C lacks
 // it. C needs the vote of A or B, and both refuse it here; as leader it would make them truncate x.
 // The last epoch counts before the length, because a deposed leader can have a long tail of records
-// that were never committed, in place of those that were.
+// that were never committed, in place of those that were. A log that passes has x: either the same
+// leader wrote both last records, and it is at least as long, or it ends with the record of a later
+// leader, which had x by this very rule. `handle_request` asserts it.
 bool Stepper::is_up_to_date(const VoteRequest& request) const {
     // This planted mistake votes for any log.
     if (options_.rules.vote_log == VoteLogRule::any_log) return true;
@@ -113,7 +118,7 @@ bool Stepper::grants_vote(const VoteRequest& request) const {
     }
     // A node has one vote in an epoch. The majorities of two candidates share a voter, so both
     // could win only if that voter granted two. The candidate that has the vote gets it again,
-    // because the first response may have been lost.
+    // because the first response may have been lost. `finish` asserts it.
     const bool is_repeat =
         state_.voted.id == request.candidate.id &&
         (state_.voted.directory.is_zero() || state_.voted.directory == request.candidate.directory);
