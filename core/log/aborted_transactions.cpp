@@ -48,6 +48,11 @@ Expected<AbortedTransactions, DecodeError> decode_transaction_index(ByteView byt
     return entries;
 }
 
+// Entries are sorted by their markers, and a transaction that began inside the range can be aborted
+// far beyond it. If the search stopped at the first marker after the range, a consumer would take
+// the records of such a transaction for committed. It stops at an entry whose last stable offset
+// has reached `upto`: all transactions that began below that offset had ended by then. The property
+// `no-aborted-read` checks it.
 bool AbortedSearch::add(std::span<const AbortedTransaction> entries) {
     auto entry = std::ranges::lower_bound(entries, from, {}, &AbortedTransaction::last_offset);
     for (; entry != entries.end(); ++entry) {

@@ -37,13 +37,18 @@ bool EpochCache::assign(LeaderEpoch epoch, Offset start) {
         !entries_.empty() && entries_.back().epoch == epoch && entries_.back().start <= start;
     if (is_known) return false;
 
-    // Epochs and starts both increase, so the removed entries are the last ones.
+    // Epochs and starts both increase, so the removed entries are the last ones. An entry with the
+    // same start is that of a leader that appended nothing, and describes no record.
     while (!entries_.empty() && (entries_.back().epoch >= epoch || entries_.back().start >= start))
         entries_.pop_back();
     entries_.push_back({epoch, start});
     return true;
 }
 
+// An entry goes with its records. Suppose that epoch 4 began at 8, and the log is cut to 8. If
+// latest() still returned 4, a Raft node would claim a record of that epoch in elections, and win
+// against logs that have committed records which it lacks. The property `leader-completeness`
+// checks it.
 bool EpochCache::truncate_from_end(Offset end) {
     const std::size_t before = entries_.size();
     while (!entries_.empty() && entries_.back().start >= end)
@@ -75,6 +80,9 @@ EpochEnd EpochCache::end_offset_for(LeaderEpoch epoch, Offset log_end) const {
     };
     const auto higher = std::upper_bound(entries_.begin(), entries_.end(), epoch, is_above);
     CHECK(higher != entries_.end());
+    // The answer names the epoch that really ends there (KIP-279). If a follower asks for epoch 2
+    // and this log has only 1 and 3, it thereby learns that all its records of epoch 2 must go, and
+    // not just those from the start of epoch 3 on. The property `prefix-after-reconcile` checks it.
     if (higher == entries_.begin()) return {epoch, higher->start};
     return {(higher - 1)->epoch, higher->start};
 }

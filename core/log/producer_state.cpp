@@ -20,7 +20,8 @@ bool has_open_transaction(const ProducerState::Producer& producer) {
 }
 
 // Sequences begin at 0 in each epoch. Without the comparison of epochs, the first batch of a
-// restarted producer could pass for a duplicate, and be acknowledged without being stored.
+// restarted producer could pass for a duplicate, and be acknowledged without being stored. The
+// property `acked-records-kept` checks it.
 const ProducerState::Batch* find_duplicate(const ProducerState::Producer& producer,
                                            const BatchFacts& facts) {
     if (producer.epoch != facts.producer_epoch) return nullptr;
@@ -38,10 +39,12 @@ Sequence expected_sequence(const ProducerState::Producer& producer) {
     return sequence_after(producer.batches().back().last_sequence, 1);
 }
 
-// A late marker must not end the producer's next transaction: the repeated abort of one would
-// discard the records of the other. With transaction.version 2, a marker has the epoch of the next
-// transaction, so one with the epoch of the open transaction is late. A marker of a deposed
-// coordinator is recognised by its coordinator epoch.
+// A late marker must not end the producer's next transaction. Suppose that the coordinator sends
+// the abort of T1 twice, and the second copy arrives after the first records of T2. It would
+// discard them, although T2 later commits. With transaction.version 2, a marker has the epoch of
+// the next transaction, so one with the epoch of the open transaction is late. A marker of a
+// deposed coordinator is recognised by its coordinator epoch. The properties
+// `marker-matches-decision` and `coordinator-fenced` check it.
 Verdict check_of_coordinator(const ProducerState::Producer& producer,
                              const BatchFacts& facts,
                              Writer writer) {
@@ -111,20 +114,32 @@ ProducerState::ProducerState(std::size_t producer_count_max, DuplicateRule rule)
 Verdict ProducerState::check(const BatchFacts& facts, Writer writer) const {
     if (facts.producer_id == no_producer_id) return AppendIt{};
     const auto found = producers_.find(facts.producer_id);
+    // An unknown producer may have expired, or its batches may have been deleted, so any sequence
+    // is accepted (KIP-360). A retry that arrives after that is not recognised.
     if (found == producers_.end()) return AppendIt{};
     const Producer& producer = found->second;
     if (facts.is_control || writer != Writer::client)
         return check_of_coordinator(producer, facts, writer);
     if (rule_ == DuplicateRule::forget) return AppendIt{};
 
+    // If the response to a batch is lost, the producer sends the batch again, and must get the
+    // offset of the stored one instead of a second copy. Five batches are enough, because a client
+    // has at most five in flight. The property `no-duplicate-in-log` checks it.
     if (const Batch* stored = find_duplicate(producer, facts))
         return Duplicate{stored->base_offset(), stored->last_offset, stored->timestamp};
-    // An instance that was replaced must not add records to the transaction of its successor.
+    // Suppose that an instance pauses, its successor gets the next epoch and begins a transaction,
+    // and the old instance wakes up. Its records would be committed with those of the successor.
+    // The first batch or marker of the new epoch has raised the epoch here, so they are refused.
+    // The partition's `append` asserts it.
     if (facts.producer_epoch < producer.epoch) return WireError::invalid_producer_epoch;
-    // If batch 1 is lost and batch 2 were accepted, the retry of 1 would be stored behind it.
+    // If batch 1 is lost and batch 2 were accepted, the retry of 1 would be stored behind it, or
+    // never. So only the next sequence is accepted, and the producer sends both again in order. The
+    // property `sequence-contiguous` checks it.
     const Sequence expected =
         facts.producer_epoch > producer.epoch ? Sequence(0) : expected_sequence(producer);
     if (facts.base_sequence != expected) return WireError::out_of_order_sequence_number;
+    // A plain batch belongs to no transaction. It would stay visible when the producer aborts the
+    // records around it.
     if (has_open_transaction(producer) && !facts.is_transactional)
         return WireError::invalid_txn_state;
     return AppendIt{};
@@ -149,14 +164,22 @@ std::optional<AbortedTransaction> ProducerState::apply(const BatchFacts& facts) 
                               first_open_transaction().value_or(facts.last_offset + 1)};
 }
 
-// A producer with an open transaction stays. Without it, the last stable offset would pass records
-// that may still be aborted.
+// A producer with an open transaction stays. If it were forgotten, its abort marker would find no
+// transaction to end: the records would be missing from the index of aborted transactions, and the
+// last stable offset would never move again.
 std::size_t ProducerState::expire(WallTime now, Duration after) {
-    return std::erase_if(producers_, [&](const auto& item) {
+    const std::size_t count = std::erase_if(producers_, [&](const auto& item) {
         const Producer& producer = item.second;
         return !has_open_transaction(producer) &&
                elapsed_ms(producer.last_append, now) >= after.milliseconds();
     });
+    CHECK(knows_open_transactions(), "a producer with an open transaction never expires");
+    return count;
+}
+
+bool ProducerState::knows_open_transactions() const {
+    return std::ranges::all_of(open_,
+                               [this](const auto& one) { return producers_.contains(one.second); });
 }
 
 std::optional<Offset> ProducerState::first_open_transaction() const {
@@ -194,6 +217,7 @@ void ProducerState::forget_the_most_silent() {
     std::partial_sort(silent.begin(), end, silent.end());
     for (auto item = silent.begin(); item != end; ++item)
         producers_.erase(item->second);
+    CHECK(knows_open_transactions(), "a producer with an open transaction is never forgotten");
 }
 
 namespace {

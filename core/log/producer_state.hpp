@@ -121,6 +121,7 @@ public:
 private:
     Producer& entry(ProducerId id);
     void forget_the_most_silent();
+    bool knows_open_transactions() const;
 
     std::map<ProducerId, Producer> producers_;
     std::set<std::pair<Offset, ProducerId>> open_;  // the transactions, by their first offset

@@ -185,7 +185,8 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
 // ------------------------------------------------------------------------------ roles and settings
 
 // A new role waits for a running truncation. A leader would otherwise begin its epoch at the old
-// log end, and assign offsets above records that are about to be removed.
+// log end, and assign offsets above records that are about to be removed. `check_invariants`
+// asserts it.
 void Replica::lead(Lead lead) {
     if (partition_ && !partition_->state().is_truncating) return run({std::move(lead)});
     due_role_ = std::move(lead);
@@ -249,7 +250,7 @@ void Replica::execute_later(Effects effects, Input input) {
 }
 
 // Executes the steps that were made during this one, and then the events that arrived. In the other
-// order, a batch with a later offset could reach the log first.
+// order, a batch with a later offset could reach the log first. `PartitionLog::append` asserts it.
 void Replica::run_waiting() {
     while (!inputs_.empty() || !later_.empty()) {
         if (!later_.empty()) {
@@ -540,7 +541,8 @@ void Replica::leader_range(const LeaderRange& event) {
 
 // A lower log start is saved before the truncation. Suppose that the checkpoint says 20, and after
 // an unclean election this log is cut to 10 and refilled. After a crash, recovery would discard the
-// new records below 20, which this replica has confirmed.
+// new records below 20, which this replica has confirmed. The property
+// `committed-records-recovered` checks it.
 void Replica::truncate(const Truncate& how) {
     const Offset end = how.restart_at.value_or(how.end);
     if (end >= log_.log_start()) return truncate_log(how);

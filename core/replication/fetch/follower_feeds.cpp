@@ -317,7 +317,7 @@ void FollowerFeeds::answer(Feed& feed) {
             state.high_watermark == entry.high_watermark && state.log_start == entry.log_start;
         // A follower gets a high watermark only after its log was compared in this epoch. If it has
         // offset 9 from a deposed leader, a high watermark of 10 would commit the wrong record
-        // there.
+        // there. The property `committed-records-same` checks it.
         const bool is_prefix =
             entry.is_compared && entry.read.current_leader_epoch == state.leader_epoch;
         if (state.role != Role::leader || is_same || !is_prefix) continue;

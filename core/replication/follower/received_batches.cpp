@@ -18,6 +18,9 @@ Expected<ReceivedBatches, std::string> received_batches(const Bytes& records, Wa
         if (!batch) return Unexpected{std::string("a batch is incomplete, or not of magic 2")};
         auto facts = log::read_facts(rest);
         if (!facts) return Unexpected{facts.error().text()};
+        // A batch that was damaged on the leader's disk or on the way must not be copied. The
+        // leader would count it as a good copy, and after a crash recovery would cut the log there,
+        // with all committed records behind it. The property `log-intact` checks it.
         if (!batch->is_crc_right()) {
             return Unexpected{fmt::format("the batch at {} has a wrong CRC", facts->base_offset)};
         }

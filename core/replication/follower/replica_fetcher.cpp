@@ -204,6 +204,8 @@ void ReplicaFetcher::send(protocol::FetchRequest request, Sent sent) {
 void ReplicaFetcher::answered(const Answer& answer) {
     const Sent sent = std::move(sent_.front());
     sent_.pop_front();
+    // The response belongs to an abandoned session. It refers to positions that the new session has
+    // replaced, and would be judged by the wrong ones.
     if (sent.session != session_number_) return pump_soon();
     if (!answer) return restart_session(backoff(failure_count_++, options_.backoff_max));
     const FetchResponse& response = answer->response;
@@ -220,7 +222,8 @@ void ReplicaFetcher::answered(const Answer& answer) {
 
     // A response does not repeat the positions, and a later request may have changed them. So it is
     // judged by those that the leader knew when it answered. With the later ones, an outdated
-    // response would pass for current, and could truncate the log by mistake.
+    // response would pass for current, and could truncate the log by mistake. The property
+    // `leader-candidate-complete` checks it.
     for (const auto& [id, position] : sent.positions) {
         const auto at = partitions_.find(id);
         if (at != partitions_.end()) at->second.confirmed = position;
@@ -256,6 +259,9 @@ void ReplicaFetcher::take(const PartitionId& id, const FetchResponse::Partition&
         case WireError::offset_moved_to_tiered_storage:
             return start_from_store(id, requested);
         case WireError::fenced_leader_epoch:
+            // This replica has missed an election. It waits for the metadata with the new epoch,
+            // because only a Fetch of that epoch gets its log compared with the new leader's
+            // (KIP-320).
             followed.fenced = requested.epoch;
             changed_.insert(id);
             return;

@@ -50,7 +50,9 @@ bool Stepper::is_flush_due() const {
 }
 
 // One sync runs at a time, and batches that are appended meanwhile share the next one. They need
-// it, because the running sync covers only what was appended before it began.
+// it, because the running sync covers only what was appended before it began. If they counted with
+// the running one, a power loss could erase a batch that was acknowledged as synced. The property
+// `synced-is-durable` checks it.
 void Stepper::request_sync() {
     if (state_.is_failed) return;
     if (state_.is_syncing) {

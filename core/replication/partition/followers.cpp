@@ -41,10 +41,18 @@ Follower* Stepper::find_follower(NodeId node) {
 
 // A Fetch at an offset confirms all records below it. It replaces the previous confirmation, even a
 // higher one: if B confirms 10, loses power and returns with 7 records, the offsets 7 to 9 must not
-// be committed on the strength of a copy that is gone.
+// be committed on the strength of a copy that is gone. The property `leader-candidate-complete`
+// checks it.
 void Stepper::note_progress(const Fetch& event) {
     Follower* const follower = find_follower(event.reader.node);
     CHECK(follower != nullptr, "only replicas of the partition may fetch as followers");
+    CHECK(rules_.fetch_epoch == FetchEpochRule::ignored || event.current_leader_epoch.value() < 0 ||
+              event.current_leader_epoch == state_.leader_epoch,
+          "a confirmation counts only in its own leader epoch");
+    CHECK(event.reader.broker_epoch.value() < 0 ||
+              event.reader.broker_epoch >= follower->broker_epoch,
+          "a confirmation of an earlier incarnation does not count");
+    CHECK(event.offset <= state_.log_end, "a follower confirms only records of this log");
     follower->broker_epoch = event.reader.broker_epoch;
     follower->is_eligible = event.reader.is_eligible;
     follower->log_start = event.log_start;
@@ -69,7 +77,9 @@ void Stepper::on(const BrokerChanged& event) {
     if (follower == nullptr) return;
     follower->is_offline = event.is_offline;
     if (follower->log_end == no_offset) return;
-    // What an earlier incarnation has confirmed may be lost, so it cannot make the new one join.
+    // Suppose that B confirms 10, loses power, and registers again with 7 records. The old
+    // confirmation must not make it join, so B is eligible only if its last Fetch came from the
+    // registered incarnation. The property `leader-candidate-complete` checks it.
     follower->is_eligible = event.is_active && may_be_same(follower->broker_epoch, event.epoch);
     let_join(*follower);
     advance_high_watermark();
@@ -80,7 +90,7 @@ void Stepper::on(const BrokerChanged& event) {
 
 // A fenced broker is never proposed, and only one proposal is open at a time. A second one would
 // replace the first in `proposed`, although the controller may have accepted the first; the high
-// watermark would then stop waiting for its new member.
+// watermark would then stop waiting for its new member. `propose` asserts it.
 void Stepper::let_join(const Follower& follower) {
     if (state_.proposed || !follower.is_eligible || is_member(state_.isr, follower.node)) return;
     if (!has_committed_records(follower, state_, rules_.join)) return;
@@ -91,7 +101,7 @@ void Stepper::let_join(const Follower& follower) {
 
 // Proposes to remove the followers that have been behind for too long. They still count until the
 // controller agrees: otherwise a leader that is cut off could commit alone, while the controller
-// elects one of them.
+// elects one of them. `check_step` asserts it.
 void Stepper::shrink_isr() {
     state_.isr_timer = Instant::never();
     if (state_.role == Role::leader && !state_.proposed) {
@@ -106,6 +116,7 @@ void Stepper::shrink_isr() {
 }
 
 void Stepper::propose(std::vector<NodeId> isr) {
+    CHECK(!state_.proposed, "one change of the ISR is open at a time");
     AlterIsr change{state_.leader_epoch, state_.partition_epoch, {}};
     for (const NodeId node : isr) {
         const Follower* const follower = find_follower(node);
@@ -117,7 +128,7 @@ void Stepper::propose(std::vector<NodeId> isr) {
 
         // The controller rejects a member whose broker epoch is outdated. Otherwise a follower that
         // has returned with an empty disk could join by a request that was sent before its crash
-        // (KIP-903).
+        // (KIP-903). The property `leader-candidate-complete` checks it.
         change.isr.push_back(
             {node, follower == nullptr ? BrokerEpoch(-1) : follower->broker_epoch});
     }
@@ -128,11 +139,13 @@ void Stepper::propose(std::vector<NodeId> isr) {
 // A proposal stays until its outcome is known. Suppose that the controller adds C, its answer is
 // lost, and it refuses the repeated request as outdated. If the leader dropped the proposal, it
 // would commit records without C, which the controller may elect. So after most errors the proposal
-// stays until newer metadata arrives.
+// stays until newer metadata arrives. The property `replication-quorum-superset` checks it.
 void Stepper::on(const IsrAltered& event) {
     if (state_.role != Role::leader || !state_.proposed) return;
     // An answer to a request from another leader epoch or partition epoch says nothing about the
-    // open proposal, and must not end it.
+    // open proposal. If the late refusal of an older request ended a proposal to add C, the leader
+    // would stop waiting for C, which the controller may have accepted. The property
+    // `replication-quorum-superset` checks it.
     if (event.leader_epoch != state_.leader_epoch) return;
     if (event.based_on != state_.partition_epoch) return;
     // The controller checks eligibility after the partition epoch, so INELIGIBLE_REPLICA shows that
@@ -202,7 +215,8 @@ void Stepper::advance_high_watermark() {
         // Nothing is committed while the ISR is smaller than min.insync.replicas (KIP-966). Suppose
         // that B drops out and leaves A alone. The controller keeps B as an eligible leader
         // replica. If A committed further records and then lost its disk, B would be elected
-        // without them. The planted mistake MinIsrRule::ignored does so.
+        // without them. The planted mistake MinIsrRule::ignored does so. The property
+        // `min-isr-respected` checks it.
         const bool may_commit =
             has_enough_replicas(state_) || rules_.min_isr == MinIsrRule::ignored;
         if (may_commit) {
@@ -210,6 +224,9 @@ void Stepper::advance_high_watermark() {
         }
     } else {
         // A follower adopts the leader's high watermark only as far as it has the records itself.
+        // With 7 records and a high watermark of 10, it would offer consumers three offsets that it
+        // cannot read, and could move its log start beyond its log end. `check_invariants` asserts
+        // it.
         state_.high_watermark =
             std::max(before, std::min(state_.leader_high_watermark, state_.local_end));
     }

@@ -15,7 +15,7 @@ namespace {
 // True if the last records here are from an earlier leader, and this leader has deleted their
 // offsets, so that it cannot compare them. Suppose that it had a transaction marker at 9, where
 // this replica has another record. The marker would never arrive, and the open transaction would
-// hold the last stable offset here for ever.
+// hold the last stable offset here for ever. The property `transactions-sound` checks it.
 bool may_have_missed_a_marker(const State& state, const Replicated& response) {
     if (state.log_start == state.log_end || response.log_start < state.log_end) return false;
     const LeaderEpoch next =
@@ -46,7 +46,8 @@ void Stepper::on(const Follow& event) {
 
     // Only a planted mistake truncates here. A follower learns the high watermark one Fetch late: B
     // confirms offset 9, which A then commits, but B still knows a high watermark of 9. If B
-    // truncated to that and were elected next, the record would be lost (KIP-101).
+    // truncated to that and were elected next, the record would be lost (KIP-101). The property
+    // `leader-candidate-complete` checks it.
     if (rules_.truncation == TruncationRule::own_high_watermark) {
         truncate_to(state_.high_watermark);
     }
@@ -55,14 +56,16 @@ void Stepper::on(const Follow& event) {
 // True if the response answers the request that this replica would send at present. Suppose that
 // A's response with offset 5 is delayed until B leads, with another record at 5. It must not be
 // appended, and a late order to truncate must not remove records that B has committed since. During
-// a truncation, the log end is about to change, so no response fits it.
+// a truncation, the log end is about to change, so no response fits it. The property
+// `prefix-after-reconcile` checks it.
 bool Stepper::is_current(const Requested& requested) const {
     return state_.role == Role::follower && !state_.is_failed && !state_.is_truncating &&
            requested == next_request(state_);
 }
 
 // A Fetch at 10 confirms offset 9. If that record were still in memory, the leader would count it
-// as stored here, and a mere crash of this process would lose the copy.
+// as stored here, and a mere crash of this process would lose the copy. `check_invariants` asserts
+// it.
 bool may_fetch(const State& state) {
     return state.role == Role::follower && state.leader != no_node && !state.is_failed &&
            !state.is_truncating && state.local_end == state.log_end;
@@ -74,6 +77,7 @@ Requested next_request(const State& state) {
 
 // The leader compares logs by this epoch. If a follower sent the epoch that it knows from the
 // metadata instead, records that it has from a deposed leader would pass for those of the new one.
+// The property `prefix-after-reconcile` checks it.
 LeaderEpoch last_fetched_epoch(const State& state) {
     if (state.log_end == state.log_start) return no_leader_epoch;
     return state.epochs.epoch_at(state.log_end - 1).value_or(no_leader_epoch);
@@ -81,7 +85,8 @@ LeaderEpoch last_fetched_epoch(const State& state) {
 
 // Batches must not overlap the log, and their epochs must neither decrease nor exceed the leader's.
 // Otherwise an offset and an epoch would not identify a record, and comparing the last record would
-// not compare the logs. Gaps are allowed, because compaction leaves them.
+// not compare the logs. Gaps are allowed, because compaction leaves them. `on(Replicated)` asserts
+// it.
 std::optional<std::string> complaint(const State& state, const Replicated& response) {
     Offset end = state.log_end;
     LeaderEpoch epoch = last_fetched_epoch(state);
@@ -128,7 +133,8 @@ void Stepper::on(const Replicated& event) {
 }
 
 // A follower deletes what the leader has deleted, but only up to its own high watermark. The
-// leader's log start can be above records that are not even written here.
+// leader's log start can be above records that are not even written here. `move_log_start` asserts
+// it.
 void Stepper::follow_log_start() {
     const Offset to = std::min(state_.leader_log_start, state_.high_watermark);
     if (state_.role != Role::follower || state_.is_truncating || to <= state_.log_start) return;
@@ -156,7 +162,8 @@ void Stepper::on(const Diverged& event) {
     // The logs agree at most up to the earlier of the two ends of the epoch. If epoch 1 ends at 10
     // on the leader and at 8 here, then 8 and 9 are from a later epoch that the leader lacks, and
     // must go. If this replica has no records of the leader's epoch, it falls back to the end of
-    // its next lower one and asks again, because that epoch may differ, too (KIP-279).
+    // its next lower one and asks again, because that epoch may differ, too (KIP-279). The property
+    // `prefix-after-reconcile` checks it.
     const log::EpochEnd own = state_.epochs.end_offset_for(event.end.epoch, state_.log_end);
     // If this replica knows no end for that epoch, only the leader's end is left to go by.
     if (own.epoch == no_leader_epoch) return truncate_to(event.end.end);
@@ -165,7 +172,7 @@ void Stepper::on(const Diverged& event) {
 
 // The leader has fewer records than this replica, or has deleted all that this replica needs. The
 // current leader has every committed record, so those beyond its end can go; those below its start
-// are deleted for all replicas.
+// are deleted for all replicas. The property `leader-candidate-complete` checks it.
 void Stepper::on(const LeaderRange& event) {
     if (!is_current(event.requested)) return;
     if (event.end < state_.log_end) return truncate_to(event.end);
@@ -173,7 +180,8 @@ void Stepper::on(const LeaderRange& event) {
 }
 
 // The log restarts only beyond its own end, so that every record that it drops is below an offset
-// up to which the store has the leader's records.
+// up to which the store has the leader's records. A restart at a lower offset would drop committed
+// records that this replica has confirmed, and that are not in the store.
 void Stepper::on(const MovedToStore& event) {
     if (is_current(event.requested) && event.end > state_.log_end) restart_at(event.end);
 }

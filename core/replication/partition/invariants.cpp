@@ -2,6 +2,7 @@
 // the tests check them after each step.
 
 #include "core/replication/partition/isr.hpp"
+#include "core/replication/partition/next_request.hpp"
 #include "core/replication/partition/partition.hpp"
 
 #include <fmt/format.h>
@@ -43,6 +44,8 @@ Broken check_uncommitted(const State& state) {
         last = batch.end;
     }
     if (last != state.log_end) return "the last unwritten batch does not end at the log end";
+    if (may_fetch(state) && !state.unwritten.empty())
+        return "a follower would confirm batches that it has not stored";
     return std::nullopt;
 }
 
@@ -89,6 +92,11 @@ Broken check_leader(const State& state) {
     return std::nullopt;
 }
 
+bool has_only_deleted_records(const Follower& follower, const State& state) {
+    return follower.log_start != no_offset && follower.log_start < follower.log_end &&
+           follower.log_end <= state.log_start;
+}
+
 // The controller may elect any member of the ISR, so each must have what is committed.
 Broken check_isr_step(const Mark& before, const State& after) {
     const bool has_committed = after.high_watermark > before.high_watermark;
@@ -100,6 +108,8 @@ Broken check_isr_step(const Mark& before, const State& after) {
         } else if (has_proposed && is_member(after.proposed->isr, follower.node)) {
             if (follower.log_end < before.high_watermark)
                 return "a follower joins the ISR without the committed records";
+            if (has_only_deleted_records(follower, after))
+                return "a follower joins the ISR with records that the leader could not compare";
         }
     }
     return std::nullopt;

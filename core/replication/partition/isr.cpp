@@ -21,7 +21,9 @@ std::int64_t effective_min_isr(const State& state) {
 }
 
 // A proposed member does not count. Until the controller has accepted it, the controller may still
-// elect an eligible leader replica, which does not receive new records.
+// elect an eligible leader replica, which does not receive new records. Suppose that A is alone,
+// proposes C, and commits with it, but the controller refuses C. If A fails, the controller elects
+// B, which lacks those records. The property `min-isr-respected` checks it.
 bool has_enough_replicas(const State& state) {
     return static_cast<std::int64_t>(state.isr.size()) >= effective_min_isr(state);
 }
@@ -34,7 +36,7 @@ bool is_caught_up(const Follower& follower, const State& state, Instant now) {
 bool has_committed_records(const Follower& follower, const State& state, JoinRule rule) {
     // The leader cannot compare records that it has deleted. A follower whose log ends at the
     // leader's log start may have other records there, from a deposed leader, and would serve them
-    // if it were elected. So it must delete them first.
+    // if it were elected. So it must delete them first. `check_step` asserts it.
     const bool has_only_deleted = follower.log_end == state.log_start &&
                                   follower.log_start != no_offset &&
                                   follower.log_start < state.log_start;
@@ -45,7 +47,8 @@ bool has_committed_records(const Follower& follower, const State& state, JoinRul
     // of 7. If C joined the ISR with seven records and were elected next, 7 to 9 would be lost. All
     // that earlier leaders committed lies below the start of this epoch, so C must reach that
     // offset (KAFKA-7128). The planted mistake JoinRule::high_watermark omits this. The high
-    // watermark covers what this leader has committed itself.
+    // watermark covers what this leader has committed itself. `propose` asserts the one bound, and
+    // `check_step` the other.
     const bool checks_epoch = rule == JoinRule::high_watermark_and_epoch_start;
     return follower.log_end >= state.high_watermark &&
            (!checks_epoch || follower.log_end >= state.epoch_start);
@@ -58,7 +61,8 @@ Offset replicated_end(const State& state, const Rules& rules, Instant now) {
         // Until the controller answers, either ISR may be the valid one, so both count. Suppose
         // that A proposes to add C, and the controller accepts, but its answer is delayed. If A
         // committed offset 10 without C and crashed, the controller could elect C, which lacks it.
-        // The planted mistake CommitRule::isr_before does not wait for C.
+        // The planted mistake CommitRule::isr_before does not wait for C. The property
+        // `leader-candidate-complete` checks it.
         const bool is_proposed =
             counts_proposed && state.proposed && is_member(state.proposed->isr, follower.node);
         // A follower that is about to join counts, too. Otherwise, under load, the high watermark

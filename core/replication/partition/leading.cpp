@@ -19,7 +19,7 @@ void Stepper::on(const Lead& event) {
     const bool leads_already = state_.role == Role::leader && event.epoch == state_.leader_epoch;
     // The controller's answer to this leader can arrive before the same change in the metadata.
     // Older metadata must not undo it, or the leader would stop waiting for a member that the
-    // controller has added.
+    // controller has added. The property `replication-quorum-superset` checks it.
     if (leads_already && event.partition_epoch <= state_.partition_epoch) return;
     state_.isr = event.isr;
     state_.replicas = event.replicas;
@@ -32,7 +32,7 @@ void Stepper::on(const Lead& event) {
 
     // A new epoch forgets what the followers have confirmed. Suppose that B confirmed 10 to A in
     // epoch 1, and both truncated to 7 under another leader. When A leads again and appends new
-    // records at 7 to 9, the old confirmation would commit them without B.
+    // records at 7 to 9, the old confirmation would commit them without B. `check_step` asserts it.
     state_.role = Role::leader;
     state_.leader = event.self;
     state_.leader_epoch = event.epoch;
@@ -59,6 +59,7 @@ void Stepper::on(const Resign&) {
 
 // Waiting requests fail at once. As a follower, this replica may replace the record at 5 by that of
 // the new leader; when the high watermark passed 5, it would acknowledge the wrong record.
+// `on(Truncated)` asserts it.
 void Stepper::stop_leading() {
     reject_produces(WireError::not_leader_or_follower);
     for (const ParkedDelete& waiting : state_.deletes)
@@ -95,7 +96,9 @@ void Stepper::on(const Produce& event) {
 WireError Stepper::produce_error(const Produce& event) const {
     if (state_.role != Role::leader) return WireError::not_leader_or_follower;
     if (state_.is_failed) return WireError::kafka_storage_error;
-    // The batch could not be committed. Refusing it before the append makes the retry harmless.
+    // With too few replicas in sync, the batch could not be committed. If it were appended anyway,
+    // it would be committed when they return, although its producer got an error and has sent it
+    // again. Refusing it before the append makes the retry harmless.
     if (event.acks == -1 && !has_enough_replicas(state_)) return WireError::not_enough_replicas;
     if (is_overloaded()) return WireError::request_timed_out;
     return WireError::none;
@@ -109,6 +112,11 @@ bool Stepper::is_overloaded() const {
 void Stepper::append(const Produce& event, const log::BatchFacts& facts) {
     CHECK(state_.role == Role::leader, "only the leader assigns offsets");
     CHECK(facts.base_offset == state_.log_end, "{} {}", facts.base_offset, state_.log_end);
+    const auto* const producer = state_.producers.find(facts.producer_id);
+    CHECK(producer == nullptr || facts.producer_id == no_producer_id ||
+              facts.producer_epoch >= producer->epoch ||
+              rules_.duplicates == log::DuplicateRule::forget,
+          "a fenced producer appends nothing");
     record_batch(facts);
     effects_.append = Append{event.token, facts.base_offset, state_.leader_epoch};
     park({.token = event.token,
@@ -123,7 +131,7 @@ void Stepper::append(const Produce& event, const log::BatchFacts& facts) {
 
 // A duplicate waits like the original, because the stored batch may not be committed yet. If a
 // retry were acknowledged at once and the leader then crashed, an acknowledged record would be
-// lost.
+// lost. `answer_produce` asserts it.
 void Stepper::answer_duplicate(const Produce& event, const log::Duplicate& duplicate) {
     CHECK(duplicate.last_offset < state_.log_end, "{} {}", duplicate.last_offset, state_.log_end);
     park({.token = event.token,
@@ -159,7 +167,8 @@ void Stepper::start_deadlines() {
 
 // A request with acks=-1 waits for the high watermark, because the next leader may lack any record
 // above it. One with acks=1 waits only for local_end, and can be complete behind one with acks=-1
-// that is not. So the search through the sorted requests goes on to local_end.
+// that is not. So the search through the sorted requests goes on to local_end. `answer_produce`
+// asserts both waits.
 void Stepper::answer_produces() {
     for (auto at = state_.produces.begin();
          at != state_.produces.end() && at->end <= state_.local_end;) {
@@ -179,7 +188,8 @@ void Stepper::answer_produce(const ParkedProduce& produce) {
           "acknowledges {} too early",
           produce.end);
     // The batch is committed, but the ISR has shrunk below min.insync.replicas. As in Kafka, the
-    // producer gets an error, because success would claim that many copies.
+    // producer gets an error, because success would claim that many copies. The property
+    // `min-isr-respected` checks it.
     const bool is_short = produce.acks == -1 && !has_enough_replicas(state_);
     reply_produce(
         produce.token,

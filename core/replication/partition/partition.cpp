@@ -81,7 +81,8 @@ void Stepper::arm(Timer timer, Instant& armed, Instant when) {
 // ----------------------------------------------------------------------------------------- the log
 
 // The failure is final. After a failed sync, Linux can drop the unwritten pages and report success
-// for the next sync, so a retry would acknowledge records that are not on the disk.
+// for the next sync, so a retry would acknowledge records that are not on the disk. `check_step`
+// asserts it.
 void Stepper::on(const LogFailed&) {
     state_.is_failed = true;
     state_.is_syncing = false;
@@ -121,7 +122,7 @@ void Stepper::on(const Truncated& event) {
 
     // Nothing may describe the removed batches. If this replica led later and still knew such a
     // batch, it would take the producer's retry for a duplicate, and acknowledge a record that is
-    // gone.
+    // gone. The property `producer-state-kept` checks it.
     state_.epochs = event.epochs;
     state_.producers = with_rules(event.producers, rules_);
     state_.verifications.clear();

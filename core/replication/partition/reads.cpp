@@ -14,7 +14,8 @@ namespace glasslog::replication {
 
 // Whichever side has the older epoch has missed an election. A deposed leader could otherwise serve
 // an outdated log to a client that has already read from its successor (KIP-320). A request without
-// an epoch, as from an old client, cannot be checked.
+// an epoch, as from an old client, cannot be checked. The property `end-offset-monotonic` checks
+// it.
 WireError Stepper::epoch_error(LeaderEpoch current) const {
     if (current.value() < 0) return WireError::none;
     if (current < state_.leader_epoch) return WireError::fenced_leader_epoch;
@@ -40,7 +41,7 @@ WireError Stepper::fetch_error(const Fetch& event) const {
 // A follower's Fetch commits records, so it must come from a replica of the partition, and from
 // this leader epoch. Suppose that B's Fetch at 10 is delayed, while B truncates to 7 under another
 // leader. When A leads again, that Fetch would confirm three records that B has removed. The
-// planted mistake FetchEpochRule::ignored accepts it.
+// planted mistake FetchEpochRule::ignored accepts it. `note_progress` asserts the rule.
 WireError Stepper::follower_error(const Fetch& event) const {
     const bool checks_epoch = rules_.fetch_epoch == FetchEpochRule::must_match;
     const WireError error = read_error(checks_epoch ? event.current_leader_epoch : no_leader_epoch);
@@ -51,7 +52,7 @@ WireError Stepper::follower_error(const Fetch& event) const {
                                                        : WireError::not_leader_or_follower;
     }
     // Likewise, a delayed Fetch of an earlier incarnation can confirm records that the broker has
-    // lost in its crash (KIP-903).
+    // lost in its crash (KIP-903). `note_progress` asserts it.
     const bool is_former = event.reader.broker_epoch.value() >= 0 &&
                            event.reader.broker_epoch < follower->broker_epoch;
     return is_former ? WireError::not_leader_or_follower : WireError::none;
@@ -61,7 +62,8 @@ WireError Stepper::follower_error(const Fetch& event) const {
 
 // Consumers stop at the high watermark, because the next leader may replace any record above it.
 // With read_committed they stop at the last stable offset, because a transaction that is open there
-// may still abort.
+// may still abort. `fetch_reply` asserts the first limit, and the property `no-precommitted-read`
+// checks the second.
 Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) const {
     if (reader.is_follower() || reader.is_tool()) return state_.local_end;
     if (isolation != IsolationLevel::read_committed) return state_.high_watermark;
@@ -73,7 +75,7 @@ Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) con
 
 // The answer names the epoch that really ends there. If a follower asks for epoch 2 and this log
 // has only 1 and 3, the offset alone would let it keep its records of epoch 2 below that offset,
-// where this log has those of epoch 1 (KIP-279).
+// where this log has those of epoch 1 (KIP-279). The property `prefix-after-reconcile` checks it.
 log::EpochEnd Stepper::end_of(LeaderEpoch epoch) const {
     log::EpochEnd end = state_.epochs.end_offset_for(epoch, state_.local_end);
     const bool is_known = end.epoch != no_leader_epoch;
@@ -90,6 +92,8 @@ void Stepper::on(const Fetch& event) {
     const FetchReply reply =
         error == WireError::none ? fetch_reply(event) : FetchReply{.error = error};
     // A follower whose log diverges confirms nothing: it has ten records, but not the leader's ten.
+    // If it counted, the leader would commit records of which it has the only copy. The property
+    // `leader-candidate-complete` checks it.
     const bool is_progress =
         event.reader.is_follower() && reply.error == WireError::none && !reply.diverging;
     effects_.reply.push_back({event.token, reply});
@@ -112,7 +116,8 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
         event.reader.is_follower() || event.reader.is_tool() || reply.upto <= state_.high_watermark,
         "a consumer would read uncommitted records");
     // An epoch has one leader, which never truncates. So if the reader's last record has the same
-    // epoch here, the two logs are equal up to it, and comparing that one record is enough.
+    // epoch here, the two logs are equal up to it, and comparing that one record is enough. The
+    // property `prefix-after-reconcile` checks it.
     if (event.last_fetched_epoch.value() >= 0) {
         const log::EpochEnd end = end_of(event.last_fetched_epoch);
         if (end.epoch == no_leader_epoch) return {.error = WireError::offset_out_of_range};
@@ -190,7 +195,8 @@ void Stepper::on(const ListOffset& event) {
 
     // Until its high watermark has reached the start of its epoch, a new leader may know a lower
     // one than its predecessor. A consumer that has seen the end at 10 must not be sent back to 7,
-    // where it would read three records twice (KIP-207).
+    // where it would read three records twice (KIP-207). The property `end-offset-monotonic` checks
+    // it.
     const bool asks_for_end = is_by_time || event.timestamp == protocol::latest_timestamp;
     const bool is_end_known = state_.high_watermark >= state_.epoch_start;
     const bool is_consumer = !event.reader.is_follower() && !event.reader.is_tool();
@@ -293,7 +299,7 @@ WireError Stepper::delete_error(const DeleteRecords& event) const {
     if (!state_.config.may_delete_records) return WireError::policy_violation;
     if (state_.deletes.size() >= state_.config.parked_max) return WireError::request_timed_out;
     // Only committed records can be deleted. The next leader may lack the others, and would put new
-    // records at offsets that this replica considers deleted.
+    // records at offsets that this replica considers deleted. `move_log_start` asserts it.
     const bool is_inside = event.offset == no_offset ||
                            (event.offset >= Offset(0) && event.offset <= state_.high_watermark);
     return is_inside ? WireError::none : WireError::offset_out_of_range;

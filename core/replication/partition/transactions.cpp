@@ -18,8 +18,11 @@ bool is_open(const log::ProducerState::Producer* producer, ProducerEpoch epoch) 
            producer->epoch == epoch;
 }
 
-// The first batches of a producer can be retried while later ones are on their way. Without
-// earlier batches in the log, only this check keeps their order.
+// The first batch of a producer can wait for its verification, or be retried, while the second is
+// on its way. The producer state accepts any sequence from an unknown producer, so it would store
+// the second batch and then refuse the first for ever. The verification remembers the lowest
+// sequence that was seen, and no higher one may go first. The property `sequence-contiguous` checks
+// it.
 bool overtakes(const State& state, const log::BatchFacts& facts) {
     const auto found = state.verifications.find(facts.producer_id);
     if (found == state.verifications.end()) return false;
@@ -32,7 +35,7 @@ bool overtakes(const State& state, const log::BatchFacts& facts) {
 // A transaction counts as ended only when its marker is committed. If the leader crashed before
 // that, the transaction would be open again on its successor, and consumers would have read beyond
 // the last stable offset. The result is at least the log start, because retention can delete the
-// start of an open transaction.
+// start of an open transaction. The property `last-stable-offset-exact` checks it.
 Offset State::last_stable_offset() const {
     const auto is_pending = [&](const UncommittedMarker& one) {
         return one.marker >= high_watermark;
@@ -47,14 +50,15 @@ Offset State::last_stable_offset() const {
 // The guard prevents hanging transactions (KIP-890). Suppose that the coordinator confirms a
 // producer's transaction, then aborts it, and the marker arrives before the verified batch. That
 // batch would open a transaction that no coordinator knows, and block read_committed consumers for
-// ever. The marker removes the guard (note_transaction), so the batch is refused.
+// ever. The marker removes the guard (note_transaction), so the batch is refused. The property
+// `added-before-data` checks it.
 WireError guard_error(const State& state, const log::BatchFacts& facts, Guard guard) {
     if (is_open(state.producers.find(facts.producer_id), facts.producer_epoch))
         return WireError::none;
     const auto found = state.verifications.find(facts.producer_id);
     // The guard must be the one that was issued before the coordinator was asked: after a marker, a
     // later verification creates another, which says nothing about this batch. The coordinator has
-    // also confirmed only this producer epoch.
+    // also confirmed only this producer epoch. The property `added-before-data` checks it.
     const bool is_valid = found != state.verifications.end() && found->second.guard == guard &&
                           found->second.epoch == facts.producer_epoch;
     return is_valid ? WireError::none : WireError::invalid_txn_state;
@@ -65,7 +69,8 @@ void Stepper::on(const Verify& event) {
     if (const WireError error = read_error(no_leader_epoch); error != WireError::none)
         return reply({.error = error});
     const auto* const producer = state_.producers.find(event.producer_id);
-    // A fenced producer must not replace the verification of its successor.
+    // A fenced producer must not replace the verification of its successor. The successor's guard
+    // would become invalid, and its first batch would be refused.
     if (producer != nullptr && event.producer_epoch < producer->epoch)
         return reply({.error = WireError::invalid_producer_epoch});
     if (is_open(producer, event.producer_epoch)) return reply({});

@@ -20,7 +20,8 @@ void Stepper::record_batch(const log::BatchFacts& facts) {
     state_.producers.apply(facts);
     // This replica may have been elected in epoch 3 without appending anything, and then get more
     // records of epoch 2. The empty epoch goes first. Otherwise assign() would move the start of
-    // epoch 2 here, and its earlier records would seem to be of another epoch.
+    // epoch 2 here, and its earlier records would seem to be of another epoch. The property
+    // `producer-state-kept` checks it.
     if (state_.epochs.latest() > facts.leader_epoch)
         state_.epochs.truncate_from_end(facts.base_offset);
     // The first batches of an old log can lack an epoch.
@@ -46,7 +47,8 @@ void Stepper::on(const Appended& event) {
 
 // If a batch counted as soon as it had an offset, a leader that is alone in the ISR could commit
 // it, show it to a consumer, and lose it in a crash of the process. Where flush.messages demands a
-// sync, the batch must also survive a power loss before it counts.
+// sync, the batch must also survive a power loss before it counts. `check_invariants` asserts that
+// what counts is written.
 void Stepper::advance_local_end() {
     const Offset before = state_.local_end;
     while (!state_.unwritten.empty()) {
