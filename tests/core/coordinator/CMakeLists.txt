@@ -1,9 +1,9 @@
 glasslog_test(coordinator_test LABEL fast
     SOURCES group/machine/assignment_test.cpp group/machine/classic_test.cpp group/machine/consumer_test.cpp group/machine/group_lab.cpp
         group/machine/log_format_test.cpp group/machine/offsets_test.cpp group/machine/pending_offsets_test.cpp group/machine/property_test.cpp
-        group/machine/share_group_test.cpp group/machine/streams_group_test.cpp
+        group/machine/share_group_test.cpp group/machine/streams_group_test.cpp group/machine/damaged_log_test.cpp
     DEPENDS core_coordinator rapidcheck)
-set_target_properties(coordinator_test PROPERTIES UNITY_BUILD_BATCH_SIZE 10)
+set_target_properties(coordinator_test PROPERTIES UNITY_BUILD_BATCH_SIZE 11)
 
 glasslog_test(share_test LABEL fast
     SOURCES share/machine/dead_letters_test.cpp share/machine/log_read_test.cpp share/machine/share_partition_test.cpp

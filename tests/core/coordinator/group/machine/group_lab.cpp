@@ -173,6 +173,16 @@ void GroupLab::fail_over() {
         take(coordinator_.load(id, std::move(stored), context()), {});
 }
 
+void GroupLab::fail_over_without(const std::function<bool(const Record&)>& is_lost) {
+    std::erase_if(written_, is_lost);
+    log_ = {};
+    for (const Record& record : written_) {
+        const Bytes batch = *encode_batch("g", std::span(&record, 1), context().wall);
+        CHECK(log_.add(*protocol::BatchView::read(batch.view())).has_value());
+    }
+    fail_over();
+}
+
 Context GroupLab::context() const {
     const WallTime wall = WallTime::from_milliseconds(1'800'000'000'000) + (now_ - Instant());
     return {now_, wall, image_, topics_version_, Uuid{1, last_token_}};
@@ -187,6 +197,8 @@ void GroupLab::take(Outcome outcome, const State& before, const BatchProducer& p
     } else if (!outcome.records.empty()) {
         const Bytes batch = *encode_batch(outcome.group, outcome.records, context().wall, producer);
         if (!log_.add(*protocol::BatchView::read(batch.view()))) note("records-decode");
+        for (Record& record : outcome.records)
+            written_.push_back(std::move(record));
     }
     deliver(std::move(outcome.replies));
     note(check_invariants(state()));

@@ -6,6 +6,8 @@
 #include "core/coordinator/group/machine/coordinator.hpp"
 #include "core/coordinator/group/machine/log_format.hpp"
 
+#include <functional>
+
 namespace glasslog::coordinator::test {
 
 using Beat = protocol::ConsumerGroupHeartbeatRequest;
@@ -81,6 +83,10 @@ public:
     // A new coordinator loads the log. Waiting requests get NOT_COORDINATOR.
     void fail_over();
 
+    // A new coordinator loads the log without some records, as if their batches were damaged. The
+    // log must have no transactions. violation() has no meaning afterwards.
+    void fail_over_without(const std::function<bool(const Record&)>& is_lost);
+
     const State& state() const { return coordinator_.state(); }
 
     const Group& group() const { return state().groups.at("g"); }
@@ -102,6 +108,7 @@ private:
     std::uint64_t topics_version_ = 0;
     Instant now_;
     LogReplay log_;
+    std::vector<Record> written_;
     bool refuses_ = false;
     std::uint64_t last_token_ = 0;
     std::map<Token, Response> replies_;
