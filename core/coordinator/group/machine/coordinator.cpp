@@ -175,6 +175,11 @@ Status check_identity(const Group& group, const Identity& who) {
 // ------------------------------------------------------------------------------------- Coordinator
 
 Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Context& context) {
+    // Suppose that the batch with the epoch of a consumer group was damaged. The group would count
+    // as a classic one without members, although check_identity() still finds them.
+    stored.drop_orphans();
+    if (stored.is_blank()) return {};
+
     Step step = begin_step(id, context);
     step.group.stored = std::move(stored);
     resume(step);

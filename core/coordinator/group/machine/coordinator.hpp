@@ -96,7 +96,8 @@ public:
     explicit Coordinator(Options options) : options_(std::move(options)) {}
 
     // Takes over a group from the log, and returns only events. Its members get a whole session
-    // timeout, because their last heartbeats went to the previous coordinator.
+    // timeout, because their last heartbeats went to the previous coordinator. Any of its rows may
+    // be missing.
     Outcome load(const std::string& id, StoredGroup stored, const Context& context);
 
     // Every request gets one reply; that of JoinGroup or SyncGroup can come in a later step.

@@ -4,6 +4,7 @@
 #include "core/protocol/codec/codec.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace glasslog::coordinator {
@@ -125,6 +126,49 @@ Record replace_in(StoredGroup& group, std::optional<Value>& place, const Single<
     return Single<Value>{std::exchange(place, single.value)};
 }
 
+template <typename Value>
+void drop(StoredGroup& group, std::optional<Value>& place) {
+    replace_in(group, place, Single<Value>{});
+}
+
+template <typename Value>
+void drop(StoredGroup& group, std::map<std::string, Value>& table) {
+    while (!table.empty())
+        replace_in(group, table, Row<std::string, Value>{table.begin()->first});
+}
+
+template <typename Value, typename Members>
+void drop_strangers(StoredGroup& group,
+                    std::map<std::string, Value>& table,
+                    const Members& members) {
+    for (auto next = table.begin(); next != table.end();) {
+        const Row<std::string, Value> tombstone{(next++)->first};
+        if (!members.contains(tombstone.key)) replace_in(group, table, tombstone);
+    }
+}
+
+// An assignment without its member would own its partitions forever, because no session ends for
+// it.
+template <typename Tables>
+void drop_member_rows(StoredGroup& group, Tables& tables, bool has_this_type) {
+    if (!has_this_type) {
+        drop(group, tables.epoch);
+        drop(group, tables.target_epoch);
+        drop(group, tables.members);
+    }
+    drop_strangers(group, tables.targets, tables.members);
+    drop_strangers(group, tables.assignments, tables.members);
+}
+
+// If the batch that converted or deleted a group is missing, the group has the rows of two types.
+// The former type was usually left empty, so one with members is preferred.
+enum class Presence : std::uint8_t { absent, empty, with_members };
+
+Presence presence(bool exists, bool has_members) {
+    if (!exists) return Presence::absent;
+    return has_members ? Presence::with_members : Presence::empty;
+}
+
 }  // namespace
 
 Record StoredGroup::apply(const Record& record) {
@@ -187,6 +231,31 @@ std::vector<TopicPartition> StoredGroup::end_transaction(ProducerId producer,
     for (const PendingRecord& record : changed)
         apply(record);
     return committed;
+}
+
+// The dropped rows stay in the log. If the group has a new epoch at the next load, its former
+// members return, and are expelled when their sessions end.
+void StoredGroup::drop_orphans() {
+    // Only a new member stores the topology, so these members would never get a task.
+    if (!streams.topics) drop(*this, streams.members);
+
+    const std::array types{presence(epoch.has_value(), !members.empty()),
+                           presence(classic.has_value(), classic && !classic->members.empty()),
+                           presence(streams.epoch.has_value(), !streams.members.empty()),
+                           presence(share.epoch.has_value(), !share.members.empty())};
+    const auto best = std::ranges::max_element(types);
+    const auto is_best = [&](const Presence& type) {
+        return &type == &*best && type != Presence::absent;
+    };
+    const auto& [as_consumer, as_classic, as_streams, as_share] = types;
+
+    drop_member_rows(*this, *this, is_best(as_consumer));
+    drop_member_rows(*this, streams, is_best(as_streams));
+    drop_member_rows(*this, share, is_best(as_share));
+    if (!is_best(as_classic)) drop(*this, classic);
+    if (!epoch) drop(*this, regexes);
+    if (!streams.epoch) drop(*this, streams.topics);
+    if (!share.epoch) drop(*this, share.topics);
 }
 
 const Partitions& StoredGroup::target_of(const std::string& member) const {

@@ -200,6 +200,11 @@ struct StoredGroup {
     // Applies a marker. Returns the partitions whose committed offset it has set.
     std::vector<TopicPartition> end_transaction(ProducerId producer, log::EndMarker::Kind kind);
 
+    // Deletes the rows that depend on a missing one. Afterwards the group has one type, members
+    // only if it has an epoch, and targets and assignments only for members. Offsets are kept.
+    // Changes nothing unless the coordinator has skipped a damaged batch of its log.
+    void drop_orphans();
+
     // Both are empty for a member without such a row.
     const Partitions& target_of(const std::string& member) const;
     const CurrentAssignment& assignment_of(const std::string& member) const;
