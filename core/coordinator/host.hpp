@@ -11,6 +11,7 @@
 //
 // A machine never outlives its leader epoch. Another broker may have led the partition meanwhile,
 // and a machine that has missed its records would, for example, return an outdated offset.
+// finish_load() asserts that the epoch has lasted through the whole reading.
 //
 // In addition to what a shard needs (core/shard/decision.hpp), a Machine has:
 //   Surroundings                   what the machines of a reactor share, including `runtime`

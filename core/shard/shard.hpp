@@ -38,7 +38,8 @@ public:
         : clock_(clock), executor_(executor), log_(log), options_(options) {}
 
     // This node leads the partition in `epoch`. News of an older epoch than epoch() is ignored,
-    // here and in unload(), because it would discard the machine of the current one.
+    // here and in unload(). It would discard the machine of the current epoch, and no further news
+    // would come to load another.
     void begin_load(LeaderEpoch epoch) {
         if (epoch <= epoch_) return;
         unload(epoch);
@@ -46,10 +47,14 @@ public:
     }
 
     // Takes a machine that has replayed the whole log. Returns false, without effect, if this node
-    // is no longer the leader of `epoch`: the machine may then lack the records of another leader.
+    // is no longer the leader of `epoch`: the machine may then lack the records of another leader,
+    // and would, for example, give out a producer epoch for the second time. append() asserts that
+    // a machine writes only in its own epoch.
     bool finish_load(LeaderEpoch epoch, Machine machine) {
         if (!is_loading_ || epoch != epoch_ || log_.leader_epoch() != epoch) return false;
         is_loading_ = false;
+        // The new machine must not answer a request that its predecessor has decided.
+        CHECK(waiting_.size() == 0);
         machine_.emplace(std::move(machine));
         carry_out(machine_->begin(clock_.now()));
         return true;
@@ -59,7 +64,8 @@ public:
     //
     // All waiting requests are refused, although their records may still be committed. Suppose that
     // a reply kept waiting for offset 7. The next leader overwrites offset 7 and commits it, and
-    // the client would receive a success for a record that no longer exists.
+    // the client would receive a success for a record that no longer exists. finish_load() asserts
+    // that none is left.
     void unload(LeaderEpoch epoch) {
         if (epoch < epoch_) return;
         epoch_ = epoch;
@@ -106,8 +112,10 @@ public:
         return std::nullopt;
     }
 
-    // The log is asked directly, because unload() is called only in a later task. Until then, a
-    // deposed leader would answer from a state that its successor is already changing.
+    // The log is asked directly, because unload() is called only in a later task. Suppose that this
+    // node has just become a follower, and a client commits the offset 50 at the new leader. Until
+    // that task, this machine would still return 10, and try to append to a log that it no longer
+    // leads. append() asserts the epoch of every write.
     bool is_active() const { return machine_.has_value() && log_.leader_epoch() == epoch_; }
 
     // The epoch of the last begin_load() or unload().
@@ -128,7 +136,10 @@ private:
             return waiting_.refuse_replies(std::move(decision.replies), *why);
         }
         // A reply without records of its own waits too. Otherwise a client could read an offset
-        // that another has just written, and an election could then take that offset back.
+        // that another has just written, and an election could then take that offset back. The
+        // machine has seen nothing beyond the end of the log, and no election removes what is
+        // committed, so waiting for that end is enough. The property `offsets-survive-failover`
+        // checks it for commits.
         if (!decision.replies.empty()) waiting_.park(std::move(decision.replies), log_.end());
         wake(decision.wake_at);
     }

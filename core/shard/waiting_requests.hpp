@@ -107,6 +107,8 @@ private:
     }
 
     // Sets the timer for the deadline of the first waiting replies, which is the earliest.
+    // A timeout only replaces the reply by an error. The records stay in the log and in the
+    // machine, and may still be committed, so the client must regard the outcome as unknown.
     void await_commit() {
         const Instant deadline = parked_.empty() ? Instant::never() : parked_.front().deadline;
         if (deadline == Instant::never()) return commit_timer_.cancel();

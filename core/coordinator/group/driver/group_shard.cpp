@@ -100,7 +100,8 @@ GroupShard::Decision GroupShard::on_timer(Instant now, Offset) {
 }
 
 // A marker takes effect only here, when the log has accepted it, because it changes many groups and
-// roll_back() can undo only one.
+// roll_back() can undo only one. If it were applied first and then refused, clients would read
+// offsets as committed that the next coordinator loads as pending.
 void GroupShard::replay(const Batch&, const shard::Appended&) {
     if (const auto marker = std::exchange(marker_, std::nullopt))
         events_ = coordinator_.complete(*marker, context(surroundings_.runtime.clock.now())).events;

@@ -131,7 +131,9 @@ private:
     std::vector<std::size_t> loads_;  // the number of partitions of each member
 };
 
-// A heartbeat without a list means that nothing has changed, so it confirms no revocation.
+// A heartbeat without a list means that nothing has changed, so it confirms no revocation. If it
+// counted as an empty list, the partitions would move while the member still reads them.
+// check_release() asserts it.
 bool may_still_read(const std::optional<Partitions>& reported, const PartitionEpochs& partitions) {
     return std::ranges::any_of(partitions, [&](const auto& entry) {
         return !reported || reported->contains(entry.first);
@@ -210,6 +212,7 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
         return std::nullopt;
     // Being asked to revoke is not enough. The member may still be processing records of the
     // partition, and a new owner would start from an offset that it has yet to commit.
+    // check_release() asserts it.
     if (may_still_read(reported, current.revoking)) return std::nullopt;
 
     // A member that must revoke something stays in its epoch, and gains nothing until it has. It
@@ -226,6 +229,7 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
     next.revoking.clear();
     // Suppose that the target moves partition 1 from A to B, and B's heartbeat comes first. B must
     // wait, because A is still reading. What this member was revoking itself is free by now.
+    // check_handover() asserts it.
     for (const TopicIdPartition& partition : target.partitions) {
         const bool is_free = !owners.contains(partition) || current.revoking.contains(partition);
         if (is_free) next.assigned.emplace(partition, target.epoch);

@@ -38,7 +38,8 @@ void wait_initially(Step& step) {
 }
 
 // Members that wait for an assignment must join again. It is being computed for a set of members
-// that has just changed, and might give partitions to one that has left.
+// that has just changed, and might give partitions to one that has left. complete_join_phase()
+// asserts that none still waits.
 void begin_join_phase(Step& step) {
     ClassicGroup& group = step.group.classic;
     for (const auto& [id, token] : std::exchange(group.syncing, {})) {
@@ -82,15 +83,18 @@ void complete_join_phase(Step& step) {
                               std::max(group.rebalance_timeout(), Duration::seconds(1)));
     }
     step.group.timers.cancel({TimerKind::join});
-    // The new generation fences all that was sent under the old assignment, such as a delayed
-    // commit for a partition that moves now.
+    // The new generation fences all that was sent under the old assignment. Suppose that A's commit
+    // of 10 is delayed, its partition moves to B now, and B commits 50. A is still a member, so
+    // only the generation keeps its commit from setting the group back. The property
+    // `commit-fenced` checks it.
     group.generation = next_epoch(group.generation);
     group.protocol_name = group.elect_protocol();
     if (group.members.empty()) {
         enter(step, ClassicState::empty);
         return store_generation(step);
     }
-    // The leader must be a member that receives this response, or nobody would assign.
+    // The leader must be a member that receives this response, or nobody would assign. The
+    // invariant `leader-is-member` checks it.
     if (!group.joining.contains(group.leader)) group.leader = group.joining.begin()->first;
     enter(step, ClassicState::completing_rebalance);
     for (const auto& [id, token] : std::exchange(group.joining, {})) {
@@ -122,7 +126,8 @@ void on_join_timeout(Step& step) {
     complete_join_phase(step);
 }
 
-// A leader that sends heartbeats but no assignment would otherwise block its group forever.
+// A leader that sends heartbeats but no assignment would otherwise block its group forever. The
+// invariant `rebalance-ends` checks that this timer runs.
 void on_sync_timeout(Step& step) {
     const std::set<std::string> late = std::exchange(step.group.classic.unsynced, {});
     for (const std::string& id : late)
@@ -140,7 +145,9 @@ void rebalance(Step& step, std::string reason) {
 
 // The phase ends early only if everybody has joined. Suppose that B joins while A is processing
 // partition 0. If B got that partition before A has committed and joined, both would process the
-// same records. A pending id owns nothing; waiting for it only saves a second rebalance.
+// same records. A member joins only when it has stopped reading, or, with a cooperative assignor,
+// reports what it still owns so that the leader withholds it. The property `single-owner` checks
+// it. A pending id owns nothing; waiting for it only saves a second rebalance.
 void continue_rebalance(Step& step) {
     const ClassicGroup& group = step.group.classic;
     if (group.state != ClassicState::preparing_rebalance || group.initial_delay) return;
@@ -150,10 +157,12 @@ void continue_rebalance(Step& step) {
 
 // The replies wait for the commit of the record. Otherwise members could work with an assignment
 // that the next coordinator does not have. It would resume the previous generation, and accept the
-// commits of a member that was expelled since.
+// commits of a member that was expelled since. sync_response() asserts that the record is written.
 void complete_sync(Step& step, const protocol::SyncGroupRequest& of_leader) {
     ClassicGroup& group = step.group.classic;
     CHECK(group.state == ClassicState::completing_rebalance);
+    CHECK(of_leader.generation_id == group.generation);
+    CHECK(of_leader.member_id == group.leader);
     std::map<std::string_view, ByteView> given;
     for (const auto& entry : of_leader.assignments)
         given[entry.member_id] = entry.assignment.view();
@@ -164,7 +173,7 @@ void complete_sync(Step& step, const protocol::SyncGroupRequest& of_leader) {
     enter(step, ClassicState::stable);
     store_generation(step);
     for (const auto& [id, token] : std::exchange(group.syncing, {})) {
-        step.reply_to(token, sync_response(group, id));
+        step.reply_to(token, sync_response(step.group, id));
         renew_classic_session(step, id);
     }
 }
@@ -183,7 +192,11 @@ protocol::JoinGroupResponse join_response(const ClassicGroup& group, const std::
     return response;
 }
 
-protocol::SyncGroupResponse sync_response(const ClassicGroup& group, const std::string& id) {
+protocol::SyncGroupResponse sync_response(const Group& whole, const std::string& id) {
+    // An assignment is given out only when it is final, and in the log.
+    const ClassicGroup& group = whole.classic;
+    CHECK(group.state == ClassicState::stable);
+    CHECK(whole.stored.classic && whole.stored.classic->generation == group.generation);
     return {.protocol_type = group.protocol_type,
             .protocol_name = group.protocol_name,
             .assignment = group.members.at(id).assignment};

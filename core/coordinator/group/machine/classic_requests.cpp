@@ -61,7 +61,8 @@ Status check_admission(Step& step, const JoinGroupRequest& request) {
         continue_rebalance(step);
         return fail(WireError::group_max_size_reached);
     }
-    // Without an assignor that all members support, no rebalance could finish.
+    // Without an assignor that all members support, no rebalance could finish. The invariant
+    // `common-protocol` checks it.
     const bool is_compatible =
         request.protocol_type == group.protocol_type &&
         shares_protocol(request, group.supporters, std::ssize(group.members));
@@ -90,8 +91,10 @@ void add_member(Step& step, const std::string& id, const JoinGroupRequest& reque
     await_generation(step, id, "a member has joined");
 }
 
-// The member gets its previous assignment. A leader must not compute a new one; before version 9
-// the only way to prevent this is to name another leader (KIP-814).
+// The member gets its previous assignment. Its new id is stored first, or the next coordinator
+// would know only the old id, and fence the running process. A leader must not compute a new
+// assignment, which a stable group would ignore; before version 9 the only way to prevent this is
+// to name another leader (KIP-814).
 void resume_generation(Step& step, const std::string& id, const std::string& previous_leader) {
     store_generation(step);
     renew_classic_session(step, id);
@@ -114,7 +117,10 @@ std::set<std::string> topics_of(const ClassicGroup& group, const std::string& id
     return {subscription->topics.begin(), subscription->topics.end()};
 }
 
-// A static member has restarted. Its new id fences the old process, if that still runs.
+// A static member has restarted. The old process may still run, and the new one gets the same
+// partitions. With one id, both could commit, and overwrite each other's offsets. So the old id
+// leaves the group, and check_identity() refuses it from now on. store_offsets() asserts that only
+// members commit.
 void replace_member(Step& step, const std::string& old_id, const JoinGroupRequest& request) {
     ClassicGroup& group = step.group.classic;
     const std::string id = new_member_id(step, request);
@@ -171,6 +177,8 @@ void rejoin(Step& step, const JoinGroupRequest& request) {
 
 // Suppose that a member has missed a rebalance, in which its partition went to another. If its
 // heartbeat succeeded, it would go on reading. The error makes it drop its partitions and join.
+// Likewise, the delayed SyncGroup of an earlier generation would install an assignment for other
+// members; complete_sync() asserts the generation.
 template <typename Message>
 Status check_generation(const Step& step, const Message& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
@@ -272,8 +280,9 @@ Status handle(Step& step, const protocol::SyncGroupRequest& request) {
     if (request.protocol_type.value_or(group.protocol_type) != group.protocol_type ||
         (request.protocol_name && request.protocol_name != group.protocol_name))
         return fail(WireError::inconsistent_group_protocol);
-    // The leader's assignment would end the new join phase, and leave out the members that caused
-    // it.
+    // Suppose that C joins while the leader computes an assignment for A and B. If that assignment
+    // were accepted, the group would be stable, and C would wait for a generation that never comes.
+    // complete_sync() asserts the state.
     if (group.state == ClassicState::preparing_rebalance)
         return fail(WireError::rebalance_in_progress);
     std::size_t bytes = 0;
@@ -283,9 +292,10 @@ Status handle(Step& step, const protocol::SyncGroupRequest& request) {
     group.unsynced.erase(id);
     renew_classic_session(step, id);
     // A generation has one assignment. If a repeated SyncGroup of the leader could replace it,
-    // members that have the first would overlap with those that get the second.
+    // members that have the first would overlap with those that get the second. complete_sync()
+    // asserts that the group is not stable yet.
     if (group.state == ClassicState::stable) {
-        step.reply(sync_response(group, id));
+        step.reply(sync_response(step.group, id));
         return {};
     }
     fail_waiting(step, id, WireError::rebalance_in_progress);

@@ -10,10 +10,11 @@
 //
 // A partition must never have two owners. These rules prevent it:
 // - A member owns a partition until it reports that it has let go, or leaves, or is expelled
-//   (reconcile, on_consumer_timer).
+//   (reconcile, check_release, on_consumer_timer).
 // - A partition is assigned only while nobody else owns it (reconcile, check_handover).
 // - A heartbeat from an outdated epoch confirms nothing (check_member_epoch).
-// - A static member is replaced only after it has announced its restart (admit).
+// - A heartbeat replaces a static member only after that has announced its restart (admit). The
+//   classic protocol has no such announcement, and only fences the old process (check_identity).
 //
 // Source: KIP-848.
 
@@ -127,6 +128,19 @@ void check_handover(const Step& step, const std::string& id, const CurrentAssign
     }
 }
 
+// Asserts that a member loses only partitions that it has reported as given up.
+void check_release(const CurrentAssignment& current,
+                   const CurrentAssignment& next,
+                   const std::optional<Partitions>& reported) {
+    for (const PartitionEpochs* owned : {&current.assigned, &current.revoking}) {
+        for (const auto& [partition, epoch] : *owned) {
+            const bool is_kept =
+                next.assigned.contains(partition) || next.revoking.contains(partition);
+            CHECK(is_kept || (reported && !reported->contains(partition)));
+        }
+    }
+}
+
 // Kafka requires this order when it loads the records.
 void delete_member_records(Step& step, const std::string& id) {
     step.write(AssignmentRecord{id});
@@ -200,6 +214,7 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
                   step.options.rules.handover == Handover::at_once ? nobody : stored.owners);
     if (!next) return;
     check_handover(step, id, *next);
+    check_release(stored.assignment_of(id), *next, reported);
     step.group.timers.cancel({TimerKind::rebalance, id});
     if (next->state == MemberState::unrevoked_partitions) start_rebalance_timeout(step, id);
     step.write(AssignmentRecord{id, std::move(next)});
@@ -215,6 +230,7 @@ void replace_consumer_member(Step& step, const Identity& old, const std::string&
     CurrentAssignment current = stored.assignment_of(old.member_id);
     current.epoch = current.previous_epoch = 0;
     delete_member_records(step, old.member_id);
+    CHECK(!stored.members.contains(id));
     step.write(MemberRecord{id, std::move(member)});
     step.write(TargetRecord{id, std::move(target)});
     step.write(AssignmentRecord{id, std::move(current)});
@@ -270,7 +286,8 @@ std::string assignor_of(const Step& step) {
 }
 
 // Heartbeats do not extend this timeout. A member whose application hangs can go on sending them,
-// and would keep the partitions that it should revoke from their next owner forever.
+// and would keep the partitions that it should revoke from their next owner forever. The invariant
+// `revocation-ends` checks it.
 void start_rebalance_timeout(Step& step, const std::string& id) {
     const std::int32_t ms = std::max(step.group.stored.members.at(id).rebalance_timeout_ms, 100);
     step.group.timers.set_if_absent({TimerKind::rebalance, id},
@@ -290,8 +307,10 @@ void resume_consumer_timers(Step& step) {
     }
 }
 
-// The partitions of an expelled member are free at once, although it may still be reading them.
-// That is safe for the offsets, because check_committer() rejects its commits from now on.
+// The partitions of an expelled member are free at once, although it may only be paused, and
+// process some records for a second time. That is safe for the offsets: its rows are deleted in the
+// same step, so check_committer() rejects its commits before any successor exists. store_offsets()
+// asserts it.
 void on_consumer_timer(Step& step, const TimerKey& timer) {
     if (!step.group.stored.members.contains(timer.member)) return;
     remove_consumer_members(step,

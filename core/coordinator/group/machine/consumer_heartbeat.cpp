@@ -101,10 +101,11 @@ Status check_beat(const Step& step, const Beat& beat) {
     return check_new_regex(step, regex);
 }
 
-// A delayed heartbeat from an earlier epoch may lack a partition only because the member did not
-// have it yet. If that counted as a revocation, the partition would move while the member reads it.
-// The previous epoch is accepted from a member that has only missed the last response, which shows
-// in that it reports nothing beyond its assignment.
+// Suppose that A's heartbeat with an empty list is delayed. A then gets partition 0 in a new epoch,
+// and is later asked to revoke it. If the old heartbeat counted as that revocation, the partition
+// would move to B while A reads it. Its epoch shows that it is outdated. The previous epoch is
+// accepted from a member that has only missed the last response, which shows in that it reports
+// nothing beyond its assignment. The property `single-owner` checks it.
 Status check_member_epoch(const CurrentAssignment& current,
                           std::int32_t epoch,
                           const std::optional<Partitions>& reported) {
@@ -136,7 +137,7 @@ Status admit(Step& step, const Identity& who) {
                              stored.members.at(*old_id).classic_member_metadata;
     if (old_id == who.member_id && !is_released) return {};
     // The new id must not be that of another member either. Its assignment would be overwritten,
-    // and its partitions would be free while it reads them.
+    // and its partitions would be free while it reads them. replace_consumer_member() asserts it.
     if (!is_released || (old_id != who.member_id && stored.members.contains(who.member_id))) {
         return fail(WireError::unreleased_instance_id,
                     fmt::format("The member {} still uses this group.instance.id.", *old_id));

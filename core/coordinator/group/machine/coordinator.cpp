@@ -27,7 +27,8 @@ bool has_only_offsets(const std::vector<Record>& records) {
 }
 
 // Makes the state in memory agree with what is stored. Every member gets a session timer; without
-// one, a member that died during the fail-over would keep its partitions forever.
+// one, a member that died during the fail-over would keep its partitions forever. The invariant
+// `session-ends` checks it.
 void resume(Step& step) {
     Group& group = step.group;
     if (group.is_consumer_group()) {
@@ -50,9 +51,11 @@ void resume(Step& step) {
 
 // -------------------------------------------------------------------------------------------- Step
 
-// An offset or its tombstone replaces the older offsets of open transactions. Compaction keeps the
-// last record of a key, so a marker that revived an older one would leave this coordinator with
-// another offset than its successor reads.
+// An offset or its tombstone replaces the older offsets of open transactions. Suppose that a
+// transaction sends the offset 10, a plain commit then stores 50, and the transaction commits. If
+// its marker revived 10, this coordinator would return 10, but its successor 50, because compaction
+// keeps the last record of a key. The tests compare the state with the log after every step
+// (`state-is-the-log`).
 void Step::write(Record record) {
     const auto* offset = std::get_if<OffsetRecord>(&record);
     if (offset != nullptr && group.stored.pending.contains(offset->key))
@@ -167,7 +170,7 @@ Status check_identity(const Group& group, const Identity& who) {
                            group.classic.members.contains(who.member_id) ||
                            group.stored.streams.members.contains(who.member_id);
     // An expelled member is in no table, and this is what fences it. An instance id that the group
-    // does not know belongs to no member either.
+    // does not know belongs to no member either. store_offsets() asserts it for commits.
     if (is_member && (current || !who.instance_id)) return {};
     return fail(WireError::unknown_member_id, "The member is not in the group.");
 }
@@ -252,15 +255,19 @@ Outcome Coordinator::on_timer(const Context& context) {
     return finish_step(step);
 }
 
-// Without the undo, OffsetFetch would return an offset that is not in the log, and that the next
-// coordinator does not have.
+// Suppose that the log refuses a commit of 50. Without the undo, OffsetFetch would return 50, and
+// after a fail-over the older offset again. No other step comes between the refusal and the undo,
+// so nobody has seen the change. The tests compare the state with the log after every step
+// (`state-is-the-log`).
 Outcome Coordinator::roll_back(const Context& context) {
     Step step = begin_step(last_group_, context);
     for (auto record = undo_.rbegin(); record != undo_.rend(); ++record)
         step.group.stored.apply(*record);
     if (!has_only_offsets(undo_)) {
         resume(step);
-        // The assignment of this generation was not stored, so the members need another.
+        // The assignment of this generation was not stored, so the members need another. In a
+        // stable group, a repeated SyncGroup would get the restored assignment of an older
+        // generation. sync_response() asserts that its generation is the stored one.
         if (step.group.classic.state == ClassicState::stable)
             rebalance(step, "the group could not be stored");
     }

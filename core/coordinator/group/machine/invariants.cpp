@@ -35,6 +35,11 @@ Violation check_consumer_member(const Group& group, const std::string& id) {
     const CurrentAssignment& current = group.stored.assignment_of(id);
     const Partitions& target = group.stored.target_of(id);
     if (!group.timers.contains({TimerKind::session, id})) return "session-ends";
+    // A classic member has this timer only while it must join or sync.
+    const bool is_classic = group.stored.members.at(id).classic_member_metadata.has_value();
+    if (current.state == MemberState::unrevoked_partitions && !is_classic &&
+        !group.timers.contains({TimerKind::rebalance, id}))
+        return "revocation-ends";
     if (current.epoch > group.stored.assignment_epoch()) return "epochs-ordered";
     if (current.epoch < group.stored.assignment_epoch()) return std::nullopt;
     const Partitions assigned = partitions_of(current.assigned);
@@ -77,11 +82,25 @@ Violation check_members(const Group& group, const Tables& tables) {
     return std::nullopt;
 }
 
+Violation check_share(const Group& group) {
+    const ShareTopics topics = group.stored.share.topics.value_or(ShareTopics());
+    for (const auto& deleting : topics.deleting_topics) {
+        const auto is_same = [&](const auto& topic) { return topic.topic_id == deleting.topic_id; };
+        if (std::ranges::any_of(topics.initializing_topics, is_same) ||
+            std::ranges::any_of(topics.initialized_topics, is_same))
+            return "no-start-while-deleting";
+    }
+    return check_members(group, group.stored.share);
+}
+
 Violation check_streams(const Group& group) {
     const StreamsTables& tables = group.stored.streams;
     Tasks active;
     std::set<std::pair<std::string, Task>> in_process;
     for (const auto& [id, assignment] : tables.assignments) {
+        if (assignment.state == streams_member_revoking &&
+            !group.timers.contains({TimerKind::rebalance, id}))
+            return "revocation-ends";
         const RoleTasks owned = owned_tasks(assignment);
         for (const Task& task : owned.active) {
             if (!active.insert(task).second) return "single-owner";
@@ -104,7 +123,7 @@ Violation check_group(const Group& group) {
         case GroupType::consumer:
             return check_consumer(group);
         case GroupType::share:
-            return check_members(group, group.stored.share);
+            return check_share(group);
         case GroupType::streams:
             return check_streams(group);
     }
@@ -113,7 +132,8 @@ Violation check_group(const Group& group) {
 
 // Negative epochs mark a static member that restarts.
 bool has_lower_epoch(const Group& before, const Group& after) {
-    if (before.type() != after.type()) return false;
+    const bool is_upgrade = !before.classic.members.empty() && after.is_consumer_group();
+    if (before.type() != after.type() && !is_upgrade) return false;
     if (after.summary().generation < before.summary().generation) return true;
     return std::ranges::any_of(after.stored.assignments, [&](const auto& entry) {
         const std::int32_t epoch = entry.second.epoch;
@@ -134,8 +154,11 @@ Violation check_invariants(const State& state) {
 Violation check_step(const State& before, const State& after) {
     for (const auto& [id, group] : after.groups) {
         const auto earlier = before.groups.find(id);
-        if (earlier != before.groups.end() && has_lower_epoch(earlier->second, group))
-            return "epoch-monotonic";
+        if (earlier == before.groups.end()) continue;
+        if (has_lower_epoch(earlier->second, group)) return "epoch-monotonic";
+        const auto& was = earlier->second.stored.streams.topics;
+        const auto& is = group.stored.streams.topics;
+        if (was && is && *was != *is) return "topology-stays";
     }
     return std::nullopt;
 }

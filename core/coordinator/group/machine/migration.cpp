@@ -43,7 +43,8 @@ std::optional<Converted> convert(const ClassicMember& member, const metadata::Im
 }
 
 // A cooperative member may still read partitions that it reported and nobody was assigned. They
-// become its `revoking`; if they were free, a new member would get them at once.
+// become its `revoking`; if they were free, a new member would get them at once. The property
+// `single-owner` checks it.
 void write_converted(Step& step,
                      const std::map<std::string, Converted>& members,
                      std::int32_t epoch) {
@@ -145,8 +146,9 @@ Status upgrade_group(Step& step) {
         if (!converted) return refuse("it uses a custom assignor");
         members.emplace(id, std::move(*converted));
     }
-    // The epochs continue from the generation, so the members' commits stay valid, and older ones
-    // stay invalid.
+    // The epochs continue from the generation, so the members' commits stay valid. If they began at
+    // 1 again, a delayed commit from generation 3 would become valid in epoch 3, and could set back
+    // a partition that has had another owner since. The invariant `epoch-monotonic` checks it.
     const std::int32_t epoch = std::max(group.generation, 1);
     const bool was_stable = group.state == ClassicState::stable;
     clear_classic_group(step);
@@ -164,7 +166,8 @@ bool downgrade_group(Step& step) {
     const StoredGroup& stored = step.group.stored;
     const auto count = std::ssize(stored.members);
     // A member of the consumer protocol has no place in a classic group, and would lose its
-    // partitions without being asked to revoke them.
+    // partitions without being asked to revoke them. The loop below asserts that the count is
+    // right.
     if (count == 0 || count != stored.classic_member_count) return false;
     if (!step.options.consumer.may_downgrade || count > step.options.classic.member_count_max)
         return false;
@@ -172,6 +175,7 @@ bool downgrade_group(Step& step) {
                        .generation = stored.epoch->epoch,
                        .protocol_type = std::string(consumer_protocol_type)};
     for (const auto& [id, member] : stored.members) {
+        CHECK(member.classic_member_metadata.has_value());
         const protocol::ClassicMemberMetadata& classic = *member.classic_member_metadata;
         group.insert(id,
                      {.instance_id = member.instance_id,
@@ -218,8 +222,9 @@ Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request
     const bool has_id = !request.member_id.empty();
     const std::string id = has_id ? request.member_id : new_member_id(step, request);
     const std::optional<std::string> old_id = find_static(step.group, request.group_instance_id);
-    // The former process of a static member must not join with its old id, or both would get the
-    // same partitions.
+    // Suppose that a static member was replaced, and its former process joins with the old id. That
+    // id is unknown, so it would be added as a new member with the same instance id. It would take
+    // that name over, and the running process would be fenced instead.
     if (has_id && request.group_instance_id)
         TRY(check_identity(step.group, {id, request.group_instance_id}));
     if (!old_id && !stored.members.contains(id)) {

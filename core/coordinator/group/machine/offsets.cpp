@@ -26,7 +26,8 @@ const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
 }
 
 // False if the topic was deleted, even if a new one has its name. With the old offset of 500, the
-// group would skip the first 500 records of the new topic. Old records have no topic id.
+// group would skip the first 500 records of the new topic. A timer deletes such offsets, but a
+// fetch can come first, so it compares the ids too. Old records have no topic id.
 bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
     return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
 }
@@ -74,7 +75,8 @@ protocol::OffsetCommitResponse select_offsets(const Step& step,
 
 // An older epoch is valid only for partitions that the member has owned ever since (KIP-1251).
 // Suppose that A's commit of offset 10 is delayed, the partition moves to B, and B commits 50. A's
-// commit would set the group back to 10, even if the partition has returned to A meanwhile.
+// commit would set the group back to 10, even if the partition has returned to A meanwhile. The
+// property `committed-no-regress` checks the case in which it has not returned.
 bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const std::int32_t epoch = request.generation_id_or_member_epoch;
     if (step.group.type() == GroupType::streams) {
@@ -103,7 +105,8 @@ bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& o
 }
 
 // Suppose that A pauses at offset 10 and is expelled. B takes over and commits 50. When A wakes up,
-// its commit of 10 must fail, or the next owner would process 40 records again.
+// its commit of 10 must fail, or the next owner would process 40 records again. store_offsets()
+// asserts that the sender is a member, and the property `commit-fenced` also checks its generation.
 Status check_committer(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const Group& group = step.group;
     const std::int32_t generation = request.generation_id_or_member_epoch;
@@ -112,13 +115,15 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
     if (step.options.rules.commit_fencing == CommitFencing::none) return {};  // planted mistake
     // Without a generation, the sender is a tool or a consumer that assigns its own partitions. It
     // may commit only to an empty group: members would not notice its offsets, and overwrite them.
+    // store_offsets() asserts it.
     if (generation < 0 && !group.has_members()) return {};
     if (step.is_new)
         return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
     if (group.type() == GroupType::classic) {
-        // A member that has missed a rebalance can still be in the group, if it is static. Its
-        // partitions may have moved, and only its old generation shows that.
+        // A static member stays in the group although it has missed a rebalance. Suppose that its
+        // partition has moved to B, which has committed 50. Only the old generation shows that its
+        // own commit of 10 would set the group back. The property `commit-fenced` checks it.
         if (generation != group.classic.generation) return fail(WireError::illegal_generation);
         // In the join phase, members commit what they are about to give up. In the sync phase they
         // have the new generation but no assignment, so their partitions may already be another's.
@@ -134,7 +139,9 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
 
 // Fences a transactional commit like a plain one. Suppose that A is expelled in the middle of a
 // transaction, and B processes the same input. A has its own transactional id, so only this check
-// keeps both from committing their results (KIP-447).
+// keeps both from committing their results (KIP-447). A's refused commit makes it abort. If A had
+// sent its offsets before it was expelled, B waits for their outcome (fetch_offset). The property
+// `exactly-once` checks it.
 //
 // An older producer names no member; then only its producer epoch fences it. A transactional commit
 // is also valid while a classic group waits for its assignment.
@@ -183,7 +190,8 @@ Status check_size(const Step& step, const NewOffsets& offsets) {
 }
 
 // These offsets count only when their transaction commits. If they counted at once and it aborted,
-// the input would be skipped although its results were discarded.
+// the input would be skipped although its results were discarded. The property `exactly-once`
+// checks it.
 Status store_pending(Step& step, const CommitInTransaction& request, const NewOffsets& offsets) {
     constexpr std::size_t transactions_per_partition_max = 100;
     TRY(check_producer(step, request.commit, offsets));
@@ -273,7 +281,9 @@ Fetched::GroupPartition fetch_offset(const Step& step,
         return absent;
     }
     // Suppose that the previous owner has committed a transaction up to offset 50, but its marker
-    // has not arrived here. A new owner that got the old offset would process that input again.
+    // has not arrived here. A new owner that got the old offset would process that input again. It
+    // retries until the marker has decided which offset counts. The property `exactly-once` checks
+    // it.
     if (step.client.requires_stable && step.group.stored.pending.contains({topic->name, index})) {
         absent.error_code = WireError::unstable_offset_commit;
         return absent;
@@ -318,6 +328,10 @@ std::vector<Fetched::GroupTopic> fetch_some(
 void delete_offset(Step& step, const TopicPartition& partition) {
     const StoredGroup& stored = step.group.stored;
     if (!stored.offsets.contains(partition) && !stored.pending.contains(partition)) return;
+    // The offset of a subscribed topic goes only with that topic.
+    if (stored.offsets.contains(partition) && stored.subscribed_names.contains(partition.topic))
+        CHECK(!belongs_to(stored.offsets.at(partition),
+                          step.context.image.find_topic(partition.topic)));
     step.emit(trace::kinds::OffsetCommitted{step.id(),
                                             "",
                                             -1,
@@ -386,6 +400,7 @@ Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
     const auto subscribed = subscribed_topics(step.group, step.context.image);
     // An offset that is in use must stay: the next owner of its partition would start from
     // auto.offset.reset. If the subscriptions cannot be decoded, any offset may be in use.
+    // delete_offset() asserts it for consumer groups.
     if (!subscribed) return fail(WireError::non_empty_group);
     protocol::OffsetDeleteResponse response;
     for (const auto& asked : request.topics) {
@@ -408,11 +423,11 @@ Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
 Status handle(Step& step, const DeleteGroup&) {
     if (step.is_new) return group_not_found(step);
     // Members would lose their offsets, and keep reading partitions that a new group with this name
-    // gives to others.
+    // gives to others. delete_group() asserts it.
     if (step.group.has_members()) return fail(WireError::non_empty_group);
     if (step.group.type() == GroupType::share) TRY(check_idle_share_group(step));
     // The states at the share coordinators go first, because only this group records that they
-    // exist. A new group with the same name would inherit them.
+    // exist. A new group with the same name would inherit them. delete_share_records() asserts it.
     if (ShareWork work = delete_share_topics(step); !work.is_empty()) {
         step.reply(std::move(work));
         return {};
@@ -440,10 +455,10 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {
         // The offset of a subscribed topic stays, or the group would lose its place in a quiet
-        // topic. So does one with a pending commit, because a tombstone also erases the pending
-        // offsets (Step::write). Suppose that a transaction has sent offset 50, and the old offset
-        // 10 expires. The transaction would commit its results but no offset, and its input would
-        // be processed again.
+        // topic; delete_offset() asserts it for consumer groups. So does one with a pending commit,
+        // because a tombstone also erases the pending offsets (Step::write). Suppose that a
+        // transaction has sent offset 50, and the old offset 10 expires. The transaction would
+        // commit its results but no offset, and its input would be processed again.
         const bool may_expire = subscribed && !subscribed->contains(partition.topic) &&
                                 !group.stored.pending.contains(partition);
         const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));

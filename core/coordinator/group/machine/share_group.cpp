@@ -51,7 +51,8 @@ Duration share_session_timeout(const Step& step) {
 void compute_share_target(Step& step) {
     const ShareTables& tables = step.group.stored.share;
     TopicSizes sizes;
-    for (const auto& [topic, index] : initialized_partitions(step.group)) {
+    const Partitions initialized = initialized_partitions(step.group);
+    for (const auto& [topic, index] : initialized) {
         if (sizes[topic] == index.value()) ++sizes[topic];
     }
     std::vector<Subscriber> subscribers;
@@ -65,6 +66,10 @@ void compute_share_target(Step& step) {
         }
     }
     const std::vector<Partitions> targets = assign_simple(subscribers, sizes);
+    for (const Partitions& target : targets) {
+        for (const TopicIdPartition& partition : target)
+            CHECK(initialized.contains(partition));
+    }
     std::size_t next = 0;
     for (const auto& [id, member] : tables.members) {
         ShareTarget target;
@@ -264,6 +269,8 @@ void report_share_members(Step& step) {
 }
 
 void delete_share_records(Step& step) {
+    // No state is left at the share coordinators.
+    CHECK(step.group.stored.share.topics.value_or(ShareTopics()) == ShareTopics());
     step.write(Single<ShareTargetEpoch>{});
     step.write(Single<ShareTopics>{});
     step.write(Single<ShareEpoch>{});

@@ -74,6 +74,8 @@ Partitions partitions_in(const metadata::Topic* topic) {
 
 ShareWork hand_out(Step& step, ShareWork work) {
     ShareGroup& group = step.group.share;
+    // A deletion never overlaps with the work of another handler.
+    CHECK(work.removed.empty() || step.context.now >= group.busy_until);
     if (!work.is_empty()) group.work_at = group.busy_until = step.context.now + share_work_timeout;
     return work;
 }
@@ -89,6 +91,7 @@ ShareWork removal_of(const Step& step, const std::set<Uuid>& topics) {
 
 // Running members would go on with the former state. And two changes must not overlap: a deletion
 // that a handler is still repeating could remove the offsets that an operator sets afterwards.
+// hand_out() asserts that no deletion begins during other work.
 Status check_idle_share_group(const Step& step) {
     TRY(check_type(step, GroupType::share));
     if (step.group.has_members())
@@ -108,7 +111,8 @@ void note_share_topics(Step& step, const std::set<std::string>& subscribed) {
     for (const std::string& name : subscribed) {
         for (const TopicIdPartition& partition :
              partitions_in(step.context.image.find_topic(name))) {
-            // A topic that is being deleted waits, or the deletion could remove its new state.
+            // A topic that is being deleted waits, or the deletion could remove its new state. The
+            // invariant `no-start-while-deleting` checks it.
             if (!states.initialized.contains(partition) &&
                 !states.deleting.contains(partition.topic))
                 states.initializing.insert(partition);
@@ -125,7 +129,7 @@ ShareWork take_share_work(Step& step) {
     const bool has_work =
         stored && !(stored->initializing_topics.empty() && stored->deleting_topics.empty());
     // Work is handed out again only when its last handler has finished or given up. Otherwise that
-    // one's late deletion could remove a state that was created since.
+    // one's late deletion could remove a state that was created since. hand_out() asserts it.
     if (!has_work || step.context.now < step.group.share.work_at) return {};
     const TopicStates states(step.group);
     ShareWork work = removal_of(step, states.deleting);
@@ -166,7 +170,9 @@ Status handle(Step& step, const ShareWorkDone& request) {
 }
 
 // The group's new epoch becomes the state epoch. It fences a leader that still has the former
-// state, and whose next write would undo the reset (KAFKA-20910).
+// state, and whose next write would undo the reset (KAFKA-20910). The share coordinator compares
+// the epochs (fencing_error), and StateCoordinator::update() asserts that no such write gets
+// through.
 Status handle(Step& step, const AlterShareOffsets& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     if (!step.is_new) TRY(check_idle_share_group(step));
@@ -174,6 +180,7 @@ Status handle(Step& step, const AlterShareOffsets& request) {
     TopicStates states(step.group);
     for (const auto& [partition, start] : request.starts) {
         // The unfinished deletion would be repeated later, and remove the offsets that are set now.
+        // The invariant `no-start-while-deleting` checks it.
         if (states.deleting.contains(partition.topic))
             return fail(WireError::coordinator_load_in_progress,
                         "The offsets are being deleted; delete them again, then set them.");

@@ -136,7 +136,7 @@ void rebalance(Step& step, std::string reason);
 void continue_rebalance(Step& step);
 void complete_sync(Step& step, const protocol::SyncGroupRequest& of_leader);
 protocol::JoinGroupResponse join_response(const ClassicGroup& group, const std::string& id);
-protocol::SyncGroupResponse sync_response(const ClassicGroup& group, const std::string& id);
+protocol::SyncGroupResponse sync_response(const Group& whole, const std::string& id);
 void renew_classic_session(Step& step, const std::string& id);
 
 // Answers the JoinGroup or SyncGroup of this member, if one waits.

@@ -127,14 +127,14 @@ Record replace_in(StoredGroup& group, std::optional<Value>& place, const Single<
 }
 
 template <typename Value>
-void drop(StoredGroup& group, std::optional<Value>& place) {
-    replace_in(group, place, Single<Value>{});
+void drop(StoredGroup& group, const std::optional<Value>& place) {
+    if (place) group.apply(Single<Value>{});
 }
 
 template <typename Value>
 void drop(StoredGroup& group, std::map<std::string, Value>& table) {
     while (!table.empty())
-        replace_in(group, table, Row<std::string, Value>{table.begin()->first});
+        group.apply(Row<std::string, Value>{table.begin()->first});
 }
 
 template <typename Value, typename Members>
@@ -143,7 +143,7 @@ void drop_strangers(StoredGroup& group,
                     const Members& members) {
     for (auto next = table.begin(); next != table.end();) {
         const Row<std::string, Value> tombstone{(next++)->first};
-        if (!members.contains(tombstone.key)) replace_in(group, table, tombstone);
+        if (!members.contains(tombstone.key)) group.apply(tombstone);
     }
 }
 
@@ -210,7 +210,9 @@ PendingRecord StoredGroup::with_pending(const TopicPartition& partition,
 
 // The committed record that is latest in the log counts, whatever the order of the markers, because
 // compaction keeps that one. So a commit also removes the older offsets of other transactions.
-// Otherwise the offset would change when a new coordinator reads the compacted log.
+// Suppose that A sends 10, B then sends 50 and commits, and A commits last. If A's marker counted,
+// the offset would be 10 here, but 50 at a coordinator that reads the compacted log. LogReplay uses
+// this function too, so both agree.
 std::vector<TopicPartition> StoredGroup::end_transaction(ProducerId producer,
                                                          log::EndMarker::Kind kind) {
     std::vector<TopicPartition> committed;

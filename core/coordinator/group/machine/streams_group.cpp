@@ -9,7 +9,7 @@
 // Nor may a process have two copies of a task, because they would share one directory for its
 // state. These rules prevent it:
 // - A member owns a task until it reports that it has let go, or leaves, or is expelled
-//   (reconcile_tasks, on_streams_timer).
+//   (reconcile_tasks, check_task_release, on_streams_timer).
 // - A member gains only tasks that are not taken, in the group or in its process (taken_tasks,
 //   check_task_handover).
 // - No member brings its tasks into a process that has other members (succeed_static_member).
@@ -130,6 +130,17 @@ void check_task_handover(const RoleTasks& before, const RoleTasks& after, const 
         CHECK(before.standby.contains(task) || !taken.in_process.contains(task));
 }
 
+// Asserts that a member loses only tasks that it has reported as given up.
+void check_task_release(const RoleTasks& before,
+                        const RoleTasks& after,
+                        const std::optional<RoleTasks>& reported) {
+    for (const auto role : {&RoleTasks::active, &RoleTasks::standby}) {
+        for (const Task& task : before.*role)
+            CHECK((after.*role).contains(task) ||
+                  (reported && !((*reported).*role).contains(task)));
+    }
+}
+
 // In the trace, a member has the partitions that its tasks read.
 void report_streams_assignment(Step& step, const std::string& id) {
     const StreamsAssignment& current = row_or_empty(step.group.stored.streams.assignments, id);
@@ -152,6 +163,9 @@ void report_streams_assignment(Step& step, const std::string& id) {
     step.emit(trace::kinds::MemberAssigned{step.id(), id, current.member_epoch, std::move(tasks)});
 }
 
+// Heartbeats extend the session, but not the time to revoke. A member whose stream thread hangs can
+// go on sending them, and would keep its tasks from their next owner forever. The invariant
+// `revocation-ends` checks it.
 void start_streams_timers(Step& step, const std::string& id) {
     const StreamsTables& tables = step.group.stored.streams;
     step.set_timer({TimerKind::session, id},
@@ -225,6 +239,7 @@ void advance_streams_member(Step& step,
                                 tasks_in(row_or_empty(tables.targets, id))};
         const TakenTasks taken = taken_tasks(step, id);
         if (auto next = reconcile_tasks(current, target, reported, taken)) {
+            check_task_release(owned_tasks(current), owned_tasks(*next), reported);
             check_task_handover(tasks_in(current), tasks_in(*next), taken);
             step.group.timers.cancel({TimerKind::rebalance, id});
             step.group.streams.endpoints_epoch.reset();
@@ -240,6 +255,8 @@ void replace_streams_member(Step& step, const std::string& old, MemberRow<Stream
     const std::string id = next.key;
     StreamsTarget target = row_or_empty(tables.targets, old);
     StreamsAssignment current = row_or_empty(tables.assignments, old);
+    CHECK(current.member_epoch == restarts);
+    CHECK(id == old || !tables.members.contains(id));
     current.member_epoch = current.previous_member_epoch = 0;
     delete_streams_member(step, old, "its instance has joined again");
     step.emit(trace::kinds::MemberJoined{step.id(), id, step.client.id});
@@ -257,6 +274,7 @@ void remove_streams_member(Step& step, const std::string& id, const std::string&
 }
 
 void delete_streams_records(Step& step) {
+    CHECK(step.group.stored.streams.members.empty());
     step.write(Single<StreamsTargetEpoch>{});
     step.write(Single<Topology>{});
     step.write(Single<StreamsEpoch>{});
@@ -274,12 +292,16 @@ void resume_streams_group(Step& step) {
     resolve_topology(step);
     step.group.topics_version.reset();  // the next heartbeat compares the topics with the record
     // A member that died during the fail-over sends no heartbeat. Without a timer from the start,
-    // it would keep its tasks forever. `sessions_not_resumed` is that planted mistake.
+    // it would keep its tasks forever. `sessions_not_resumed` is that planted mistake. The
+    // invariant `session-ends` checks it.
     if (step.options.rules.streams == StreamsMistake::sessions_not_resumed) return;
     for (const auto& [id, member] : step.group.stored.streams.members)
         start_streams_timers(step, id);
 }
 
+// The tasks of an expelled member are free at once, although it may only be paused. Its rows are
+// deleted in the same step, so check_identity() refuses the offsets with which it would overwrite
+// those of its successor. store_offsets() asserts it for plain commits.
 void on_streams_timer(Step& step, const TimerKey& timer) {
     if (!step.group.stored.streams.members.contains(timer.member)) return;
     remove_streams_member(step,
@@ -296,8 +318,10 @@ void report_streams_members(Step& step) {
     }
 }
 
-// True if the member has had the task of this partition since `epoch` or earlier. Otherwise another
-// member may have committed in between; is_valid_epoch() in offsets.cpp shows the harm.
+// True if the member has had the task of this partition since `epoch` or earlier. Suppose that A's
+// commit of 10 is delayed, the task moves to B, B commits 50, and the task returns to A. The late
+// commit would set the group back, and is refused because A got the task in a later epoch. The
+// property `committed-no-regress` checks the case in which it has not returned.
 bool has_task_since(const Group& group,
                     const std::string& id,
                     const TopicPartition& partition,

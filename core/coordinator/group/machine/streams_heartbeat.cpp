@@ -106,7 +106,9 @@ StreamsMember updated_member(const Step& step, const StreamsBeat& beat) {
     member.client_id = step.client.id;
     member.client_host = step.client.host;
     member.topology_epoch = beat.topology->epoch;
-    // A member cannot move to another process with its tasks, because that may have copies of them.
+    // A member cannot move to another process with its tasks. If that had a standby copy of one of
+    // them, both copies would write the same directory. The invariant `one-copy-per-process` checks
+    // it.
     if (!members.contains(beat.member_id))
         member.process_id = beat.process_id.value_or(beat.member_id);
     // With this planted mistake, two members of one process can get copies of the same task.
@@ -123,6 +125,7 @@ Status succeed_static_member(Step& step, const StreamsBeat& beat, const std::str
     if (old == beat.member_id && !is_released) return {};
     // The old process must have announced its restart, or both would run these tasks. The new id
     // must not be another member's, whose tasks would be free while it runs them.
+    // replace_streams_member() asserts both.
     if (!is_released || (old != beat.member_id && tables.members.contains(beat.member_id))) {
         return fail(WireError::unreleased_instance_id,
                     fmt::format("The member {:.200} still uses this group.instance.id.", old));
@@ -164,11 +167,12 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
     if (auto complaint = topology_complaint(topology))
         return fail(WireError::streams_invalid_topology, std::move(complaint));
     // Members of another protocol own partitions that no task accounts for, so both would read
-    // them.
+    // them. The invariant `one-group-type` checks it.
     if (step.group.type() != GroupType::classic || step.group.has_members())
         TRY(check_type(step, GroupType::streams));
     // Tasks are named by subtopology and partition. In another topology, the same name could mean
-    // other topics, so two members might read one partition under different names.
+    // other topics, so two members might read one partition under different names. The invariant
+    // `topology-stays` checks it.
     if (tables.topics && *tables.topics != topology) {
         return fail(
             WireError::invalid_request,
@@ -194,9 +198,11 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
     return {};
 }
 
-// A delayed heartbeat from an earlier epoch must not confirm the revocation of a task that the
-// member did not have yet. The previous epoch is accepted from a member that has only missed the
-// last response, which shows in that it reports nothing beyond its assignment.
+// Suppose that A's heartbeat with empty lists is delayed. A then gets a task in a new epoch, and is
+// later asked to revoke it. If the old heartbeat counted as that revocation, B would start the task
+// while A runs it. Its epoch shows that it is outdated. The previous epoch is accepted from a
+// member that has only missed the last response, which shows in that it reports nothing beyond its
+// assignment. The property `one-active-task` checks it.
 Status check_streams_member(const Step& step,
                             const StreamsBeat& beat,
                             const std::optional<RoleTasks>& reported) {

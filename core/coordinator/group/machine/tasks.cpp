@@ -126,7 +126,9 @@ Tasks without(const Tasks& some, const Tasks& others) {
     return rest;
 }
 
-// A heartbeat without lists means that nothing has changed, so it confirms no revocation.
+// A heartbeat without lists means that nothing has changed, so it confirms no revocation. If it
+// counted as empty lists, the tasks would move while the member still runs them.
+// check_task_release() asserts it.
 bool may_still_run(const std::optional<RoleTasks>& reported, const RoleTasks& tasks) {
     if (!reported) return tasks != RoleTasks();
     return without(tasks.active, reported->active) != tasks.active ||
@@ -183,7 +185,8 @@ std::optional<StreamsAssignment> reconcile_tasks(const StreamsAssignment& curren
                                                  const std::optional<RoleTasks>& reported,
                                                  const TakenTasks& taken) {
     // The member may still be flushing the state of a task that it was asked to revoke. A new owner
-    // that started now would restore from a changelog that is still growing.
+    // that started now would restore from a changelog that is still growing. check_task_release()
+    // asserts it.
     if (may_still_run(reported, revoking_tasks(current))) return std::nullopt;
     const RoleTasks assigned = tasks_in(current);
     const RoleTasks revoking{without(assigned.active, target.tasks.active),
@@ -197,6 +200,7 @@ std::optional<StreamsAssignment> reconcile_tasks(const StreamsAssignment& curren
     } else {
         // Suppose that a task moves from A to B, and B's heartbeat comes first. B must wait until A
         // has let go, and also until no member of B's process has a standby copy of the task open.
+        // check_task_handover() asserts it.
         kept.active.merge(without(without(target.tasks.active, taken.active), taken.in_process));
         kept.standby.merge(without(target.tasks.standby, taken.in_process));
         next.member_epoch = target.epoch;

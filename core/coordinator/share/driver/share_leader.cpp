@@ -59,7 +59,8 @@ ShareLeader::ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch e
 
 // The start is written before any record is delivered. Suppose that "latest" is 100, records 100 to
 // 109 arrive, and this leader crashes before any is acknowledged. Without the write, the next
-// leader would choose "latest" again, which is 110, and the ten records would be skipped.
+// leader would choose "latest" again, which is 110, and the ten records would be skipped. The
+// property `no-record-passed` checks it.
 void ShareLeader::choose_start() {
     const std::string reset =
         GroupSettings(*surroundings_.image, key_.group).get(settings::share_auto_offset_reset);
@@ -203,11 +204,12 @@ Fetched ShareLeader::offer(const Demand& demand,
     std::vector<Acquired> acquired = partition_->acquire(
         {demand.session, asked.first, read.batches, demand.record_count_max, demand.is_strict},
         surroundings_.runtime.clock.now());
+    CHECK(acquired.empty() || acquired.back().range.last < log->high_watermark);
     return {WireError::none, read.records_of(acquired), std::move(acquired)};
 }
 
 // Only committed records are delivered. An election can replace the others, and the new record at
-// the same offset would inherit the acknowledgement of the old one.
+// the same offset would inherit the acknowledgement of the old one. offer() asserts it.
 Offset ShareLeader::readable_end() const {
     const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
     if (log == nullptr) return no_offset;
@@ -241,7 +243,8 @@ void ShareLeader::acknowledge(SessionId session,
     const WireError error =
         partition_->acknowledge(session, all, surroundings_.runtime.clock.now());
     // The member is answered only when the change is stored. If this leader crashed in between, the
-    // next one would deliver a record whose acceptance was confirmed. Renewals are never stored.
+    // next one would deliver a record whose acceptance was confirmed. The property `accepted-stays`
+    // checks it. Renewals are never stored.
     const bool waits = error == WireError::none && renewed < std::ssize(all) &&
                        now.limits.mistake != ShareMistake::reply_unwritten;
     // A repeated acknowledgement below the start changes nothing, but must wait too: the write that
@@ -288,7 +291,10 @@ void ShareLeader::settle() {
     }));
 }
 
-// One write is in flight at a time, so its success confirms everything that was taken so far.
+// One write is in flight at a time, so its success confirms everything that was taken so far. With
+// two, the second could succeed while the first is lost. Its success would release the dead letters
+// of the first, whose state `archiving` is not stored. The CHECK below asserts that no
+// acknowledgement still waits for an earlier write.
 void ShareLeader::write() {
     if (is_writing_ || !partition_->has_unwritten()) return;
     is_writing_ = true;
@@ -308,7 +314,8 @@ void ShareLeader::write() {
 }
 
 // A record stays `archiving` until its letter is written, or can never be. If it were archived
-// after a timeout, it would vanish without having been processed or reported.
+// after a timeout, it would vanish without having been processed or reported. The property
+// `dead-letters-exact` checks it.
 void ShareLeader::write_letters() {
     if (is_writing_letters_) return;
     std::vector<DeadLetters> due = partition_->due_letters();
@@ -355,8 +362,11 @@ void ShareLeader::report(SessionId actor) {
     }
 }
 
-// The machine has changes that may never be stored, or another leader has taken over. It is dropped
-// rather than repaired, and a new ShareLeader starts from the stored state.
+// The machine has changes that may never be stored, or another leader has taken over. Suppose that
+// the write "7 is accepted" has failed, and the machine went on. It would confirm a repeated
+// acknowledgement of 7 without another write, and the next leader would deliver 7 again. So it is
+// dropped, and a new ShareLeader starts from the stored state. The property `accepted-stays` checks
+// it.
 void ShareLeader::fail(WireError error) {
     if (error_ != WireError::none) return;
     error_ = error;

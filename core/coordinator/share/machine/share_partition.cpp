@@ -52,7 +52,7 @@ SharePartition::SharePartition(const Progress& stored, const LockLimits& limits)
 std::vector<Acquired> SharePartition::acquire(const Offer& offer, Instant now) {
     std::vector<Acquired> acquired;
     // Offsets without a visible record are archived, because no member would ever acknowledge them,
-    // and the start could not pass them.
+    // and the start could not pass them. The property `queue-drains` checks it.
     Offset next = offer.from;
     for (const auto& [range, is_hidden] : offer.batches) {
         if (next < range.first)
@@ -96,7 +96,7 @@ bool SharePartition::acquire_batch(const Offer& offer,
 
 // Returns the available records of the range, which include all from the end on. A batch that was
 // read for one record can also contain records that others hold or have finished. Acquiring the
-// whole batch would have their work done twice.
+// whole batch would have their work done twice. change() asserts it.
 std::vector<SharePartition::Change> SharePartition::available_in(OffsetRange range) const {
     std::vector<Change> found = state_.records.within(range);
     std::erase_if(found, [](const Change& piece) {
@@ -122,9 +122,10 @@ WireError SharePartition::acknowledge(SessionId session,
                                       std::span<const Acknowledgement> acknowledgements,
                                       Instant now) {
     // Suppose that A's lock on a record expires, and B acquires it. If A's late release counted, C
-    // could acquire the record while B is still working on it. Everything is checked before
-    // anything changes, because the response has only one error for the whole partition.
-    // `foreign_ack` is the planted mistake of not comparing the owner.
+    // could acquire the record while B is still working on it. The property `one-lock-holder`
+    // checks it. Everything is checked before anything changes, because the response has only one
+    // error for the whole partition. `foreign_ack` is the planted mistake of not comparing the
+    // owner.
     const auto is_own = [&](const Change& piece) {
         return is_acquired(piece.value) &&
                (piece.value.owner == session || limits_.mistake == ShareMistake::foreign_ack);
@@ -163,7 +164,7 @@ void SharePartition::end_session(SessionId session) {
 
 // Without a timeout, a member that hangs would keep its records, and hold the start back, forever.
 // It may still be working on them, so delivery is at least once; acknowledge() refuses its late
-// answer.
+// answer. The property `queue-drains` checks it.
 void SharePartition::expire_locks(Instant now) {
     for (const Change& piece : state_.records.within(all_offsets)) {
         if (is_acquired(piece.value) && piece.value.lock_end <= now) release(piece);
@@ -182,7 +183,7 @@ void SharePartition::archive_available(const OffsetRange& range) {
 }
 
 // Without the limit, a record that crashes every worker would circulate forever, and the start
-// would never pass it.
+// would never pass it. The property `delivery-limit` checks it.
 void SharePartition::release(const Change& locked) {
     const std::int16_t count = locked.value.delivery.count;
     // `no_delivery_limit` is that planted mistake.
@@ -203,7 +204,7 @@ void SharePartition::give_up(const Change& locked, bool is_rejected) {
 
 // Suppose that a letter were written before `archiving` is stored, and the leader then crashed. The
 // next leader would deliver the record again, and a member might accept it, although a letter says
-// that it has failed.
+// that it has failed. The property `dead-letters-exact` checks it.
 std::vector<DeadLetters> SharePartition::due_letters() const {
     std::vector<DeadLetters> due;
     for (const auto& [last, piece] : letters_.pieces()) {
@@ -215,6 +216,7 @@ std::vector<DeadLetters> SharePartition::due_letters() const {
 
 // A record is archived only when its letter is written. In the other order, a crash in between
 // would drop it without a letter; in this one, the next leader at worst writes the letter twice.
+// The property `dead-letters-exact` checks it.
 void SharePartition::finish_letters(const OffsetRange& range) {
     for (const auto& [part, letter] : letters_.within(range))
         change(part, {{RecordState::archived, letter.delivery_count}});
@@ -223,6 +225,12 @@ void SharePartition::finish_letters(const OffsetRange& range) {
 
 void SharePartition::change(const OffsetRange& range, const InFlight& to) {
     CHECK(range.first >= state_.start || limits_.mistake == ShareMistake::start_over_locks);
+    // Only an available record is delivered again. A renewal keeps its count.
+    if (is_acquired(to) && limits_.mistake != ShareMistake::start_over_locks) {
+        for (const auto& [part, was] : state_.records.within(range))
+            CHECK(was.delivery.state == RecordState::available ||
+                  was.delivery.count >= to.delivery.count);
+    }
     if (state_.end < range.first) state_.records.set({state_.end, range.first - 1}, {});
     state_.records.set(range, to);
     state_.end = std::max(state_.end, range.last + 1);
@@ -236,7 +244,8 @@ void SharePartition::change(const OffsetRange& range, const InFlight& to) {
 }
 
 // The start stops at the first unfinished record. If 12 is acquired and 13 is accepted, a start of
-// 14 would drop record 12: when its member dies, nobody would get it again.
+// 14 would drop record 12: when its member dies, nobody would get it again. The property
+// `no-record-passed` checks it.
 void SharePartition::advance_start() {
     const auto& pieces = state_.records.pieces();
     while (!pieces.empty() && pieces.begin()->second.value.delivery.is_finished()) {

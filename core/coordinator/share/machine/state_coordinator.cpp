@@ -1,5 +1,6 @@
 #include "core/coordinator/share/machine/state_coordinator.hpp"
 
+#include "core/base/check.hpp"
 #include "core/coordinator/record_bytes.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/share/state_records.hpp"
@@ -55,10 +56,12 @@ StateResult result_of(const Stored& stored) {
 protocol::WireError fencing_error(const StateRequest& request, const Stored& stored) {
     // Suppose that leader A is cut off, and its successor B has read the state. If A could still
     // write, it would confirm the acceptance of a record that B regards as available and delivers.
+    // B's read has stored its epoch, so each write of A is either in what B has read, or refused.
+    // update() asserts it, and the property `accepted-stays` checks the result.
     if (request.leader_epoch != no_leader_epoch && request.leader_epoch < stored.leader_epoch)
         return protocol::WireError::fenced_leader_epoch;
     // Suppose that an operator has reset the start from 100 to 0. A write of the leader that still
-    // has the old state would raise it to 100 again.
+    // has the old state would raise it to 100 again. update() asserts it.
     if (request.state_epoch != -1 && request.state_epoch < stored.state_epoch)
         return protocol::WireError::fenced_state_epoch;
     return protocol::WireError::none;
@@ -79,7 +82,8 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
         return {{WireError::unknown_topic_or_partition}};
     if (request.kind == Kind::initialize) return initialize(request, context);
     if (request.kind == Kind::summary) return {exists ? result_of(found->second) : StateResult()};
-    // Only `initialize` creates a state. Otherwise a late write would bring a deleted one back.
+    // Only `initialize` creates a state. Otherwise a late write would bring a deleted one back, and
+    // a new group with the same name would skip the records that the old one has finished.
     if (!exists) return {{WireError::invalid_request}};
     const Stored& stored = found->second;
     if (const WireError error = fencing_error(request, stored); error != WireError::none)
@@ -87,7 +91,10 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     if (request.kind == Kind::write) return update(request, stored, context.wall);
     Outcome outcome{result_of(stored)};
     if (request.leader_epoch <= stored.leader_epoch) return outcome;
-    // The epoch of the reader is logged, so that it also fences at the next share coordinator.
+    // The epoch of the reader is logged before the reader gets its response. If it were only in
+    // memory, the next share coordinator would accept the writes of the deposed leader again, and
+    // the reader would deliver records whose acceptance was confirmed. The property
+    // `accepted-stays` checks it.
     Stored next = stored;
     next.leader_epoch = request.leader_epoch;
     outcome.batches.push_back(snapshot_batch(request.key, next, context.wall));
@@ -95,7 +102,8 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
 }
 
 // A repeated request of the group coordinator can arrive after members have begun to work. If it
-// reset the state again, the records that they have finished would be delivered once more.
+// reset the state again, the records that they have finished would be delivered once more. The
+// property `accepted-stays` checks it.
 StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& request,
                                                        const Context& context) const {
     Stored next{.created_ms = context.wall.milliseconds()};
@@ -124,6 +132,7 @@ StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& reque
 StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
                                                    const Stored& stored,
                                                    WallTime wall) const {
+    CHECK(fencing_error(request, stored) == protocol::WireError::none);
     const std::size_t added = request.progress.deliveries.pieces().size();
     const std::size_t kept = stored.progress.deliveries.pieces().size();
     // Each added range can split a stored one. A state that outgrew a batch could never get another
@@ -160,7 +169,8 @@ StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const 
         context.log_end - (2 * std::ssize(state_.states) + limits_.updates_per_snapshot);
     Outcome outcome;
     // A key that is written here needs nothing below the end of the log. Every other key keeps its
-    // snapshot, or the next coordinator would load no progress for it.
+    // snapshot, or the next coordinator would load no progress for it. StateHost::on_pruned()
+    // asserts it before it deletes.
     Offset& needed_from = outcome.result.progress.start = context.log_end;
     for (const auto& [key, stored] : state_.states) {
         const bool is_deleted = context.image.find_topic(key.topic) == nullptr;
@@ -183,8 +193,9 @@ Expected<void, DecodeError> StateCoordinator::replay(const protocol::BatchView& 
     });
 }
 
-// An update for an unknown key is skipped. Its snapshot was deleted, which happens only when a
-// later snapshot or tombstone replaces both.
+// An update for an unknown key is skipped. Either its snapshot was deleted, because a later
+// snapshot or tombstone replaces both, or it was in a damaged batch. The key then has no state
+// until it gets another snapshot.
 Expected<void, DecodeError> StateCoordinator::replay(const protocol::RecordView& record,
                                                      Offset base) {
     const std::int16_t type = TRY(prefix_of(record.key.value_or(ByteView())));

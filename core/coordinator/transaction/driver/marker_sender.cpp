@@ -39,7 +39,7 @@ protocol::WireError result_of(const MarkerResults& results, const MarkerResults:
 
 // The coordinator's epoch lets a partition reject the markers of a deposed coordinator. Such a
 // marker can arrive after the successor has written its own and the producer has begun its next
-// transaction, which it would end by mistake.
+// transaction, which it would end by mistake. The property `coordinator-fenced` checks it.
 WriteTxnMarkersRequest::Marker to_wire(const transaction::Markers& markers, LeaderEpoch epoch) {
     WriteTxnMarkersRequest::Marker wire{
         .producer_id = markers.producer.id,
@@ -152,9 +152,10 @@ void MarkerSender::finish(NodeId broker, const WriteTxnMarkersResponse& response
 }
 
 // Almost every error leads to a retry. If NOT_LEADER_OR_FOLLOWER counted as done, for example, the
-// transaction would stay open in that partition forever. The exception is a partition that has a
-// later epoch of the producer, because it will never accept the marker. After
-// TRANSACTION_COORDINATOR_FENCED, the retries end when this coordinator resigns.
+// transaction would stay open in that partition forever; the property `no-hanging-transaction`
+// checks it. The exception is a partition that has a later epoch of the producer, because it will
+// never accept the marker. After TRANSACTION_COORDINATOR_FENCED, the retries end when this
+// coordinator resigns.
 bool MarkerSender::is_settled(const Job& job,
                               const std::string& topic,
                               protocol::WireError error) const {

@@ -46,8 +46,10 @@ public:
         if (rules.marker_start == transaction::MarkerStart::after_append) send_markers();
     }
 
-    // The machine of a later epoch must not count the markers of an earlier one. The confirmation
-    // of a marker for a producer's last transaction would complete its next one too early.
+    // The machine of a later epoch must not count the markers of an earlier one. Suppose that the
+    // response to a marker is delayed, while this broker loses the partition and leads it again,
+    // and the producer ends its next transaction. The old response would count for that one, which
+    // would complete without its own marker. The callback on_marked asserts the epoch.
     bool is_active(const MarkerSender::Origin& origin) {
         return origin.partition == id() && origin.epoch == shard().epoch() && shard().is_active();
     }

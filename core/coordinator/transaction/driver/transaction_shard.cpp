@@ -69,7 +69,10 @@ Expected<void, DecodeError> TransactionShard::load(const protocol::BatchView& ba
     return transaction::apply_batch(batch, loaded_);
 }
 
-// A loaded decision may not be committed yet. Its markers wait until the whole log is.
+// A loaded decision may not be committed yet. If its markers were sent and this leader then failed,
+// a replica without the decision could be elected, and abort what some partitions have committed.
+// So each decision counts as the last record of the log, and waits until the whole log is
+// committed. The property `decision-durable` checks it.
 void TransactionShard::end_load(Offset log_end) {
     const transaction::Context input = context();
     for (auto& [id, stored] : std::exchange(loaded_, {})) {

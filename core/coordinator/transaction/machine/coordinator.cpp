@@ -59,7 +59,8 @@ std::int16_t feature_level(const metadata::Image& image) {
 // A loaded decision is treated like a new one: it waits for the commit, and then all its markers
 // are sent. The log does not say which of them the previous coordinator had written before it
 // failed. A second marker is harmless, but a missing one leaves the transaction open in that
-// partition, and blocks its read_committed consumers forever.
+// partition, and blocks its read_committed consumers forever. The property `no-hanging-transaction`
+// checks it.
 void Coordinator::load(const Record& record, Offset position, const Context& context) {
     replay(record, position, context);
     if (options_.rules.resumption == Resumption::send_markers) return;
@@ -103,7 +104,7 @@ void Coordinator::replay(const Record& record, Offset position, const Context& c
     state_.memory_bytes += bytes_of(record.id, stored);
     if (is_prepared(stored.phase)) {
         // The timer of a prepared transaction completes it. If the timeout still ran, it would do
-        // so before the markers are written.
+        // so before the markers are written. completion() asserts it.
         state_.timers.cancel(record.id);
         // on_committed() relies on this order.
         CHECK(state_.uncommitted.empty() || state_.uncommitted.back().first <= position);
@@ -112,7 +113,7 @@ void Coordinator::replay(const Record& record, Offset position, const Context& c
         state_.timers.set(record.id, deadline(stored.updated, options_.id_expiration, context));
     } else if (!was_ongoing) {
         // This also runs for a loaded transaction. Its producer may have died, and then only the
-        // timeout can end it.
+        // timeout can end it. The invariant `EveryStateEnds` checks it.
         const Duration timeout = Duration::milliseconds(stored.timeout_ms);
         state_.timers.set(record.id, deadline(stored.started, timeout, context));
     }
@@ -120,7 +121,9 @@ void Coordinator::replay(const Record& record, Offset position, const Context& c
 
 // Suppose that markers were sent as soon as prepare_commit is appended. Partition A gets its commit
 // marker, the coordinator crashes, and the record is lost. The next coordinator finds the
-// transaction ongoing, aborts it at its timeout, and partition B gets an abort marker.
+// transaction ongoing, aborts it at its timeout, and partition B gets an abort marker. Once the
+// record is committed, every later coordinator loads the same decision. The property
+// `decision-durable` checks it.
 std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
     // `after_append` is that planted mistake.
     if (options_.rules.marker_start == MarkerStart::after_append) end = Offset(INT64_MAX);
@@ -143,7 +146,8 @@ std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
 }
 
 // The completion erases the list of partitions from the log. If it were written after the first
-// marker and the coordinator then crashed, its successor would never send the other markers.
+// marker and the coordinator then crashed, its successor would never send the other markers. The
+// transaction would stay open in those partitions forever. completion() asserts it.
 void Coordinator::on_marked(const std::string& id, const Partitions& partitions, Instant now) {
     const auto entry = state_.entries.find(id);
     // `first_marker` is that planted mistake.

@@ -33,7 +33,8 @@ Producer with_next_epoch(Producer producer, EpochRule rule) {
 // Returns an abort that the producer has not requested. It raises the epoch, because the producer
 // may only be paused. Suppose that it has written a debit, which is now aborted. If it could
 // continue with its epoch, it would write the credit and commit that alone (KAFKA-6119). The
-// markers carry the new epoch, so they also fence the producer in the partitions.
+// markers carry the new epoch, so they also fence the producer in the partitions. The property
+// `all-or-nothing` checks it.
 Record fencing_abort(const Step& step, EpochRule rule, std::string_view reason) {
     Transaction next = successor(step, Phase::prepare_abort);
     next.producer = with_next_epoch(next.producer, rule);
@@ -45,6 +46,9 @@ Record fencing_abort(const Step& step, EpochRule rule, std::string_view reason) 
 
 Outcome initialized(const Step& step, const InitProducer& request, Producer producer) {
     CHECK(step.entry == nullptr || may_follow(step.entry->stored.phase, Phase::empty));
+    const bool is_restart = step.entry != nullptr && !request.current;
+    if (is_restart && step.options.rules.epoch_at_init == EpochRule::bumped)
+        CHECK(producer != step.entry->stored.producer);
     CHECK(producer.epoch <= epoch_max);
     Transaction next{.producer = producer,
                      .previous_id = step.entry ? step.entry->stored.producer.id : producer.id,
@@ -59,7 +63,8 @@ Outcome with_new_id(const Step& step, const InitProducer& request) {
 }
 
 // The new producer retries until the abort is complete. If it could start earlier, the open records
-// of its predecessor would become a part of its own first transaction.
+// of its predecessor would become a part of its own first transaction. initialized() asserts that
+// no transaction is open.
 Outcome abort_for_init(const Step& step, const InitProducer& request) {
     Record record =
         fencing_abort(step, step.options.rules.epoch_at_init, "a producer has requested an epoch");
@@ -96,6 +101,7 @@ std::optional<PartitionErrors> errors_of(const Partitions& partitions,
 
 // Only partitions that this coordinator sees in its metadata are added. The MarkerSender regards a
 // partition that it does not find as deleted, so one that is merely too new would get no marker.
+// The transaction would stay open there. The property `no-hanging-transaction` checks it.
 std::optional<PartitionErrors> invalid_partitions(const Step& step, const AddPartitions& request) {
     if (request.addition == Addition::for_offsets) return std::nullopt;
     const auto error_of = [&](const std::string& name, PartitionIndex index) {
@@ -115,22 +121,28 @@ WireError check_producer(const Step& step, Producer producer) {
     const Transaction& stored = step.entry->stored;
     // A partition that was added now would miss the markers, which are already on their way. This
     // test comes first, because the producer may already use the id that it gets at the completion.
+    // successor() asserts it.
     if (is_prepared(stored.phase)) return WireError::concurrent_transactions;
     // The id changes when its epochs run out, or after the transactional id has expired. The new id
-    // starts at epoch 0, so the epoch alone would let a producer with the former id pass.
+    // starts at epoch 0, so the epoch alone would let a producer with the former id pass. add() and
+    // prepare() assert the id.
     if (producer.id != stored.producer.id) return WireError::invalid_producer_id_mapping;
     // Suppose that A pauses, and its replacement B begins a transaction with the next epoch.
     // Without the first comparison, A's late EndTxn would commit the half of that transaction that
-    // B has written. The second one matters after an abort at epoch_max, which stores the last
-    // possible epoch. A client that claimed it could begin a transaction that no abort can fence:
-    // it would go on writing after its timeout, and commit the rest alone.
+    // B has written; the property `zombie-fenced` checks it. The second one matters after an abort
+    // at epoch_max, which stores the last possible epoch. A client that claimed it could begin a
+    // transaction that no abort can fence: it would go on writing after its timeout, and commit the
+    // rest alone. add() asserts this bound.
     const bool is_current = producer == stored.producer && producer.epoch <= epoch_max;
     return is_current ? WireError::none : WireError::producer_fenced;
 }
 
 // The producer writes to a partition only after this record is committed. So every coordinator that
-// may have to end the transaction finds the partition in the log, and sends it a marker.
+// may have to end the transaction finds the partition in the log, and sends it a marker. The
+// property `added-before-data` checks it.
 Outcome add(const Step& step, const AddPartitions& request) {
+    CHECK(request.producer.id == step.entry->stored.producer.id);
+    CHECK(step.entry->stored.producer.epoch <= epoch_max);
     if (step.memory_bytes / 2 >= step.options.memory_bytes_max)
         return {WireError::coordinator_not_available};
     // The timeout counts from the first partition, so that further ones cannot extend it.
@@ -148,14 +160,14 @@ Outcome add(const Step& step, const AddPartitions& request) {
 // True if the last transaction had this producer, and its end has raised the epoch or changed the
 // id. The request is then a retry. A still older epoch belongs to an earlier transaction, whose
 // outcome is no longer known. An epoch above epoch_max is never returned: nothing could fence its
-// holder.
+// holder. repeat_end() asserts that bound.
 bool is_predecessor(const Transaction& stored, Producer producer) {
     const bool is_complete =
         stored.phase == Phase::complete_commit || stored.phase == Phase::complete_abort;
     if (!is_complete || stored.producer.epoch > epoch_max) return false;
     // An EndTxn before version 5 raises no epoch. Suppose that B replaces A, gets the next epoch,
     // and aborts a transaction in this way. If A's abort passed for a retry, A would get B's epoch,
-    // and both could write. Kafka compares only the epochs.
+    // and both could write. Kafka compares only the epochs. The property `zombie-fenced` checks it.
     if (stored.client_version < epoch_bump_version) return false;
     if (producer.id == stored.producer.id)
         return producer.epoch.value() + 1 == stored.producer.epoch.value();
@@ -164,10 +176,12 @@ bool is_predecessor(const Transaction& stored, Producer producer) {
 }
 
 // A repeated request succeeds only if it asks for the stored outcome. Otherwise a producer whose
-// transaction was aborted at its timeout would believe that it has committed.
+// transaction was aborted at its timeout would believe that it has committed. The property
+// `all-or-nothing` checks it.
 Outcome repeat_end(const Transaction& stored, const EndTransaction& request) {
     const Phase wanted = request.commits ? Phase::complete_commit : Phase::complete_abort;
     if (stored.phase != wanted) return {WireError::invalid_txn_state};
+    CHECK(stored.producer.epoch <= epoch_max);
     return {stored.producer};
 }
 
@@ -179,13 +193,15 @@ bool was_aborted_at_last_epoch(const Transaction& stored, Producer producer) {
 }
 
 Outcome prepare(const Step& step, const EndTransaction& request) {
+    CHECK(request.producer.id == step.entry->stored.producer.id);
     Transaction next =
         successor(step, request.commits ? Phase::prepare_commit : Phase::prepare_abort);
     if (step.entry->stored.phase != Phase::ongoing) next.started = step.context.wall;
     next.client_version = request.bumps_epoch ? epoch_bump_version : 0;
     Record record{.id = step.id, .reason = "the producer has ended the transaction"};
     // With a new epoch for each transaction, a delayed batch or EndTxn of an aborted transaction is
-    // rejected. With the same epoch, it would count as a part of the next one (KIP-890).
+    // rejected. With the same epoch, it would count as a part of the next one (KIP-890). The
+    // invariant `OneEpochPerTransaction` checks it.
     if (request.bumps_epoch) {
         next.producer = with_next_epoch(next.producer, step.options.rules.epoch_at_end);
         record.replaced = request.producer;
@@ -229,22 +245,25 @@ Outcome decide(const Step& step, const InitProducer& request) {
     }
     const Transaction& stored = step.entry->stored;
     // A new record would replace the decision, and the markers that are still due would be lost
-    // with the next crash.
+    // with the next crash. initialized() asserts it.
     if (is_prepared(stored.phase)) return {WireError::concurrent_transactions};
-    // A producer that was replaced must not get a new epoch, or it would fence its own replacement.
-    // An old epoch is accepted only from the producer for which the current one is meant: it has
+    // Suppose that B has replaced A, and A asks for a new epoch after an error. If it got one, it
+    // would fence its own replacement, and commit again. The property `zombie-fenced` checks it. An
+    // old epoch is accepted only from the producer for which the current one is meant: it has
     // missed the response, or its transaction has timed out (KIP-360).
     const bool is_stale = request.current && *request.current != stored.producer;
     if (is_stale && request.current != step.entry->replaced) return {WireError::producer_fenced};
     // An open transaction is aborted first, or its records would become a part of the new
-    // producer's.
+    // producer's. initialized() asserts it.
     if (stored.phase == Phase::ongoing) return abort_for_init(step, request);
     // Each start of a producer raises the epoch. With the same one, the previous process and the
     // new one could both write, and the coordinator could not distinguish them (KAFKA-5231).
+    // initialized() asserts it.
     const Producer producer =
         is_stale ? stored.producer
                  : with_next_epoch(stored.producer, step.options.rules.epoch_at_init);
     // A producer with the last epoch could not be fenced, so it gets a new id instead.
+    // initialized() asserts it.
     if (producer.epoch > epoch_max) return with_new_id(step, request);
     return initialized(step, request, producer);
 }
@@ -260,7 +279,9 @@ Outcome decide(const Step& step, const AddPartitions& request) {
     };
     auto missing = errors_of(request.partitions, WireError::none, error_of);
     // The leader must reject a batch for a partition that is not in the transaction. That batch
-    // would open a transaction there that no marker ever ends.
+    // would open a transaction there that no marker ever ends. It would hold back the last stable
+    // offset, and all read_committed consumers, forever. The property `added-before-data` checks
+    // it.
     if (request.addition == Addition::verify_only && missing) return {std::move(*missing)};
     if (request.addition == Addition::verify_only) return {WireError::none};
     // A retry needs no record. Its response still waits for the commit of the first attempt's.
@@ -290,11 +311,12 @@ Outcome decide(const Step& step, const EndTransaction& request) {
     // that this batch cannot open a transaction later.
     if (!request.commits) return prepare(step, request);
     // A commit is refused, because it would confirm records that no partition has accepted.
+    // successor() asserts it.
     return {WireError::invalid_txn_state};
 }
 
 // An id expires only between transactions. The tombstone of an open one would leave its partitions
-// without markers.
+// without markers. The invariant `OpenIdNeverExpires` checks it.
 Record decide_on_timer(const Step& step) {
     const Transaction& stored = step.entry->stored;
     if (is_prepared(stored.phase)) return completion(step);
