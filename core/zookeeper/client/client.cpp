@@ -1,5 +1,6 @@
 #include "core/zookeeper/client/client.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/rpc/frame_buffer.hpp"
 #include "core/runtime/gate.hpp"
@@ -111,12 +112,15 @@ private:
     // --- the connection
 
     void connect() {
+        CHECK(state == SessionState::connecting, "a session that has ended stays ended");
         const auto count = static_cast<std::int64_t>(options_.ensemble.servers.size());
         timer_ = runtime_.executor.at(now() + timeout / count, [this] { time_out(); });
         runtime_.transport.connect(server(), connection_gate_.wrap([this](Connected connected) {
             if (!connected) return lose_connection(connected.error());
             connection_ = std::move(*connected);
             const auto timeout_ms = std::min<std::int64_t>(timeout.milliseconds(), INT32_MAX);
+            // With `last_zxid`, a server that lags behind what this client has seen refuses it,
+            // instead of showing it a write undone. The property `session-monotonic` checks it.
             const ConnectRequest request{last_zxid, std::int32_t(timeout_ms), id, password_, false};
             write({.op = OpCode::connect}, encode(request));
             read();
@@ -181,6 +185,10 @@ private:
         last_failure = error.text();
         drop_connection();
         if (state == SessionState::connected) {
+            // A write in flight may have been executed or not. Sent again, it could create a second
+            // sequential znode. The queued requests fail, too: if "write the settings" was lost,
+            // the "create /ready" behind it must not go out on the next connection.
+            // `receive_session` asserts that nothing is left in flight.
             fail_all(Error::connection_loss);
             if (is_closing_) return end(SessionState::closed);
             enter(SessionState::connecting);
@@ -196,9 +204,12 @@ private:
         timer_ = runtime_.executor.at(now() + pause, [this] { connect(); });
     }
 
-    // Pings after a third of the timeout, and leaves a server that is silent for two thirds. So the
-    // program learns of the loss before the session can expire, and has time to stop using its
-    // locks.
+    // Pings after a third of the timeout, and leaves a server that is silent for two thirds.
+    // Suppose that the network cuts off the holder of a lock. The ensemble expires its session
+    // after a whole timeout, and gives the lock to another; a client that waited for its socket to
+    // fail would still be using it. The last third is the program's time to stop. A pause or a long
+    // delay can use that up, so a resource must also check a fencing token. The property
+    // `lock-exclusion` checks the two together.
     void keep_alive() {
         const Instant silence_end = last_received_ + timeout * 2 / 3;
         if (now() >= silence_end) return time_out();
@@ -215,16 +226,24 @@ private:
     bool receive_session(ByteView frame) {
         const auto response = decode_connect_response(frame);
         if (!response) return false;
+        // The session has expired, and its locks may have new holders. If the client opened another
+        // session by itself, the program would not notice, and go on as their holder. So this is
+        // final, as `connect` asserts.
         if (response->timeout_ms <= 0) {
             end(SessionState::expired);
             return false;
         }
+        CHECK(in_flight_.empty(), "no request outlives its connection");
         id = response->session;
         password_ = response->password;
         timeout = Duration::milliseconds(response->timeout_ms);
         failure_count_ = 0;
         backoff_ = backoff_min;
         enter(SessionState::connected);
+        // Identities and watches end with their connection, so both are sent before any queued
+        // request. Otherwise a write would be refused by its ACL, and a read could show a change
+        // before the event of the watch that has missed it. The server handles a connection's
+        // requests in order. The property `watch-before-value` checks it.
         for (const std::string& credentials : options_.digest_credentials)
             transmit({{.op = OpCode::auth, .data = credentials, .texts = {"digest"}}, {}});
         restore_watches();
@@ -268,13 +287,17 @@ private:
         const auto xid = peek_xid(frame);
         if (xid == ping_xid) return true;
         if (xid == notification_xid) return receive_event(frame);
+        // A server answers in order, so any other xid ends the connection. Given to the oldest
+        // request, such a reply could report the success of a write that has failed.
         if (in_flight_.empty() || xid != in_flight_.front().request.xid) return xid == auth_xid;
         auto reply = decode_reply(frame, in_flight_.front().request.op);
         if (!reply) return false;
         Call call = std::move(in_flight_.front());
         in_flight_.pop_front();
-        // After a setWatches the zxid must not advance. The next one may be lost, and its watches
-        // would then be restored with a zxid that hides the changes that they have missed.
+        // The reply to a setWatches must not advance the zxid. Suppose that the watches need two
+        // requests, and the connection breaks after the first reply. The next connection would
+        // restore the second half with that reply's zxid, which hides the changes that they have
+        // missed. The property `watch-before-value` checks it.
         if (!call.done) return true;
         last_zxid = std::max(last_zxid, reply->zxid);
         note_watches(call.request, *reply);

@@ -5,6 +5,7 @@ namespace glasslog::zookeeper {
 Instant Expiry::restart(SessionId session, Instant now, Duration timeout) {
     // The end is rounded up. A client relies on the whole timeout to stop using its locks; if the
     // session ended earlier, another client could get them while it still does.
+    // `Member::restart_timeout` asserts it.
     const std::int64_t ticks = (now + timeout).nanoseconds() / tick_.nanoseconds() + 1;
     return deadlines_[session] = Instant() + tick_ * ticks;
 }

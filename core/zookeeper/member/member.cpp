@@ -116,15 +116,18 @@ bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
     const ClientConnection& connection = found->second;
     const bool has_room = state_.unanswered_count < options_.unanswered_count_max &&
                           state_.unanswered_bytes < options_.unanswered_bytes_max;
-    // A request needs the offset at which the log has attached its connection. Without it,
-    // the tree would reject the request as one of a former connection.
+    // A write carries the offset at which the log has attached its connection; without it, the tree
+    // would reject the write as one of a former connection. A read could be served for a session
+    // that has already expired. `receive` asserts that the connection is open.
     if (connection.stage == Stage::attaching) return false;
     if (connection.stage == Stage::greeting) return true;
     const auto header = peek_request(frame);
     // With a planted mistake, a connection is open before the log has resumed its session.
     const bool has_writes = !connection.unanswered.empty() && connection.attached_at != no_offset;
-    // A client may send a read without waiting for the reply to its write. The read is answered at
-    // once from the tree, so it would overtake that write and return the old data.
+    // A client may send "set x=1" and "get x" without waiting for the first reply. The read is
+    // answered at once from the tree, so it would overtake the write and return the old x. A write
+    // leaves `unanswered` only when this server has applied it, so waiting for that is enough.
+    // `read` asserts it.
     if (!header || !is_logged(header->op)) return !has_writes;
     // A small write does not wait for those of other connections.
     if (connection.unanswered.empty()) return has_room || frame.size() <= small_write_bytes_max;
@@ -136,7 +139,9 @@ MemberEffects Member::receive(Instant now, ConnectionId id, const Bytes& frame) 
     if (!client) return {};
     ClientConnection& connection = client->connection;
     CHECK(connection.stage == Stage::open);
-    CHECK(is_ready_for(id, frame.view()), "a read waits for the writes of its connection");
+    CHECK(is_ready_for(id, frame.view()));
+    CHECK(connection.is_local ? state_.role == Role::read_only : state_.role >= Role::follower,
+          "a session of the log is served only while the server has a leader");
     ++connection.traffic.received_count;
     ++state_.traffic.received_count;
     connection.last_received = now;
@@ -201,12 +206,15 @@ MemberEffects Member::apply(Instant now, const Command& command, const Stamp& st
 void Member::apply_command(Instant now, const Command& command, const Stamp& stamp) {
     const Zxid before = tree_.state().zxid;
     const Outcome outcome = tree_.apply(command, stamp);
+    CHECK(tree_.state().zxid >= before, "the zxid never goes back");
     if (outcome.verdict == Verdict::skipped) return;
     CHECK(outcome.changes.empty() || tree_.state().zxid > before, "every change has a new zxid");
     if (is_traced_) trace_outcome(command, outcome);
     // Events are sent before any reply that can show the change. Suppose that a client watches
     // /ready, and another one deletes it and rewrites the settings that it guards. If the event
     // were late, the first could read half-written settings and still believe that they are ready.
+    // The event is queued in the step of the change, and a connection delivers its frames in order,
+    // so no later reply can pass it. The property `watch-before-value` checks it.
     fire_watches(outcome.changes);
     // This planted mistake sets watches only after the change that they should have seen.
     if (options_.rules.watch == WatchRule::after_next_write) {
@@ -221,15 +229,20 @@ void Member::apply_command(Instant now, const Command& command, const Stamp& sta
     if (outcome.verdict == Verdict::attached) restart_timeout(now, outcome.session);
     if (outcome.verdict == Verdict::closed) {
         state_.expiry.remove(outcome.session);
-        // Otherwise the client could go on reading, and believe that it still holds its locks.
+        // The session's ephemeral znodes have just been deleted, so another client can take its
+        // locks. If its connection stayed open, its pings and reads would still succeed, and it
+        // would go on as their holder. Every server applies this command, so this reaches the
+        // connection wherever it is. `read` asserts it.
         close_connections_of(outcome.session, ConnectionId());
     }
 }
 
 void Member::answer_write(Instant now, const Command& command, const Outcome& outcome) {
-    // Every server applies the write, but only the one with its connection replies. The reply
-    // belongs to the oldest unanswered request, because the tree executes the requests of a
-    // connection in order, and skips duplicates (Tree::execute).
+    // Every server applies the write, but only the one with its connection replies. It does so only
+    // here, after the commit: a reply at the submission would confirm a write that a crash of the
+    // leader can still lose. The reply belongs to the oldest unanswered request, because the tree
+    // executes the requests of a connection in order, and skips duplicates (Tree::execute). The
+    // properties `replies-match-model` and `session-monotonic` check it.
     const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
     if (!client || client->connection.unanswered.empty()) return;
     Reply answer = outcome.reply;
@@ -245,8 +258,11 @@ void Member::answer_write(Instant now, const Command& command, const Outcome& ou
     reply(*client, answer, now - take_unanswered(*client));
 }
 
-// A snapshot skips changes, so watches would not fire and writes would not be answered. The clients
-// must reconnect; restore_watches() then finds what they have missed.
+// Suppose that a client watches /x on a server that lags, and the leader sends that server a
+// snapshot in which /x has changed. The write is never applied here, so the watch would not fire,
+// and the client would read the new data without an event. A write of its own inside the snapshot
+// would never be answered. So the clients must reconnect; restore_watches() then compares their
+// watches with the new tree. The property `watch-before-value` checks it.
 MemberEffects Member::load(Instant now, Tree tree) {
     close_all();
     tree_ = std::move(tree);

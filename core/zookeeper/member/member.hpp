@@ -31,6 +31,9 @@
 //    off from the log closes its connections (enter).
 // 5. A session expires only after a whole timeout in which the current leader has heard nothing of
 //    it (enter, on_timer, Expiry::restart).
+// 6. A write is answered only when it is committed and applied here (answer_write).
+//
+// The driver (server/server.cpp) adds the rules for the way to the log, and for the voters.
 //
 // Sources: "ZooKeeper: Wait-free coordination for Internet-scale systems" (2010), section 2.3; the
 // ZooKeeper Programmer's Guide; docs/explanation/zookeeper.md.

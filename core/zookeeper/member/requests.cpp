@@ -1,5 +1,6 @@
 // The requests that do not go through the log: reads, pings, watches and authentication.
 
+#include "core/base/check.hpp"
 #include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper/tree/acl.hpp"
 #include "core/zookeeper/wire/watch_rules.hpp"
@@ -34,8 +35,18 @@ std::vector<Identity> users_of(std::vector<Identity> identities) {
     return identities;
 }
 
+bool is_only_connection(const MemberState& state, SessionId session, ConnectionId id) {
+    auto at = state.by_session.lower_bound({session, ConnectionId(0)});
+    if (at == state.by_session.end() || *at != std::pair(session, id)) return false;
+    return ++at == state.by_session.end() || at->first != session;
+}
+
 }  // namespace
 
+// If SASL is required, a client that has not logged in may only log in, ping and leave. Otherwise a
+// stranger could skip the login, and read or change every znode without an ACL. Both ways of a
+// request ask this: `receive` before the log, and `execute_locally` before the tree. `read` asserts
+// it.
 bool Member::lacks_sasl(const ClientConnection& connection, OpCode op) const {
     const bool is_exempt = op == OpCode::sasl || op == OpCode::auth || op == OpCode::ping ||
                            op == OpCode::close_session;
@@ -73,8 +84,9 @@ void Member::execute_locally(const Client& client, const RequestHeader& header, 
 Reply Member::answer(const Client& client, const Request& request) {
     const OpCode op = request.op;
     if (op == OpCode::ping || op == OpCode::close_session) return {};
-    // A write arrives here only in the read-only mode. Applied without the log, it would make this
-    // tree differ from the others.
+    // A write arrives here only in the read-only mode, where no log can commit it. Applied to this
+    // tree alone, it would be confirmed to its client, and yet be missing on all other servers. The
+    // property `trees-equal` checks it.
     if (is_logged(op)) return {.error = Error::not_read_only};
     if (op == OpCode::sasl) return continue_sasl(client, request);
     if (op == OpCode::who_am_i) return {.identities = users_of(client.connection.identities)};
@@ -96,6 +108,14 @@ Reply Member::answer(const Client& client, const Request& request) {
 
 Reply Member::read(const Client& client, const Request& request) {
     const ClientConnection& connection = client.connection;
+    // Only with a planted mistake is a connection served before the log has attached it.
+    CHECK(connection.unanswered.empty() || connection.attached_at == no_offset,
+          "a read waits for the writes of its connection");
+    CHECK(connection.is_local || tree_.state().sessions.contains(connection.session),
+          "a session that has ended is not served");
+    CHECK(connection.is_local || is_only_connection(state_, connection.session, client.id),
+          "a session has one connection on a server");
+    CHECK(!lacks_sasl(connection, request.op), "a required login comes before any read");
     Reply result =
         tree_.read(request, {connection.session, connection.identities, options_.policy.skips_acl});
     const auto watch = [&](const Request& one, Error error) {
@@ -103,7 +123,9 @@ Reply Member::read(const Client& client, const Request& request) {
         if (!type) return;
         const WatchEntry entry{one.path.empty() ? "/" : one.path, client.id, *type};
         // The watch is set in the step of the read. Suppose that a client sees that a lock exists,
-        // and the lock is deleted before the watch is set: the client would wait forever.
+        // and the lock is deleted before the watch is set: the client would wait forever. No write
+        // is applied within a step, so each change is either in the reply or fires the watch. The
+        // property `watch-before-value` checks it.
         if (options_.rules.watch == WatchRule::with_the_read) return set_watch(client, entry);
         // This is that planted mistake.
         client.connection.late_watches.push_back(entry);
@@ -117,7 +139,8 @@ Reply Member::read(const Client& client, const Request& request) {
 Error Member::authenticate(const Client& client, const Request& request) {
     std::vector<Identity>& identities = client.connection.identities;
     const std::string scheme = request.texts.at(0).value_or("");
-    // The connection itself proves these two identities.
+    // The connection itself proves these two identities (`open`), so the credentials are ignored.
+    // If they counted, any client could claim the address or the certificate that an ACL names.
     if (scheme == "ip" || scheme == "x509")
         return has_scheme(identities, scheme) ? Error::ok : Error::auth_failed;
     if (scheme != "digest") return Error::auth_failed;

@@ -1,5 +1,6 @@
 // Sessions: opening and resuming them, their timeouts, and what a change of the role does to them.
 
+#include "core/base/check.hpp"
 #include "core/zookeeper/member/member.hpp"
 
 #include <fmt/format.h>
@@ -37,17 +38,20 @@ MemberEffects Member::greet(Instant now,
         close(id, "the first frame is not a ConnectRequest");
         return finish();
     }
-    // Without a leader, this server cannot learn whether the session has expired, so the client
-    // must try another.
+    // Without a leader, this server can neither ask the log whether the session has expired, nor
+    // keep it alive. The client would wait here until it does expire, although the majority may be
+    // serving, so it must try another server. `receive` asserts that no session is served in this
+    // role.
     if (state_.role == Role::looking) {
         close(id);
         return finish();
     }
-    // A client must not see an older tree than it has seen. With a quorum, the greeting waits for
-    // the log (below), which covers a server that only lags. This test is for where that cannot
-    // help: a read-only server answers from its own tree, and an ensemble whose data was deleted
-    // has lost the client's writes. The planted mistake (`checks_zxid` false) skips the test and
-    // the wait.
+    // Suppose that a client reads x=2 on one server, and reconnects to another that still has x=1.
+    // It would see a write undone. The client names the newest zxid that it has seen, and a tree's
+    // zxid never decreases, so one comparison covers the whole connection. With a quorum, the wait
+    // for the log (below) would let a lagging server catch up, too. But a read-only server does not
+    // wait, and an ensemble whose data was deleted has lost the client's writes. `answer_greeting`
+    // asserts it. The planted mistake (`checks_zxid` false) skips the test and the wait.
     if (checks_zxid && request->last_zxid_seen > tree_.state().zxid) {
         close(id,
               fmt::format("the client has seen zxid {}, and this server only {}; it must try "
@@ -66,9 +70,13 @@ MemberEffects Member::greet(Instant now,
         begin_local_session(*client, password);
         return finish();
     }
-    // A resumption goes through the log, too. This server's tree can lag: it could accept a session
-    // that has expired, or reject one that was just opened. The command also fences the writes that
-    // are still on their way from the former connection (Tree::execute).
+    // A resumption goes through the log, too, because this server's tree can lag. Suppose that the
+    // session has expired and another client has its lock, but this server has not applied that
+    // yet: it would tell the client that its session is alive. It could also report a session that
+    // was just opened as expired. When the command comes back, this server has applied all that was
+    // committed before the greeting. The property `ephemeral-iff-session` checks it. The command
+    // also fences the writes that are still on their way from the former connection
+    // (Tree::execute).
     const bool is_new = request->session == no_session;
     connection.stage = Stage::attaching;
     connection.session = request->session;
@@ -87,7 +95,10 @@ MemberEffects Member::greet(Instant now,
     return finish();
 }
 
-// Without a quorum nothing can be said about a session of the log, so its client must wait.
+// A read-only server accepts only sessions of its own, which own no znodes, and only from clients
+// that have asked for possibly stale data. Suppose that it resumed a session of the log. The
+// majority would hear nothing of that session, expire it and give its lock to another client, while
+// the first still gets replies here. `receive` asserts that this role serves only local sessions.
 void Member::begin_local_session(const Client& client, const std::string& password) {
     const ConnectRequest& request = client.connection.greeting;
     const bool is_new = request.session == no_session;
@@ -99,8 +110,10 @@ void Member::begin_local_session(const Client& client, const std::string& passwo
     answer_greeting(client, password);
 }
 
-// A session has one connection on this server. The log rejects the writes of a former one, but that
-// one could still read and receive events.
+// A session has one connection on this server. Suppose that a client gives up a connection without
+// the server noticing, and resumes here. The log rejects the writes of the former connection, but
+// its delayed reads would still be served, and set watches whose events nobody receives. `read`
+// asserts it.
 void Member::attach(const Client& client, SessionId session) {
     close_connections_of(session, client.id);
     client.connection.session = session;
@@ -122,8 +135,10 @@ void Member::answer_greeting(const Client& client, const std::string& password) 
 
 void Member::answer_attachment(const Command& command, const Outcome& outcome, Offset offset) {
     const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
-    // A command that was submitted twice is answered once. A second open_session must not move the
-    // connection to another session than the one that its client knows.
+    // After a change of the leader, open_session can be in the log twice, and opens two sessions.
+    // The client has learned the id of the first. If the second moved the connection, the client's
+    // pings would renew the wrong session, and its own would expire. Only the first answer finds
+    // `attached_at` unset. The property `ensemble-serves` checks it.
     if (!client || client->connection.attached_at != no_offset) return;
     ClientConnection& connection = client->connection;
     if (connection.unanswered.empty()) return;
@@ -164,12 +179,16 @@ void Member::close_connections_of(SessionId session, ConnectionId except) {
 MemberEffects Member::enter(Instant now, Role role) {
     const Role before = std::exchange(state_.role, role);
     // A server without a leader cannot renew sessions, nor learn that they have expired. If it went
-    // on answering pings, its client would keep using a lock that the majority has given to
-    // another. Sessions of the read-only mode are unknown to the log, and end with that mode.
+    // on answering pings, its client would stay here, and keep using a lock after the majority has
+    // expired its session and given the lock to another. A closed connection warns the client, and
+    // sends it to another server. Sessions of the read-only mode are unknown to the log, and end
+    // with that mode. `receive` asserts it.
     if (role != before && (role <= Role::read_only || before == Role::read_only)) close_all();
     if (role != Role::leader) return finish();
-    // Signs of life went to the last leader, and during the election clients may have reached no
-    // server at all. With its old deadlines, a new leader would expire sessions that are alive. Any
+    // Suppose that a client has pinged through another server for an hour. Those signs of life went
+    // to the last leader only, so the deadline that this server has is long past, and its first
+    // timer would expire a healthy session. A whole new timeout also covers an election during
+    // which the client reached no server at all. The property `no-early-expiry` checks it. Any
     // other rule is that planted mistake.
     if (options_.rules.new_leader == NewLeaderRule::restarts_timeouts) {
         for (const auto& [id, session] : tree_.state().sessions)
@@ -182,6 +201,7 @@ MemberEffects Member::enter(Instant now, Role role) {
 void Member::restart_timeout(Instant now, SessionId session) {
     const Duration timeout = Duration::milliseconds(tree_.state().sessions.at(session).timeout_ms);
     const Instant end = state_.expiry.restart(session, now, timeout);
+    CHECK(end >= now + timeout, "a session gets its whole timeout");
     if (is_traced_ && state_.role == Role::leader)
         effects_.events.emplace_back(
             trace::kinds::SessionRenewed{session.value(), (end - now).milliseconds()});
@@ -197,8 +217,10 @@ MemberEffects Member::renew(Instant now, std::span<const SessionId> sessions) {
 }
 
 MemberEffects Member::on_timer(Instant now, WallTime wall) {
-    // If this process was paused, what the clients have sent meanwhile is still unread. The pause
-    // must not count against them, or a leader that wakes up would expire every session.
+    // Suppose that the leader's process is paused for a minute. The pings of that minute are still
+    // unread when its timer fires, so it would expire every session, although all clients are
+    // healthy. A timer that is late reveals the pause, and all deadlines move by its length. The
+    // test `ALeaderThatWasPausedExpiresNobodyAtOnce` checks it.
     if (const Instant last = std::exchange(state_.last_timer, now); last + options_.tick < now) {
         state_.expiry.postpone(now - last);
         for (auto& [id, connection] : state_.connections)
@@ -238,15 +260,19 @@ void Member::close_silent_connections(Instant now) {
 
 // Only the leader hears of every session, and its decision takes effect through the log. If a
 // follower expired a session by itself, it would delete ephemeral znodes that the others keep, and
-// two clients could each see that they hold the same lock.
+// two clients could each see that they hold the same lock. In the log, the expiry has one place
+// among the writes, which is the same for all servers. The property `history-contiguous` checks it.
 void Member::expire_sessions(Instant now) {
     const bool is_leader = state_.role == Role::leader;
     if (!is_leader && options_.rules.expiry == ExpiryRule::the_leader) return;
     for (const SessionId session : state_.expiry.take_expired(now)) {
         const Command command{.kind = CommandKind::expire_session, .session = session};
         if (is_leader) {
-            // This is never forwarded or repeated: a deposed leader misses signs of life, so its
-            // decision must be lost with its leadership.
+            // Suppose that this leader was deposed without noticing. The signs of life go to its
+            // successor, so healthy sessions look silent here. Its own log cannot commit their
+            // expiry without a majority, but if the command were forwarded or repeated like a
+            // client's write, the successor would commit it. The server's `submit` asserts that
+            // this never happens.
             effects_.propose.push_back(command);
         } else {
             // This is the planted mistake of a follower that decides alone.

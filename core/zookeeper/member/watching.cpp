@@ -50,8 +50,10 @@ Error Member::remove_watches(const Client& client, const Request& request) {
 
 // Watches end with their connection. Suppose that a znode changes while its watcher reconnects: a
 // watch that was simply set again would never report this. So the client names the last zxid that
-// it has seen, and a watch whose znode is newer fires at once. As in ZooKeeper, a znode that was
-// created and deleted in between goes unnoticed, and persistent watches report nothing.
+// it has seen, and a watch whose znode is newer fires at once. Every write stamps its znode with
+// its zxid, and every creation or deletion its parent, so the comparison finds them. As in
+// ZooKeeper, a znode that was created and deleted in between goes unnoticed, and persistent watches
+// report nothing. The property `watch-before-value` checks it.
 void Member::restore_watches(const Client& client, const Request& request) {
     for (std::size_t index = 0; index < request.watches.size(); ++index) {
         const auto type = static_cast<WatchType>(index);
@@ -67,7 +69,10 @@ void Member::restore_watches(const Client& client, const Request& request) {
     }
 }
 
-// If a later part of a multi deletes the znode, the tree no longer has the ACL that counts.
+// Suppose that a multi creates a secret /a, deletes it, and creates a public /a. The tree then has
+// only the public ACL, which would reveal the first two changes to any watcher. So a change that is
+// followed by a deletion of its znode is judged by the ACL that this deletion has recorded. The
+// test `ChecksTheAclThatAZnodeHadAtThatPartOfAMulti` checks it.
 void Member::fire_watches(const std::vector<Change>& changes) {
     std::multimap<std::string_view, const std::vector<Acl>*> deletions;  // in order for each path
     for (const Change& change : changes) {
@@ -94,7 +99,9 @@ void Member::fire_watches(const Change& change, const std::vector<Acl>* deleted_
         if (fires_once(watch.type)) remove_watch(watch, client.connection.session);
         if (std::exchange(notified, client.id) == client.id) continue;
         const std::vector<Identity>& identities = client.connection.identities;
-        // An event reveals a path, so the client must be allowed to read the znode.
+        // Anyone can set a recursive watch on the root. Without this test, its events would reveal
+        // the name and every change of znodes that the client may not read (CVE-2024-23944). The
+        // test `ReportsNoChangeOfAZnodeThatTheClientMayNotRead` checks it.
         if (options_.policy.skips_acl || permits(acl, Permission::read, identities))
             notify(client, event, frame);
     }

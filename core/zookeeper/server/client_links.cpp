@@ -103,6 +103,9 @@ void ClientLinks::admit(std::unique_ptr<runtime::Connection> connection) {
         return;
     }
     ++count_by_host_[host];
+    // The id is random, because commands in the log outlive a restart. With a counter, a new
+    // connection would get the id of one from before the restart, and be given the answer to that
+    // one's command, such as another client's session and password.
     const ConnectionId id(runtime_.random.draw("zookeeper-connection", "") | 1);
     Link made{id, std::move(connection), rpc::FrameBuffer(config_.frame_bytes_max)};
     Link& link = links_.emplace(id, std::move(made)).first->second;
@@ -215,7 +218,9 @@ void ClientLinks::write(MemberEffects& effects) {
     for (const Output& output : effects.outputs) {
         Link* const link = find(output.connection);
         if (link == nullptr || link->phase == Phase::closing) continue;
-        // One batch of the log can have gigabytes of events, for many connections.
+        // One batch of the log can have gigabytes of events, for many connections. Frames are
+        // dropped only together with their connection: a client that missed an event and read on
+        // would trust outdated data, whereas one that reconnects restores its watches.
         if (bytes_ > link_bytes_max && !link->unsent.empty()) {
             link->unsent = std::vector<std::uint8_t>();
             count_bytes(*link);
@@ -294,6 +299,8 @@ void ClientLinks::limit_memory() {
 // Sends what is left. The member has already removed the connection.
 void ClientLinks::close(Link& link, const std::string& reason) {
     if (std::exchange(link.phase, Phase::closing) == Phase::closing) return;
+    // A held reply confirms a reconfig whose removed servers may still be voters. If it left with
+    // the connection, the operator could stop them and take away the majority.
     if (held_.contains(link.id)) link.unsent.clear();
     flush(link);
     link.connection->close();

@@ -30,6 +30,9 @@ Expected<Forwarded, DecodeError> decode_forwarded(ByteView bytes) {
     while (!in.is_at_end() && !in.has_failed()) {
         in(forwarded.commands.emplace_back());
         const Command command = TRY(decode_command(forwarded.commands.back().view()));
+        // Only the leader hears of all sessions. If it took an expiry from another server, such as
+        // a deposed leader, it would end a session whose client is healthy. The sender's `submit`
+        // asserts that it forwards none.
         if (command.kind > CommandKind::request) in.fail("only the leader makes this command");
     }
     return in.finish(std::move(forwarded));

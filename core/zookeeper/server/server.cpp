@@ -1,5 +1,21 @@
+// The driver of a Member. Raft (core/raft) elects the leader, brings followers up to date and
+// commits; this file moves commands into that log and out of it, and derives the member's role.
+//
+//   Member ──submit──> Forwarder ──> the leader's propose ──> Raft ──commit──> apply ──> Member
+//      └──propose (on the leader only)──────^
+//
+// Safety: the member must be given exactly the committed history of its own ensemble.
+//
+// 1. Records of two histories are never mixed (directory_complaint, join).
+// 2. Nothing is applied after a record that could not be applied (apply).
+// 3. A client's command is submitted until it is applied, but a leader's own decision is lost with
+//    its leadership (submit, resubmit).
+// 4. A reconfig needs a live majority of its participants (judge_reconfig), and is confirmed only
+//    when the removed servers have ceased to be voters (answer_reconfigs).
+
 #include "core/zookeeper/server/server.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/raft/driver/snapshot_schedule.hpp"
 #include "core/trace/log.hpp"
@@ -30,8 +46,9 @@ std::string directory_kind(const Config& config) {
     return fmt::format("{}{}", ensemble_cluster_id, config.servers.empty() ? "-standalone" : "");
 }
 
-// A standalone server leads epochs of its own. In an ensemble, its records would be taken for those
-// that the others have at the same offsets.
+// A standalone server leads epochs of its own. If it joined an ensemble, Raft would take its record
+// at epoch 1, offset 5 for the one that the others have there, and keep it: the trees would differ
+// forever. The test `TheDataOfAStandaloneServerCannotJoinAnEnsemble` checks it.
 std::optional<std::string> directory_complaint(const Config& config,
                                                const storage::MetaProperties& meta) {
     if (meta.cluster_id != directory_kind(config)) {
@@ -40,6 +57,8 @@ std::optional<std::string> directory_complaint(const Config& config,
                                       : "the data is not that of an ensemble; remove the lines "
                                         "server.N, or use another dataDir";
     }
+    // With the directory of server 1, server 2 would forget its own votes and records. It could
+    // vote twice in one epoch, or help to elect a leader that lacks a committed write.
     if (meta.node_id == config.member.id) return std::nullopt;
     return fmt::format(
         "the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",
@@ -48,8 +67,7 @@ std::optional<std::string> directory_complaint(const Config& config,
 }
 
 // The first record of each batch, and the last of a snapshot: 'E' and the random id that the first
-// leader has chosen. Raft takes two records with the same epoch and offset for equal, which is
-// wrong if they were written in different ensembles.
+// leader has chosen. See `join` for its purpose.
 Bytes ensemble_record(std::uint64_t id) {
     std::vector<std::uint8_t> bytes{'E'};
     append_be(bytes, id);
@@ -109,6 +127,9 @@ public:
         links_.stop();
         if (!log_) return runtime_.executor.post(std::move(done));
         log_->stop(gate_.wrap([this, done = std::move(done)](bool is_clean) mutable {
+            // The marker tells the next start that the log has no torn end. After a failed write it
+            // can have one, which that start would take for damage, and refuse instead of cutting
+            // it off.
             if (!is_clean || has_failed_) return done();
             directory_.close_clean(
                 BrokerEpoch(-1),
@@ -197,7 +218,9 @@ private:
     }
 
     void submit(const Command& command) {
-        // An earlier command may be lost, and the tree would skip this one for overtaking it.
+        CHECK(command.kind <= CommandKind::request, "a leader's decision is never passed on");
+        // An earlier command may be lost, and the tree would skip this one for overtaking it. The
+        // member keeps both as unanswered, and the timer submits them in their order.
         if (resubmit_timer_.is_armed()) return;
         if (log_->is_active()) return propose(encode(command));
         if (find_leader()) return forwarder_.add(encode(command));
@@ -218,7 +241,10 @@ private:
         resubmit_timer_ = runtime_.executor.at(now() + resubmit_backoff, [this] { resubmit(); });
     }
 
-    // The tree skips the commands that the log already has.
+    // A server cannot know whether a command that it sent to a failed leader was committed. If it
+    // did not send it again, the client could wait forever, and all its later writes would be
+    // skipped. Sending it again is safe, because the tree skips the copies (Tree::execute). The
+    // properties `ensemble-serves` and `session-monotonic` check it.
     void resubmit() {
         resubmit_timer_.cancel();
         forwarder_.reset();
@@ -227,6 +253,10 @@ private:
     }
 
     bool receive(Forwarded forwarded) {
+        // Only the leader expires sessions. If another server accepted these signs of life, the
+        // sender would go on reporting to it, and the real leader would expire healthy sessions.
+        // After a refusal, the sender looks for the leader again. The property `sessions-kept`
+        // checks it.
         if (!log_->is_active() || member_.state().role != Role::leader) return false;
         execute(member_.renew(now(), forwarded.active_sessions));
         if (log_->end() - log_->committed_end() > uncommitted_count_max) return false;
@@ -275,6 +305,11 @@ private:
         follow_if_current();
     }
 
+    // Raft passes only committed batches, so no client sees a write that a new leader could drop.
+    // If a record cannot be decoded, for example because a newer release has written it, the server
+    // fails and applies nothing further. If it skipped the record and went on, it would serve a
+    // tree that lacks a confirmed write, and save that tree in its next snapshot. `apply_records`
+    // asserts it.
     void apply(const raft::CommittedBatch& batch) {
         if (has_failed_) return;
         const auto view = protocol::BatchView::read(batch.bytes.view());
@@ -286,7 +321,8 @@ private:
         }
         if (has_failed_) return;
         snapshots_->applied(*view);
-        // Nothing of an earlier epoch can follow: what is unanswered now was lost with its leader.
+        // Nothing of an earlier epoch can follow in the log, so what was sent to an earlier leader
+        // and is still unanswered is lost. A new leader submits its own commands again in `lead`.
         if (std::exchange(applied_epoch_, batch.epoch) != batch.epoch && !is_own_epoch())
             resubmit();
         follow_if_current();
@@ -312,6 +348,7 @@ private:
             const Stamp stamp{batch.base_offset() + records.record().offset_delta,
                               batch.leader_epoch(),
                               batch.max_timestamp()};
+            CHECK(!has_failed_, "the applied commands have no gap");
             execute(member_.apply(now(), command, stamp));
             if (rules_.on_applied) rules_.on_applied(command, stamp, member_);
         }
@@ -325,7 +362,12 @@ private:
         return records;
     }
 
-    // Fails, and returns false, if the earlier records are those of another ensemble.
+    // Suppose that two of three servers lose their data, elect a leader and count epochs from 1
+    // again. Raft takes records with the same epoch and offset for equal, so the third would keep
+    // its old records and append the new ones: a tree that no other server has. Each batch begins
+    // with the id of its ensemble, so the mixture shows before any command of the other history is
+    // applied. The server then fails, and this returns false. `apply_records` asserts that nothing
+    // is applied afterwards.
     bool join(std::uint64_t ensemble_id) {
         if (std::exchange(ensemble_id_, ensemble_id).value_or(ensemble_id) == ensemble_id)
             return true;
@@ -342,6 +384,9 @@ private:
 
     bool is_own_epoch() const { return log_->state().role == raft::Role::leader; }
 
+    // A follower counts its leader only when it has applied a record of that leader's epoch. Until
+    // then the leader may lack a majority, and a server that kept its clients through a series of
+    // such leaders would answer their pings without being able to renew their sessions.
     bool has_leader() const {
         const raft::State& quorum = log_->state();
         const bool follows =
@@ -349,16 +394,22 @@ private:
         return log_->is_active() || (follows && applied_epoch_ == quorum.epoch);
     }
 
+    // A server admits clients only when it has applied all that it knows to be committed. While it
+    // replays its log, their greetings would wait behind that, and their sessions could expire.
     void follow_if_current() {
         const bool is_current = snapshots_->applied_end() >= log_->committed_end();
         if (member_.state().role < Role::follower && !is_own_epoch() && has_leader() && is_current)
             enter(Role::follower);
     }
 
+    // Raft calls this after the first record of the new epoch is applied. So the tree has every
+    // session that an earlier leader has opened, and `enter` gives each of them a whole timeout.
     void lead() {
         enter(Role::leader);
         reconfig_end_ = Offset(0);
-        // With reconfigEnabled the log has the servers, once the first leader has written them.
+        // With reconfigEnabled the log has the servers, once the first leader has written them. If
+        // each leader wrote its zoo.cfg, which is never updated, an election would undo every
+        // reconfig.
         const std::string own = config_text(config_.servers, Zxid(0));
         const std::string logged = member_.tree().config();
         if (own != logged &&
@@ -405,7 +456,12 @@ private:
 
     Liveness liveness() const { return {log_->state(), now() - config_.timing().fetch_timeout}; }
 
-    // Only the leader can tell whether the new participants are running.
+    // Suppose that an operator replaces two of three servers with two that are down. If the voters
+    // followed, no majority would be left to commit anything, not even the correction. Only the
+    // leader can tell which servers are running, so it writes its refusal into the command. It
+    // judges by the applied configuration, so it also refuses while an earlier reconfig is still on
+    // its way: the two together could have a result that it has never judged. The test
+    // `ReconfigReplacesVotersButNotWithServersThatAreDown` checks the first refusal.
     Bytes judge_reconfig(Bytes record) {
         auto command = decode_command(record.view());
         if (!command || !is_reconfig(*command)) return record;
@@ -417,12 +473,17 @@ private:
         } else if (servers && !has_quorum(*servers, liveness())) {
             command->refusal = Error::new_config_no_quorum;
         }
+        // The batch will have the ensemble's record, the waiting commands and this one.
         reconfig_end_ = log_->end() + std::ssize(proposal_) + 2;
         return encode(*command);
     }
 
     void change_voters() {
         const raft::State& quorum = log_->state();
+        // One voter changes at a time. If {1,2,3} became {3,4,5} in one step, 1 and 2 could elect a
+        // leader by the old list while 4 and 5 elect another by the new one. Majorities of lists
+        // that differ by one server always overlap. The property `ensemble-election-safety` checks
+        // it.
         if (quorum.kraft_version() < raft::dynamic_voters || quorum.leading.change) return;
         const auto wanted = parse_servers(member_.tree().config(), '\n');
         if (!wanted || wanted->empty()) return;
@@ -434,7 +495,10 @@ private:
                    next_voter_change(*wanted, liveness()));
     }
 
-    // A new participant that is down cannot become a voter, so the wait for it is limited.
+    // Suppose that a reconfig shrinks {1,2,3} to {1}, and the operator stops 2 and 3 as soon as it
+    // is confirmed. If they were still voters, server 1 would have no majority, not even to remove
+    // them. So ClientLinks holds the reply until every removal is committed. A new participant that
+    // is down cannot become a voter, so the wait for additions is limited.
     void answer_reconfigs() {
         const auto held_at = links_.held_at();
         if (!held_at) return;

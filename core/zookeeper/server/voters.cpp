@@ -74,6 +74,8 @@ VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness) {
     const raft::VoterSet& voters = liveness.leader.voters();
     const std::string cluster_id(ensemble_cluster_id);
     for (const auto& [id, server] : wanted) {
+        // A new voter raises the majority at once. If {1} became {1,2} while 2 is down, nothing
+        // could be committed again, not even the removal of 2.
         if (server.is_observer || voters.find(id) != nullptr || !liveness.is_live(id)) continue;
         return protocol::AddRaftVoterRequest{
             cluster_id,
@@ -89,6 +91,8 @@ VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness) {
         for (const raft::Voter& other : voters.all()) {
             if (other.voter_id != voter.voter_id) others[other.voter_id] = {};
         }
+        // Suppose that 3 is down, and 2 and 3 are to leave {1,2,3}. Removing 2 first would leave
+        // {1,3} without a live majority. Skipping 2 for the moment removes 3 first.
         if (!has_quorum(others, liveness)) continue;
         change =
             protocol::RemoveRaftVoterRequest{cluster_id, voter.voter_id, voter.voter_directory_id};

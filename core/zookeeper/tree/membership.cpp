@@ -115,8 +115,10 @@ Zxid config_version(std::string_view text) {
 
 Expected<Servers, Error> reconfigured(std::string_view config, const Request& request) {
     const Unexpected invalid{Error::bad_arguments};
-    // This is a compare-and-set. Otherwise an operator who has read an old configuration would undo
-    // a change that was made since.
+    // Two operators read the same list of servers. One adds server 4, and the other then sends a
+    // whole new list, made from the old one, which would remove server 4 again. The version is the
+    // zxid of the last change, so the second request fails if it names the version that it has
+    // read. The test `ReconfigNeedsTheSuperUserTheCurrentVersionAndAParticipant` checks it.
     if (request.zxid != Zxid(-1) && request.zxid != config_version(config))
         return Unexpected{Error::bad_version};
     const std::string joining = request.texts.at(0).value_or("");

@@ -51,6 +51,11 @@ std::optional<std::string> Transaction::quota_of(std::string_view path) const {
     return nearest;
 }
 
+// Two clients on different servers each create the last znode that a quota allows. Checked on
+// receipt, both would pass. Here the usage is read and raised (`count_usage`) in the transaction of
+// the write, so the second sees the first. A write that shrinks always passes, so that a client
+// above its limit can clean up. The test `KeepsTheStatisticsOfAQuotaAndEnforcesItsHardLimit` checks
+// it.
 Transaction::Checked Transaction::check_quota(std::string_view path, Usage more) const {
     if (!context_.command.policy.enforces_quota) return {};
     const auto quota = quota_of(path);
@@ -74,6 +79,8 @@ void Transaction::count_usage(std::string_view path, Usage more) {
     const std::string stats_path = child_of(*quota, stats_name);
     const Znode* const stats = znodes_.find(stats_path);
     if (stats == nullptr) return;
+    // Without this, a multi that creates a znode and then fails would leave it counted, and use up
+    // the quota with znodes that do not exist.
     save(stats_path);
     znodes_.set_data(stats_path,
                      usage_text(quota_number(stats, "count=") + more.count,

@@ -10,7 +10,10 @@ namespace glasslog::zookeeper {
 
 void walk(MaybeConst<Session> auto& session, auto& io) {
     io(session.password, session.timeout_ms, session.connection);
-    // A server that starts from the snapshot must skip the same duplicates as the others.
+    // Suppose that a request is in the log twice, and a snapshot is taken between the copies. A
+    // server that loaded it without these two fields could not tell, as the others do, that the
+    // second is a duplicate and the following request is not. Its tree would differ forever. The
+    // properties `history-contiguous` and `trees-equal` check it.
     io(session.attached_at, session.next_sequence);
 }
 
@@ -31,6 +34,9 @@ Bytes snapshot_record(const auto&... values) {
     return out.finish();
 }
 
+// Transactions assert that paths are unique, and that each znode has a parent which outlives it. A
+// damaged snapshot that broke this would load, and stop the server at some later write, far from
+// the cause. So it is refused here, with an error that names it.
 bool is_consistent(const TreeState& state, const std::string& path, const Znode& znode) {
     if (!is_valid_path(path) || state.znodes.find(path) != nullptr) return false;
     if (znode.kind < ZnodeKind::persistent || znode.kind > ZnodeKind::ttl) return false;
@@ -67,8 +73,6 @@ Expected<bool, DecodeError> load_session(const Bytes& record, TreeState& state) 
 std::vector<Bytes> Tree::snapshot() const {
     const auto session_count = static_cast<std::uint32_t>(state_.sessions.size());
     std::vector<Bytes> records{snapshot_record(snapshot_format, state_.zxid, session_count)};
-    // A session is stored with its connection and sequence number. Without them, a server that
-    // loads the snapshot would decide differently from the others which requests are duplicates.
     for (const auto& [id, session] : state_.sessions)
         records.push_back(snapshot_record(id, session));
     const auto add = [&](std::string_view path, const Znode& znode) {
@@ -90,8 +94,10 @@ Expected<Tree, DecodeError> Tree::of_snapshot(std::span<const Bytes> records, co
     for (std::size_t i = 1; i < records.size() && !in.has_failed(); ++i)
         TRY(i <= session_count ? load_session(records[i], state) : load_znode(records[i], state));
     if (state.znodes.find(config_path) == nullptr) in.fail("/zookeeper/config is missing");
-    // With this planted mistake, ephemeral znodes outlive their sessions, and their locks are held
-    // forever (ZOOKEEPER-1367).
+    // Loading a znode also enters it into the index of owners, from which the end of a session
+    // learns what to delete. With this planted mistake, the index is empty after a restart, so
+    // ephemeral znodes outlive their sessions, and their locks are held forever (ZOOKEEPER-1367).
+    // The property `ephemeral-iff-session` checks it.
     if (rules.snapshot == SnapshotRule::drops_owners) state.znodes.drop_owners();
     Tree tree(rules);
     tree.state_ = std::move(state);

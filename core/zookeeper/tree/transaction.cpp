@@ -52,7 +52,9 @@ Expected<void, Error> check_path(std::string_view path) {
 }
 
 // This makes a write a compare-and-set. Of two clients that have read version 3, only the first may
-// write; the second would overwrite a change that it has never seen.
+// write; the second would overwrite a change that it has never seen. The comparison and the write
+// happen in one command, and each write raises the version, so nothing can come between them. The
+// property `replies-match-model` checks it.
 Expected<void, Error> check_version(const Request& request, std::int32_t current) {
     if (request.version == any_version || request.version == current) return {};
     return Unexpected{Error::bad_version};
@@ -78,6 +80,10 @@ Transaction::Result Transaction::write(const Request& request) {
     return Unexpected{Error::unimplemented};
 }
 
+// The ACL is checked when the write is applied, with the identities in the command. Suppose that a
+// server checked it on receipt instead, and lagged behind a setACL that has revoked the client's
+// right: the write would succeed after the revocation was confirmed. In the log, each write meets
+// the ACL that all earlier writes have left.
 Expected<const Znode*, Error> Transaction::access(std::string_view path, Permission wanted) const {
     const Znode* const znode = znodes_.find(path);
     if (znode == nullptr) return Unexpected{Error::no_node};
@@ -86,6 +92,10 @@ Expected<const Znode*, Error> Transaction::access(std::string_view path, Permiss
     return Unexpected{Error::no_auth};
 }
 
+// Without a limit, clients could grow the tree beyond the largest snapshot that a server accepts,
+// and a server that has fallen behind could never catch up. A write that does not grow the tree
+// always passes, so that a full tree can be cleaned up. The test `AFullTreeCanShrinkButNotGrow`
+// checks it.
 Transaction::Checked Transaction::check_room(std::int64_t more_bytes) const {
     const bool fits = znodes_.bytes() + more_bytes <= context_.command.policy.bytes_max;
     if (more_bytes <= 0 || fits) return {};
@@ -99,8 +109,10 @@ Expected<Znode, Error> Transaction::new_znode(const Request& request) const {
         return Unexpected{Error::bad_arguments};
     const bool has_ttl = mode >= CreateMode::persistent_with_ttl;
     if (has_ttl && !command.policy.allows_ttl) return Unexpected{Error::unimplemented};
-    // The command is committed already. If it stopped this server, it would stop every server, at
-    // every restart, so it must get an error instead. The CHECK is that planted mistake.
+    // A client can send createTTL with a mode that has no TTL, and the command is committed before
+    // anything looks at it. If it stopped this server, it would stop every server, and again at
+    // every restart, when they replay the log. So it must get an error instead. The CHECK is that
+    // planted mistake; `fuzz_zookeeper_records` checks that no other command stops a server.
     if (request.op == OpCode::create_ttl &&
         context_.rules.invalid_write != InvalidWriteRule::rejected)
         CHECK(has_ttl, "a committed createTTL request has no TTL mode");
@@ -129,15 +141,19 @@ Transaction::Result Transaction::create(const Request& request) {
     Znode znode = TRY(new_znode(request));
     const Znode* const parent = TRY(access(parent_path, Permission::create));
     std::string path = request.path;
-    // The number counts all children that were ever created. The number of present children would
-    // repeat, and a new contender for a lock could sort before its holder.
+    // The number counts all children that were ever created. Suppose that it counted the present
+    // ones: lock-0 to lock-2 queue up, 0 and 1 leave, and 2 holds the lock. The next contender
+    // would be lock-1, find itself the lowest, and hold the lock, too. The properties
+    // `replies-match-model` and `lock-exclusion` check it.
     if (is_sequential(static_cast<CreateMode>(request.mode)))
         path += fmt::format("{:010}", parent->created_count);
     TRY(check_path(path));
-    // If two clients create the same path, only the first succeeds. Locks and elections rely on
-    // that.
+    // Two brokers both create /controller, and each takes success to mean that it is elected. The
+    // log puts the two in one order on all servers, so the second finds the znode and fails.
+    // `Znodes::put` asserts it.
     if (znodes_.find(path) != nullptr) return Unexpected{Error::node_exists};
-    // An ephemeral znode is deleted with its session in any case, which would orphan its children.
+    // The end of a session deletes its ephemeral znodes, and cannot fail. A child would be left
+    // without a parent, and no server could load a snapshot of that tree. `erase` asserts it.
     if (parent->kind == ZnodeKind::ephemeral) return Unexpected{Error::no_children_for_ephemerals};
     const Usage usage{1, bytes_of(znode.data)};
     TRY(check_quota(path, usage));
@@ -160,12 +176,15 @@ Transaction::Result Transaction::create(const Request& request) {
 
 Transaction::Result Transaction::remove(const Request& request) {
     const std::string_view parent_path = TRY(parent_in_request(request.path));
+    // The leader takes the voters from /zookeeper/config, and a snapshot without it is refused, so
+    // a client that deleted it would leave servers that cannot restart. `Tree::config` asserts it.
     if (is_built_in(request.path)) return Unexpected{Error::bad_arguments};
     TRY(access(parent_path, Permission::remove));
     const Znode* const znode = znodes_.find(request.path);
     if (znode == nullptr) return Unexpected{Error::no_node};
     TRY(check_version(request, znode->version));
-    // The children would be left without a parent, and a snapshot of that tree could not be loaded.
+    // The children would be left without a parent. `Tree::of_snapshot` refuses such a tree, so
+    // after the next snapshot no server could restart. `erase` asserts it.
     if (znode->child_count > 0) return Unexpected{Error::not_empty};
     erase(request.path);
     return Reply{};
@@ -176,6 +195,7 @@ void Transaction::erase(const std::string& path) {
     save(parent_path);
     save(path);
     Znode znode = znodes_.take(path);
+    CHECK(znode.child_count == 0, "no znode loses its parent");
     Znode& parent = znodes_.edit(parent_path);
     --parent.child_count;
     parent.pzxid = context_.zxid;
@@ -187,7 +207,10 @@ void Transaction::erase(const std::string& path) {
 Transaction::Result Transaction::set_data(const Request& request) {
     TRY(check_path(request.path));
     const Znode* const znode = TRY(access(request.path, Permission::write));
-    // The leader would make the text a change of the voters, without the checks of reconfig.
+    // The leader makes the voters follow the text of this znode. With setData, a client could name
+    // servers that are down, or undo another operator's change, because only reconfig checks the
+    // list and its version. `overwrite` asserts that the znode stays as it is while reconfig is
+    // disabled.
     if (request.path == config_path) return Unexpected{Error::no_auth};
     const Usage more{0, bytes_of(request.data) - bytes_of(znode->data)};
     TRY(check_quota(request.path, more));
@@ -199,6 +222,8 @@ Transaction::Result Transaction::set_data(const Request& request) {
 }
 
 Stat Transaction::overwrite(const std::string& path, Buffer data) {
+    CHECK(path != config_path || context_.command.policy.allows_reconfig,
+          "only reconfig changes the servers");
     save(path);
     znodes_.set_data(path, std::move(data));
     Znode& znode = znodes_.edit(path);
@@ -251,9 +276,12 @@ void Transaction::save(std::string_view path) {
     saved_.emplace(path, znode ? std::optional(*znode) : std::nullopt);
 }
 
-// Restores every znode that the multi has touched, with its counters. A multi that begins with a
-// version check is a fence only if its failure leaves no trace: it must fire no watch, and use up
-// no sequence number (ZOOKEEPER-1624).
+// Suppose that a deposed controller sends a multi that rewrites a partition's state and checks the
+// version of /controller_epoch. The check fails, but if the other part stayed, it would have
+// overwritten its successor's state. Each part saves the znodes that it is about to change
+// (`save`), so restoring these undoes it all. That includes the counters and the changes: a failed
+// multi uses up no sequence number (ZOOKEEPER-1624) and fires no watch. `Tree::execute` asserts
+// that it reports no change, and the property `replies-match-model` checks the znodes.
 void Transaction::roll_back() {
     for (auto& [path, before] : std::exchange(saved_, {})) {
         if (znodes_.find(path) != nullptr) {
@@ -276,6 +304,9 @@ Transaction::Result Transaction::reconfig(const Request& request) {
     const Servers servers = TRY(reconfigured(config, request));
     // Like ZooKeeper, it checks the permission after the arguments; kazoo's tests depend on that.
     TRY(access(config_path, Permission::write));
+    // Only the leader knows which servers are running. It has put its verdict into the command,
+    // because servers that each judged by their own view would end with different configurations.
+    // The property `trees-equal` checks it.
     if (command.refusal != Error::ok) return Unexpected{command.refusal};
     const Stat stat = overwrite(std::string(config_path), config_text(servers, context_.zxid));
     return Reply{.data = znode->data, .stat = stat};

@@ -12,8 +12,9 @@ namespace {
 
 bool is_unused(const Znode& znode, std::int64_t time) {
     if (znode.child_count > 0) return false;
-    // A container that has never had a child stays, or it could vanish between its creation and
-    // that of its first child.
+    // A client creates a container for a lock, and then its own znode in it. If the empty container
+    // were deleted between the two, the second request would fail. So one that has never had a
+    // child stays. The property `replies-match-model` checks it.
     if (znode.kind == ZnodeKind::container) return znode.created_count != 0;
     return znode.kind == ZnodeKind::ttl && time > znode.mtime &&
            std::uint64_t(time) - std::uint64_t(znode.mtime) > std::uint64_t(znode.ttl_ms);
@@ -47,8 +48,11 @@ Tree::Tree(const Rules& rules) : rules_(rules) {
 }
 
 void Tree::enter_epoch(LeaderEpoch epoch) {
-    // A counter of 2^32 transactions carries into the epoch. The zxid must not go back then,
-    // because clients use it as a fencing token and to compare servers.
+    // The zxid is the epoch and a counter of 32 bits, which carries into the epoch after 2^32
+    // transactions. Suppose that epoch 5 has counted up to 6:100 in this way. If the leader of
+    // epoch 6 began at 6:0, its writes would look older than earlier ones: a resource would refuse
+    // the fencing token of a lock's new holder, and servers would refuse the clients that have seen
+    // 6:100. `Member::apply_command` asserts that the zxid never goes back.
     state_.zxid = std::max(state_.zxid, Zxid(std::int64_t{epoch.value()} << 32));
 }
 
@@ -79,8 +83,10 @@ Transaction Tree::begin(const Command& command, const Stamp& stamp) {
 Outcome Tree::open_session(const Command& command, const Stamp& stamp) {
     const bool is_full = std::ssize(state_.sessions) >= command.policy.session_count_max;
     if (is_full || command.payload.size() != password_bytes) return {Verdict::rejected};
-    // The id is made of the zxid, so every server computes the same one, and a new session does not
-    // get that of an ended one.
+    // The id is made of the zxid, so every server computes the same one, and none is used twice.
+    // With a counter that began again at a restart, a new session could get the id of an ended one,
+    // and a client that finds this id as the owner of a lock would mistake who holds it. The
+    // property `trees-equal` checks that the servers agree.
     const auto zxid = static_cast<std::uint64_t>((++state_.zxid).value());
     const auto server = static_cast<std::uint64_t>(command.server.value());
     const SessionId id(static_cast<std::int64_t>(server << 56 | (zxid << 8 >> 8)));
@@ -95,24 +101,33 @@ Outcome Tree::open_session(const Command& command, const Stamp& stamp) {
 
 Outcome Tree::resume_session(const Command& command, const Stamp& stamp) {
     const auto found = state_.sessions.find(command.session);
-    // An ended session never returns: its ephemeral znodes are gone, and its client would believe
-    // that it still holds their locks.
+    // Suppose that a client is paused, its session expires, and another client takes its lock. If
+    // the session could be resumed, the first would wake up and go on as the holder. An ended
+    // session is removed, and its id is never given out again, so it cannot return. The property
+    // `ephemeral-iff-session` checks it.
     if (found == state_.sessions.end()) return {Verdict::rejected, command.session};
     Session& session = found->second;
     // Session ids are public, as the owners of ephemeral znodes. Without the password, anyone could
     // take over a session and its locks.
     if (!is_same_password(session.password, as_text(command.payload.view())))
         return {Verdict::rejected, command.session};
-    // This is a duplicate. Attaching the connection again would reject its requests under way.
+    // A server has submitted this resumption twice, and its client may be writing since the first
+    // copy. Those writes carry the offset of the first, so a new offset would reject them, and cost
+    // the client a healthy connection.
     if (session.connection == command.connection) return {};
-    // The new offset fences the writes of the former connection (execute), and the sequence starts
-    // again at 0.
+    // The new offset fences the writes of the former connection (execute). The connection's id
+    // could not do that. Suppose that a late copy of an old resumption attaches the old connection
+    // again, and the sequence starts at 0: late copies of its requests would be executed a second
+    // time. An offset is never used twice, so they stay fenced. The property `session-monotonic`
+    // checks it.
     session = {session.password, command.timeout_ms, command.connection, stamp.offset};
     return {Verdict::attached, command.session};
 }
 
 // The session and its ephemeral znodes go in one transaction. If a znode outlived its session,
-// nobody would ever delete it, and the lock that it stands for would be held forever.
+// nobody would ever delete it, and the lock that it stands for would be held forever. No new one
+// can appear afterwards, because `execute` rejects the writes of an ended session. The property
+// `ephemeral-iff-session` checks it.
 Outcome Tree::close_session(const Command& command, const Stamp& stamp) {
     if (state_.sessions.erase(command.session) == 0) return {};
     Transaction transaction = begin(command, stamp);
@@ -128,11 +143,16 @@ Outcome Tree::execute(const Command& command, const Stamp& stamp) {
     // Suppose that a client sends "set x=1" through server 1, loses that connection, resumes on
     // server 2 and sets x=2. If the first write reached the leader late and were applied, it would
     // undo the second. The write of an ended session could create an ephemeral znode without owner.
+    // The client sends x=2 only after its resumption is committed, so the old write is either
+    // before that in the log, or carries an outdated offset. The properties `session-monotonic` and
+    // `ephemeral-iff-session` check it.
     if (found == state_.sessions.end() || found->second.attached_at != command.attached_at)
         return {Verdict::rejected, command.session};
     // After a lost message or a change of the leader, a server submits all unanswered commands
     // again. A lower number is a duplicate, which would create a second sequential znode. A higher
-    // one has overtaken a lost command, and will be submitted again after it.
+    // one has overtaken a lost command, and will be submitted again after it. The counter is part
+    // of the replicated state, so every server skips the same copies. The property
+    // `session-monotonic` checks it.
     if (command.sequence != found->second.next_sequence) return {};
     ++found->second.next_sequence;
 
@@ -160,8 +180,11 @@ Outcome Tree::execute(const Command& command, const Stamp& stamp) {
     return outcome;
 }
 
-// The condition is checked again, because a client may have written the znode, or given it a child,
-// since the leader looked at it. The time is that of the log, so all servers decide alike.
+// Suppose that the leader finds a znode whose TTL has passed and proposes its deletion, but a
+// client's write to it gets into the log first. Deleting it would lose that confirmed write. So the
+// condition is checked again at this place in the log, and with the log's time, so that all servers
+// decide alike. The property `replies-match-model` checks it, and `Transaction::erase` asserts that
+// the znode has not got a child.
 Outcome Tree::remove_unused(const Command& command, const Stamp& stamp) {
     const std::string path(as_text(command.payload.view()));
     const Znode* const znode = state_.znodes.find(path);
@@ -189,7 +212,9 @@ std::vector<std::string> Tree::unused_paths(std::int64_t time) const {
 }
 
 std::string Tree::config() const {
-    return state_.znodes.find(config_path)->data.value_or("");
+    const Znode* const znode = state_.znodes.find(config_path);
+    CHECK(znode != nullptr, "/zookeeper/config is never deleted");
+    return znode->data.value_or("");
 }
 
 }  // namespace glasslog::zookeeper
