@@ -1,9 +1,11 @@
-// docs/reference/settings.md, from the declarations in core/config.
+// docs/reference/settings.md, from the declarations in core/config and core/zookeeper/keys.hpp.
 
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/config/advice.hpp"
 #include "core/config/protections.hpp"
+#include "core/zookeeper/keys.hpp"
 
 #include <fmt/format.h>
 
@@ -25,6 +27,8 @@ A change of the file needs a restart. A setting that is marked as dynamic can al
 
 Spaces around values, repeated words in a list, and the case of `true`, `false` and the names of
 listeners do not count. A backslash begins an escape, as in Java's properties files.
+
+`glasslog zookeeper` has [keys of its own](#keys-of-zoocfg).
 
 )";
 
@@ -54,6 +58,22 @@ nothing. A node logs a warning for those in its file, and for those that are set
 
 )";
 
+constexpr const char* zoo_cfg_introduction = R"(## Keys of zoo.cfg
+
+`glasslog zookeeper` reads the keys of Apache ZooKeeper from its file, and `-Dkey=value` or
+`-Dzookeeper.key=value` overrides the file. A change needs a restart, and an unknown key causes a
+warning. A number may be hexadecimal (`0x100000`), and -1 means its default. A key that ends in `*`
+stands for all that begin with it and have no row of their own.
+
+)";
+
+constexpr const char* restricted_keys_introduction = R"(### Restricted keys
+
+These keys can ask for something that Glasslog does not implement. A server starts only with the
+values that are listed, in upper or lower case.
+
+)";
+
 std::string setting_default_cell(const config::Definition& setting) {
     const auto own = config::text_of(setting.own_default);
     std::string value = own.value_or(config::text_of(setting.default_value).value_or(""));
@@ -63,9 +83,8 @@ std::string setting_default_cell(const config::Definition& setting) {
     return differs && setting.scope != config::Scope::file_only ? "**" + value + "**" : value;
 }
 
-std::string setting_values_cell(const config::Definition& setting) {
-    const config::Bounds& bounds = setting.bounds;
-    if (setting.type == config::Type::boolean) return "true, false";
+std::string setting_values_cell(config::Type type, const config::Bounds& bounds) {
+    if (type == config::Type::boolean) return "true, false";
     if (!bounds.words.empty()) return fmt::format("{}", fmt::join(bounds.words, ", "));
     if (bounds.last < INT64_MAX) return fmt::format("{} to {}", bounds.first, bounds.last);
     return bounds.first == INT64_MIN ? "" : fmt::format("from {}", bounds.first);
@@ -95,7 +114,7 @@ std::string broker_setting_sections() {
         }
         sections.back().second.push_back({markdown::code(one.key),
                                           setting_default_cell(one),
-                                          setting_values_cell(one),
+                                          setting_values_cell(one.type, one.bounds),
                                           config::applies_at_run_time(one) ? "yes" : "",
                                           config::documentation(one)});
     }
@@ -111,7 +130,7 @@ std::string resource_setting_table(config::Resource resource) {
         if (one.resource != resource || !has_own_row(one)) continue;
         rows.push_back({markdown::code(one.key),
                         setting_default_cell(one),
-                        setting_values_cell(one),
+                        setting_values_cell(one.type, one.bounds),
                         setting_synonyms_cell(one),
                         std::string(one.about)});
     }
@@ -136,6 +155,45 @@ std::string ignored_setting_table(config::Resource resource, const std::string& 
     return markdown::table(rows);
 }
 
+std::string zoo_key_cell(const zookeeper::Key& key) {
+    return markdown::code(std::string(key.name) + (key.is_prefix() ? "*" : ""));
+}
+
+std::string zoo_default_cell(const zookeeper::Key& key) {
+    if (!key.default_note.text.empty()) return std::string(key.default_note.text);
+    const std::string value = key.written_default();
+    return value.empty() ? "none" : value;
+}
+
+std::string zoo_values_cell(const zookeeper::Key& key) {
+    if (key.restriction.values.empty()) return setting_values_cell(key.type, key.bounds);
+    return fmt::format("{}", fmt::join(split_list(key.restriction.values, ' '), ", "));
+}
+
+std::string zoo_cfg_sections() {
+    std::string page = zoo_cfg_introduction;
+    for (const zookeeper::KeySection& section : zookeeper::key_sections()) {
+        SettingRows rows{{"Key", "Default", "Values", "Meaning"}};
+        for (const zookeeper::Key& key : section.keys) {
+            rows.push_back({zoo_key_cell(key),
+                            zoo_default_cell(key),
+                            zoo_values_cell(key),
+                            std::string(key.about.text)});
+        }
+        page += fmt::format("### {}\n\n{}", section.title.text, markdown::table(rows));
+    }
+    SettingRows restricted{{"Key", "Values", "Meaning in ZooKeeper"}};
+    for (const zookeeper::Key& key : zookeeper::restricted_keys()) {
+        const std::string values = key.restriction.values.empty() ? "none" : zoo_values_cell(key);
+        restricted.push_back({zoo_key_cell(key), values, std::string(key.about.text)});
+    }
+    SettingRows ignored{{"Key", "Why it has no effect"}};
+    for (const zookeeper::Key& key : zookeeper::ignored_keys())
+        ignored.push_back({zoo_key_cell(key), std::string(key.about.text)});
+    page += restricted_keys_introduction + markdown::table(restricted);
+    return page + "### Keys without effect\n\n" + markdown::table(ignored);
+}
+
 }  // namespace
 
 std::string settings_page() {
@@ -147,7 +205,8 @@ std::string settings_page() {
     page += ignored_settings_introduction;
     page += ignored_setting_table(Resource::broker, "Broker setting");
     page += ignored_setting_table(Resource::topic, "Topic setting");
-    return page + ignored_setting_table(Resource::client_metrics, "Setting of client metrics");
+    page += ignored_setting_table(Resource::client_metrics, "Setting of client metrics");
+    return page + zoo_cfg_sections();
 }
 
 }  // namespace glasslog::cli

@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
 #include "core/os/security/sha1.hpp"
+#include "core/zookeeper/keys.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -12,47 +13,8 @@ namespace {
 
 constexpr std::size_t secrets_bytes_max = 16U << 20;
 
-// A key that ends in a dot stands for all that begin with it. The first rule for a key counts.
-struct SecurityRule {
-    std::string_view key;
-    // The values that Glasslog supports, in lower case. Empty means all.
-    std::string_view values;
-    std::string_view lacking;
-};
-
-constexpr SecurityRule security_rules[] = {
-    {"sslQuorum", "false", "TLS between servers"},
-    {"portUnification", "false", "TLS between servers"},
-    {"quorum.auth.enableSasl", "false", "SASL between servers"},
-    {"quorum.auth.learnerRequireSasl", "false", "SASL between servers"},
-    {"quorum.auth.serverRequireSasl", "false", "SASL between servers"},
-    {"client.portUnification", "false", "TLS on the clientPort"},
-    {"audit.enable", "false", "an audit log"},
-    {"fips-mode", "false", "FIPS mode"},
-    {"enforce.auth.schemes", "sasl", "requiring a scheme other than sasl"},
-    {"requireClientAuthScheme", "sasl", "requiring a scheme other than sasl"},
-    {"DigestAuthenticationProvider.enabled", "true", "disabling the digest scheme"},
-    {"DigestAuthenticationProvider.digestAlg", "sha1 sha-1", "a digest other than SHA-1"},
-    {"authProvider.",
-     "org.apache.zookeeper.server.auth.saslauthenticationprovider "
-     "org.apache.zookeeper.server.auth.x509authenticationprovider "
-     "org.apache.zookeeper.server.auth.digestauthenticationprovider "
-     "org.apache.zookeeper.server.auth.ipauthenticationprovider",
-     "this provider"},
-    {"ssl.authProvider", "x509", "this provider"},
-    {"ssl.keyStore.type", "pem pkcs12 jks", "a format other than PEM, PKCS12 and JKS"},
-    {"ssl.trustStore.type", "pem pkcs12 jks", "a format other than PEM, PKCS12 and JKS"},
-    {"ssl.keyStore."},
-    {"ssl.trustStore."},
-    {"ssl.clientAuth"},
-    {"ssl.protocol"},
-    {"ssl.enabledProtocols"},
-    {"ssl.ciphersuites"},
-    {"ssl.hostnameVerification"},  // ZooKeeper applies it only to the certificates of servers
-    {"ssl.handshakeDetectionTimeoutMillis"},
-    {"ssl.sslProvider"},
-    {"ssl.quorum."},  // without effect unless sslQuorum is set
-    {"ssl.", "false", "this option of TLS"}};
+namespace zoo_keys = zookeeper::keys;
+using TextKey = config::Setting<config::Text>;
 
 std::string in_lower_case(std::string text) {
     for (char& c : text)
@@ -72,29 +34,31 @@ public:
         : properties_(properties), where_(where) {}
 
     Expected<void, InputError> check_supported() const {
-        for (const auto& entry : properties_) {
-            const std::string& key = entry.first;
-            const auto* rule = std::ranges::find_if(security_rules, [&key](const auto& one) {
-                return one.key.ends_with('.') ? key.starts_with(one.key) : key == one.key;
-            });
-            if (rule == std::end(security_rules) || rule->values.empty()) continue;
-            const std::string value = in_lower_case(text(key));
-            if (value.empty() || std::ranges::count(split_list(rule->values, ' '), value) > 0)
+        for (const auto& [name, given] : properties_) {
+            const zookeeper::Key* const key = zookeeper::find_key(name);
+            if (key == nullptr || key->restriction.values.empty()) continue;
+            const zookeeper::KeyRestriction& rule = key->restriction;
+            const std::string value = in_lower_case(std::string(trim(given)));
+            if (value.empty() || std::ranges::count(split_list(rule.values, ' '), value) > 0)
                 continue;
-            return error(fmt::format("{}: {} is not supported", key, rule->lacking),
+            return error(fmt::format("{}: {} is not supported", name, rule.lacking.text),
                          "remove this setting if you can do without that protection");
         }
         return {};
     }
 
     Expected<os::TlsContext, InputError> tls() const {
-        os::TlsConfig config{.protocols = list("ssl.enabledProtocols"),
-                             .cipher_suites = list("ssl.ciphersuites")};
-        if (config.protocols.empty() && text("ssl.protocol") == "TLSv1.3")
+        os::TlsConfig config{.protocols = list(zoo_keys::ssl_enabled_protocols),
+                             .cipher_suites = list(zoo_keys::ssl_cipher_suites)};
+        if (config.protocols.empty() && text(zoo_keys::ssl_protocol) == "TLSv1.3")
             config.protocols = {"TLSv1.3"};
         config.client_auth = TRY(client_auth());
-        config.key_store = TRY(store("ssl.keyStore"));
-        config.trust_store = TRY(store("ssl.trustStore"));
+        config.key_store = TRY(store(zoo_keys::key_store_location,
+                                     zoo_keys::key_store_password,
+                                     zoo_keys::key_store_password_path));
+        config.trust_store = TRY(store(zoo_keys::trust_store_location,
+                                       zoo_keys::trust_store_password,
+                                       zoo_keys::trust_store_password_path));
         if (!config.key_store)
             return error("secureClientPort needs a key store", "set ssl.keyStore.location");
         if (!config.trust_store && config.client_auth != os::ClientAuth::none) {
@@ -107,12 +71,13 @@ public:
     // Empty if SASL is not configured.
     Expected<std::optional<os::Passwords>, InputError> sasl_users() const {
         std::optional<os::Passwords> users;
-        const std::string path = text("java.security.auth.login.config");
+        const std::string path = text(zoo_keys::jaas_file);
         if (path.empty()) return users;
         const std::string content = TRY(read_secrets(path, "a JAAS file"));
         const os::JaasSections sections = TRY(os::parse_jaas(content, path));
-        const std::string chosen = text("sasl.serverconfig");
-        const auto section = sections.find(chosen.empty() ? "Server" : chosen);
+        const std::string chosen = text(zoo_keys::jaas_section);
+        const auto section =
+            sections.find(chosen.empty() ? zoo_keys::jaas_section.default_value : chosen);
         if (section == sections.end() && chosen.empty()) return users;
         if (section == sections.end())
             return error(fmt::format("{} has no section {}", path, chosen),
@@ -133,10 +98,9 @@ public:
     }
 
     Expected<bool, InputError> requires_sasl() const {
-        const std::string enforced = in_lower_case(text("enforce.auth.enabled"));
-        if (enforced.empty() || enforced == "false")
-            return !text("requireClientAuthScheme").empty();
-        if (!text("enforce.auth.schemes").empty()) return true;
+        const std::string enforced = word(zoo_keys::enforce_auth_enabled);
+        if (enforced == "false") return !text(zoo_keys::require_client_auth_scheme).empty();
+        if (!text(zoo_keys::enforce_auth_schemes).empty()) return true;
         return error("enforce.auth.enabled needs a scheme", "set enforce.auth.schemes=sasl");
     }
 
@@ -145,30 +109,39 @@ public:
     }
 
 private:
-    std::string text(const std::string& key) const {
-        const auto found = properties_.find(key);
+    // Returns "" if the key is not set, whatever its default.
+    std::string text(const TextKey& key) const {
+        const auto found = properties_.find(key.key);
         return found == properties_.end() ? "" : std::string(trim(found->second));
     }
 
-    std::vector<std::string> list(const std::string& key) const {
+    // Returns the value in lower case. The key must have a default.
+    std::string word(const TextKey& key) const {
+        const std::string given = text(key);
+        return given.empty() ? key.default_value : in_lower_case(given);
+    }
+
+    std::vector<std::string> list(const TextKey& key) const {
         const std::string all = text(key);
         const std::vector<std::string_view> parts = split_list(all, ',');
         return {parts.begin(), parts.end()};
     }
 
     Expected<os::ClientAuth, InputError> client_auth() const {
-        const std::string given = in_lower_case(text("ssl.clientAuth"));
-        if (given.empty() || given == "need") return os::ClientAuth::need;
+        const std::string given = word(zoo_keys::ssl_client_auth);
+        if (given == "need") return os::ClientAuth::need;
         if (given == "want") return os::ClientAuth::want;
         if (given == "none") return os::ClientAuth::none;
         return error(fmt::format("ssl.clientAuth={} is not valid", given),
                      "use need, want or none");
     }
 
-    Expected<std::optional<os::StoreFile>, InputError> store(const std::string& prefix) const {
-        os::StoreFile file{text(prefix + ".location"), Secret(text(prefix + ".password"))};
+    Expected<std::optional<os::StoreFile>, InputError> store(const TextKey& location,
+                                                             const TextKey& password_key,
+                                                             const TextKey& password_path) const {
+        os::StoreFile file{text(location), Secret(text(password_key))};
         if (file.path.empty()) return {std::nullopt};
-        if (const std::string path = text(prefix + ".passwordPath"); !path.empty()) {
+        if (const std::string path = text(password_path); !path.empty()) {
             std::string password = TRY(read_secrets(path, "a file with the password"));
             if (password.ends_with('\n')) password.pop_back();
             file.password = Secret(std::move(password));

@@ -12,6 +12,7 @@
 #include "core/os/process.hpp"
 #include "core/os/security/tls_transport.hpp"
 #include "core/trace/log.hpp"
+#include "core/zookeeper/keys.hpp"
 #include "core/zookeeper/server/server.hpp"
 
 #include <fmt/format.h>
@@ -19,6 +20,7 @@
 
 #include <filesystem>
 #include <malloc.h>
+#include <utility>
 
 namespace glasslog::cli {
 namespace {
@@ -41,6 +43,24 @@ constexpr const char* zookeeper_examples =
     "The file has the keys of Apache ZooKeeper. A server of an ensemble also needs\n"
     "the lines server.N=HOST:PORT:PORT, and its own N in the file myid in dataDir.";
 
+// Lists the keys that have an effect, in a paragraph for each subject.
+std::string zoo_cfg_help() {
+    constexpr std::size_t columns_max = 80;
+    std::string help = "\n\nKeys and their defaults (`glasslog reference settings` explains them):";
+    for (const zookeeper::KeySection& section : zookeeper::key_sections()) {
+        std::string line = fmt::format("  {}:", section.title.text);
+        for (const zookeeper::Key& key : section.keys) {
+            std::string entry = fmt::format(" {}{}", key.name, key.is_prefix() ? "N" : "");
+            if (const std::string value = key.written_default(); !value.empty())
+                entry += '=' + value;
+            if (line.size() + entry.size() > columns_max) help += '\n' + std::exchange(line, "   ");
+            line += entry;
+        }
+        help += '\n' + line;
+    }
+    return help;
+}
+
 constexpr std::size_t zoo_cfg_bytes_max = 1U << 20;
 
 Expected<zookeeper::Properties, InputError> read_zoo_cfg(const std::string& path) {
@@ -61,7 +81,8 @@ Expected<zookeeper::Properties, InputError> properties_of(const ZooKeeperFlags& 
                 InputError{"-D", fmt::format("'{}' has no value", setting), "-Dname=value", ""}};
         properties[std::string(setting.substr(0, equals))] = setting.substr(equals + 1);
     }
-    if (const auto servers = properties.find("dynamicConfigFile"); servers != properties.end()) {
+    if (const auto servers = properties.find(zookeeper::keys::dynamic_config_file.key);
+        servers != properties.end()) {
         zookeeper::Properties more = TRY(read_zoo_cfg(servers->second));
         more.erase("version");
         properties.merge(more);
@@ -101,16 +122,16 @@ Expected<zookeeper::Config, InputError> config_of(const ZooKeeperFlags& flags) {
                                      "zoo.cfg or zookeeper.properties",
                                      "without a file: -DdataDir=/tmp/zookeeper -DclientPort=2181"}};
     }
-    if (properties.contains("log.dirs") && !properties.contains("dataDir")) {
+    if (properties.contains("log.dirs") && !properties.contains(zookeeper::keys::data_dir.key)) {
         return Unexpected{InputError{flags.where(),
                                      "these are the settings of a broker",
                                      "zoo.cfg or zookeeper.properties",
                                      "start that broker with: glasslog broker " + flags.file}};
     }
     std::optional<NodeId> my_id;
-    if (const auto directory = properties.find("dataDir"); directory != properties.end()) {
+    const auto directory = properties.find(zookeeper::keys::data_dir.key);
+    if (directory != properties.end())
         my_id = TRY(read_my_id(std::string(trim(directory->second))));
-    }
     zookeeper::Config config =
         TRY(zookeeper::config_from(std::move(properties), my_id, flags.where()));
     TRY(check_no_apache_data(config.directory));
@@ -265,7 +286,7 @@ void add_zookeeper_command(CLI::App& app, Action& action) {
                         flags->trace,
                         "Write all events to FILE; or keep the newest in memory, and write them to "
                         "glasslog.trace at exit");
-    command->footer(zookeeper_examples);
+    command->footer(zookeeper_examples + zoo_cfg_help());
     command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 

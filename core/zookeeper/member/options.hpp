@@ -1,9 +1,10 @@
 #pragma once
 
-// The settings of a Member. Comments name the keys of zoo.cfg.
+// The settings of a Member. keys.hpp explains those that come from zoo.cfg.
 
 #include "core/base/time.hpp"
 #include "core/protocol/sasl.hpp"
+#include "core/zookeeper/keys.hpp"
 #include "core/zookeeper/rules.hpp"
 #include "core/zookeeper/tree/command.hpp"
 
@@ -19,19 +20,19 @@ struct Authentication {
     std::function<protocol::SaslExchange()> begin_sasl;  // empty: SASL is not configured
     std::string super_digest;                            // "super:…" passes every ACL check
     std::string super_user;                              // this SASL user passes them, too
-    bool requires_sasl = false;                          // sessionRequireClientSASLAuth
+    bool requires_sasl = keys::session_requires_sasl.default_value;
 };
 
 struct MemberOptions {
-    NodeId id{1};                                            // myid
-    Duration tick = Duration::seconds(3);                    // tickTime
-    Duration session_timeout_min = Duration::seconds(6);     // minSessionTimeout
-    Duration session_timeout_max = Duration::seconds(60);    // maxSessionTimeout
-    Duration unused_check_interval = Duration::seconds(60);  // znode.container.checkIntervalMs
-    Duration greeting_timeout = Duration::seconds(10);       // for the ConnectRequest
+    NodeId id{1};  // myid
+    Duration tick = keys::tick_time.default_value;
+    Duration session_timeout_min = keys::tick_time.default_value * keys::session_ticks_min;
+    Duration session_timeout_max = keys::tick_time.default_value * keys::session_ticks_max;
+    Duration unused_check_interval = keys::container_check_interval.default_value;
+    Duration greeting_timeout = Duration::seconds(10);  // for the ConnectRequest
 
     // Requests of all connections that are not yet applied. Beyond either, further writes wait.
-    std::size_t unanswered_count_max = 1'000;  // globalOutstandingLimit
+    std::size_t unanswered_count_max = keys::global_outstanding_limit.default_value;
     std::size_t unanswered_bytes_max = 32U << 20;
 
     // Above this limit, the connection with the most watches is closed.

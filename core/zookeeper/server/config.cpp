@@ -3,37 +3,16 @@
 #include "core/base/text/parse.hpp"
 
 #include <algorithm>
-#include <array>
+#include <charconv>
 #include <utility>
 
 namespace glasslog::zookeeper {
 namespace {
 
-// Keys that are read here or by the command, or that only tune what this server does not have. A
-// key that ends in a dot stands for all that begin with it.
-constexpr std::string_view known_keys =
-    "4lw.commands.whitelist DigestAuthenticationProvider. admin.serverPort admin.enableServer "
-    "authProvider. autopurge. clientPort clientPortAddress clientPortListenBacklog cnxTimeout "
-    "dataDir dynamicConfigFile electionAlg enforceQuota extendedTypesEnabled forceSync "
-    "globalOutstandingLimit initLimit java. jaasLoginRenew jute.maxbuffer leaderServes "
-    "localSessionsEnabled localSessionsUpgradingEnabled log. log4j. root.logger maxClientCnxns "
-    "maxCnxns maxSessionTimeout maxTreeBytes minSessionTimeout peerType preAllocSize "
-    "quorumListenOnAllIPs readonlymode.enabled reconfigEnabled requireClientAuthScheme sasl. "
-    "secureClientPort secureClientPortAddress server. serverCnxnFactory "
-    "sessionRequireClientSASLAuth skipACL snapCount snapSizeLimitInKb ssl. standaloneEnabled "
-    "sslQuorum portUnification client.portUnification quorum.auth. enforce.auth. fips-mode "
-    "audit.enable superUser syncLimit tickTime znode.container.checkIntervalMs";
-
 // A request is one record of the log, and must reach the followers within their timeout.
 constexpr std::size_t frame_bytes_most = 32 << 20;
 
-bool is_known_key(std::string_view key) {
-    return std::ranges::any_of(split_list(known_keys, ' '), [&](std::string_view known) {
-        return known.ends_with('.') ? key.starts_with(known) : key == known;
-    });
-}
-
-// Reads typed values, and keeps the first error.
+// Reads the values of declared keys, and keeps the first error.
 class Settings {
 public:
     Settings(const Properties& properties, std::string where)
@@ -43,106 +22,113 @@ public:
         if (!error) error = {where_, std::move(what), std::move(expected), std::move(hint)};
     }
 
-    std::string text(const std::string& key, const std::string& otherwise = "") const {
-        const auto found = properties_.find(key);
-        return found == properties_.end() ? otherwise : std::string(trim(found->second));
+    std::string read(const config::Setting<config::Text>& key) const {
+        return text(key.key, key.default_value == nullptr ? "" : key.default_value);
     }
 
-    // -1 means the default, as in ZooKeeper. Java's system properties may be hexadecimal.
-    template <typename Number>
-    void read(const std::string& key, Number& value, std::pair<std::int64_t, std::int64_t> range) {
-        const std::string given = text(key, "-1");
-        if (given == "-1") return;
-        const bool is_hex = given.starts_with("0x");
-        const char* const end = given.data() + given.size();
-        std::int64_t number = 0;
-        const auto parsed =
-            std::from_chars(given.data() + (is_hex ? 2 : 0), end, number, is_hex ? 16 : 10);
-        if (parsed.ec == std::errc() && parsed.ptr == end && number >= range.first &&
-            number <= range.second) {
-            value = static_cast<Number>(number);
-            return;
-        }
-        reject(fmt::format("{}={} is not valid", key, given),
-               fmt::format("a number from {} to {}", range.first, range.second));
+    std::int32_t read(const config::Setting<std::int32_t>& key) {
+        return static_cast<std::int32_t>(number(key.key, key.bounds).value_or(key.default_value));
     }
 
-    Duration milliseconds(const std::string& key,
-                          Duration otherwise,
-                          std::int64_t most = INT32_MAX) {
-        std::int64_t value = otherwise.milliseconds();
-        read(key, value, {10, most});
-        return Duration::milliseconds(value);
+    std::size_t read_size(const config::Setting<std::int32_t>& key) {
+        return static_cast<std::size_t>(read(key));
     }
 
-    bool flag(const std::string& key) {
-        std::string given = text(key, "false");
+    Duration read(const config::Setting<Duration>& key) { return read(key, key.default_value); }
+
+    // This is for a key whose default depends on another key.
+    Duration read(const config::Setting<Duration>& key, Duration otherwise) {
+        const auto given = number(key.key, key.bounds);
+        return given ? Duration::milliseconds(*given) : otherwise;
+    }
+
+    bool read(const config::Setting<bool>& key) {
+        std::string given = text(key.key, key.default_value ? "true" : "false");
         for (char& c : given)
             c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
         if (given != "true" && given != "yes" && given != "false" && given != "no")
-            reject(fmt::format("{}={} is not valid", key, text(key)), "true or false");
+            reject(fmt::format("{}={} is not valid", key.key, text(key.key, "")), "true or false");
         return given == "true" || given == "yes";
     }
 
-    std::optional<runtime::Endpoint> endpoint(const std::string& port_key) {
-        if (text(port_key, "-1") == "-1") return std::nullopt;
-        runtime::Endpoint result{text(port_key + "Address", "0.0.0.0")};
-        read(port_key, result.port, {0, UINT16_MAX});
-        return result;
+    std::optional<runtime::Endpoint> endpoint(const config::Setting<config::Text>& address,
+                                              const config::Setting<std::int32_t>& port) {
+        const auto given = number(port.key, port.bounds);
+        if (!given) return std::nullopt;
+        return runtime::Endpoint{read(address), static_cast<std::uint16_t>(*given)};
     }
 
     std::optional<InputError> error;
 
 private:
+    std::string text(const char* key, const char* otherwise) const {
+        const auto found = properties_.find(key);
+        return found == properties_.end() ? otherwise : std::string(trim(found->second));
+    }
+
+    // -1 means the default, as in ZooKeeper. Java's system properties may be hexadecimal.
+    std::optional<std::int64_t> number(const char* key, const config::Bounds& bounds) {
+        const std::string given = text(key, "-1");
+        if (given == "-1") return std::nullopt;
+        const bool is_hex = given.starts_with("0x");
+        const char* const end = given.data() + given.size();
+        std::int64_t value = 0;
+        const auto parsed =
+            std::from_chars(given.data() + (is_hex ? 2 : 0), end, value, is_hex ? 16 : 10);
+        const bool is_number = parsed.ec == std::errc() && parsed.ptr == end;
+        if (is_number && value >= bounds.first && value <= bounds.last) return value;
+        reject(fmt::format("{}={} is not valid", key, given),
+               fmt::format("a number from {} to {}", bounds.first, bounds.last));
+        return std::nullopt;
+    }
+
     const Properties& properties_;
     std::string where_;
 };
 
 void read_member(Settings& settings, MemberOptions& member) {
-    member.tick = settings.milliseconds("tickTime", member.tick, INT32_MAX / 20);
-    member.session_timeout_min = settings.milliseconds("minSessionTimeout", member.tick * 2);
-    member.session_timeout_max = settings.milliseconds("maxSessionTimeout", member.tick * 20);
+    member.tick = settings.read(keys::tick_time);
+    member.session_timeout_min =
+        settings.read(keys::min_session_timeout, member.tick * keys::session_ticks_min);
+    member.session_timeout_max =
+        settings.read(keys::max_session_timeout, member.tick * keys::session_ticks_max);
     if (member.session_timeout_min > member.session_timeout_max) {
         settings.reject("minSessionTimeout is above maxSessionTimeout",
                         "",
                         "set both; their defaults are 2 and 20 times tickTime");
     }
-    member.unused_check_interval =
-        settings.milliseconds("znode.container.checkIntervalMs", member.unused_check_interval);
-    settings.read("globalOutstandingLimit", member.unanswered_count_max, {1, 1'000'000});
-    settings.read("maxTreeBytes", member.policy.bytes_max, {1 << 20, 900 << 20});
-    member.policy.allows_ttl = settings.flag("extendedTypesEnabled");
-    member.policy.allows_reconfig = settings.flag("reconfigEnabled");
-    member.policy.enforces_quota = settings.flag("enforceQuota");
-    member.policy.skips_acl = settings.flag("skipACL");
-    member.authentication.super_digest = settings.text("DigestAuthenticationProvider.superDigest");
-    member.authentication.super_user = settings.text("superUser");
-    member.authentication.requires_sasl = settings.flag("sessionRequireClientSASLAuth");
+    member.unused_check_interval = settings.read(keys::container_check_interval);
+    member.unanswered_count_max = settings.read_size(keys::global_outstanding_limit);
+    member.policy.bytes_max = settings.read(keys::max_tree_bytes);
+    member.policy.allows_ttl = settings.read(keys::extended_types_enabled);
+    member.policy.allows_reconfig = settings.read(keys::reconfig_enabled);
+    member.policy.enforces_quota = settings.read(keys::enforce_quota);
+    member.policy.skips_acl = settings.read(keys::skip_acl);
+    member.authentication.super_digest = settings.read(keys::super_digest);
+    member.authentication.super_user = settings.read(keys::super_user);
+    member.authentication.requires_sasl = settings.read(keys::session_requires_sasl);
 }
 
 void read_limits(Settings& settings, Config& config) {
-    settings.read("initLimit", config.init_limit, {1, 1'000'000});
-    settings.read("syncLimit", config.sync_limit, {1, 10'000});
-    settings.read("jute.maxbuffer", config.frame_bytes_max, {1024, INT32_MAX});
-    config.frame_bytes_max = std::min(config.frame_bytes_max, frame_bytes_most);
-    settings.read("maxClientCnxns", config.host_connection_count_max, {0, INT32_MAX});
-    std::size_t count = 0;
-    settings.read("maxCnxns", count, {0, INT32_MAX});
-    if (count > 0) config.connection_count_max = count;
-    settings.read("snapCount", config.snapshot_after_count, {2, INT32_MAX});
-    std::int64_t kibibytes = 0;
-    settings.read("snapSizeLimitInKb", kibibytes, {0, INT32_MAX});
-    if (kibibytes > 0) config.snapshot_after_bytes = kibibytes * 1024;
+    config.init_limit = settings.read(keys::init_limit);
+    config.sync_limit = settings.read(keys::sync_limit);
+    config.frame_bytes_max = std::min(settings.read_size(keys::jute_max_buffer), frame_bytes_most);
+    config.host_connection_count_max = settings.read_size(keys::max_client_connections);
+    if (const std::size_t count = settings.read_size(keys::max_connections); count > 0)
+        config.connection_count_max = count;
+    config.snapshot_after_count = settings.read(keys::snap_count);
+    if (const std::int64_t kibibytes = settings.read(keys::snap_size_limit); kibibytes > 0)
+        config.snapshot_after_bytes = kibibytes * 1024;
 }
 
 void read_servers(Settings& settings, Config& config, std::optional<NodeId> my_id) {
     for (const auto& [key, value] : config.properties) {
-        if (key.starts_with("group.") || key.starts_with("weight.")) {
+        if (key.starts_with(keys::group.key) || key.starts_with(keys::weight.key)) {
             settings.reject(fmt::format("{}: hierarchical quorums are not supported", key),
                             "",
                             "remove the keys group.N and weight.N");
         }
-        if (!key.starts_with("server.")) continue;
+        if (!key.starts_with(keys::server.key)) continue;
         const std::string line = fmt::format("{}={}", key, value);
         const auto servers = parse_servers(line, '\n');
         if (servers) config.servers.insert(servers->begin(), servers->end());
@@ -189,17 +175,18 @@ Expected<Config, InputError> config_from(Properties properties,
                                          const std::string& where) {
     Config config{.properties = std::move(properties)};
     Settings settings(config.properties, where);
-    config.directory = settings.text("dataDir");
+    config.directory = settings.read(keys::data_dir);
     if (config.directory.empty())
         settings.reject("dataDir is not set", "", "add a line such as dataDir=/var/lib/zookeeper");
     read_member(settings, config.member);
     read_limits(settings, config);
-    config.client_endpoint = settings.endpoint("clientPort");
-    config.secure_endpoint = settings.endpoint("secureClientPort");
-    config.listens_on_all_addresses = settings.flag("quorumListenOnAllIPs");
-    config.has_read_only_mode = settings.flag("readonlymode.enabled");
+    config.client_endpoint = settings.endpoint(keys::client_port_address, keys::client_port);
+    config.secure_endpoint =
+        settings.endpoint(keys::secure_client_port_address, keys::secure_client_port);
+    config.listens_on_all_addresses = settings.read(keys::quorum_listen_on_all_ips);
+    config.has_read_only_mode = settings.read(keys::read_only_mode_enabled);
     if (config.has_read_only_mode) config.words.emplace("isro");
-    const std::string words = settings.text("4lw.commands.whitelist");
+    const std::string words = settings.read(keys::four_letter_words);
     for (const std::string_view word : split_list(words, ','))
         config.words.emplace(word);
     read_servers(settings, config, my_id);
@@ -212,16 +199,14 @@ Expected<Config, InputError> config_from(Properties properties,
 std::vector<std::string> config_warnings(const Config& config) {
     std::vector<std::string> warnings;
     for (const auto& [key, value] : config.properties) {
-        if (key == "dataLogDir") {
+        if (key == keys::data_log_dir.key) {
             warnings.push_back("dataLogDir is ignored: the log is in dataDir, with the snapshots");
-        } else if (key == "forceSync" && trim(value) == "no") {
+        } else if (key == keys::force_sync.key && trim(value) == "no") {
             warnings.push_back("forceSync=no is ignored: every write is synced before its reply");
-        } else if (key == "jute.maxbuffer") {
-            std::size_t wanted = 0;
-            Settings(config.properties, "").read(key, wanted, {0, INT32_MAX});
-            if (wanted > frame_bytes_most)
+        } else if (key == keys::jute_max_buffer.key) {
+            if (Settings(config.properties, "").read_size(keys::jute_max_buffer) > frame_bytes_most)
                 warnings.push_back("jute.maxbuffer is lowered to 32 MiB, the limit for a request");
-        } else if (!is_known_key(key)) {
+        } else if (find_key(key) == nullptr) {
             warnings.push_back(fmt::format("unknown setting '{}' is ignored", key));
         }
     }

@@ -1,15 +1,15 @@
 #pragma once
 
 // The settings of a server, from the keys of ZooKeeper's zoo.cfg. A Java system property
-// zookeeper.NAME is the key NAME. docs/explanation/zookeeper.md lists them.
+// zookeeper.NAME is the key NAME. keys.hpp declares them.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/raft/options.hpp"
 #include "core/runtime/transport.hpp"
+#include "core/zookeeper/keys.hpp"
 #include "core/zookeeper/member/options.hpp"
 #include "core/zookeeper/tree/membership.hpp"
-#include "core/zookeeper/wire/codec.hpp"
 
 #include <map>
 #include <set>
@@ -26,17 +26,18 @@ struct Config {
 
     std::optional<runtime::Endpoint> client_endpoint;  // clientPortAddress, clientPort
     std::optional<runtime::Endpoint> secure_endpoint;  // secureClientPortAddress, secureClientPort
-    bool listens_on_all_addresses = false;             // quorumListenOnAllIPs
-    std::size_t frame_bytes_max = frame_bytes_usual;   // jute.maxbuffer
-    std::size_t host_connection_count_max = 60;        // maxClientCnxns; 0: no limit
-    std::size_t connection_count_max = 10'000;         // maxCnxns
     std::set<std::string> words{"srvr"};               // 4lw.commands.whitelist; "*": all
-    bool has_read_only_mode = false;                   // readonlymode.enabled
 
-    std::int32_t init_limit = 10;                  // in ticks; only printed
-    std::int32_t sync_limit = 5;                   // in ticks; bounds the timeouts of the quorum
-    std::int64_t snapshot_after_count = 100'000;   // snapCount: records in the log
-    std::int64_t snapshot_after_bytes = 64 << 20;  // snapSizeLimitInKb; at least the tree's size
+    bool listens_on_all_addresses = keys::quorum_listen_on_all_ips.default_value;
+    bool has_read_only_mode = keys::read_only_mode_enabled.default_value;
+    std::size_t frame_bytes_max = keys::jute_max_buffer.default_value;
+    std::size_t host_connection_count_max = keys::max_client_connections.default_value;
+    std::size_t connection_count_max = keys::max_connections.default_value;
+
+    std::int32_t init_limit = keys::init_limit.default_value;  // in ticks
+    std::int32_t sync_limit = keys::sync_limit.default_value;  // in ticks
+    std::int64_t snapshot_after_count = keys::snap_count.default_value;
+    std::int64_t snapshot_after_bytes = std::int64_t{keys::snap_size_limit.default_value} * 1024;
 
     // The timeouts of the quorum: Kafka's defaults, or shorter ones if syncLimit is shorter.
     raft::Timing timing() const;

@@ -10,6 +10,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
+#include "core/zookeeper/keys.hpp"
 #include "core/zookeeper/wire/types.hpp"
 
 namespace glasslog::zookeeper {
@@ -19,11 +20,11 @@ using ConnectionId = Strong<struct ConnectionIdTag, std::uint64_t>;
 
 // Settings of the server that has received a request.
 struct Policy {
-    bool allows_ttl = false;             // extendedTypesEnabled
-    bool allows_reconfig = false;        // reconfigEnabled
-    bool enforces_quota = false;         // enforceQuota
-    bool skips_acl = false;              // skipACL
-    std::int64_t bytes_max = 512 << 20;  // for all znodes; a snapshot may have at most 1 GiB
+    bool allows_ttl = keys::extended_types_enabled.default_value;
+    bool allows_reconfig = keys::reconfig_enabled.default_value;
+    bool enforces_quota = keys::enforce_quota.default_value;
+    bool skips_acl = keys::skip_acl.default_value;
+    std::int64_t bytes_max = keys::max_tree_bytes.default_value;  // a snapshot may have 1 GiB
     std::int32_t session_count_max = 1'000'000;
 
     friend bool operator==(const Policy&, const Policy&) = default;

@@ -43,6 +43,38 @@ TEST(ZooKeeperConfigTest, NamesTheCauseAndTheFix) {
                 testing::ElementsAre(testing::HasSubstr("'ticktime'")));
 }
 
+TEST(ZooKeeperConfigTest, DeclaresEachKeyOnceWithASentence) {
+    const auto check = [](std::span<const Key> rows) {
+        for (const Key& key : rows) {
+            EXPECT_EQ(find_key(key.name), &key) << key.name;
+            EXPECT_TRUE(key.about.text.ends_with('.')) << key.name;
+        }
+    };
+
+    for (const KeySection& section : key_sections())
+        check(section.keys);
+    check(restricted_keys());
+    check(ignored_keys());
+}
+
+TEST(ZooKeeperConfigTest, ChecksEachNumberAgainstItsDeclaredBounds) {
+    for (const KeySection& section : key_sections()) {
+        for (const Key& key : section.keys) {
+            if (key.type != config::Type::int32) continue;
+            const std::string too_large = std::to_string(key.bounds.last + 1);
+
+            EXPECT_FALSE(config_with({{std::string(key.name), too_large}})) << key.name;
+        }
+    }
+}
+
+TEST(ZooKeeperConfigTest, FindsAKeyByItsLongestPrefix) {
+    EXPECT_EQ(find_key("ssl.crl")->name, "ssl.");
+    EXPECT_EQ(find_key("ssl.quorum.crl")->name, "ssl.quorum.");
+    EXPECT_EQ(find_key("ssl.keyStore.type")->name, "ssl.keyStore.type");
+    EXPECT_EQ(find_key("tickTimes"), nullptr);
+}
+
 TEST(FourLetterWordsTest, AnswersOnlyWordsOfTheWhitelistAndFewWithoutAQuorum) {
     const Config config = *config_with({{"4lw.commands.whitelist", "ruok, mntr"}});
     Member member(config.member);
