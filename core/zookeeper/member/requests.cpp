@@ -85,8 +85,8 @@ Reply Member::answer(const Client& client, const Request& request) {
     const OpCode op = request.op;
     if (op == OpCode::ping || op == OpCode::close_session) return {};
     // A write arrives here only in the read-only mode, where no log can commit it. Applied to this
-    // tree alone, it would be confirmed to its client, and yet be missing on all other servers. The
-    // property `trees-equal` checks it.
+    // tree alone, it would be confirmed to its client, and yet be missing on all other servers.
+    // `read` asserts that none gets past this.
     if (is_logged(op)) return {.error = Error::not_read_only};
     if (op == OpCode::sasl) return continue_sasl(client, request);
     if (op == OpCode::who_am_i) return {.identities = users_of(client.connection.identities)};
@@ -108,6 +108,7 @@ Reply Member::answer(const Client& client, const Request& request) {
 
 Reply Member::read(const Client& client, const Request& request) {
     const ClientConnection& connection = client.connection;
+    CHECK(!is_logged(request.op), "only the log executes writes");
     // Only with a planted mistake is a connection served before the log has attached it.
     CHECK(connection.unanswered.empty() || connection.attached_at == no_offset,
           "a read waits for the writes of its connection");

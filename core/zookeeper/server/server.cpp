@@ -253,10 +253,10 @@ private:
     }
 
     bool receive(Forwarded forwarded) {
-        // Only the leader expires sessions. If another server accepted these signs of life, the
-        // sender would go on reporting to it, and the real leader would expire healthy sessions.
-        // After a refusal, the sender looks for the leader again. The property `sessions-kept`
-        // checks it.
+        // Only the leader can append commands and renew sessions. If another server confirmed them,
+        // the sender would take its commands for delivered, and their clients would wait for
+        // replies that never come. A refusal makes it submit them again. The property
+        // `ensemble-serves` checks it.
         if (!log_->is_active() || member_.state().role != Role::leader) return false;
         execute(member_.renew(now(), forwarded.active_sessions));
         if (log_->end() - log_->committed_end() > uncommitted_count_max) return false;
@@ -482,8 +482,7 @@ private:
         const raft::State& quorum = log_->state();
         // One voter changes at a time. If {1,2,3} became {3,4,5} in one step, 1 and 2 could elect a
         // leader by the old list while 4 and 5 elect another by the new one. Majorities of lists
-        // that differ by one server always overlap. The property `ensemble-election-safety` checks
-        // it.
+        // that differ by one server always overlap. Raft's property `election-safety` checks it.
         if (quorum.kraft_version() < raft::dynamic_voters || quorum.leading.change) return;
         const auto wanted = parse_servers(member_.tree().config(), '\n');
         if (!wanted || wanted->empty()) return;

@@ -16,7 +16,7 @@ Reply read_znode(const Znodes& znodes, const Request& request, const Caller& cal
     if (znode == nullptr) return {.error = Error::no_node};
     // `exists` needs the permission, too: its Stat would show a stranger the size, the owner and
     // every change of a protected znode. Each part of a multiRead passes through here, so it is no
-    // way around an ACL.
+    // way around an ACL. The test `NoReadPassesAnAcl` checks it.
     const bool is_permitted =
         caller.skips_acl || permits(znode->acl, Permission::read, caller.identities) ||
         (op == OpCode::get_acl && permits(znode->acl, Permission::admin, caller.identities));

@@ -83,7 +83,8 @@ Transaction::Result Transaction::write(const Request& request) {
 // The ACL is checked when the write is applied, with the identities in the command. Suppose that a
 // server checked it on receipt instead, and lagged behind a setACL that has revoked the client's
 // right: the write would succeed after the revocation was confirmed. In the log, each write meets
-// the ACL that all earlier writes have left.
+// the ACL that all earlier writes have left. The test `AWriteMeetsTheAclAtItsPlaceInTheLog` checks
+// it.
 Expected<const Znode*, Error> Transaction::access(std::string_view path, Permission wanted) const {
     const Znode* const znode = znodes_.find(path);
     if (znode == nullptr) return Unexpected{Error::no_node};
@@ -306,7 +307,7 @@ Transaction::Result Transaction::reconfig(const Request& request) {
     TRY(access(config_path, Permission::write));
     // Only the leader knows which servers are running. It has put its verdict into the command,
     // because servers that each judged by their own view would end with different configurations.
-    // The property `trees-equal` checks it.
+    // The test `ReconfigReplacesVotersButNotWithServersThatAreDown` checks it.
     if (command.refusal != Error::ok) return Unexpected{command.refusal};
     const Stat stat = overwrite(std::string(config_path), config_text(servers, context_.zxid));
     return Reply{.data = znode->data, .stat = stat};

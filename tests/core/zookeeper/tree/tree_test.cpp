@@ -150,6 +150,29 @@ TEST_F(TreeTest, RejectsAnAclThatItsCallersIdentitiesMakeTooLarge) {
     EXPECT_EQ(write(request).error, Error::invalid_acl);
 }
 
+TEST_F(TreeTest, AWriteMeetsTheAclAtItsPlaceInTheLog) {
+    write(create("/a", ""));
+    Request revoke{.op = OpCode::set_acl, .path = "/a"};
+    revoke.acl = {{all_permissions, {"digest", "ana:x"}}};
+    revoke.version = any_version;
+    const Command revocation = command_of(revoke);
+    const Command received_before = command_of(set_data("/a", "x"));
+
+    EXPECT_EQ(apply(revocation).reply.error, Error::ok);
+    EXPECT_EQ(apply(received_before).reply.error, Error::no_auth);
+}
+
+TEST_F(TreeTest, NoReadPassesAnAcl) {
+    Request secret = create("/a", "");
+    secret.acl = {{all_permissions, {"digest", "ana:x"}}};
+    write(secret);
+    Request many{.op = OpCode::multi_read};
+    many.parts = {get_data("/a")};
+
+    EXPECT_EQ(read(exists("/a", Watch::no)).error, Error::no_auth);
+    EXPECT_EQ(read(many).parts.at(0).error, Error::no_auth);
+}
+
 TEST_F(TreeTest, MatchesAddressesByTheirNetwork) {
     Request request = create("/a", "");
     request.acl = {{all_permissions, {"ip", "10.1.0.0/16"}}};
