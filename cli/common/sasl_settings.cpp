@@ -107,8 +107,6 @@ Expected<void, InputError> read_bearer(broker::Properties& file,
     rules.subject_claim = file[settings::sasl_oauthbearer_sub_claim_name.key];
     if (rules.subject_claim.empty())
         rules.subject_claim = settings::sasl_oauthbearer_sub_claim_name.default_value;
-    rules.clock_skew =
-        Duration::seconds(settings::sasl_oauthbearer_clock_skew_seconds.default_value);
     TRY(read_sasl_time(file,
                        settings::sasl_oauthbearer_clock_skew_seconds.key,
                        1'000,

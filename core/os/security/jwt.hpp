@@ -5,6 +5,7 @@
 
 #include "core/base/expected.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/security.hpp"
 
 #include <map>
 #include <memory>
@@ -27,7 +28,8 @@ struct JwtRules {
     std::set<std::string> audiences;  // empty: a token must not have one
     std::string issuer;               // empty: any
     std::string subject_claim = "sub";
-    Duration clock_skew = Duration::seconds(30);
+    Duration clock_skew =
+        Duration::seconds(settings::sasl_oauthbearer_clock_skew_seconds.default_value);
     bool ignores_audience = false;
 };
 

@@ -19,11 +19,6 @@ namespace {
 // checkpoint of all, so a round for each log would take quadratic time.
 constexpr std::size_t round_share = 16;
 
-std::uint32_t millionths_of(std::string_view ratio) {
-    const std::int64_t millionths = config::parse_scaled(ratio, 6);
-    return static_cast<std::uint32_t>(std::min<std::int64_t>(millionths, storage::million));
-}
-
 // The reactors compact at the same time, so each gets a share.
 storage::CleanerLimits limits_of(const metadata::ConfigLayers& layers, std::int32_t reactor_count) {
     const auto value = [&](const auto& setting) { return metadata::broker_value(layers, setting); };
@@ -33,10 +28,11 @@ storage::CleanerLimits limits_of(const metadata::ConfigLayers& layers, std::int3
     const std::int64_t map_bytes = value(settings::log_cleaner_dedupe_buffer_size);
     const std::int64_t rate =
         config::parse_scaled(value(settings::log_cleaner_io_max_bytes_per_second), 0);
-    return {.map_bytes_max = size(map_bytes / reactor_count, INT32_MAX),
-            .load_factor = millionths_of(value(settings::log_cleaner_io_buffer_load_factor)),
-            .bytes_per_second_max = rate / reactor_count,
-            .slice_bytes = size(value(settings::log_cleaner_io_buffer_size), 4 << 20)};
+    return {
+        .map_bytes_max = size(map_bytes / reactor_count, INT32_MAX),
+        .load_factor = storage::millionths_of(value(settings::log_cleaner_io_buffer_load_factor)),
+        .bytes_per_second_max = rate / reactor_count,
+        .slice_bytes = size(value(settings::log_cleaner_io_buffer_size), 4 << 20)};
 }
 
 bool is_cleaner_enabled(const metadata::ConfigLayers& layers) {
@@ -66,11 +62,11 @@ const storage::CompactionPolicy& LogCleaner::policy_of(const std::string& topic)
     const auto value = [&](const auto& setting) {
         return metadata::topic_value(layers(), topic, setting);
     };
-    return at->second = {
-               .lag_ms_min = value(settings::min_compaction_lag_ms),
-               .lag_ms_max = value(settings::max_compaction_lag_ms),
-               .delete_retention_ms = value(settings::delete_retention_ms),
-               .dirty_ratio_min = millionths_of(value(settings::min_cleanable_dirty_ratio))};
+    return at->second = {.lag_ms_min = value(settings::min_compaction_lag_ms),
+                         .lag_ms_max = value(settings::max_compaction_lag_ms),
+                         .delete_retention_ms = value(settings::delete_retention_ms),
+                         .dirty_ratio_min =
+                             storage::millionths_of(value(settings::min_cleanable_dirty_ratio))};
 }
 
 bool LogCleaner::can_become_due(const Replica& replica) {

@@ -32,4 +32,9 @@ DirtyRange dirty_range(std::span<const SegmentSummary> segments,
     return range;
 }
 
+std::uint32_t millionths_of(std::string_view ratio) {
+    const std::int64_t millionths = config::parse_scaled(ratio, 6);
+    return static_cast<std::uint32_t>(std::min<std::int64_t>(millionths, million));
+}
+
 }  // namespace glasslog::storage

@@ -7,22 +7,28 @@
 #include "core/base/time.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/storage/retention.hpp"
 
 #include <cstdint>
 #include <span>
+#include <string_view>
 
 namespace glasslog::storage {
 
 // Ratios are counted in millionths.
 inline constexpr std::uint32_t million = 1'000'000;
 
+// Converts the value of a setting such as "0.5". A ratio above 1 counts as 1.
+std::uint32_t millionths_of(std::string_view ratio);
+
 // The settings of a topic.
 struct CompactionPolicy {
     std::int64_t lag_ms_min = settings::min_compaction_lag_ms.default_value;
     std::int64_t lag_ms_max = settings::max_compaction_lag_ms.default_value;
     std::int64_t delete_retention_ms = settings::delete_retention_ms.default_value;
-    std::uint32_t dirty_ratio_min = million / 2;  // min.cleanable.dirty.ratio
+    std::uint32_t dirty_ratio_min =
+        millionths_of(settings::min_cleanable_dirty_ratio.default_value);
 
     friend bool operator==(const CompactionPolicy&, const CompactionPolicy&) = default;
 };
@@ -30,8 +36,10 @@ struct CompactionPolicy {
 // The share of one compaction in the settings of the broker.
 struct CleanerLimits {
     std::size_t map_bytes_max = settings::log_cleaner_dedupe_buffer_size.default_value;
-    std::uint32_t load_factor = million / 10 * 9;   // log.cleaner.io.buffer.load.factor
-    std::int64_t bytes_per_second_max = INT64_MAX;  // log.cleaner.io.max.bytes.per.second
+    std::uint32_t load_factor =
+        millionths_of(settings::log_cleaner_io_buffer_load_factor.default_value);
+    std::int64_t bytes_per_second_max =
+        config::parse_scaled(settings::log_cleaner_io_max_bytes_per_second.default_value, 0);
     std::size_t slice_bytes = settings::log_cleaner_io_buffer_size.default_value;
 
     friend bool operator==(const CleanerLimits&, const CleanerLimits&) = default;
