@@ -6,7 +6,7 @@ namespace glasslog::zookeeper {
 namespace {
 
 template <typename T>
-constexpr Key key_of(const config::Setting<T>& setting, KeyRestriction restriction = {}) {
+constexpr Key key_row(const config::Setting<T>& setting, KeyRestriction restriction = {}) {
     Key key{.name = setting.key,
             .type = setting.type,
             .default_note = setting.default_note,
@@ -36,63 +36,63 @@ constexpr KeyRestriction built_in_providers{
     "this provider"};
 
 constexpr Key server_key_rows[]{
-    key_of(keys::data_dir),
-    key_of(keys::client_port),
-    key_of(keys::client_port_address),
-    key_of(keys::tick_time),
-    key_of(keys::min_session_timeout),
-    key_of(keys::max_session_timeout),
-    key_of(keys::container_check_interval),
-    key_of(keys::extended_types_enabled),
-    key_of(keys::four_letter_words),
-    key_of(keys::snap_count),
-    key_of(keys::snap_size_limit),
+    key_row(keys::data_dir),
+    key_row(keys::client_port),
+    key_row(keys::client_port_address),
+    key_row(keys::tick_time),
+    key_row(keys::min_session_timeout),
+    key_row(keys::max_session_timeout),
+    key_row(keys::container_check_interval),
+    key_row(keys::extended_types_enabled),
+    key_row(keys::four_letter_words),
+    key_row(keys::snap_count),
+    key_row(keys::snap_size_limit),
 };
 
 constexpr Key ensemble_key_rows[]{
-    key_of(keys::server),
-    key_of(keys::dynamic_config_file),
-    key_of(keys::reconfig_enabled),
-    key_of(keys::sync_limit),
-    key_of(keys::init_limit),
-    key_of(keys::quorum_listen_on_all_ips),
-    key_of(keys::read_only_mode_enabled),
+    key_row(keys::server),
+    key_row(keys::dynamic_config_file),
+    key_row(keys::reconfig_enabled),
+    key_row(keys::sync_limit),
+    key_row(keys::init_limit),
+    key_row(keys::quorum_listen_on_all_ips),
+    key_row(keys::read_only_mode_enabled),
 };
 
 constexpr Key limit_key_rows[]{
-    key_of(keys::max_client_connections),
-    key_of(keys::max_connections),
-    key_of(keys::global_outstanding_limit),
-    key_of(keys::jute_max_buffer),
-    key_of(keys::max_tree_bytes),
-    key_of(keys::enforce_quota),
+    key_row(keys::max_client_connections),
+    key_row(keys::max_connections),
+    key_row(keys::global_outstanding_limit),
+    key_row(keys::jute_max_buffer),
+    key_row(keys::max_tree_bytes),
+    key_row(keys::enforce_quota),
 };
 
 constexpr Key authentication_key_rows[]{
-    key_of(keys::skip_acl),
-    key_of(keys::super_digest),
-    key_of(keys::super_user),
-    key_of(keys::jaas_file),
-    key_of(keys::jaas_section),
-    key_of(keys::session_requires_sasl),
-    key_of(keys::require_client_auth_scheme, only_sasl),
-    key_of(keys::enforce_auth_enabled),
-    key_of(keys::enforce_auth_schemes, only_sasl),
+    key_row(keys::skip_acl),
+    key_row(keys::super_digest),
+    key_row(keys::super_user),
+    key_row(keys::jaas_file),
+    key_row(keys::jaas_section),
+    key_row(keys::session_requires_sasl),
+    key_row(keys::require_client_auth_scheme, only_sasl),
+    key_row(keys::enforce_auth_enabled),
+    key_row(keys::enforce_auth_schemes, only_sasl),
 };
 
 constexpr Key tls_key_rows[]{
-    key_of(keys::secure_client_port),
-    key_of(keys::secure_client_port_address),
-    key_of(keys::key_store_location),
-    key_of(keys::key_store_password),
-    key_of(keys::key_store_password_path),
-    key_of(keys::trust_store_location),
-    key_of(keys::trust_store_password),
-    key_of(keys::trust_store_password_path),
-    key_of(keys::ssl_client_auth),
-    key_of(keys::ssl_enabled_protocols),
-    key_of(keys::ssl_protocol),
-    key_of(keys::ssl_cipher_suites),
+    key_row(keys::secure_client_port),
+    key_row(keys::secure_client_port_address),
+    key_row(keys::key_store_location),
+    key_row(keys::key_store_password),
+    key_row(keys::key_store_password_path),
+    key_row(keys::trust_store_location),
+    key_row(keys::trust_store_password),
+    key_row(keys::trust_store_password_path),
+    key_row(keys::ssl_client_auth),
+    key_row(keys::ssl_enabled_protocols),
+    key_row(keys::ssl_protocol),
+    key_row(keys::ssl_cipher_suites),
 };
 
 constexpr KeySection key_section_rows[]{
@@ -104,8 +104,8 @@ constexpr KeySection key_section_rows[]{
 };
 
 constexpr Key restricted_key_rows[]{
-    key_of(keys::group),
-    key_of(keys::weight),
+    key_row(keys::group),
+    key_row(keys::weight),
     {.name = "sslQuorum",
      .restriction = no_quorum_tls,
      .about = "Encrypts the connections between servers."},
@@ -154,8 +154,8 @@ constexpr Key restricted_key_rows[]{
 };
 
 constexpr Key ignored_key_rows[]{
-    key_of(keys::data_log_dir),
-    key_of(keys::force_sync),
+    key_row(keys::data_log_dir),
+    key_row(keys::force_sync),
     {.name = "admin.enableServer", .about = "There is no AdminServer."},
     {.name = "admin.serverPort", .about = "There is no AdminServer."},
     {.name = "autopurge.",
