@@ -23,6 +23,12 @@ bool is_local_session(SessionId session) {
 
 }  // namespace
 
+// A resumption goes through the log like a write, because this server's tree can lag. Suppose that
+// the session has expired and another client has its lock, but this server has not applied that
+// yet: it would tell the client that its session is alive. It could also report a session that was
+// just opened as expired. When the command comes back, this server has applied all that was
+// committed before the greeting. The property `ephemeral-iff-session` checks it. The command also
+// fences the writes that are still on their way from the former connection (Tree::execute).
 MemberEffects Member::greet(Instant now,
                             ConnectionId id,
                             ByteView frame,
@@ -70,13 +76,7 @@ MemberEffects Member::greet(Instant now,
         begin_local_session(*client, password);
         return finish();
     }
-    // A resumption goes through the log, too, because this server's tree can lag. Suppose that the
-    // session has expired and another client has its lock, but this server has not applied that
-    // yet: it would tell the client that its session is alive. It could also report a session that
-    // was just opened as expired. When the command comes back, this server has applied all that was
-    // committed before the greeting. The property `ephemeral-iff-session` checks it. The command
-    // also fences the writes that are still on their way from the former connection
-    // (Tree::execute).
+    // The client gets its answer when the log has decided (answer_attachment).
     const bool is_new = request->session == no_session;
     connection.stage = Stage::attaching;
     connection.session = request->session;
