@@ -29,10 +29,6 @@ void LogLoader::read() {
     // machine would be built from two histories. Host::finish_load() asserts the epoch.
     if (source_.log.leader_epoch() != source_.epoch) return;
     next_ = std::max(next_, source_.replicas.find(source_.partition)->log_start);
-    // The whole log is read, beyond the high watermark, which can be stale at a new leader. The
-    // previous leader may have confirmed an offset of 50 that lies above it, and a machine that
-    // stopped there would return the older offset. The property `offsets-survive-failover` checks
-    // it.
     if (next_ >= source_.log.end()) return done_();
     replication::FetchRequest request{.reader = {.node = NodeId(-2)}};
     request.partitions.push_back({.partition = source_.partition,

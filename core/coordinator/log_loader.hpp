@@ -5,7 +5,8 @@
 // It reads to the end of the log, not to the high watermark, which can be stale on a new leader.
 // Suppose that the previous leader confirmed the record at offset 9, and this one has a high
 // watermark of 7. Stopping there would lose a confirmed change. Reading too much is harmless: this
-// leader either commits those records or resigns, and all replies wait for the commit.
+// leader either commits those records or resigns, and all replies wait for the commit. The property
+// `offsets-survive-failover` checks it for groups.
 
 #include "core/base/errors.hpp"
 #include "core/base/unique_function.hpp"

@@ -61,7 +61,8 @@ void begin_join_phase(Step& step) {
 
 // Static members stay until their sessions expire, because they may be restarting. Any other member
 // that has missed the barrier is expelled, or it could block the group forever. An absent member
-// may still be reading, but cannot commit with its old generation (check_committer).
+// may still be reading, but cannot commit with its old generation (check_committer). The property
+// `commit-fenced` checks it.
 void remove_absent_members(Step& step) {
     const ClassicGroup& group = step.group.classic;
     std::vector<std::string> absent;

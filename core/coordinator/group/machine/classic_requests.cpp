@@ -80,6 +80,7 @@ void await_generation(Step& step, const std::string& id, std::string reason) {
 }
 
 void add_member(Step& step, const std::string& id, const JoinGroupRequest& request) {
+    CHECK(!needs_member_id(step, request));
     ClassicGroup& group = step.group.classic;
     ClassicMember member = joining_member(step, request);
     member.is_new = true;
@@ -135,6 +136,7 @@ void replace_member(Step& step, const std::string& old_id, const JoinGroupReques
     step.emit(trace::kinds::MemberJoined{step.id(), id, step.client.id});
     // During a rebalance, the leader may be assigning to the old id, and those partitions would
     // have no reader. With other topics or another assignor, the old assignment does not fit.
+    // store_generation() asserts that no rebalance is in progress.
     const bool is_assignment_valid = group.state == ClassicState::stable &&
                                      group.elect_protocol() == group.protocol_name &&
                                      topics_of(group, id) == previous_topics;
@@ -149,6 +151,7 @@ void join_without_id(Step& step, const JoinGroupRequest& request) {
     if (!needs_member_id(step, request)) return add_member(step, id, request);
     // The client becomes a member only when it returns with this id. Otherwise each retry after a
     // lost response would add a member that is assigned partitions and never reads them (KIP-394).
+    // add_member() asserts it.
     step.group.classic.add_pending(id);
     step.set_timer({TimerKind::session, id}, Duration::milliseconds(request.session_timeout_ms));
     step.reply(
@@ -275,6 +278,7 @@ Status handle(Step& step, const JoinGroupRequest& request) {
 Status handle(Step& step, const protocol::SyncGroupRequest& request) {
     TRY(check_generation(step, request));
     if (step.group.is_consumer_group()) return sync_consumer_group(step, request);
+    CHECK(step.group.classic.members.contains(request.member_id));
     ClassicGroup& group = step.group.classic;
     const std::string& id = request.member_id;
     if (request.protocol_type.value_or(group.protocol_type) != group.protocol_type ||

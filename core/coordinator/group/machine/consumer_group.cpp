@@ -180,6 +180,7 @@ void update_member(Step& step, const std::string& id, ConsumerMember member) {
     const bool is_new = before == step.group.stored.members.end();
     if (!is_new && before->second == member) return;
     const bool has_new_wishes = is_new || wishes(before->second) != wishes(member);
+    if (is_new) CHECK(!find_static(step.group, member.instance_id).has_value());
     step.has_new_member = is_new;
     if (is_new) step.emit(trace::kinds::MemberJoined{step.id(), id, member.client_id});
     step.write(MemberRecord{id, std::move(member)});

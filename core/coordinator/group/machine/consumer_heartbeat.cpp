@@ -127,7 +127,8 @@ Status check_member_epoch(const CurrentAssignment& current,
 
 // A static member is replaced only after it has left with the epoch -2. Otherwise a second process
 // with the same instance id would get the partitions that the first one is still reading. A classic
-// member cannot announce its restart, so it is always replaced.
+// member cannot announce its restart, so it is always replaced. update_member() asserts that the
+// second process is not added beside the first.
 Status admit(Step& step, const Identity& who) {
     const StoredGroup& stored = step.group.stored;
     if (!step.group.is_consumer_group()) TRY(upgrade_group(step));

@@ -224,7 +224,8 @@ Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request
     const std::optional<std::string> old_id = find_static(step.group, request.group_instance_id);
     // Suppose that a static member was replaced, and its former process joins with the old id. That
     // id is unknown, so it would be added as a new member with the same instance id. It would take
-    // that name over, and the running process would be fenced instead.
+    // that name over, and the running process would be fenced instead. update_member() asserts that
+    // a new member has an unused instance id.
     if (has_id && request.group_instance_id)
         TRY(check_identity(step.group, {id, request.group_instance_id}));
     if (!old_id && !stored.members.contains(id)) {

@@ -46,8 +46,9 @@ Duration share_session_timeout(const Step& step) {
                                 step.options.share.session_timeout);
 }
 
-// A partition is assigned only when it has a state, because its leader would fail to read one. The
-// assignor needs consecutive indexes, so a topic counts up to its first partition without a state.
+// A partition is assigned only when it has a state, because its leader would fail to read one; the
+// targets are asserted below. The assignor needs consecutive indexes, so a topic counts up to its
+// first partition without a state.
 void compute_share_target(Step& step) {
     const ShareTables& tables = step.group.stored.share;
     TopicSizes sizes;

@@ -128,6 +128,9 @@ void LetterWriter::produce(Job job) {
                      job.originals);
     const PartitionIndex index(job.key.index.value() %
                                static_cast<std::int32_t>(target->partitions.size()));
+    // The letters need all in-sync replicas, because their records are archived after the response.
+    // With acks=1, the leader of the letters could fail, and leave a record that has neither been
+    // processed nor reported. The property `dead-letters-exact` checks it.
     protocol::ProduceRequest request{
         .acks = -1,
         .timeout_ms = static_cast<std::int32_t>(letter_timeout.milliseconds()),

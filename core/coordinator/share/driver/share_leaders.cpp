@@ -33,7 +33,8 @@ ShareLeaders::~ShareLeaders() {
 }
 
 // A machine is valid for one leader epoch, even if this broker leads again. Another broker may have
-// led in between, and the old machine would deliver the records that were finished there.
+// led in between, and the old machine would deliver the records that were finished there. The
+// property `accepted-stays` checks it.
 void ShareLeaders::apply(metadata::ImagePtr image) {
     surroundings_.image = std::move(image);
     for (const auto& [key, entry] : entries_) {

@@ -4,10 +4,8 @@
 
 namespace glasslog::coordinator::share {
 
-// Suppose that an operator resets the start of an empty group from 100 to 0, and a member then
-// joins. This leader still has the start 100, and would deliver from there. So a new session is
-// held until the share coordinator confirms the state epoch. A query that is already in flight
-// proves nothing for this session: the coordinator may have answered it just before the reset.
+// A query that is already in flight proves nothing for this session: the coordinator may have
+// answered it just before the reset.
 bool StateCheck::hold(SessionId session) {
     const bool was_due = is_due();
     awaited_by_[session] = awaited_ = sent_ + 1;

@@ -45,6 +45,11 @@ Bytes snapshot_batch(const ShareKey& key, const Stored& stored, WallTime wall) {
     return batch_of<ShareSnapshotKey>(key, prefixed(0, value, 0), wall);
 }
 
+// Asserts that a snapshot fences every leader that the previous one has fenced.
+void check_fence_kept(const Stored& before, const Stored& next) {
+    CHECK(next.leader_epoch >= before.leader_epoch);
+}
+
 StateResult result_of(const Stored& stored) {
     const bool has_start = stored.progress.start != no_offset;
     return {.state_epoch = stored.state_epoch,
@@ -107,7 +112,8 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
 StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& request,
                                                        const Context& context) const {
     Stored next{.created_ms = context.wall.milliseconds()};
-    if (const auto found = state_.states.find(request.key); found != state_.states.end()) {
+    const auto found = state_.states.find(request.key);
+    if (found != state_.states.end()) {
         // Without a start, the request only asks that a state exists.
         if (request.progress.start == no_offset) return {};
         // Each reset has its own state epoch. A lower one is a delayed request, which would undo a
@@ -119,13 +125,17 @@ StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& reque
         next.snapshot_epoch = found->second.snapshot_epoch;
         // A reset keeps the leader epoch. The new state epoch fences only a leader that has the old
         // state. A deposed leader could read the new one, and would then deliver records and
-        // confirm them as if it still led.
+        // confirm them as if it still led. check_fence_kept() asserts it.
         next.leader_epoch = found->second.leader_epoch;
     } else if (state_.memory_bytes >= limits_.memory_bytes_max) {
         return {{protocol::WireError::coordinator_not_available}};
     }
     next.state_epoch = std::max(request.state_epoch, 0);
     next.progress.start = request.progress.start;
+    if (found != state_.states.end()) {
+        check_fence_kept(found->second, next);
+        CHECK(request.state_epoch == -1 || request.state_epoch > found->second.state_epoch);
+    }
     return {{}, {snapshot_batch(request.key, next, context.wall)}};
 }
 
@@ -143,7 +153,8 @@ StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
     if (added > 0 && state_.memory_bytes / 2 >= limits_.memory_bytes_max)
         return {{protocol::WireError::coordinator_not_available}};
     // The stored epoch never decreases, or a write without an epoch would let a deposed leader in
-    // again.
+    // again. check_fence_kept() asserts it for snapshots, and replay() keeps the higher epoch of an
+    // update.
     const LeaderEpoch leader_epoch = std::max(request.leader_epoch, stored.leader_epoch);
     // An update record has no field for the state epoch, so a higher one needs a snapshot.
     if (stored.update_count < limits_.updates_per_snapshot &&
@@ -156,6 +167,7 @@ StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
     next.state_epoch = std::max(request.state_epoch, stored.state_epoch);
     next.leader_epoch = leader_epoch;
     next.progress.merge(request.progress);
+    check_fence_kept(stored, next);
     return {{}, {snapshot_batch(request.key, next, wall)}};
 }
 

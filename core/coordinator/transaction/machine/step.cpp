@@ -25,7 +25,7 @@ Transaction successor(const Step& step, Phase phase) {
 
 Producer with_next_epoch(Producer producer, EpochRule rule) {
     // `kept` is a planted mistake. The epoch stops at epoch_max + 1, because the next one would be
-    // negative and fence nobody.
+    // negative and fence nobody. The invariant `EpochMonotonic` checks it.
     if (rule == EpochRule::bumped && producer.epoch <= epoch_max) ++producer.epoch;
     return producer;
 }

@@ -48,7 +48,8 @@ constexpr bool may_follow(Phase before, Phase after) {
 }
 
 // The highest epoch that a producer gets. The one above is reserved for markers: a producer that
-// had it could not be fenced, because no higher one exists.
+// had it could not be fenced, because no higher one exists. initialized() and repeat_end() assert
+// that they give out no higher one.
 inline constexpr ProducerEpoch epoch_max{INT16_MAX - 1};
 
 // One incarnation of a producer.
