@@ -92,6 +92,8 @@ struct ControllerOptions {
     // True: a restarted broker with the same directories can register as soon as the connection of
     // its previous incarnation has ended. In Kafka it must wait for the end of the session.
     bool notices_disconnects = false;
+    // True in ZooKeeper mode: an outdated AlterPartition succeeds if it asks for the present ISR.
+    bool accepts_repetitions = false;
     bool has_authorizer = false;  // otherwise ACLs cannot be changed
     TokenOptions tokens{};
     Rules rules{};

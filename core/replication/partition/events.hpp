@@ -60,6 +60,7 @@ struct IsrAltered {
     std::int32_t partition_epoch = 0;
     std::vector<NodeId> isr;
     std::int32_t based_on = 0;
+    bool is_retry = false;  // an earlier copy of the request was sent, and its fate is unknown
 };
 
 // The registration of a broker has changed. It is active if it is neither fenced nor shutting down.

@@ -162,7 +162,8 @@ std::optional<Event> read_follower_event(const Line& line) {
                           LeaderEpoch(line.small("epoch", 0)),
                           static_cast<std::int32_t>(line.number()),
                           line.nodes("isr"),
-                          static_cast<std::int32_t>(line.number("based", 0))};
+                          static_cast<std::int32_t>(line.number("based", 0)),
+                          line.has("retry")};
     }
     if (word == "broker_changed") {
         return BrokerChanged{NodeId(static_cast<std::int32_t>(line.number())),

@@ -134,6 +134,35 @@ TEST_F(PartitionsTest, AFencedBrokerCannotJoinTheIsr) {
     EXPECT_EQ(lab_.alter_error(lab_.in_sync("t", {1, 2, 3})), WireError::ineligible_replica);
 }
 
+TEST_F(PartitionsTest, AskingForThePresentIsrRevokesADelayedRequest) {
+    lab_.fence(3);
+    const auto delayed = lab_.in_sync("t", {1, 2, 3});
+    ASSERT_EQ(lab_.alter_error(delayed), WireError::ineligible_replica);
+
+    ASSERT_EQ(lab_.alter_error(lab_.in_sync("t", {1, 2})), WireError::none);
+    lab_.beat(3);
+
+    EXPECT_EQ(lab_.alter_error(delayed), WireError::invalid_update_version);
+    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(one, two));
+}
+
+TEST_F(PartitionsTest, AnAcceptedRepetitionKeepsThePartitionEpoch) {
+    ControllerOptions options = ClusterLab::options({});
+    options.accepts_repetitions = true;
+    const auto request = lab_.in_sync("t", {1, 2});
+    lab_.alter(request);
+    Controller controller(options, lab_.image());
+
+    const Decision decision =
+        controller.handle(request, RequestToken(1), {lab_.now, lab_.image().offset + 1});
+
+    const auto& response =
+        std::get<protocol::AlterPartitionResponse>(decision.replies.at(0).response);
+    EXPECT_EQ(response.topics.at(0).partitions.at(0).error_code, WireError::none);
+    EXPECT_EQ(response.topics.at(0).partitions.at(0).partition_epoch, 1);
+    EXPECT_THAT(decision.records, IsEmpty());
+}
+
 TEST_F(PartitionsTest, AcceptsAnEmptyAlterPartition) {
     protocol::AlterPartitionRequest request;
     request.broker_id = one;
