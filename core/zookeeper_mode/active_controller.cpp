@@ -15,21 +15,6 @@ constexpr Duration first_balance_delay = Duration::seconds(5);  // as in Kafka
 constexpr Duration response_delay_max = Duration::seconds(1);
 constexpr Duration reload_delay = Duration::milliseconds(200);
 
-// A leader repeats its request if the response was lost. Kafka's brokers take no newer state within
-// a leader epoch except from this response, so the repetition must succeed.
-void accept_repetitions(const metadata::Image& image, protocol::AlterPartitionRequest& request) {
-    for (auto& topic : request.topics) {
-        for (auto& wanted : topic.partitions) {
-            const auto* const state = image.find_partition(topic.topic_id, wanted.partition_index);
-            if (state == nullptr || wanted.partition_epoch >= state->partition_epoch) continue;
-            std::vector<NodeId> isr = wanted.new_isr;
-            for (const auto& member : wanted.new_isr_with_epochs)
-                isr.push_back(member.broker_id);
-            if (isr == state->isr) wanted.partition_epoch = state->partition_epoch;
-        }
-    }
-}
-
 // "" stands for a type of resource that has no znodes. ZooKeeper rejects "." and ".." in paths.
 bool has_no_znode(const std::string& entity) {
     return entity.empty() || entity.ends_with("/.") || entity.ends_with("/..");
@@ -131,11 +116,9 @@ void ActiveController::finish() {
 }
 
 // Any broker may write a configuration, so its znode is read before the decision that counts.
-void ActiveController::decide(metadata::Request& request) {
-    if (auto* const isr = std::get_if<protocol::AlterPartitionRequest>(&request)) {
-        accept_repetitions(*image(), *isr);
+void ActiveController::decide(const metadata::Request& request) {
+    if (std::holds_alternative<protocol::AlterPartitionRequest>(request))
         return write_decision(request);
-    }
     // If the last block cannot be read, any new one could repeat ids that are in use.
     if (std::holds_alternative<protocol::AllocateProducerIdsRequest>(request) &&
         !has_producer_ids_) {

@@ -63,7 +63,7 @@ private:
     void enqueue(Asked asked);
     void work();
     void finish();
-    void decide(metadata::Request& request);
+    void decide(const metadata::Request& request);
     void write_decision(const metadata::Request& request);
     void shut_down(const protocol::ControlledShutdownRequest& request);
     void execute(Plan plan);

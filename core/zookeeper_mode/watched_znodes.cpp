@@ -77,8 +77,10 @@ void ActiveController::reload() {
 
 void ActiveController::take_cluster(StoredCluster cluster,
                                     const std::vector<std::string>& deletions) {
+    metadata::ControllerOptions options = context_.options.controller;
+    options.accepts_repetitions = true;
     // Brokers are added after begin(), because their sessions are ZooKeeper's business.
-    decider_.emplace(context_.options.controller, context_.configs.image());
+    decider_.emplace(std::move(options), context_.configs.image());
     ignore(decider_->begin(context_.runtime.clock.now()), "it only has the time for arm_timer()");
     arm_timer();
     replay(records_of(cluster));

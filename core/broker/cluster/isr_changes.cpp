@@ -22,7 +22,7 @@ IsrChanges::IsrChanges(const runtime::Runtime& runtime,
 
 void IsrChanges::ask(const PartitionId& partition, replication::AlterIsr change) {
     const bool is_planned = !waiting_.empty() || is_asking_;
-    waiting_.insert_or_assign(partition, std::move(change));
+    waiting_.insert_or_assign(partition, Change{std::move(change)});
     // The request is sent in a later task, so that the changes of many partitions go together.
     if (!is_planned) runtime_.executor.post(gate_.wrap([this] { send(); }));
 }
@@ -81,7 +81,8 @@ void IsrChanges::take(Changes sent, Expected<AlterPartitionResponse, std::string
                        .leader_epoch = change.mapped().leader_epoch,
                        .partition_epoch = partition.partition_epoch,
                        .isr = partition.isr,
-                       .based_on = change.mapped().partition_epoch});
+                       .based_on = change.mapped().partition_epoch,
+                       .is_retry = change.mapped().is_retry});
         }
     }
     if (!again.empty()) return retry(std::move(again));
@@ -90,6 +91,8 @@ void IsrChanges::take(Changes sent, Expected<AlterPartitionResponse, std::string
 
 // Retries until a controller answers. A newer change of the same partition replaces the old one.
 void IsrChanges::retry(Changes changes) {
+    for (auto& [id, change] : changes)
+        change.is_retry = true;
     waiting_.merge(changes);
     retry_timer_ =
         runtime_.executor.at(runtime_.clock.now() + retry_interval, gate_.wrap([this] { send(); }));

@@ -31,7 +31,11 @@ public:
     void ask(const replication::PartitionId& partition, replication::AlterIsr change);
 
 private:
-    using Changes = std::map<replication::PartitionId, replication::AlterIsr>;
+    struct Change : replication::AlterIsr {
+        bool is_retry = false;  // an earlier copy may still reach a controller
+    };
+
+    using Changes = std::map<replication::PartitionId, Change>;
 
     static constexpr std::size_t changes_per_request_max = 5'000;
     static constexpr Duration retry_interval = Duration::milliseconds(50);

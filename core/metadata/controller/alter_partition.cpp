@@ -127,23 +127,36 @@ AlterPartitionResponse::Partition Controller::alter_partition(
         return answer;
     }
     const Rules& rules = options_.rules;
-    answer.error_code = view_refusal(*before, request, wanted, rules.partition_epoch);
+    const std::vector<NodeId> isr = ids_of(wanted_isr(wanted));
+    // A leader repeats its request if the response was lost. In ZooKeeper mode, Kafka's brokers
+    // take no newer state within a leader epoch except from this response, so the repetition must
+    // succeed. It cannot restore an outdated ISR, because it asks for the present one.
+    const bool is_current = wanted.partition_epoch == before->partition_epoch;
+    const bool is_repetition = options_.accepts_repetitions && !is_current && isr == before->isr;
+    const auto epoch_rule = is_repetition ? PartitionEpochRule::ignored : rules.partition_epoch;
+    answer.error_code = view_refusal(*before, request, wanted, epoch_rule);
     if (answer.error_code != WireError::none) return answer;
     answer.error_code = isr_refusal(image_, *before, wanted, rules.isr);
     if (answer.error_code != WireError::none) return answer;
 
     CHECK(request.broker_id == before->leader, "only the leader changes the ISR");
     CHECK(wanted.leader_epoch == before->leader_epoch);
-    CHECK(rules.partition_epoch != PartitionEpochRule::must_match ||
-              wanted.partition_epoch == before->partition_epoch,
+    CHECK(is_current || epoch_rule != PartitionEpochRule::must_match,
           "an ISR replaces the one that its leader has seen");
     const bool is_unclean = allows_unclean_election(topic);
     const ChangeScope scope =
         scope_of(topic, is_unclean ? ElectionKind::unclean : ElectionKind::online);
-    const PartitionTarget target{.isr = ids_of(wanted_isr(wanted)),
-                                 .leader_recovery_state = wanted.leader_recovery_state};
+    const PartitionTarget target{.isr = isr, .leader_recovery_state = wanted.leader_recovery_state};
     PartitionState after = *before;
     auto change = change_partition({topic.id, wanted.partition_index}, *before, target, scope);
+    // A leader asks for the present ISR to revoke an earlier request that may still be on its way
+    // (Stepper::revoke_proposal). Even an empty record raises the partition epoch, so that
+    // view_refusal rejects that request when it arrives.
+    if (!change && is_current) {
+        change.emplace();
+        change->topic_id = topic.id;
+        change->partition_id = wanted.partition_index;
+    }
     if (change) {
         apply_change(after, *change);
         CHECK(after.partition_epoch == before->partition_epoch + 1,

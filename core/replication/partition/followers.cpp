@@ -149,26 +149,43 @@ void Stepper::on(const IsrAltered& event) {
     if (event.leader_epoch != state_.leader_epoch) return;
     if (event.based_on != state_.partition_epoch) return;
     // The controller checks eligibility after the partition epoch, so INELIGIBLE_REPLICA shows that
-    // no copy of the request has been accepted so far. OPERATION_NOT_ATTEMPTED says that the
-    // request was not processed. As in Kafka, both end the proposal.
-    // Neither rules out a copy that is still on its way, because a refusal leaves the partition
-    // epoch unchanged. If a first request times out, its retry is refused because C is fenced, and
-    // the first arrives after C is unfenced, then C joins without the records that were committed
-    // in between (docs/reference/limitations.md).
+    // it has not accepted this request. OPERATION_NOT_ATTEMPTED says that the request was not
+    // processed. Both end the proposal if this was its only copy.
     if (event.error == WireError::ineligible_replica ||
         event.error == WireError::operation_not_attempted) {
+        if (state_.proposed->is_revoked) return;
+        if (event.is_retry) return revoke_proposal();
         withdraw_proposal();
         return isr_changed();
     }
     // Only a higher partition epoch makes the controller refuse the remaining copies of the
     // request.
     const bool is_newer = event.partition_epoch > state_.partition_epoch;
+    if (event.error == WireError::none && state_.proposed->is_revoked) {
+        // Kafka's controller keeps the epoch (docs/reference/limitations.md). The proposal ends
+        // anyway, or commits could wait for a fenced broker for ever.
+        withdraw_proposal();
+        if (!is_newer) return isr_changed();
+    }
     if (event.error != WireError::none || !is_newer) return;
     CHECK(is_isr_valid(event.isr, state_.replicas), "the ISR is a subset of the replicas");
     state_.isr = event.isr;
     state_.partition_epoch = event.partition_epoch;
     state_.proposed.reset();
     isr_changed();
+}
+
+// The refusal of a retry is not final. Suppose that a request to add C times out, and its retry is
+// refused because C is fenced. If the leader went on to commit without C, the first copy could
+// arrive after C is unfenced, and C would join without these records. So the proposal still counts,
+// and the leader asks for the present ISR. The controller raises the partition epoch for that, and
+// then refuses every copy; if a copy comes first, the new metadata has C in the ISR.
+void Stepper::revoke_proposal() {
+    AlterIsr change{state_.leader_epoch, state_.partition_epoch, {}};
+    for (const NodeId node : state_.isr)
+        change.isr.push_back({node, BrokerEpoch(-1)});  // nobody joins, so no process is named
+    effects_.alter_isr = std::move(change);
+    state_.proposed->is_revoked = true;
 }
 
 // The followers that could not join may try again with their next Fetch.

@@ -42,9 +42,8 @@
 // 6. Reads and acknowledgements stop at the high watermark (readable_end, answer_produces).
 //
 // The argument does not cover an unclean election, or the loss of unsynced records on all electable
-// replicas at once. Rule 3 has one known gap, which on(IsrAltered) describes. invariants.cpp and
-// CHECKs assert what one replica can see; the simulator checks the rest, with the properties
-// leader-candidate-complete and committed-records-same.
+// replicas at once. invariants.cpp and CHECKs assert what one replica can see; the simulator checks
+// the rest, with the properties leader-candidate-complete and committed-records-same.
 //
 // Sources: KIP-98, KIP-101, KIP-279, KIP-320, KIP-497, KIP-903, KIP-966;
 // docs/explanation/replication.md. stepper.hpp says which file has which part.

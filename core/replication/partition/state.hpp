@@ -88,6 +88,7 @@ struct Requested {
 // A change of the ISR that the controller has not answered yet.
 struct ProposedIsr {
     std::vector<NodeId> isr;
+    bool is_revoked = false;  // the leader has asked for a new partition epoch instead
 
     friend bool operator==(const ProposedIsr&, const ProposedIsr&) = default;
 };

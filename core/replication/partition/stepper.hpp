@@ -73,6 +73,7 @@ private:
     void let_join(const Follower& follower);
     void shrink_isr();
     void propose(std::vector<NodeId> isr);
+    void revoke_proposal();
     void withdraw_proposal();
     void isr_changed();
     void arm_isr_timer();

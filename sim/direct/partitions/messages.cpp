@@ -261,7 +261,10 @@ bool World::alter(const Place& place, std::uint32_t which) {
     if (!replica.alter || replica.alter->answer.has_value() != (which == repeated_request))
         return false;
     replica.alter->answer = ask_controller(place, *replica.alter);
-    if (replica.alter->answer) return true;
+    if (replica.alter->answer) {
+        replica.alter->answer->is_retry = which == repeated_request;
+        return true;
+    }
     // The change is sent again, unless there is a newer one.
     if (!replica.next_alter) replica.next_alter = replica.alter->change;
     replica.alter.reset();
