@@ -1,5 +1,6 @@
 #include "core/zookeeper_mode/active_controller.hpp"
 
+#include "core/base/check.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
@@ -84,7 +85,9 @@ void ActiveController::configs_changed(const std::vector<metadata::Record>& reco
 // ---------------------------------------------------------------------------------------- events
 
 // Begins the next event, which ends with finish(). Watches come first, so that no request is
-// decided with a list of brokers that is known to be outdated.
+// decided with a list of brokers that is known to be outdated. Events do not overlap, because the
+// image changes only when the writes have succeeded: a second decision would be based on the state
+// that the first is replacing. execute() asserts it.
 void ActiveController::work() {
     if (std::exchange(is_busy_, true)) return;
     if (!decider_) return load();
@@ -115,11 +118,15 @@ void ActiveController::finish() {
     }));
 }
 
-// Any broker may write a configuration, so its znode is read before the decision that counts.
+// Any broker may write a configuration, so its znode is read before the decision that counts. A
+// write replaces the whole znode, and one from an old copy would undo the other broker's change. It
+// also names the version that was read, and fails if that change comes in between.
 void ActiveController::decide(const metadata::Request& request) {
     if (std::holds_alternative<protocol::AlterPartitionRequest>(request))
         return write_decision(request);
-    // If the last block cannot be read, any new one could repeat ids that are in use.
+    // If the last block cannot be read, the image begins at id 0 again. Two producers would share
+    // an id, and leaders would drop the records of one as duplicates of the other's.
+    // write_decision() asserts it.
     if (std::holds_alternative<protocol::AllocateProducerIdsRequest>(request) &&
         !has_producer_ids_) {
         current_->refuse(WireError::unknown_server_error);
@@ -148,6 +155,9 @@ void ActiveController::decide(const metadata::Request& request) {
 }
 
 void ActiveController::write_decision(const metadata::Request& request) {
+    CHECK(
+        has_producer_ids_ || !std::holds_alternative<protocol::AllocateProducerIdsRequest>(request),
+        "a block of producer ids follows the last one");
     metadata::Decision decision = decider_->handle(request, {}, moment());
     const bool is_of_leader = std::holds_alternative<protocol::AlterPartitionRequest>(request);
     Plan plan = new_plan();
@@ -170,7 +180,9 @@ void ActiveController::write_decision(const metadata::Request& request) {
 void ActiveController::shut_down(const protocol::ControlledShutdownRequest& request) {
     const NodeId id = request.broker_id;
     const metadata::Broker* const broker = image()->find_broker(id);
-    // A late request of an earlier registration would take the running broker out of all ISRs.
+    // A late request of an earlier registration would take the running broker out of all ISRs. That
+    // broker would also count as shutting down, and could not join them again until its next
+    // restart.
     if (broker == nullptr ||
         (request.broker_epoch != BrokerEpoch(-1) && request.broker_epoch < broker->epoch)) {
         current_->refuse(broker == nullptr ? WireError::broker_not_available
@@ -203,8 +215,9 @@ void ActiveController::shut_down(const protocol::ControlledShutdownRequest& requ
 
 // Brokers and clients learn of a decision only after ZooKeeper has it. Otherwise a broker could
 // lead in an epoch that was never written, and the next controller would give that epoch to another
-// broker.
+// broker. The property `one-leader-per-epoch` checks it.
 void ActiveController::execute(Plan plan) {
+    CHECK(is_busy_, "no other event begins until these writes are answered");
     std::vector<Write> writes = plan.take_writes();
     if (current_ && is_oversized(writes)) {
         current_->refuse(WireError::policy_violation,
@@ -245,8 +258,10 @@ void ActiveController::written(const Plan& plan) {
     finish();
 }
 
-// Some of the writes may have been executed, so the image can differ from the znodes, and no
-// further decision may be based on it. NOT_CONTROLLER makes the sender retry its request.
+// Some of the writes may have been executed, so the image can differ from the znodes. Suppose that
+// C was added to an ISR, but the reply was lost. With the old image, this controller would not take
+// C out when it fails, nor announce the new ISR. So the image is dropped and read again; new_plan()
+// asserts that nothing is decided meanwhile. NOT_CONTROLLER makes the sender retry its request.
 void ActiveController::write_failed(const WriteResult& result) {
     if (result.outcome == WriteOutcome::fenced) {
         log(trace::LogLevel::warning,
@@ -291,6 +306,7 @@ metadata::Moment ActiveController::moment() const {
 }
 
 Plan ActiveController::new_plan() const {
+    CHECK(decider_.has_value(), "after a failed write, the znodes are read before any decision");
     return {*image(), context_.options, mandate_.epoch};
 }
 

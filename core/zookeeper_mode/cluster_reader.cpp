@@ -11,7 +11,8 @@ namespace {
 
 using ClusterDone = UniqueFunction<void(StoredCluster)>;
 
-// False if the znode exists, but cannot be used.
+// False if the znode exists, but cannot be used. It must not count as missing: the controller would
+// take the partition for new, with all replicas in sync, and could elect one that lacks records.
 bool take_state(const Reply& znode, metadata::PartitionState& partition) {
     if (znode.error == Error::no_node) return true;
     const std::optional<StateZnode> state = parse_state(znode.data);
@@ -122,6 +123,8 @@ void read_brokers(BrokerSession& session, UniqueFunction<void(LiveBrokers)> done
 }
 
 // After the sync, the server has applied every earlier write, also one whose reply was lost.
+// Without it, a lagging server could return the block of producer ids before the last one, and the
+// controller would hand out the last one again. The property `producer-ids-disjoint` checks it.
 void read_cluster(BrokerSession& session, TopicIds earlier, ClusterDone done) {
     auto listed = [&session, earlier = std::move(earlier), done = std::move(done)](
                       const Replies& replies) mutable {

@@ -1,5 +1,6 @@
 #include "core/zookeeper_mode/coordination.hpp"
 
+#include "core/base/check.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper_mode/active_controller.hpp"
@@ -87,6 +88,8 @@ public:
             refusal(protocol::api_name(Command::key),
                     {request.controller_id, request.controller_epoch, request.broker_epoch});
         if (response.error_code != WireError::none) return response;
+        CHECK(request.broker_epoch == BrokerEpoch(-1) || request.broker_epoch >= self_.epoch,
+              "the request is not meant for an earlier registration");
         response = cache_->take(request);
         follow_topics();
         return response;
@@ -134,7 +137,9 @@ private:
         configs_.load([this] { take_configs(); });
     }
 
-    // With the defaults instead of these settings, retention could delete records.
+    // The broker does not start while settings of logs are unreadable. If a topic keeps its records
+    // for ever and its znode is garbled, the default retention would delete all that are older than
+    // a week.
     void take_configs() {
         for (const std::string& entity : configs_.unreadable()) {
             if (!entity.starts_with("topics/") && !entity.starts_with("brokers/")) continue;
@@ -214,12 +219,16 @@ private:
 
     WireError refusal(std::string what, const Sender& sender) {
         // The request was meant for an earlier registration (KIP-380). A late StopReplica from this
-        // broker's last shutdown would stop the replicas that it has just started.
+        // broker's last shutdown would stop the replicas that it has just started. Each
+        // registration has a higher epoch than the last, so that request has a lower one. take()
+        // asserts it.
         if (sender.broker_epoch != BrokerEpoch(-1) && sender.broker_epoch < self_.epoch)
             return WireError::stale_broker_epoch;
         // ZooKeeper cannot fence requests that are on their way. Suppose that controller 1 begins
         // to delete topic t and is paused. Controller 2 completes the deletion, and t is created
-        // again. When controller 1 wakes up, its StopReplica would delete the new topic's log.
+        // again. When controller 1 wakes up, its StopReplica would delete the new topic's log. But
+        // controller 2 has sent requests here to create that log, so this broker knows the higher
+        // epoch. The property `controller-fencing` checks it.
         const std::int32_t newest = newest_controller_epoch_;
         const bool is_accepted = sender.controller_epoch >= newest ||
                                  options_.rules.controller_epoch == ControllerEpochRule::ignored;

@@ -42,7 +42,9 @@ void Election::decide(const Reply& registration, const Reply& controller, const 
                             set_data(path, broker_text(self_, runtime_.clock.wall()), 0)}),
                      [](Error) {});
     }
-    // Two processes with one id would both lead the same partitions, so this one waits.
+    // Two processes with one id would lead the same partitions in the same leader epoch, and append
+    // different records at the same offsets. The znode has one owner, so this process waits until
+    // that session ends. The property `broker-epochs` checks it.
     if (registration.stat.ephemeral_owner != session_.id()) {
         listener_.on_id_taken();
         return end_round();
@@ -59,7 +61,8 @@ void Election::decide(const Reply& registration, const Reply& controller, const 
     const bool is_owner = controller.stat.ephemeral_owner == session_.id();
     // One transaction creates /controller and raises the epoch, so both znodes have its zxid. They
     // were read in two requests, though. If another broker was elected in between, this one would
-    // take that broker's epoch for its own, and both would pass every fence.
+    // take that broker's epoch for its own, and both would pass every fence. The property
+    // `controller-exclusion` checks it.
     const bool has_won = is_owner && epoch.stat.mzxid == controller.stat.czxid;
     listener_.on_result(has_won ? std::optional(Mandate{*number, epoch.stat.version})
                                 : std::nullopt);
@@ -82,8 +85,10 @@ void Election::compete(std::int32_t epoch, std::int32_t version) {
     trace::emit(runtime_.trace,
                 trace::kinds::RoleClaimed{paths::controller, trace::ClaimState::trying, epoch});
     const std::string claim = controller_text(self_.id, runtime_.clock.wall());
-    // Both parts succeed or neither does. So no two controllers get the same epoch, and the last
-    // one is fenced at the moment at which the new one exists.
+    // Both parts succeed or neither does. If the epoch were raised in a later request, the last
+    // controller could still write after the new one has read the znodes. The write also names the
+    // version that was read, so of two brokers that both read epoch 4, only one gets epoch 5. The
+    // property `controller-exclusion` checks it.
     write(multi({create(paths::controller, claim, CreateMode::ephemeral),
                  set_data(paths::controller_epoch, std::to_string(epoch), version)}),
           [this, epoch](Error error) {

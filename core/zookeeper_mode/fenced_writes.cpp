@@ -65,7 +65,9 @@ void write_fenced(BrokerSession& session,
             // The check and the write are one transaction. Suppose that another broker is elected
             // while this one is paused, and takes C out of an ISR. This controller would wake up
             // and write its old decision, which makes C the leader. A check in a separate request
-            // would not help, because the pause can come between the two.
+            // would not help, because the pause can come between the two. Every election changes
+            // that version, so no write of an earlier controller passes. The property
+            // `controller-exclusion` checks it.
             write.parts.insert(write.parts.begin(),
                                check(paths::controller_epoch, mandate.version));
         } else {

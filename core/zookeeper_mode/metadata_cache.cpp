@@ -1,5 +1,6 @@
 #include "core/zookeeper_mode/metadata_cache.hpp"
 
+#include "core/base/check.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/metadata/image/node_sets.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
@@ -39,6 +40,16 @@ bool is_usable(const auto& sent) {
            sent.partition_index.value() < partitions_per_topic_max;
 }
 
+// True if `topic` has each partition of `before`, in the same or a later leader epoch.
+bool is_successor(const metadata::Topic& topic, const metadata::Topic& before) {
+    return topic.partitions.size() >= before.partitions.size() &&
+           std::equal(
+               before.partitions.begin(),
+               before.partitions.end(),
+               topic.partitions.begin(),
+               [](const auto& was, const auto& is) { return was.leader_epoch <= is.leader_epoch; });
+}
+
 }  // namespace
 
 MetadataCache::MetadataCache(metadata::Broker self, std::vector<metadata::Topic> assigned)
@@ -70,8 +81,11 @@ MetadataCache::Known* MetadataCache::find_or_add(const std::string& name, const 
     return &known;
 }
 
-// Epochs never go back, whichever request arrives first. An older state could make this broker lead
-// again in an epoch that has ended, and accept records that its successor never gets.
+// Epochs never go back, whichever request arrives first. Suppose that a request makes this broker
+// the leader in epoch 4, times out, and is repeated. A later one makes it a follower in epoch 5,
+// and then the first copy arrives. The broker would lead again, and accept records that its
+// successor never gets. Every write of a state raises one of the epochs, so comparing them is
+// enough. image() asserts it.
 WireError MetadataCache::update(Known& known,
                                 PartitionIndex index,
                                 metadata::PartitionState state) {
@@ -128,8 +142,10 @@ protocol::LeaderAndIsrResponse MetadataCache::take(const protocol::LeaderAndIsrR
 WireError MetadataCache::stop(Known& known, const protocol::StopReplicaRequest::Partition& sent) {
     const metadata::PartitionState* const state = known.topic.find(sent.partition_index);
     if (state == nullptr) return WireError::none;
-    // The replica may have been assigned to this broker again since that request was made
-    // (KIP-570).
+    // Suppose that a reassignment removes this replica, and its StopReplica is delayed. A second
+    // one brings the replica back, and it joins the ISR. The old request would then delete a log
+    // that counts as in sync. Each reassignment raises the leader epoch, so that request has a
+    // lower one (KIP-570). The property `leader-candidate-complete` checks it.
     if (sent.leader_epoch.value() >= 0 && sent.leader_epoch < state->leader_epoch)
         return WireError::fenced_leader_epoch;
     if (!metadata::contains(state->replicas, self_)) return WireError::none;
@@ -285,8 +301,13 @@ const metadata::Image& MetadataCache::image() {
     for (const std::string& name : std::exchange(changed_, {})) {
         const auto known = topics_.find(name);
         if (known == topics_.end() || known->second.topic.partitions.empty()) continue;
+        // A topic stays hidden until its settings are read: with the defaults, retention could
+        // delete records that it is meant to keep. It also waits for all its partitions, because
+        // producers would hash keys by too small a count.
         if (!known->second.is_complete || !known->second.is_configured) continue;
         const auto topic = std::make_shared<const metadata::Topic>(shown(known->second));
+        const metadata::Topic* const before = image_.find_topic(topic->id);
+        CHECK(before == nullptr || is_successor(*topic, *before), "leader epochs never go back");
         image_.topics = image_.topics.with(name, topic);
         image_.topics_by_id = image_.topics_by_id.with(topic->id, topic);
     }

@@ -1,5 +1,6 @@
 #include "core/zookeeper_mode/plan.hpp"
 
+#include "core/base/check.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/image_delta.hpp"
@@ -119,7 +120,8 @@ void Plan::add_record(const metadata::Record& record, AskedBy asker) {
     }
 }
 
-// A new topic replaces what an earlier one with its name has left, and needs no notification.
+// A new topic replaces the settings that an earlier one with its name has left, or an old, short
+// retention would delete its records. It needs no notification.
 void Plan::add_config(const std::string& entity,
                       const std::vector<ConfigEdit>& edits,
                       const ConfigWatch& configs) {
@@ -197,7 +199,10 @@ void Plan::settle(const metadata::Topic& topic,
     const PartitionRef which{topic.id, index};
     const PartitionState& before = *topic.find(index);
     if (before.leader_epoch == no_leader_epoch) return initialize(topic, index);
-    // The last member stays in the ISR. That should be a live broker, and else the leader.
+    // Restarted brokers leave like dead ones, because they may have lost unsynced records. The last
+    // member stays in the ISR, so the order matters. A live broker stays in preference to a dead
+    // one, so that the partition gets a leader at once; among equals the leader stays, whose log
+    // was the longest.
     std::vector<std::tuple<bool, bool, NodeId>> leaving;
     for (const NodeId id : before.isr) {
         const bool is_live = image_.find_broker(id) != nullptr;
@@ -256,7 +261,9 @@ bool Plan::hand_over(const metadata::Topic& topic, PartitionIndex index, NodeId 
 void Plan::take_out(const PartitionRef& which, NodeId broker) {
     PartitionState next = current(which);
     if (next.leader == broker) next.leader = no_node;
-    // The last member stays, because it alone is known to have all committed records.
+    // The last member stays, because it alone is known to have all committed records. With an empty
+    // ISR, the controller would not know whose return to wait for, and only an unclean election
+    // could give the partition a leader. write_state() asserts it.
     if (next.isr.size() > 1) std::erase(next.isr, broker);
     if (next != current(which)) write_next_epoch(which, std::move(next));
 }
@@ -269,12 +276,14 @@ void Plan::remove_topic(const Uuid& topic) {
 
 // The partition epoch is the version of the znode, so the write is a compare-and-set. If the state
 // has changed since it was read, as when one of Kafka's controllers or a tool has written it, the
-// write fails instead of restoring an ISR with replicas that have fallen behind.
+// write fails instead of restoring an ISR with replicas that have fallen behind. The property
+// `partition-epoch-cas` checks it.
 void Plan::write_state(const PartitionRef& which, PartitionState next) {
     Edited& edited = edit(which.topic);
     PartitionState& state = edited.topic.partitions[static_cast<std::size_t>(which.index.value())];
     CHECK(next.leader == state.leader || next.leader_epoch != state.leader_epoch,
           "a new leader gets a new leader epoch");
+    CHECK(!next.isr.empty() || state.isr.empty(), "the last member stays in the ISR");
     edited.parts.push_back(set_data(paths::state(edited.topic.name, which.index),
                                     state_text(next, controller_epoch_),
                                     state.partition_epoch));
@@ -285,6 +294,8 @@ void Plan::write_state(const PartitionRef& which, PartitionState next) {
 
 // Within a leader epoch, Kafka's leaders take no change from a controller that they have not asked
 // for. Without a new epoch, the leader would keep the old ISR and the old version of the znode.
+// Commits would wait for a dead follower, and each request to remove it would be refused as
+// outdated.
 void Plan::write_next_epoch(const PartitionRef& which, PartitionState next) {
     next.leader_epoch = current(which).leader_epoch + 1;
     write_state(which, std::move(next));

@@ -115,7 +115,8 @@ void ActiveController::take_cluster(StoredCluster cluster,
     }
     // A broker that has registered after the state was written has restarted without a controller
     // noticing. It may have lost unsynced records, so it must leave the ISR; as leader it would
-    // make the others truncate them.
+    // make the others truncate them. Its epoch and the time of that write are both zxids, so they
+    // can be compared. The property `leader-candidate-complete` checks it.
     settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
         return image()->find_broker(id)->epoch.value() > cluster.written_at.at(which).value();
     });
@@ -165,7 +166,9 @@ void ActiveController::take_brokers(const LiveBrokers& live) {
                [&](const metadata::PartitionRef&, NodeId id) { return restarted.contains(id); });
 }
 
-// Returns the brokers that were live before with another epoch.
+// Returns the brokers that were live before with another epoch. Such a broker has restarted between
+// two reads of the list. It never seemed to be gone, but may have lost unsynced records, so it must
+// leave its ISRs.
 std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
     std::erase_if(shutting_down_, [&](const auto& one) {
         return !live.contains(one.first) || live.at(one.first).epoch != one.second;
@@ -278,8 +281,9 @@ bool ActiveController::complete_deletions() {
     return true;
 }
 
-// The znodes of a topic stay until every replica has deleted its log, also one that is down.
-// Otherwise nobody would ever send it that request, and the name could be used again meanwhile.
+// The znodes of a topic stay until every replica has confirmed the deletion of its log, also one
+// that is down. Suppose that they were removed while B is down. No later controller would know of
+// the topic, so B would keep the old log for ever, under a name that a new topic can take.
 bool ActiveController::is_deleted_everywhere(const metadata::Topic& topic) const {
     return std::ranges::all_of(topic.partitions, [&](const metadata::PartitionState& partition) {
         return std::ranges::all_of(partition.replicas, [&](NodeId replica) {
