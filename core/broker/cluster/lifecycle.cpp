@@ -163,6 +163,10 @@ struct Lifecycle::Stepper {
                 fx.ask = Register{};
             } else {
                 const bool is_leaving = state.stage == LifeStage::leaving;
+                CHECK(state.are_logs_ready || state.stage != LifeStage::running,
+                      "a broker runs only with open logs");
+                // The controller elects no fenced broker, and keeps this one fenced while it asks
+                // for that. Otherwise it could get a partition whose log it is still recovering.
                 fx.ask = Heartbeat{state.epoch, !state.are_logs_ready, is_leaving};
             }
         }

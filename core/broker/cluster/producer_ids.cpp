@@ -1,5 +1,7 @@
 #include "core/broker/cluster/producer_ids.hpp"
 
+#include "core/base/check.hpp"
+
 #include <utility>
 
 namespace glasslog::broker {
@@ -49,7 +51,12 @@ void ProducerIds::refuse_all() {
         done(Unexpected{protocol::WireError::coordinator_load_in_progress});
 }
 
+// A block is kept in memory only, and its rest is dropped at a restart. If the broker resumed from
+// a stored position, it could hand out an id again whose use was not stored yet, and leaders would
+// drop the records of one producer as duplicates of another's. The controller never repeats a
+// block.
 void ProducerIds::take(const protocol::AllocateProducerIdsResponse& block) {
+    CHECK(left_count_ == 0, "one block is requested at a time, when the last is used up");
     next_ = block.producer_id_start;
     left_count_ = block.producer_id_len;
     serve();

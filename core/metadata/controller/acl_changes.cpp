@@ -31,7 +31,9 @@ DeleteAclsResponse::Acl deleted_acl(const protocol::AccessControlEntryRecord& re
             .permission_type = record.permission_type};
 }
 
-// An older node would compare a range of addresses as text, and so ignore an ACL that denies.
+// A range of addresses needs a metadata.version that only nodes which understand it support. An
+// older broker would compare 10.0.0.0/8 with a client's address as text, find no match, and admit a
+// client that the ACL denies.
 protocol::CreateAclsResponse::Result checked_acl(const protocol::Acl& acl, const Image& image) {
     if (auto complaint = protocol::acl_complaint(acl))
         return {WireError::invalid_request, std::move(complaint)};
@@ -96,6 +98,8 @@ Response Controller::decide(const protocol::DeleteAclsRequest& request,
             records.emplace_back(protocol::RemoveAccessControlEntryRecord{id});
     });
     if (match_count <= options_.records_per_request_max) return response;
+    // The response must list every ACL that is deleted. Deleting only some would leave a mixture
+    // that nobody has asked for, such as an ACL that allows without the one that denies.
     records.clear();
     return request.error_response(
         WireError::invalid_request,

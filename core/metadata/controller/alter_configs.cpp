@@ -32,7 +32,8 @@ using Change = protocol::IncrementalAlterConfigsRequest::Config;
 // with the ISR {A, B}, these two would commit records that an eligible C never gets. But while a
 // partition has no leader, it commits nothing, and its eligible replicas still have all committed
 // records: without them and its last known leader it could never elect a leader again. An empty
-// name means all topics.
+// name means all topics. The records are in the batch of the new value, so no leader sees it before
+// the ELR is cleared. The property `leader-candidate-complete` checks it.
 void clear_elr(const Image& image, const std::string& topic_name, std::vector<Record>& records) {
     std::vector<Record> changes;
     bool keeps_any = false;
@@ -191,7 +192,7 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
     const bool removes = change.config_operation == ConfigOperation::remove;
     // The controller and all leaders must use one value. A leader with a lower one would commit
     // records while the controller keeps replicas eligible that lack them. After a removal, each
-    // node would fall back on its own file.
+    // node would fall back on its own file. The property `leader-candidate-complete` checks it.
     if (change.name == settings::min_insync_replicas.key && is_for_all == removes) {
         return refuse(
             "min.insync.replicas can only be set for the whole cluster, and cannot be removed");
@@ -367,7 +368,9 @@ Answered alter_resources(const ConfigLayers& layers,
     Answered response;
     for (const Resource& resource : resources) {
         const int count = times[{resource.resource_type, resource.resource_name}];
-        // A repeated resource gets no Alteration, which would copy all its values a million times.
+        // A repeated resource is refused: each entry would be checked against the old values, and
+        // their combination by nobody. It gets no Alteration, which would copy all its values a
+        // million times.
         std::optional<Alteration> alteration;
         if (count == 1) alteration.emplace(layers, resource, unlisted);
         const std::optional<Refusal> refusal =

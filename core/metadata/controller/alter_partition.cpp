@@ -42,10 +42,13 @@ std::vector<NodeId> ids_of(const std::vector<AlterPartitionRequest::BrokerState>
 }
 
 // The leader names the process of each replica that it has seen in sync (KIP-903). Suppose that A
-// asks to add B, and the request is delayed. Meanwhile B loses its disk and registers again.
-// Without the epoch, an empty B would join the ISR, and could be elected. A broker that is fenced
-// or stopping is refused, too (KIP-841): the leader would undo its removal, and commits would wait
-// for it. A request before version 3 has the epoch -1, and lacks the first protection, as in Kafka.
+// asks to add B, and the request is delayed. Meanwhile B loses its disk and registers again. B is
+// not in the ISR, so the partition epoch stays the same. Without the broker epoch, an empty B would
+// join, and could be elected. Every restart gets a new epoch, so an equal one means that the
+// process which A has seen is still the registered one. A broker that is fenced or stopping is
+// refused, too (KIP-841): the leader would undo its removal, and commits would wait for it. A
+// request before version 3 has the epoch -1, and lacks the first protection, as in Kafka. The
+// invariant `replica-sets` checks both.
 bool is_eligible(const Image& image, const AlterPartitionRequest::BrokerState& state) {
     const Broker* broker = image.find_broker(state.broker_id);
     if (broker == nullptr || !is_active(image, state.broker_id)) return false;
@@ -58,11 +61,12 @@ WireError view_refusal(const PartitionState& partition,
                        const AlterPartitionRequest::Partition& wanted,
                        PartitionEpochRule rule) {
     // The leader has newer metadata than this node, so this node is no longer the active
-    // controller.
+    // controller. NOT_CONTROLLER makes the leader ask the new one, and keep its proposal open.
     if (wanted.leader_epoch > partition.leader_epoch) return WireError::not_controller;
     if (wanted.partition_epoch > partition.partition_epoch) return WireError::not_controller;
     // Only the current leader knows who is in sync. If a deposed A could set the ISR to {A}, it
     // would be elected again without the records that its successor has committed.
+    // alter_partition() asserts this check and the next.
     if (wanted.leader_epoch < partition.leader_epoch) return WireError::fenced_leader_epoch;
     if (request.broker_id != partition.leader) return WireError::invalid_request;
     // The change is a compare-and-set on the partition epoch (KIP-497). Suppose that A adds C,
@@ -82,7 +86,8 @@ WireError isr_refusal(const Image& image,
     const auto states = wanted_isr(wanted);
     const std::vector<NodeId> isr = ids_of(states);
     // A repeated id, or a broker without a replica, would count towards min.insync.replicas without
-    // being a copy. The ELR would then be cleared too early.
+    // being a copy. With a minimum of 2, the ISR {A, A} would clear the ELR, although only A has
+    // the records. check_result asserts it.
     if (has_repeats(isr) || !contains_all(partition.replicas, isr)) {
         return WireError::invalid_request;
     }
@@ -104,8 +109,9 @@ WireError isr_refusal(const Image& image,
     for (const auto& state : states) {
         if (!is_eligible(image, state)) return WireError::ineligible_replica;
         const bool joins = !contains(partition.isr, state.broker_id);
-        // The leader may not know yet that the replica's disk has failed. It would bring a replica
-        // without a log back into the ISR.
+        // Suppose that A asks to add B, and B's disk fails before the request arrives. B keeps its
+        // broker epoch and stays active, so is_eligible accepts it. It would count towards
+        // min.insync.replicas without having a log, and commits would wait for it.
         if (joins && is_replica_offline(image, partition, state.broker_id))
             return WireError::ineligible_replica;
     }
@@ -194,7 +200,8 @@ Response Controller::decide(const AlterPartitionRequest& request,
         const Topic* topic = image_.find_topic(asked.topic_id);
         for (const auto& wanted : asked.partitions) {
             // The image does not have the first change yet, so a second change of the same
-            // partition would pass the check of the partition epoch, and overwrite it.
+            // partition would pass the check of the partition epoch, and overwrite it. The
+            // invariant `one-change` checks it.
             const bool is_first = decided.insert({asked.topic_id, wanted.partition_index}).second;
             if (topic != nullptr && is_first) {
                 answer.partitions.push_back(alter_partition(request, *topic, wanted, records));
@@ -224,7 +231,10 @@ WireError Controller::assign_directory(const AssignReplicasToDirsRequest& reques
     const Broker& broker = *image_.find_broker(id);
     const bool was_lost = is_replica_offline(image_, *before, id);
     if (was_lost) {
-        // The replica in the new directory starts empty, so it is neither in sync nor eligible.
+        // The replica in the new directory starts empty. Suppose that B was eligible when its disk
+        // failed, and gets a new one. If it stayed in the ISR or ELR, it could be elected now that
+        // its directory is online, and the others would truncate to its empty log. check_result
+        // asserts that it leaves.
         scope.presence.unclean = id;
         target.isr = without(before->isr, {id});
     } else if (!is_directory_online(broker, directory)) {
@@ -263,8 +273,8 @@ Response Controller::decide(const AssignReplicasToDirsRequest& request,
                 const PartitionRef which{topic.topic_id, partition.partition_index};
                 auto& one = answered.partitions.emplace_back();
                 one.partition_index = partition.partition_index;
-                // A partition that is listed twice is refused: both changes would be based on one
-                // state.
+                // A partition that is listed twice is refused. Both changes would be based on one
+                // state, so the second could restore an ISR that the first has reduced.
                 one.error_code = decided.insert(which).second
                                      ? assign_directory(request, which, directory.id, records)
                                      : WireError::invalid_request;

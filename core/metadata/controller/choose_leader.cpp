@@ -10,6 +10,7 @@ namespace {
 // Returns why the node is a valid leader; `nobody` if it is not. Only ISR and ELR are known to have
 // all committed records. Suppose that A and B have committed offsets 0 to 9, and C is out of sync
 // at 6. If C were elected, A and B would truncate to its log, and 6 to 9 would be lost.
+// choose_leader() asserts it.
 ElectedFrom validity(const Ballot& ballot, NodeId node) {
     if (node == no_node || !contains(ballot.acceptable, node)) return ElectedFrom::nobody;
     if (contains(ballot.isr, node)) return ElectedFrom::isr;
@@ -32,7 +33,7 @@ Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
 // This is the last resort when every candidate has restarted uncleanly: the last leader had the
 // longest log. While an eligible replica exists, even one that is down, the partition waits for it,
 // because it has all committed records and the last leader may have lost some. This election counts
-// as unclean.
+// as unclean. choose_leader() asserts that it waits.
 Election last_known_leader(const Ballot& ballot) {
     if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
     // This controller stores only the last leader here. A longer list would not say who that was.
@@ -42,7 +43,8 @@ Election last_known_leader(const Ballot& ballot) {
     return {node, ElectedFrom::last_known};
 }
 
-// Gives up committed records for availability, which only an operator may choose.
+// Gives up committed records for availability, which only an operator may choose, and only if no
+// valid leader is alive. choose_leader() asserts both.
 Election any_replica(const Ballot& ballot) {
     for (const NodeId node : ballot.replicas) {
         if (contains(ballot.acceptable, node)) return {node, ElectedFrom::any_replica};
@@ -73,6 +75,12 @@ Election choose_leader(const Ballot& ballot, ElectionKind kind) {
     CHECK(leader == no_node || election.is_unclean() || contains(ballot.isr, leader) ||
               (ballot.isr.empty() && contains(ballot.eligible, leader)),
           "a clean election chooses a replica that has all committed records");
+    CHECK(!election.is_unclean() || first_valid(ballot, ballot.replicas).leader == no_node,
+          "a clean election comes first");
+    CHECK(election.from != ElectedFrom::last_known || ballot.eligible.empty(),
+          "the partition waits for an eligible replica");
+    CHECK(election.from != ElectedFrom::any_replica || kind == ElectionKind::unclean,
+          "only an operator gives up committed records");
     return election;
 }
 

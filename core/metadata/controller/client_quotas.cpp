@@ -129,6 +129,8 @@ Response Controller::decide(const protocol::AlterClientQuotasRequest& request,
     for (const QuotaEntry& entry : request.entries) {
         auto& result = response.entries.emplace_back();
         result.entity = entry.entity;
+        // Each entry is compared with the image. If one changed a quota and a second set it back,
+        // the second would write no record, and report success for a value that is not stored.
         result.error_message =
             times[entity_of(entry)] > 1 ? "duplicate entity" : entry_complaint(entry);
         if (result.error_message) {

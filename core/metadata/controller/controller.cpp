@@ -82,9 +82,11 @@ Response Controller::decide(const protocol::AllocateProducerIdsRequest& request,
     } else if (first.value() > INT64_MAX - producer_id_block_size) {
         response.error_code = WireError::unknown_server_error;
     } else {
-        // The reply waits for this record. Otherwise the next controller would hand out the block
-        // again, and leaders would drop the records of one producer as duplicates of another's. Any
-        // rule but `logged` is that planted mistake.
+        // The reply waits until this record is committed, and every later controller starts from
+        // the committed log. Otherwise this one could fail after its reply, and the next would hand
+        // out the block again. Two producers would share an id, and leaders would drop the records
+        // of one as duplicates of the other's. Any rule but `logged` is that planted mistake. The
+        // invariant `producer-ids` checks it.
         if (options_.rules.producer_ids == ProducerIdRule::logged) {
             records.emplace_back(protocol::ProducerIdsRecord{request.broker_id,
                                                              request.broker_epoch,
@@ -102,7 +104,7 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
     Response response =
         std::visit([&](const auto& one) { return decide(one, at, decision.records); }, request);
     // A user's request must fit one batch, which is atomic. If it were split, a crash could leave a
-    // topic with only some of its partitions.
+    // topic with only some of its partitions. ControllerShard::handle() also limits its bytes.
     if (is_user_operation(request) && decision.records.size() > options_.records_per_request_max) {
         decision.records.clear();
         response = refuse_all(request,
@@ -120,7 +122,8 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
 Decision Controller::on_timer(const Moment& at) {
     Decision decision;
     extend_sessions(at.now);
-    // Each call makes one decision, because two would be based on the same image.
+    // Each call makes one decision, because two would be based on the same image. The records of
+    // the second could undo those of the first. The invariant `one-change` checks it.
     if (fence_expired(at.now, decision.records)) {
         // Other expired sessions follow in the next call, after these records are replayed.
     } else if (soft_.balance_at <= at.now) {

@@ -37,7 +37,8 @@
 //    recognise a former one.
 //
 // Two further rules keep identities apart: a topic that is created again has a new id, and a block
-// of producer ids is in the log before it is handed out. invariants.hpp checks the outcome.
+// of producer ids is in the log before it is handed out. check_result asserts the rules for each
+// change of a partition; the simulator checks the named invariants of invariants.hpp.
 //
 // Each family of requests has its own file. They share pure functions (partition_change.hpp,
 // choose_leader.hpp, elr.hpp, placement.hpp). Sources: KIP-500, KIP-631, KIP-841, KIP-903, KIP-966;

@@ -34,7 +34,8 @@ std::int64_t token_time(WallTime now, std::int64_t wanted_ms, std::int64_t limit
     return now.milliseconds() + std::min(period_ms, INT64_MAX / 2);
 }
 
-// The token with the HMAC of the request, if its sender may change it.
+// The token with the HMAC of the request, if its sender may change it. The HMAC is also the
+// password, so it is not enough: a thief could keep renewing a token that should expire.
 Expected<DelegationTokenRecord, WireError> own_token(const TokenOptions& options,
                                                      const TokenIndex& index,
                                                      const Image& image,
@@ -123,6 +124,8 @@ Response Controller::decide(const TokenRequest<protocol::RenewDelegationTokenReq
     using Renewed = protocol::RenewDelegationTokenResponse;
     auto token = own_token(options_.tokens, tokens_, image_, request);
     if (!token) return Renewed{token.error()};
+    // An expired token stays in the image until make_room_for_token() removes it. Renewing it would
+    // revive a password that its owner takes for dead.
     if (token->expiration_timestamp < request.now.milliseconds())
         return Renewed{WireError::delegation_token_expired};
     token->expiration_timestamp =

@@ -34,7 +34,9 @@ bool for_each_partition(const Topic& topic, Visit visit) {
 
 }  // namespace
 
-// The settings of a single broker are left out: the controller and all leaders must use one value.
+// The settings of a single broker are left out. If this node had its own minimum of 3 and the
+// leaders one of 2, they would commit with the ISR {A, B} while C stays eligible without these
+// records. The property `leader-candidate-complete` checks it.
 std::int64_t Controller::min_isr(const Topic& topic) const {
     return topic_value(cluster_layers(), topic.name, settings::min_insync_replicas);
 }
@@ -91,7 +93,8 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     const bool is_done =
         is_preferred ? before->leader == before->replicas.front() : before->leader != no_node;
     // An unclean election is only for a partition without a leader. A present leader has all
-    // committed records, and another replica might not.
+    // committed records, and another replica might not. choose_leader() asserts that a valid leader
+    // is preferred.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
     auto change = change_partition({topic.id, index}, *before, {}, scope_of(topic, kind));
     if (!change) {
@@ -171,7 +174,7 @@ Response Controller::decide(const ElectLeadersRequest& request,
             // partitions.
             Outcome outcome{WireError::unknown_topic_or_partition, "unknown topic"};
             // The image does not have the first election yet, so a second one would be based on an
-            // outdated state.
+            // outdated state. The invariant `one-change` checks it.
             if (elected.contains({asked.topic, index})) {
                 outcome = {WireError::election_not_needed, "the partition is listed twice"};
             } else if (topic != nullptr) {

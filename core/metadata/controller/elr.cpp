@@ -5,8 +5,11 @@
 namespace glasslog::metadata {
 
 std::vector<NodeId> next_elr(const ElrStep& step) {
-    // An ISR of this size commits records that the eligible replicas do not get. If one of them
-    // stayed eligible and were elected later, these records would be lost.
+    // An ISR of this size commits records that the eligible replicas do not get. Suppose that the
+    // minimum is 2, B is eligible, and C joins A in the ISR. A and C commit offset 10 and fail. If
+    // B were still eligible, it would be elected without that record. The leader commits only with
+    // an ISR that the controller has confirmed, so the ELR is cleared before the first such commit.
+    // check_result asserts it.
     if (static_cast<std::int64_t>(step.isr_after.size()) >= step.min_isr) return {};
     // A smaller ISR commits nothing, so each replica that leaves it now, or was eligible before,
     // keeps all committed records. The exception is one that has restarted uncleanly, and may have

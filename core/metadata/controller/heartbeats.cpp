@@ -41,16 +41,19 @@ Controller::BrokerStep Controller::next_step(const BrokerHeartbeatRequest& reque
     const Broker& broker = *image_.find_broker(id);
     if (broker.is_fenced) {
         if (request.want_shut_down) return BrokerStep::shut_down_now;
-        // A broker that is unfenced before it has applied its own registration would act on the
-        // metadata of its former process, and serve partitions that it no longer leads. Its
-        // replicas in offline directories must also leave their ISRs first, or this decision could
-        // elect them.
+        // Suppose that B led a partition, restarted, and has read the metadata log only up to that
+        // time. If it were unfenced, clients would be sent to it while it still takes itself for
+        // the leader. Its registration follows the records that took away its partitions, so it has
+        // applied these when it has caught up. Its replicas in offline directories must also leave
+        // their ISRs first, or this decision could elect them. The step `unfence` asserts both.
         const bool may = is_caught_up && !has_news_of_offline(broker, request);
         return may && !request.want_fence ? BrokerStep::unfence : BrokerStep::stay;
     }
     if (broker.is_in_controlled_shutdown) {
         // The broker may stop when all active brokers know the new leaders. Until then they send
-        // clients and fetches to it, and these would find it gone.
+        // clients and fetches to it, and these would find it gone. Each heartbeat reports how far
+        // its broker has applied the log, so it is enough that the lowest of these offsets has
+        // reached the records of the shutdown. The step `shut_down_now` asserts it.
         if (by_broker_.leads_anything(id)) return BrokerStep::stay;
         const bool is_known = soft_.sessions.at(id).shutdown_offset <= lowest_active_offset();
         return is_known ? BrokerStep::shut_down_now : BrokerStep::stay;
@@ -76,7 +79,7 @@ Offset Controller::lowest_active_offset() const {
 
 // Removes the replicas in directories that went offline from their ISRs, and records which
 // directories are online and cordoned. Steps other than `stay` change the partitions themselves,
-// and two changes would be based on the same state.
+// and two changes would be based on the same state. The invariant `one-change` checks it.
 void Controller::take_directories(const BrokerHeartbeatRequest& request,
                                   BrokerStep step,
                                   Records& records) const {
@@ -177,6 +180,7 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
             break;
         case BrokerStep::unfence:
             CHECK(response.is_caught_up, "a broker is unfenced after it has read its registration");
+            CHECK(!has_news_of_offline(broker, request), "its failed directories are in the image");
             unfence(broker, records);
             response.is_fenced = false;
             break;
@@ -186,6 +190,9 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
                 at.next_offset + static_cast<std::int64_t>(records.size()) - 1;
             break;
         case BrokerStep::shut_down_now:
+            CHECK(broker.is_fenced || !is_leaving ||
+                      session.shutdown_offset <= lowest_active_offset(),
+                  "all active brokers know the new leaders");
             fence(broker, records);  // also if it is fenced already, like Kafka
             response.is_fenced = true;
             response.should_shut_down = true;

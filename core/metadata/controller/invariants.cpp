@@ -67,6 +67,12 @@ Finding partition_finding(const PartitionState& before,
     if (lost_replica && after.leader_epoch == before.leader_epoch) {
         return "leader-epochs: a replica was removed without a new leader epoch";
     }
+    // A cancellation removes the added replicas, and an unclean election replaces the ISR.
+    if (lost_replica && after.leader_recovery_state == leader_recovered &&
+        !contains_all(after.isr,
+                      without(before.adding_replicas, without(before.replicas, after.replicas)))) {
+        return "replica-sets: a replica was removed before the added ones were in sync";
+    }
     for (const NodeId node : after.isr) {
         const bool has_joined = !contains(before.isr, node) && after.leader != no_node;
         if (has_joined && !is_active(image, node)) {
@@ -175,6 +181,19 @@ Finding producer_id_finding(const Image& before,
     return "producer-ids: a block of producer ids was allocated without a record";
 }
 
+Finding repetition_finding(const Decision& decision) {
+    std::set<PartitionRef> changed;
+    for (const Record& record : decision.records) {
+        const auto* change = std::get_if<protocol::PartitionChangeRecord>(&record);
+        if (change == nullptr) continue;
+        const bool sets_leader = change->leader != protocol::PartitionChangeRecord{}.leader;
+        if (!change->isr && !change->replicas && !sets_leader) continue;
+        if (!changed.insert({change->topic_id, change->partition_id}).second)
+            return "one-change: a decision changes a partition twice";
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 Finding check_invariants(const Image& image) {
@@ -243,12 +262,14 @@ Finding check_decision(const Image& before, const Request& request, const Decisi
         if (block == nullptr) continue;
         if (auto finding = producer_id_finding(before, *block, decision)) return finding;
     }
-    return std::nullopt;
+    // assign_directory() bases its second record on the first.
+    if (std::holds_alternative<protocol::AssignReplicasToDirsRequest>(request)) return std::nullopt;
+    return repetition_finding(decision);
 }
 
 Finding check(const ControllerStep& step) {
     if (step.request != nullptr) return check_decision(step.before, *step.request, *step.decision);
-    if (step.decision != nullptr) return std::nullopt;
+    if (step.decision != nullptr) return repetition_finding(*step.decision);
     if (auto finding = check_step(step.before, step.after)) return finding;
     return check_invariants(step.after);
 }

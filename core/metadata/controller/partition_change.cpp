@@ -6,6 +6,7 @@
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace glasslog::metadata {
 
@@ -66,7 +67,7 @@ public:
         // A removed replica deletes its log, so the leader must not count it for the high watermark
         // any longer. Naming the leader raises the leader epoch: the leader starts afresh with the
         // new replicas, and rejects fetches from before the removal. Any rule but `removal_bumps`
-        // is a planted mistake.
+        // is a planted mistake. The invariant `leader-epochs` checks it.
         const bool loses_replica = !contains_all(after_.replicas, before_.replicas);
         const bool bumps = scope_.rules.reassignment_epoch == ReassignmentEpochRule::removal_bumps;
         if (loses_replica && bumps) record.leader = after_.leader;
@@ -78,7 +79,7 @@ private:
     // in sync, the only copies would be deleted. So the added replicas must be in the ISR, and it
     // must not be empty without the removed ones. If fewer replicas remain than there were, all of
     // them must be in sync (KAFKA-19975): going from [1, 2, 3] to [1, 2] with the ISR {1, 3} would
-    // leave one copy.
+    // leave one copy. The invariant `replica-sets` checks the added replicas.
     void complete_reassignment() {
         if (!is_reassigning(after_)) return;
         const auto replicas = without(after_.replicas, after_.removing_replicas);
@@ -97,8 +98,10 @@ private:
         }
     }
 
-    // A partition with fewer replicas than min.insync.replicas commits when all are in sync. The
-    // ELR must use the same number as the leader, or it would keep replicas that miss commits.
+    // A partition with fewer replicas than min.insync.replicas commits when all are in sync. So the
+    // controller caps the minimum as the leader does (effective_min_isr), and both agree on which
+    // ISR can commit. If the controller's number were higher, it would keep replicas eligible while
+    // the leader commits without them. The property `leader-candidate-complete` checks it.
     std::int64_t min_isr() const {
         return std::min(scope_.min_isr, static_cast<std::int64_t>(after_.replicas.size()));
     }
@@ -110,8 +113,9 @@ private:
             return;
         }
         std::vector<NodeId> unclean;
-        // A broker that has restarted uncleanly may lack records that it had when it left the ISR.
-        // Any other rule is the planted mistake of trusting it.
+        // Suppose that B leaves the ISR with offsets 0 to 9, loses power, and returns with 0 to 6.
+        // If it were elected as eligible, 7 to 9 would be lost. Any other rule is the planted
+        // mistake of trusting it. check_result asserts it.
         if (scope_.rules.unclean_restart == UncleanRestartRule::loses_eligibility) {
             unclean.push_back(scope_.presence.unclean);
         }
@@ -121,13 +125,14 @@ private:
                         .unclean = unclean,
                         .min_isr = min_isr()});
         // A removed replica deletes its log. If it stayed eligible and were added again, it could
-        // be elected with an empty one.
+        // be elected with an empty one. check_result asserts it.
         std::erase_if(elr, [&](NodeId node) { return !contains(after_.replicas, node); });
     }
 
     // True if the replica can serve: a leader that is fenced, stopping or without its disk would
     // leave the partition unavailable. The image does not have this decision yet, so `presence`
-    // says which broker it removes or brings back.
+    // says which broker it removes or brings back. choose_leader() asserts that the winner is one
+    // of these.
     bool is_acceptable(std::size_t at) const {
         const NodeId node = after_.replicas[at];
         const Presence& presence = scope_.presence;
@@ -167,7 +172,8 @@ private:
                                                         .min_isr = min_isr()});
         } else if (election.is_unclean()) {
             after_.isr = {election.leader};
-            // The new leader's log replaces the others, so none of them is known to match it.
+            // The new leader's log replaces the others. If one of them stayed in the ISR or ELR, it
+            // could be elected later without what the new leader has committed.
             after_.eligible_leader_replicas.clear();
             after_.leader_recovery_state = leader_recovering;
         }
@@ -177,7 +183,7 @@ private:
     // Without eligible leader replicas, the last member stays in the ISR while the partition has no
     // leader. It alone has all that was committed, and with an empty ISR nobody would know whom to
     // wait for. This trusts its disk, though: if it loses unsynced records in a power loss, it is
-    // elected without them. The ELR closes that gap.
+    // elected without them. The ELR closes that gap. check_result asserts that the member stays.
     void keep_last_member() {
         if (!after_.isr.empty()) return;
         // This planted mistake keeps the last member although there is an ELR.
@@ -201,6 +207,7 @@ private:
                                                  .is_isr_empty = after_.isr.empty(),
                                                  .isr_before = before_.isr});
         // A removed replica is deleted. It must not lead if it is added again, with an empty log.
+        // check_result asserts it.
         std::erase_if(after_.last_known_elr,
                       [&](NodeId node) { return !contains(after_.replicas, node); });
     }
@@ -223,6 +230,14 @@ private:
         CHECK(scope_.rules.unclean_restart != UncleanRestartRule::loses_eligibility ||
                   !contains(elr, scope_.presence.unclean),
               "a replica that may have lost records is not eligible");
+        CHECK(contains_all(before_.eligible_leader_replicas, without(elr, before_.isr)),
+              "only a member of the ISR becomes eligible");
+        if (scope_.has_elr && scope_.rules.last_member == LastMemberRule::becomes_eligible) {
+            CHECK(elr.empty() || std::ssize(isr) < min_isr(),
+                  "nothing is committed while a replica is eligible");
+            CHECK(!contains(isr, scope_.presence.unclean),
+                  "a replica that may have lost records is not in sync");
+        }
         CHECK(contains_all(replicas, after_.adding_replicas));
         CHECK(contains_all(replicas, after_.removing_replicas));
         CHECK(without(after_.adding_replicas, after_.removing_replicas) == after_.adding_replicas,

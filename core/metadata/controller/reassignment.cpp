@@ -51,9 +51,10 @@ PartitionTarget towards(const PartitionState& before, const std::vector<NodeId>&
 }
 
 // Returns true if a clean election is possible only with the adding replicas. A cancellation would
-// then delete the only replicas that are known to have all committed records. While the ISR is
-// empty, both an eligible replica and the last leader must remain: an eligible one may return
-// without its unsynced records, and only the last leader can be elected then.
+// then delete the only replicas that are known to have all committed records: if a move from [1] to
+// [2, 3] has the ISR {2}, only the outdated 1 would remain. While the ISR is empty, both an
+// eligible replica and the last leader must remain: an eligible one may return without its unsynced
+// records, and only the last leader can be elected then.
 bool needs_adding_replicas(const PartitionState& partition) {
     const auto loses_all = [&](const std::vector<NodeId>& nodes) {
         return !nodes.empty() && without(nodes, partition.adding_replicas).empty();
@@ -83,6 +84,8 @@ Controller::Outcome Controller::cancel_reassignment(const Topic& topic,
                 "cannot cancel the reassignment: no original replica is in sync or eligible as "
                 "leader, and unclean.leader.election.enable is false"};
     }
+    CHECK(is_unclean || before.isr.empty() || !target.isr->empty(),
+          "a cancellation keeps a replica that is in sync");
     auto change = change_partition(
         {topic.id, index},
         before,
@@ -135,8 +138,9 @@ Response Controller::decide(const AlterPartitionReassignmentsRequest& request,
         answer.name = topic.name;
         std::set<PartitionIndex>& decided_here = decided[topic.name];
         for (const Wanted& wanted : topic.partitions) {
-            // Both changes would be based on the same state, and their records would contradict
-            // each other.
+            // Both changes would be based on the same state. A record has only the fields that
+            // differ from it, so the second could set the replicas, and leave the first one's list
+            // of added replicas. The invariant `one-change` checks it.
             const bool is_first = decided_here.insert(wanted.partition_index).second;
             auto [error, message] =
                 is_first ? reassign(request, topic.name, wanted, records)

@@ -76,6 +76,8 @@ Response Controller::decide(const AlterUserScramCredentialsRequest& request,
         return request.error_response(WireError::unsupported_version,
                                       "SCRAM requires metadata.version 3.5-IV2 or later");
     }
+    // The response has one result for each user. With two changes, it could not say that the old
+    // password was deleted but the new one refused, so neither is made.
     std::map<std::string_view, CredentialChange> changes;
     const auto add = [&](const auto& wanted) {
         const auto earlier = changes.find(wanted.name);

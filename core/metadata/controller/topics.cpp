@@ -99,6 +99,7 @@ std::optional<Refusal> replicas_refusal(const Image& image, const std::vector<No
 // A topic normally gets a random id (KIP-516). Suppose that it is deleted and created again while
 // broker B is down. With the same id, B would serve its old log as that of the new topic, and a
 // late request of the old leader would change the new ISR. This function is that planted mistake.
+// add_records() asserts that no existing topic has the id.
 Uuid id_of_name(std::string_view name) {
     const std::uint64_t hash = StableHash().add(name).value();
     return Uuid::version_4(hash, ~hash);
@@ -297,7 +298,8 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
         const std::string& name = topics[at].name;
         if (twice.contains(name)) {
             // The image would not have the first entry yet, so both would be created, as two topics
-            // with one name. All entries with this name share one error.
+            // with one name. All entries with this name share one error. The invariant `topic-ids`
+            // checks it.
             if (repeated.erase(name) == 0) continue;
             refuse(name, WireError::invalid_request, "duplicate topic");
         } else if (name == metadata_topic) {
@@ -374,7 +376,8 @@ std::optional<Deleted> malformed_target(const DeletionTarget& target) {
     return std::nullopt;
 }
 
-// Returns an error if tiered topics would lose their records in the store with this topic.
+// Returns an error for the topic that lists the remote segments, while any topic is tiered. Brokers
+// have deleted their local copies of these segments, and would not find them in the store again.
 std::optional<Deleted> needed_target(const Image& image, const DeletionTarget& target) {
     if (target.name != remote_log_metadata_topic) return std::nullopt;
     bool is_needed = false;
@@ -515,7 +518,7 @@ std::optional<Refusal> growth_refusal(const Topic* topic, std::int32_t count) {
         return Refusal{WireError::invalid_partitions, "brokers would not find the remote segments"};
     const std::size_t present = topic->partitions.size();
     // The count is the new total, so a repeated request adds nothing. A lower one would drop
-    // records.
+    // records. The invariant `topic-ids` checks that no partition is lost.
     if (count > static_cast<std::int64_t>(present)) return std::nullopt;
     return Refusal{
         WireError::invalid_partitions,

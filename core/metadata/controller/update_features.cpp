@@ -35,8 +35,9 @@ bool is_type(FeatureUpgradeType type) {
            type == FeatureUpgradeType::unsafe_downgrade;
 }
 
-// Names a node that does not support the level; nullopt if all do. Every node reads the log, and
-// one that is too old could not decode the records of the new level.
+// Names a node that does not support the level; nullopt if all do. Every node reads the log. If the
+// level were raised while an old broker is registered, even a fenced one, it could not decode the
+// new records, and would stop. A node that registers later is checked by feature_refusal.
 std::optional<std::string> support_complaint(const Image& image, const Update& update) {
     const auto supported = supported_features();
     const auto own = std::find_if(supported.begin(), supported.end(), [&](const auto& one) {
@@ -108,7 +109,7 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
                            level);
     }
     // Disabling the feature clears the ELR, which is all that such a partition knows about who has
-    // its committed records.
+    // its committed records. Only an unclean election could then give it a leader.
     if (update.feature == elr_version && has_empty_isr(image_)) {
         return "some partitions have an empty ISR; without eligible leader replicas they cannot "
                "elect a leader";
@@ -116,8 +117,10 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
     return std::nullopt;
 }
 
-// Eligible leader replicas need the same min.insync.replicas on all brokers. It must be in the log,
-// because the configuration files of the controllers can differ.
+// Eligible leader replicas need the same min.insync.replicas on all nodes. If the controller's file
+// said 3 and a leader's 2, the leader would commit with the ISR {A, B} while C stays eligible
+// without these records. So one value goes into the log, where it overrides every file, and the
+// values of single brokers are removed. The property `leader-candidate-complete` checks it.
 void Controller::add_elr_records(Records& records) const {
     const auto& all = image_.configs_of({ConfigResourceType::broker, ""});
     if (!all.contains(min_isr_key)) {

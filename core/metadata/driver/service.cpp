@@ -256,7 +256,9 @@ private:
     }
 
     // The image lacks the records of an open transaction. A snapshot in its middle would replace
-    // them in the log, and the second half would later be applied without the first.
+    // them in the log, and the second half would later be applied without the first. A node that
+    // starts from it would have other metadata than the rest. The property `metadata-log-matching`
+    // checks it.
     void snapshot_if_due() {
         if (is_stopped_ || has_failed_ || fold_.is_in_transaction()) return;
         snapshots_.take_if_due(
@@ -281,9 +283,10 @@ private:
     }
 
     void lead(LeaderEpoch epoch, std::vector<Record> bootstrap) {
-        // The controller starts from the committed log. It must not keep its image from an earlier
-        // epoch that this node led, because the records that it appended then may have been
-        // truncated.
+        // The controller starts from the committed log, which is complete when Raft reports the
+        // leadership. It must not keep its image from an earlier epoch that this node led. Suppose
+        // that it added C to an ISR then, the next controller truncated that record, and the
+        // partition went on to commit without C. With the old image, this one could elect C.
         ControllerShard controller(
             shard_options_,
             {fold_.image(), fold_.is_in_transaction(), std::move(bootstrap)});

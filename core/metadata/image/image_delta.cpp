@@ -45,6 +45,8 @@ Topic* ImageDelta::edit(const Uuid& id) {
     return edited_.emplace(id, std::make_shared<Topic>(*found)).first->second.get();
 }
 
+// Returns null unless the broker is registered with this epoch, so that a record about a former
+// process cannot fence or remove its successor.
 std::shared_ptr<Broker> ImageDelta::edit(NodeId id, BrokerEpoch epoch) const {
     const Broker* before = image_.find_broker(id);
     if (before == nullptr || before->epoch != epoch) return nullptr;
@@ -194,6 +196,8 @@ void ImageDelta::apply_one(const protocol::PartitionChangeRecord& record) {
 void ImageDelta::apply_one(const protocol::RemoveTopicRecord& record) {
     const Topic* topic = edit(record.topic_id);
     if (topic == nullptr) return;
+    // Settings are stored by name. A new topic with this name would inherit them, and a short
+    // retention of the old topic would delete its records.
     edited_configs_[{ConfigResourceType::topic, topic->name}].clear();
     // Another topic with the same name can exist already.
     const Topic* named = image_.find_topic(topic->name);
@@ -243,7 +247,8 @@ void apply_change(PartitionState& partition, const protocol::PartitionChangeReco
     }
     // The epochs are not in the record: every node counts them alike. A new leader always gets a
     // new leader epoch. If two leaders shared one, followers could not tell their records apart,
-    // and would not truncate where the logs differ (KIP-101).
+    // and would not truncate where the logs differ (KIP-101). The invariants `partition-epochs` and
+    // `leader-epochs` check it.
     ++partition.partition_epoch;
     if (change.leader == leader_unchanged) return;
     partition.leader = change.leader;
