@@ -313,6 +313,20 @@ TEST_F(RecoveryTest, RejectsATimeIndexBeyondTheLogEnd) {
     EXPECT_TRUE(lab_.append({.base = 12, .count = 2, .time = 1'800'000'000'000, .epoch = 2}));
 }
 
+TEST_F(RecoveryTest, RejectsATimeIndexThatHasMissedALargerTimestamp) {
+    auto index = bytes(Offset(8), SegmentFile::time_index);
+    ASSERT_EQ(index.size(), time_index_entry_bytes);
+    index[7] = 0;   // the timestamp is one millisecond too small
+    index[11] = 3;  // the offset is that of the second batch
+    put(Offset(8), SegmentFile::time_index, index);
+    put(Offset(8), SegmentFile::offset_index, {});
+
+    lab_.must_open(clean);
+
+    expect_batches(6);
+    EXPECT_TRUE(lab_.close());
+}
+
 TEST_F(RecoveryTest, RemovesOldProducerSnapshotsOfCleanStops) {
     for (int i = 6; i < 12; ++i) {
         lab_.must_open(clean);
