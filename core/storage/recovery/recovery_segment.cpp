@@ -171,8 +171,13 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
         return fmt::format("truncated to {}", *plan_.cut_at);
 
     if (pass_ == Pass::tail) {
-        if (facts.max_timestamp > indexes_->largest().timestamp)
-            indexes_->set_largest({facts.max_timestamp, facts.last_offset});
+        const TimestampOffset largest = indexes_->largest();
+        const bool is_newer = facts.max_timestamp > largest.timestamp;
+        // An entry covers all batches before it, so either it or this batch is damaged. The next
+        // entry would have a lower offset than the last. `TimeIndex::maybe_append` asserts it.
+        if (is_newer && facts.last_offset < largest.offset)
+            return std::string("the time index lacks a larger timestamp");
+        if (is_newer) indexes_->set_largest({facts.max_timestamp, facts.last_offset});
     } else {
         indexes_->add(facts, batch.position);
     }
