@@ -336,6 +336,12 @@ protected:
         lab_.truncate(Offset(5));
     }
 
+    void delete_segments_below(Offset start) {
+        lab_.log().advance_log_start(start);
+        lab_.log().apply_retention(lab_.request.now, start, [](const auto&) {});
+        lab_.lab().run();
+    }
+
     std::optional<Offset> open_transaction_after_recovery_from(Offset recovery_point) {
         lab_.checkpoints.recovery_point = recovery_point;
         lab_.reopen(Shutdown::unclean);
@@ -384,9 +390,7 @@ TEST_F(ExpiredMarkerTest, IsNotNeededIfATransactionIndexIsDamaged) {
 // The scan begins in the first segment, which has a snapshot only after retention.
 TEST_F(ExpiredMarkerTest, IsNotNeededIfTheEpochCheckpointIsDamaged) {
     ASSERT_TRUE(compacts_marker());
-    lab_.log().advance_log_start(Offset(3));
-    lab_.log().apply_retention(lab_.request.now, Offset(5), [](const auto&) {});
-    lab_.lab().run();
+    delete_segments_below(Offset(3));
     lab_.crash(std::nullopt);
 
     lab_.put_file(std::string(log_folder) + "/leader-epoch-checkpoint", as_bytes("damaged"));
@@ -394,13 +398,41 @@ TEST_F(ExpiredMarkerTest, IsNotNeededIfTheEpochCheckpointIsDamaged) {
     EXPECT_EQ(open_transaction_after_recovery_from(Offset(5)), std::nullopt);
 }
 
+TEST_F(ExpiredMarkerTest, IsNotNeededIfTheNewestSnapshotIsDeleted) {
+    ASSERT_TRUE(compacts_marker());
+    lab_.crash(std::nullopt);
+    lab_.checkpoints.is_compacted = true;
+
+    ASSERT_TRUE(lab_.lab().image().remove(lab_.path(Offset(5), SegmentFile::snapshot)).has_value());
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(5)), std::nullopt);
+}
+
+TEST_F(ExpiredMarkerTest, IsNotNeededIfTheRecoveryPointIsLostAfterRetention) {
+    ASSERT_TRUE(compacts_marker());
+    delete_segments_below(Offset(3));
+    lab_.crash(std::nullopt);
+    lab_.checkpoints.is_compacted = true;
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(0)), std::nullopt);
+}
+
+TEST_F(ExpiredMarkerTest, AnOpenTransactionStaysOpenIfTheRecoveryPointIsLost) {
+    lab_.write({.words = {"e=1"}, .producer = 11});
+    lab_.roll();
+    segment({"f=1"});
+    delete_segments_below(Offset(6));
+    lab_.crash(std::nullopt);
+    lab_.checkpoints.is_compacted = true;
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(0)), Offset(5));
+}
+
 // A tiered log is never compacted, and its first snapshot is all that it has of earlier batches.
 TEST_F(ExpiredMarkerTest, ATieredLogTrustsItsFirstSnapshotAfterDamage) {
     lab_.write({.words = {"e=1"}, .producer = 11});
     lab_.roll();
-    lab_.log().advance_log_start(Offset(6));
-    lab_.log().apply_retention(lab_.request.now, Offset(6), [](const auto&) {});
-    lab_.lab().run();
+    delete_segments_below(Offset(6));
     lab_.crash(std::nullopt);
     lab_.config().is_tiered = true;
 
