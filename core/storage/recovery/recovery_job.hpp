@@ -79,12 +79,14 @@ private:
     Step load_aborted();
     Step next_snapshot();
     Step load_snapshot();
+    bool may_lack_markers() const;
     Step make_plan();
     void forget_everything();
     void write_history(const History& history);
     void begin_empty(Offset base);
     Step next_segment();
     Step finish_log();
+    Step finish_or_repeat();
     void write_epochs_if_changed();
     void remove_snapshots();
     void enqueue(std::vector<DiskOp> operations);
