@@ -93,7 +93,7 @@ Step RecoveryJob::run_phase(Completion& completion) {
         case Phase::finish:
             return finish_log();
         case Phase::done:
-            return Finished{};
+            return finish_or_repeat();
     }
     UNREACHABLE();
 }
@@ -269,22 +269,29 @@ Step RecoveryJob::load_snapshot() {
     const auto entries = log::decode_snapshot(*content_);
     has_damaged_file_ |= is_missing_ || !entries;
     if (is_missing_ || !entries) return next_snapshot();
-    // Compaction keeps the markers from the segment of the saved recovery point on
-    // (CompactionPlan::replay_start). The first snapshot that is tried is normally at the base of
-    // that segment or later, so the replay ends each of its transactions that has ended. A damaged
-    // snapshot, .txnindex or epoch checkpoint forces recovery further back, where a marker may be
-    // gone and its transaction would stay open for ever. So it goes on to a snapshot without open
-    // transactions, or replays from the first segment; there, a removed marker has no batches left
-    // that could open one. A tiered log is never compacted, and needs its snapshot for the
-    // transactions that began in the store. This guard does not notice that a snapshot file or the
-    // saved recovery point is missing.
     const auto is_open = [](const auto& entry) { return entry.transaction_start != no_offset; };
-    const bool may_lack_markers = has_damaged_file_ && !plan_.open.is_tiered;
-    if (may_lack_markers && std::ranges::any_of(*entries, is_open)) return next_snapshot();
+    if (std::ranges::any_of(*entries, is_open) && may_lack_markers()) return next_snapshot();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     log::load(result_->producers, *entries);
     producers_end_ = *candidate_;
     return make_plan();
+}
+
+// Returns whether compaction may have removed markers after the snapshot that is being tried. It
+// keeps them from the segment of the saved recovery point on (CompactionPlan::replay_start), and
+// the first snapshot that is tried is normally at the base of that segment or later. A deleted or
+// damaged snapshot, or a damaged .txnindex or epoch checkpoint, forces recovery further back, where
+// a transaction whose marker is gone would stay open for ever. So it goes on to a snapshot without
+// open transactions, or replays from the first segment; there, a removed marker has no batches left
+// that could open one. A tiered log is never compacted, and needs its snapshot for the transactions
+// that began in the store. `ExpiredMarkerTest` checks each case.
+bool RecoveryJob::may_lack_markers() const {
+    if (has_damaged_file_) return !plan_.open.is_tiered;
+    const auto lacks_snapshot = [&](const Found& found) {
+        return found.base > *candidate_ &&
+               (plan_.open.shutdown == Shutdown::clean || found.base <= plan_.open.recovery_point);
+    };
+    return plan_.open.is_compacted && std::ranges::any_of(found_, lacks_snapshot);
 }
 
 // Selects the segments to read: those that the snapshot does not cover, after an unclean shutdown
@@ -420,6 +427,27 @@ Step RecoveryJob::finish_log() {
     // file, although its records are synced. The property `synced-is-durable` checks it.
     if (log.report.scanned_segment_count > 0) queue_.emplace_back(SyncDirectory{plan_.directory});
     return go(Phase::done);
+}
+
+// A recovery point below the first segment is either older than the last retention, or its
+// checkpoint was lost. In the second case, compaction may have removed the marker of a transaction
+// that is open in the first snapshot, and the replay has left it open. That snapshot cannot simply
+// be skipped, because nothing else describes the producers of the deleted segments. But the log is
+// verified and durable at this point, so recovery runs again from its end, with the snapshot of the
+// last segment. `ExpiredMarkerTest` checks it.
+Step RecoveryJob::finish_or_repeat() {
+    RecoveredLog& log = *result_;
+    const bool is_in_doubt =
+        plan_.open.is_compacted && plan_.open.shutdown == Shutdown::unclean &&
+        plan_.open.recovery_point < log.segments.front().base &&
+        producers_end_ < log.segments.back().base &&
+        log.producers.first_open_transaction().value_or(producers_end_) < producers_end_;
+    if (!is_in_doubt) return Finished{};
+    plan_.open.recovery_point = log.log_end;
+    log.segments.clear();
+    *this = RecoveryJob(plan_, result_);
+    queue_.emplace_back(CloseFile{active_slot});
+    return go(Phase::list);
 }
 
 void RecoveryJob::write_epochs_if_changed() {

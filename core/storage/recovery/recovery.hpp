@@ -18,6 +18,8 @@
 //   tail     It is the last one after a clean shutdown; the batches after the snapshot are read.
 //   recover  It may be torn, so every batch is verified, and the file is cut at the first bad one.
 //
+// A compacted log whose recovery point may be lost is recovered twice (finish_or_repeat).
+//
 // Safety: the opened log is a prefix of what was appended, without a hole, and has every record
 // whose sync had completed. Its epochs, producers and indexes describe exactly these records. A
 // crash during recovery, or right after it, changes nothing about this. These rules ensure it:
