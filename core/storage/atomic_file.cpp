@@ -38,6 +38,7 @@ AtomicFile::AtomicFile(runtime::Executor& executor, runtime::Disk& disk, std::st
 
 // One write runs at a time. Two would share the temporary file, and the older content could be
 // renamed last. After an error nobody knows which content is durable, so all later writes fail.
+// `JobRunner::run` asserts the first rule, and `start` the second.
 void AtomicFile::write(Bytes content, runtime::IoDone<void> done) {
     if (failure_) {
         executor_.post(gate_.wrap([done = std::move(done), failure = *failure_]() mutable {
@@ -51,6 +52,7 @@ void AtomicFile::write(Bytes content, runtime::IoDone<void> done) {
 }
 
 void AtomicFile::start() {
+    CHECK(!failure_, "a write would hide that an earlier one has failed");
     in_flight_ = std::exchange(waiting_, {});
     Bytes content = *std::exchange(next_, std::nullopt);
     runner_.run(run_in_order(write_atomically(path_, std::move(content))),

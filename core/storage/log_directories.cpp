@@ -66,7 +66,8 @@ void LogDirectories::take(OpenedDirectory opened) {
     const OpenedDirectory& first = opened_.front();
     how_.owner.cluster_id = first.meta.cluster_id;
     // A node that has data formats no further directory. An empty one may be a disk that is not
-    // mounted, whose replicas would start again without their records.
+    // mounted, whose replicas would start again without their records. The test
+    // `DoesNotFormatAnEmptyDirectoryBesideOneWithPartitions` checks it.
     if (!first.partitions.empty()) how_.format.reset();
     if (how_.format) {
         const std::uint64_t high = runtime_.random.draw("uuid", "directory");
@@ -99,7 +100,8 @@ void LogDirectories::resolve_copies() {
 }
 
 // A complete copy replaces an original that was already renamed. Every other one is discarded:
-// while the original has its name, it may have records that the copy lacks.
+// while the original has its name, it may have records that the copy lacks. The test
+// `NoAcknowledgedRecordIsLostByAPowerLossAtAnyBoundary` checks both cases.
 void LogDirectories::promote(std::size_t index,
                              const std::string& folder,
                              const PartitionName& name) {
@@ -128,7 +130,9 @@ void LogDirectories::promote(std::size_t index,
     runner_.run(read_whole({folder + "/partition.metadata", chunk_bytes_max}, text), decide);
 }
 
-// Two folders can have the same name if one belongs to a topic that was deleted.
+// Two folders can have the same name if one belongs to a topic that was deleted. If the topic is
+// the same, nothing shows which one is outdated, and choosing it would lose acknowledged records.
+// So the broker does not start. The test `RefusesAPartitionThatIsInTwoDirectories` checks it.
 void LogDirectories::merge() {
     const char* const duplicate_text =
         " is the same partition; move the outdated one of the two folders out of log.dirs";

@@ -562,7 +562,8 @@ void LogDirectory::State::write_checkpoint(CheckpointKind kind,
 }
 
 // The lock is released last. Otherwise another process could begin to write, and this marker would
-// declare its unsynced logs clean.
+// declare its unsynced logs clean. The test `StaysLockedWhileItWritesTheCleanShutdownMarker` checks
+// it.
 void LogDirectory::State::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done) {
     remove_timer_.cancel();
     run(run_in_order(write_atomically(in(clean_file), bytes_of(encode_clean_shutdown(epoch)))),

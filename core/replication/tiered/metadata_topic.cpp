@@ -1,5 +1,6 @@
 #include "core/replication/tiered/metadata_topic.hpp"
 
+#include "core/base/check.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
@@ -46,7 +47,8 @@ MetadataTopic::MetadataTopic(const runtime::Runtime& runtime, const std::string&
 void MetadataTopic::apply(metadata::ImagePtr image) {
     const metadata::Topic* const topic = image->find_topic(metadata::remote_log_metadata_topic);
     // A topic that is created again begins at offset 0. With the old positions, this broker would
-    // skip its first records, and judge segments by states that no other broker has.
+    // skip its first records, and judge segments by states that no other broker has. `fetch`
+    // asserts it.
     if (topic_ != nullptr && (topic == nullptr || topic->id != topic_->id)) {
         gate_.close();
         logs_.clear();
@@ -97,13 +99,15 @@ void MetadataTopic::append(const RemoteRecord& record, Done done) {
 }
 
 void MetadataTopic::read_upto(PartitionIndex index, Waiting waiting) {
-    Reading& reading = readings_[index];
+    if (!readings_.contains(index)) readings_[index].topic = topic_->id;
+    Reading& reading = readings_.at(index);
     reading.waiting.push_back(std::move(waiting));
     if (reading.waiting.size() == 1) fetch(index);
 }
 
 void MetadataTopic::fetch(PartitionIndex index) {
     const Reading& begun = readings_.at(index);
+    CHECK(begun.topic == topic_->id, "the position belongs to a deleted topic");
     protocol::FetchRequest request;
     request.max_bytes = metadata_fetch_bytes;
     request.topics.push_back({topic_->name,

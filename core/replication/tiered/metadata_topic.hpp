@@ -47,6 +47,7 @@ private:
     struct Reading {
         Offset position{0};
         std::vector<Waiting> waiting;
+        Uuid topic;  // the topic to which `position` belongs
     };
 
     using Fetched = Expected<rpc::Answered<protocol::FetchResponse>, rpc::RpcError>;

@@ -1,5 +1,6 @@
 #include "core/replication/tiered/remote_reads.hpp"
 
+#include "core/base/check.hpp"
 #include "core/config/settings/tiered_storage.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/tiered.hpp"
@@ -78,27 +79,29 @@ void RemoteReads::read(const Replica& replica,
     // checks it.
     if (isolation == IsolationLevel::read_committed)
         query.local_aborted = replica.find_aborted({query.local_start, query.local_start}).found;
-    auto answer = [this, nothing, name = replica.name(), done = std::move(done)](
-                      Expected<RemoteResult, IoError> result) mutable {
-        if (!result && result.error().code == IoCode::full) return done(nothing);
-        if (result && !result->read.batches.empty()) {
-            const storage::ReadResult& read = result->read;
-            throttle_.add(runtime_.clock.now(), read.batches.size());
-            trace::emit(runtime_.trace,
-                        trace::kinds::RemoteRead{name.topic,
-                                                 name.index,
-                                                 read.first,
-                                                 read.next,
-                                                 std::ssize(read.batches)});
-        }
-        done(std::move(result));
-    };
+    auto answer =
+        [this, nothing, upto = request.upto, name = replica.name(), done = std::move(done)](
+            Expected<RemoteResult, IoError> result) mutable {
+            if (!result && result.error().code == IoCode::full) return done(nothing);
+            if (result && !result->read.batches.empty()) {
+                const storage::ReadResult& read = result->read;
+                CHECK(read.next <= upto, "the client must not see these records yet");
+                throttle_.add(runtime_.clock.now(), read.batches.size());
+                trace::emit(runtime_.trace,
+                            trace::kinds::RemoteRead{name.topic,
+                                                     name.index,
+                                                     read.first,
+                                                     read.next,
+                                                     std::ssize(read.batches)});
+            }
+            done(std::move(result));
+        };
     // The deadline always leaves time for a read from the cache.
     deadline = std::max(deadline, now + Duration::milliseconds(2));
     const Source source{replica.id(), replica.state()->epochs.latest(), isolation};
     // This Fetch takes over a late read only if that asked for nothing more. With a higher `upto`
     // it could return records that this client must not see yet, and with another isolation level
-    // it could lack the aborted transactions.
+    // it could lack the aborted transactions. `answer` asserts the limit.
     for (auto& [ticket, scan] : scans_) {
         const storage::ReadRequest& begun = scan.read;
         if (scan.done || scan.source != source || begun.from != request.from ||

@@ -21,6 +21,10 @@ bool may_have_remote_segments(const Replica& replica) {
     return replica.settings().is_tiered || replica.settings().deletes_on_disable;
 }
 
+bool is_from_later_leader(const RemoteSegment& segment, const State& state) {
+    return !segment.epochs.empty() && segment.epochs.back().epoch > state.leader_epoch;
+}
+
 }  // namespace
 
 RemoteTasks::RemoteTasks(const runtime::Runtime& runtime,
@@ -144,10 +148,7 @@ void RemoteTasks::step(const PartitionId& id) {
     // failure, deleting pauses for this round, so that it cannot keep the copies from their turn.
     const bool may_delete = (leads || task.is_topic_deleted) && !task.has_failed_deleting;
     if (const RemoteSegment* const segment = may_delete ? next_to_delete(id, task) : nullptr) {
-        CHECK(segment->state != RemoteState::copied || task.is_topic_deleted || task.disabled_at ||
-                  segment->end() <= replica->state()->log_start,
-              "the segment at {} is still needed",
-              segment->base);
+        check_deletable(id, task, *segment);
         return delete_segment(*segment, [this, id](const Expected<void, IoError>& deleted) {
             tasks_.at(id).has_failed_deleting = !deleted;
             if (!deleted) warn(id, "delete a remote segment", deleted.error());
@@ -228,12 +229,13 @@ void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
                                  {retention_time_, state.log_start, state.high_watermark})
             .count();
     // Retention only moves the log start. The objects go in later steps, so that this leader never
-    // offers an offset whose segment it has deleted. `step` asserts it.
+    // offers an offset whose segment it has deleted. `check_deletable` asserts it.
     if (count > 0) replica.advance_log_start(all[count - 1].end);
 }
 
 // Selects the oldest segment first. If a crash left a hole instead, a leader with an older log
 // start would offer the records before it, and consumers would get stuck at the hole.
+// `check_deletable` asserts it.
 const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Task& task) {
     const auto is_due = [&](const RemoteSegment& segment) {
         // A topic that is created again has another id, so nothing can need these segments.
@@ -241,9 +243,8 @@ const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Ta
         const State& state = *replicas_.find(id)->state();
         // A later epoch shows that this broker is deposed. Its log start may belong to a history
         // that an unclean election has replaced, and says nothing about the segments of its
-        // successor.
-        if (!segment.epochs.empty() && segment.epochs.back().epoch > state.leader_epoch)
-            return false;
+        // successor. `check_deletable` asserts it.
+        if (is_from_later_leader(segment, state)) return false;
         // Three kinds of segment are due:
         // - It is `copying` or `deleting`, so no replica relies on it. A partition takes one step
         //   at a time, so this task is not uploading it. If another broker still is, the order of
@@ -261,6 +262,19 @@ const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Ta
             oldest = &segment;
     }
     return oldest;
+}
+
+void RemoteTasks::check_deletable(const PartitionId& id,
+                                  const Task& task,
+                                  const RemoteSegment& segment) {
+    if (task.is_topic_deleted) return;
+    const State& state = *replicas_.find(id)->state();
+    CHECK(!is_from_later_leader(segment, state), "a deposed leader would delete a segment");
+    if (segment.state != RemoteState::copied || task.disabled_at) return;
+    CHECK(segment.end() <= state.log_start, "the segment at {} is still needed", segment.base);
+    for (const auto& [key, other] : metadata_.log_of(id).segments())
+        CHECK(other.last >= segment.last || is_from_later_leader(other, state),
+              "the deletion would leave a hole");
 }
 
 // After an error, the partition waits for the next round.

@@ -86,6 +86,7 @@ private:
     void prove_complete(const Replica& replica);
     void apply_retention(Replica& replica, const Chain& chain);
     const RemoteSegment* next_to_delete(const PartitionId& id, const Task& task);
+    void check_deletable(const PartitionId& id, const Task& task, const RemoteSegment& segment);
     Done then_continue(const PartitionId& id, const char* action);
     void warn(const PartitionId& id, const char* action, const IoError& error);
     void end_step(const PartitionId& id, bool has_more);

@@ -49,6 +49,7 @@ void trace_segment(runtime::Trace& sink, const RemoteSegment& segment) {
 // it, the next leader can replace records that the store would keep, and a transaction can be
 // undecided. It must also be flushed: before that, its index files and the snapshot at its end are
 // incomplete, and a copy with half a .txnindex would show aborted records as committed.
+// `objects_of` asserts it.
 bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
     const storage::PartitionLog& log = replica.log();
     const std::vector<storage::SegmentSummary> local = log.segments();
@@ -114,6 +115,7 @@ void RemoteTasks::wait_for_throttle(const PartitionId& id) {
 // change_objects() begins at the end, so a missing small file is noticed before the large upload.
 std::vector<RemoteTasks::ObjectChange> RemoteTasks::objects_of(const RemoteSegment& segment,
                                                                const storage::PartitionLog& log) {
+    CHECK(segment.end() <= log.recovery_point(), "it would copy incomplete indexes");
     std::vector<ObjectChange> objects;
     for (const SegmentFile file : {SegmentFile::log,
                                    SegmentFile::offset_index,

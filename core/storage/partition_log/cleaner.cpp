@@ -221,6 +221,7 @@ void PartitionLog::Cleaner::release_reads() {
 void PartitionLog::Cleaner::swap() {
     CHECK(read_count_ == 0, "a read would use positions of the old files");
     CHECK(!is_cancelled_, "a truncation or retention may have changed the segments");
+    CHECK(!is_uncleanable_, "a leftover file would make recovery undo the swap");
     stage_ = Stage::swapping;
     const CleanedSegment& cleaned = *pass_->job.cleaned();
     const Offset replay_start = pass_->job.plan().replay_start;
@@ -289,6 +290,7 @@ void PartitionLog::Cleaner::give_up(const std::string& reason) {
 // Recovery takes a `.cleaned` file for the sign of an uncommitted swap, at its base or later. If
 // one stayed at 0, and a crash interrupted the swap at 20 after its old segments are gone, recovery
 // would delete the new one as well. So if the removal fails, no further pass begins.
+// `swap` asserts it.
 void PartitionLog::Cleaner::discard(Expected<void, IoError> outcome) {
     pass_->timer.cancel();
     pass_->files = {};

@@ -18,9 +18,10 @@ void PartitionLog::State::assign_epoch(LeaderEpoch epoch, Offset start) {
 }
 
 // A follower can get records of an older epoch than the latest: this replica was elected then, but
-// has appended nothing, so that epoch has no records. It is removed. Otherwise the records of epoch
-// 4 would count as epoch 5, and a comparison with the leader's log would truncate at the wrong
-// offset.
+// has appended nothing, so that epoch has no records. It is removed first. Suppose that epoch 4
+// begins at 0, and the empty epoch 5 at 10. Assigning epoch 4 at 10 would replace both entries, so
+// 0 to 9 would lose their epoch, and a comparison with the leader's log would truncate at the wrong
+// offset. The test `RecordsKeepTheirEpochWhenItContinuesAfterAnEmptyOne` checks it.
 void PartitionLog::State::follow_epoch(const log::BatchFacts& facts) {
     const LeaderEpoch latest = epochs_.latest().value_or(no_leader_epoch);
     if (facts.leader_epoch == latest || facts.leader_epoch < LeaderEpoch(0)) return;
@@ -40,16 +41,18 @@ void PartitionLog::State::begin_epoch(LeaderEpoch epoch, Offset start) {
 // file is durable, because recovery takes the epochs of older records from this file alone. After a
 // crash, records of epoch 4 would otherwise count as epoch 3, and a comparison with another log
 // would truncate at the wrong offset. Until then a scan finds the epochs, so the file need not be
-// written at every change of the leader.
+// written at every change of the leader. `PartitionLog::recovery_point` asserts it.
 void PartitionLog::State::epochs_changed(Offset from) {
     unsaved_epochs_ = std::min(unsaved_epochs_, from);
     ++epoch_changes_;
+    last_epoch_change_ = from;
     if (config_.saves_epochs_at_once) save_epochs();
 }
 
 // A write covers only the changes before it. If epoch 5 begins while the file for epoch 4 is
 // written, and the completion released the recovery point, it would pass records whose epoch a
 // crash loses. So unsaved_epochs_ is reset only if nothing has changed meanwhile.
+// `PartitionLog::recovery_point` asserts it.
 void PartitionLog::State::save_epochs() {
     if (failure_ || unsaved_epochs_ == Offset(INT64_MAX)) return;
     const std::string text = log::encode_epoch_checkpoint(stored_epochs_);
@@ -58,6 +61,7 @@ void PartitionLog::State::save_epochs() {
                       gate_.wrap([this, at = epoch_changes_](Expected<void, IoError> outcome) {
                           --epoch_writes_;
                           if (!outcome) fail(outcome.error());
+                          if (outcome) saved_epoch_changes_ = std::max(saved_epoch_changes_, at);
                           if (at == epoch_changes_ && !failure_)
                               unsaved_epochs_ = Offset(INT64_MAX);
                           check_settled();

@@ -187,7 +187,8 @@ void PartitionLog::Mover::begin_last_pass() {
 
 // The copy is marked as complete before the original loses its name, or a crash would leave no
 // usable folder. It gets the name only after that, or a crash would leave two folders of one
-// partition, and the broker would refuse to start.
+// partition, and the broker would refuse to start. The test
+// `NoAcknowledgedRecordIsLostByAPowerLossAtAnyBoundary` crashes between any two of these steps.
 void PartitionLog::Mover::rename() {
     CHECK(log_.is_exclusive_ && log_.writes_in_flight_ == 0, "the copy would lack an append");
     CHECK(rewrite_count_ == log_.rewrite_count_, "the copy would have removed records");

@@ -129,6 +129,7 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     recovery_point_ = log_end_;
     saved_recovery_point_min_ = std::min(saved_recovery_point_min_, recovery_point_);
     unsaved_epochs_ = Offset(INT64_MAX);
+    saved_epoch_changes_ = epoch_changes_;
     is_named_ = !recovered.is_new;
     snapshot_end_ = recovered.snapshot_end;
     jitter_ = draw_jitter();
@@ -515,7 +516,11 @@ Offset PartitionLog::synced_end() const {
 // The result stays below the records whose epochs are not saved. Recovery does not scan below it,
 // so after a crash these records would count as those of the previous epoch (epochs_changed).
 Offset PartitionLog::recovery_point() const {
-    return std::min(state_->recovery_point_, state_->unsaved_epochs_);
+    const Offset point = std::min(state_->recovery_point_, state_->unsaved_epochs_);
+    CHECK(state_->saved_epoch_changes_ == state_->epoch_changes_ ||
+              point <= state_->last_epoch_change_,
+          "recovery would not find an epoch");
+    return point;
 }
 
 const log::EpochCache& PartitionLog::epochs() const {

@@ -381,6 +381,7 @@ void PartitionLog::Search::forget_index(Offset base) {
 
 // Called when a truncation or a swap changes the files. A remembered position would point into the
 // middle of a batch of the new file, or beyond the wanted one, whose records a consumer would skip.
+// The test `AReadDoesNotUseAPositionFromBeforeATruncation` checks it.
 void PartitionLog::Search::forget(Offset begin, Offset end) {
     std::erase_if(cached_indexes_, [&](Offset base) { return base >= begin && base < end; });
     hints_ = {};

@@ -165,6 +165,8 @@ private:
     AtomicFile epoch_file_;
     std::uint32_t epoch_writes_ = 0;
     std::uint64_t epoch_changes_ = 0;
+    std::uint64_t saved_epoch_changes_ = 0;  // how many of them are durable
+    Offset last_epoch_change_{0};            // the first offset that the last of them affects
     Remover remover_{runtime_, directory_};
     std::uint64_t rewrite_count_ = 0;  // completed truncations and swaps of compaction
     std::unique_ptr<Mover> mover_;     // during a move

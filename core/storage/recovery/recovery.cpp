@@ -344,7 +344,8 @@ void RecoveryJob::forget_everything() {
 
 // The history is durable before the first segment exists. In the other order, a crash could leave a
 // log that continues after the store without knowing its epochs and producers. In this order it
-// leaves an empty log, which begins at its saved log start and asks for the history again.
+// leaves an empty log, which begins at its saved log start and asks for the history again. The
+// test `HasAllOfAHistoryOrNothingOfItAfterAnyCrash` checks it.
 void RecoveryJob::write_history(const History& history) {
     plan_.open.log_start = history.log_start;
     result_->epochs = history.epochs;

@@ -24,8 +24,8 @@ MUTANTS = {
         "void SegmentIndexes::seal() {"),
     "the recovery point passes epochs that are not durable": (
         "core/storage/partition_log/partition_log.cpp",
-        "return std::min(state_->recovery_point_, state_->unsaved_epochs_);",
-        "return state_->recovery_point_;"),
+        "point = std::min(state_->recovery_point_, state_->unsaved_epochs_);",
+        "point = state_->recovery_point_;"),
     "the recovery point passes a segment that is not flushed": (
         "core/storage/partition_log/change.cpp",
         "    flusher_.expect_flush();\n",

@@ -46,6 +46,35 @@ TEST(PartitionLogChangeTest, TheRecoveryPointNeverPassesAnEpochThatIsNotDurable)
     }
 }
 
+TEST(PartitionLogChangeTest, RecordsKeepTheirEpochWhenItContinuesAfterAnEmptyOne) {
+    StorageLab lab;
+    lab.must_open();
+    ASSERT_TRUE(lab.append({.base = 0, .epoch = 4}));
+    lab.log().assign_epoch(LeaderEpoch(5), Offset(1));
+
+    ASSERT_TRUE(lab.append({.base = 1, .epoch = 4}));
+
+    EXPECT_EQ(lab.log().epochs().epoch_at(Offset(0)), LeaderEpoch(4));
+    EXPECT_EQ(lab.log().epochs().latest(), LeaderEpoch(4));
+}
+
+// The old batch 1 is as long as two new ones, so it ends where the new batch 3 begins.
+TEST(PartitionLogChangeTest, AReadDoesNotUseAPositionFromBeforeATruncation) {
+    StorageLab lab(tiny_segments(1000));
+    lab.must_open();
+    ASSERT_TRUE(lab.append({.base = 0}));
+    ASSERT_TRUE(lab.append({.base = 1, .value_bytes = 106}));
+    lab.read_all(Offset(0));
+
+    lab.log().truncate_to(Offset(1), [](const auto&) {});
+    append_soon(lab, {.base = 1});
+    std::string expected = append_soon(lab, {.base = 2});
+    expected += append_soon(lab, {.base = 3});
+    ASSERT_TRUE(lab.sync());
+
+    EXPECT_EQ(lab.read_all(Offset(2)), expected);
+}
+
 // A sync that waits for another one begins while the roll has created the new file, but the last
 // append to the old file is still running.
 TEST(PartitionLogChangeTest, SyncDuringARollCoversTheOldSegment) {
