@@ -172,6 +172,9 @@ void JobRunner::on_path(DiskOp& operation) {
     }
 }
 
+// Each operation begins only when the one before has succeeded, and every order of writes in
+// storage rests on this. If a rename followed a failed sync, a power loss could leave an empty file
+// under the name of a good one.
 Job run_in_order(std::vector<DiskOp> operations) {
     return [operations = std::move(operations),
             next = std::size_t{0}](const Completion& completion) mutable -> Step {

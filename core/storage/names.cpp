@@ -29,6 +29,8 @@ std::optional<PartitionName> parse_partition_name(std::string_view text) {
     return PartitionName{std::string(text.substr(0, dash)), PartitionIndex(*index)};
 }
 
+// The broker removes a folder of the kind `deleted` with all its files. The ending alone is too
+// weak a sign for that: an operator could have named a backup `orders-0.do-not-delete`.
 bool is_unique_part(std::string_view text) {
     return text.size() == 32 && std::all_of(text.begin(), text.end(), [](char c) {
                return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');

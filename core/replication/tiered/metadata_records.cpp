@@ -14,6 +14,9 @@ namespace {
 
 constexpr std::size_t remote_prefix_bytes = 3;
 
+// These records come from a topic, so they are validated. A segment that began as `copied` would
+// let replicas delete local records that nobody has uploaded. Epochs out of order would match the
+// wrong history, and a name such as `../x` would lead to objects outside the partition's folder.
 bool is_possible(const RemoteSegment& segment) {
     const auto is_out_of_order = [](const auto& a, const auto& b) {
         return a.epoch >= b.epoch || a.start > b.start;
@@ -52,7 +55,10 @@ Expected<RemoteRecord, DecodeError> decode_remote_record(ByteView value) {
     return RemoteRecord(std::move(segment));
 }
 
-// Murmur2 of Java's Objects.hash(low bits of the topic id, high bits, partition).
+// Murmur2 of Java's Objects.hash(low bits of the topic id, high bits, partition). All records of a
+// partition go to one log, so every broker replays them in the same order. Otherwise one broker
+// could see `copied` win and delete its local segment, while another saw `deleting` win and removed
+// the objects.
 PartitionIndex metadata_partition_of(const PartitionId& partition, std::size_t partition_count) {
     std::uint32_t hash = 1;
     for (const std::uint32_t part : {folded(partition.topic.low),
@@ -65,7 +71,9 @@ PartitionIndex metadata_partition_of(const PartitionId& partition, std::size_t p
         static_cast<std::int32_t>((murmur2(bytes) & 0x7fffffff) % partition_count));
 }
 
-// The folder's name has at most 255 bytes.
+// The key has the id of the copy. If two leaders that copy the same offsets shared a key, the one
+// that gives up would remove the objects of the one that has finished. The property
+// `tiers-complete` checks it. The folder's name has at most 255 bytes.
 std::string object_key(const RemoteSegmentId& id, Offset base, std::string_view suffix) {
     constexpr std::size_t topic_bytes_max = 220;
     return fmt::format("{}-{}-{}/{:020}-{}{}",

@@ -1,5 +1,7 @@
 #include "core/replication/tiered/object_cache.hpp"
 
+#include "core/base/check.hpp"
+
 #include <utility>
 
 namespace glasslog::replication {
@@ -42,6 +44,7 @@ void ObjectCache::load(const Key& key, int attempt) {
 }
 
 void ObjectCache::insert(const Key& key, Bytes bytes) {
+    CHECK(!entries_.contains(key), "the range would be counted twice");
     size_bytes_ += bytes.size() + entry_overhead_bytes;
     entries_.emplace(key, Entry{std::move(bytes), ++use_count_});
     by_use_.emplace(use_count_, key);
@@ -49,6 +52,8 @@ void ObjectCache::insert(const Key& key, Bytes bytes) {
         erase(entries_.find(by_use_.begin()->second));
 }
 
+// Bytes that were damaged on the way would otherwise stay cached, and every retry of the consumer
+// would fail on them and keep them in use, although the store has the right ones.
 void ObjectCache::evict(const std::string& object) {
     auto entry = entries_.lower_bound({object, {}});
     while (entry != entries_.end() && entry->first.object == object)

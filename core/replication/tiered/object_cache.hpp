@@ -1,8 +1,8 @@
 #pragma once
 
-// ObjectCache keeps recently read ranges of objects in memory. Objects never change, so an entry is
-// never outdated. Readers of the same range share one call to the store, and keep their bytes after
-// an eviction (KAFKA-17184).
+// ObjectCache keeps recently read ranges of objects in memory. Objects never change, because each
+// copy has its own id (object_key), so an entry is never outdated. Readers of the same range share
+// one call to the store, and keep their bytes after an eviction (KAFKA-17184).
 
 #include "core/runtime/gate.hpp"
 #include "core/runtime/object_store.hpp"

@@ -37,6 +37,9 @@ void append_record(std::vector<std::uint8_t>& out,
 
 }  // namespace
 
+// The header is copied, so the last offset stays even if its record is removed. A producer's last
+// sequence derives from it: if it shrank, a replica that copies the log would as leader refuse that
+// producer's next batch. `CompactionJob::copy` asserts it.
 std::vector<std::uint8_t> rewritten_batch(const protocol::BatchView& batch,
                                           std::span<const protocol::RecordView> records,
                                           std::optional<WallTime> horizon) {

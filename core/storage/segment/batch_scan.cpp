@@ -28,6 +28,8 @@ ScanResult BatchScanner::next() {
     if (!batch && batch.error() == BatchFault::incomplete) {
         const auto length = load_be<std::int32_t>(held.data() + 8);
         const auto size = static_cast<std::uint64_t>(length) + protocol::batch_length_end;
+        // The length may be garbage from a torn write. It is compared with the file first, so that
+        // the scan does not buffer the rest of the segment for a batch that cannot be complete.
         if (size > left)
             return broken(fmt::format("a batch of {} bytes, but only {} are left", size, left));
         return want(static_cast<std::size_t>(size));

@@ -40,6 +40,9 @@ Bytes OffsetIndex::encode_from(std::size_t first) const {
     return Bytes::from(std::move(out));
 }
 
+// The file has no checksum, so each entry is validated. With entries out of order, the binary
+// search could start a read behind the wanted batch, and a consumer would skip records. `append`
+// asserts the order.
 Expected<OffsetIndex, DecodeError> decode_offset_index(ByteView bytes,
                                                        SegmentExtent segment,
                                                        Padding padding) {

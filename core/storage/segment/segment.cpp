@@ -30,6 +30,9 @@ void SegmentIndexes::add(const log::BatchFacts& facts, std::uint64_t position) {
     bytes_since_entry_ += facts.size_bytes;
 }
 
+// Recovery takes the largest timestamp of a sealed segment from this entry, without a scan. If the
+// batches since the previous entry were left out, retention would delete their records too early,
+// and a search by time would skip them. The test `WritesTheIndexesOfASealedSegment` checks it.
 void SegmentIndexes::seal() {
     times_.maybe_append(largest_);
 }
@@ -55,6 +58,8 @@ SegmentIndexes::Unwritten SegmentIndexes::take_unwritten() {
     return unwritten;
 }
 
+// A segment without timestamps is as old as its file. If -1 counted as its time, retention would
+// delete it at once. The test `KeepsFreshRecordsWithoutTimestamps` checks it.
 SegmentSummary Segment::summary() const {
     const bool has_timestamp = largest.timestamp >= WallTime::from_milliseconds(0);
     return {.base = base,

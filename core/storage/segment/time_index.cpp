@@ -35,6 +35,9 @@ Bytes TimeIndex::encode_from(std::size_t first) const {
     return Bytes::from(std::move(out));
 }
 
+// The file has no checksum, so each entry is validated. With entries out of order, a search by time
+// could start behind the first matching record, and return a later one. `maybe_append` asserts the
+// order of the offsets.
 Expected<TimeIndex, DecodeError> decode_time_index(ByteView bytes, Offset base, Padding padding) {
     if (bytes.size() % time_index_entry_bytes != 0)
         return Unexpected{DecodeError{"time index: incomplete entry", bytes.size()}};
