@@ -554,6 +554,7 @@ void Replica::truncate(const Truncate& how) {
 
 void Replica::truncate_log(const Truncate& how) {
     auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
+    CHECK(!history_ || history_->end > state()->log_end, "the store covers all that is dropped");
     if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
     if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
     log_.truncate_to(how.end, std::move(done));

@@ -1,5 +1,6 @@
 #include "core/raft/driver/applier.hpp"
 
+#include "core/base/check.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 
 #include <algorithm>
@@ -59,6 +60,7 @@ void Applier::schedule() {
 // The listener hears that it has lost the leadership before it gets further records. Suppose that
 // its record at 9 was truncated, and the next leader has committed another there. A controller that
 // still believed itself active would see the commit pass 9, and report its own write as done.
+// `read_committed` asserts it.
 void Applier::advance() {
     notify_leadership_lost();
     if (applied_ < log_.log_start()) return load_snapshot();
@@ -110,6 +112,7 @@ void Applier::load_snapshot() {
 // listener cannot undo a record: a broker would keep a topic that the cluster never created. The
 // property `only-committed-visible` checks it.
 void Applier::read_committed() {
+    CHECK(!notified_epoch_ || is_active(), "a deposed listener hears so before further records");
     const MetadataLog::Wanted wanted{applied_, committed_, apply_bytes_max};
     if (const auto cached = log_.read_cached(wanted)) return notify_batches(*cached);
     is_reading_ = true;

@@ -384,6 +384,7 @@ void ReplicatedLog::Driver::take_snapshot(NewSnapshot snapshot, runtime::IoDone<
     // count majorities without C, and no truncation could undo that.
     for (const VotersAt& voters : state().voter_history) {
         if (voters.offset >= id.end) break;
+        CHECK(voters.offset < state().high_watermark, "the voters of a snapshot are committed");
         content.kraft_version = voters.kraft_version;
         content.voters.voters.assign(voters.voters.all().begin(), voters.voters.all().end());
     }

@@ -2,6 +2,7 @@
 
 #include "core/raft/driver/replicated_log.hpp"
 
+#include "core/base/check.hpp"
 #include "core/raft/driver/driver.hpp"
 #include "core/raft/wire/describe_quorum.hpp"
 
@@ -26,12 +27,16 @@ void ReplicatedLog::Driver::reply_read(RequestToken token, const ReadReply& answ
     complete_confirmed_reads();
 }
 
-// A read also waits for the listener. Its caller reads the listener's state, which would otherwise
-// lack writes that were committed before the read began.
+// A read also waits for the listener, because its caller reads the listener's state. Suppose that x
+// is committed, and the read is confirmed while x is still being loaded from the disk. The caller
+// would not see x, although x was committed before the read began.
 void ReplicatedLog::Driver::complete_confirmed_reads() {
     std::erase_if(confirmed_, [this](ConfirmedRead& read) {
         if (read.upto > applier_.applied()) return false;
-        post_in_order([done = std::move(read.done), upto = read.upto]() mutable { done(upto); });
+        post_in_order([this, done = std::move(read.done), upto = read.upto]() mutable {
+            CHECK(upto <= applier_.applied(), "a read sees all that was committed before it");
+            done(upto);
+        });
         return true;
     });
 }

@@ -25,7 +25,9 @@ void Stepper::detect_forgery(NodeId sender, LeaderEpoch epoch) {
 
 // Asks the supposed sender of a request for its epoch and leader, which every Fetch response has.
 // Returns the error for the request; a real sender repeats it. A leader does not have to ask: it
-// sends BeginQuorumEpoch to all voters that do not fetch.
+// sends BeginQuorumEpoch to all voters that do not fetch. If the request itself were believed,
+// anyone could depose each new leader by naming a higher epoch. The test
+// `ChangeNeitherEpochNorLeaderAfterAnImplausibleOne` checks it.
 WireError Stepper::verify_with(NodeId sender) {
     const bool fetches_there = state_.role == Role::follower && sender == state_.leader;
     const bool can_ask = state_.voters().find(sender) != nullptr && can_send_to(sender);

@@ -10,6 +10,11 @@ namespace glasslog::raft {
 
 namespace {
 
+// Node ids and epochs repeat in every cluster. Suppose that an address is reused, and the leader of
+// another cluster, in a higher epoch, sends BeginQuorumEpoch here. This node would follow it, and
+// could append and apply the records of a foreign log. So the machine never sees such a request. As
+// in Kafka, a request may omit the id, but our nodes always send it. The test
+// `RejectsRequestsForAnotherClusterOrTopic` checks it.
 bool is_our_cluster(const std::optional<std::string>& named, const WireContext& context) {
     return !named || *named == context.cluster_id;
 }
@@ -513,6 +518,9 @@ std::optional<ReceivedResponse> from_wire(const protocol::FetchResponse& respons
     if (snapshot.end_offset != no_offset) {
         typed.snapshot = SnapshotId{snapshot.end_offset, snapshot.epoch};
     }
+    // A response with a damaged batch counts as lost. If the batch were stored, the leader would
+    // count it as a good copy, and this node would stop when it came to apply it.
+    // `Applier::notify_batches` checks the CRC again.
     auto described = describe_batches(partition.records.value_or(Payload()).flatten());
     if (!described) return std::nullopt;
     typed.batches = std::move(described->batches);

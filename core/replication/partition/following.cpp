@@ -181,7 +181,8 @@ void Stepper::on(const LeaderRange& event) {
 
 // The log restarts only beyond its own end, so that every record that it drops is below an offset
 // up to which the store has the leader's records. A restart at a lower offset would drop committed
-// records that this replica has confirmed, and that are not in the store.
+// records that this replica has confirmed, and that are not in the store. `Replica::truncate_log`
+// asserts it.
 void Stepper::on(const MovedToStore& event) {
     if (is_current(event.requested) && event.end > state_.log_end) restart_at(event.end);
 }
