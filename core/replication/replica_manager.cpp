@@ -118,6 +118,10 @@ public:
         maintenance_.reconsider(*before);
     }
 
+    // The checkpoints are written after the logs are closed, so that they have the final offsets.
+    // The stop is clean only if every log was synced and closed. Otherwise the broker would
+    // register again as one that has all its records, and could be elected without the end of a
+    // log. The test `AFailedLogIsNotClosedCleanly` checks it.
     void stop(UniqueFunction<void(bool is_clean)> done) {
         is_stopping_ = true;
         end_waits();
@@ -302,7 +306,9 @@ public:
     }
 
     // Without space or file descriptors only this partition fails. After any other error, such as a
-    // failed sync, earlier writes to other files may be lost, too.
+    // failed sync, the disk may have lost earlier writes to other files, too. If the other
+    // partitions went on, they would count as copies of records that they no longer have. The test
+    // `AFailedSyncIsReportedOnceAndLaterAppendsFail` checks it.
     void on_partition_failure(const storage::PartitionName& partition,
                               const IoError& error) override {
         if (error.code != IoCode::full) return on_failure(error);

@@ -50,6 +50,9 @@ runtime::IoDone<void> DirectorySet::reply_of(std::size_t directory, Done done) {
     };
 }
 
+// A replica keeps its directory, also if that has failed. If it were created again in another one,
+// the broker would have an empty log while it may still be in the ISR, and could be elected with
+// it. The property `leader-candidate-complete` checks it.
 void DirectorySet::create(const ReplicaFolder& folder, Done done) {
     const auto known = places_.find(folder.id);
     const std::size_t index =

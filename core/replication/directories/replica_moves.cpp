@@ -54,7 +54,8 @@ void ReplicaMoves::begin_next() {
 }
 
 // Both directories get the replica's offsets before the copy begins, because either may have the
-// replica after a crash. Without its log start, deleted records would come back there.
+// replica after a crash. Without its log start, deleted records would come back there. The test
+// `NoAcknowledgedRecordIsLostByAPowerLossAtAnyBoundary` checks it.
 void ReplicaMoves::save_offsets(std::size_t kind) {
     Replica* const replica = moving();
     if (replica == nullptr) return end(Unexpected{IoError{IoCode::closed, {}, 0, {}}});

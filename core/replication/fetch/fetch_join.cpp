@@ -114,7 +114,9 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
         return false;
     }
     // The aborts are looked up before the read, during which retention or compaction can remove
-    // them. The response would otherwise have aborted records without saying so.
+    // them. The response would otherwise have aborted records without saying so, and the consumer
+    // would take them for committed. The read ends where the search ended, so that every record in
+    // it is covered. The property `no-aborted-read` checks it.
     if (job.request.isolation == IsolationLevel::read_committed) {
         log::AbortedSearch search = replica.find_aborted(request);
         request.upto = search.upto;
@@ -131,6 +133,8 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
                      Job* waiting = find(ticket);
                      if (waiting == nullptr) return;
                      // Local retention has deleted the segment during the read (KAFKA-16073).
+                     // OFFSET_OUT_OF_RANGE would make a consumer skip records that the store still
+                     // has.
                      if (!read && has_moved_to_store(*waiting, from)) return read_on(ticket);
                      if (read) {
                          add_records(result, std::move(*read));

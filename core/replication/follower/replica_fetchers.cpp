@@ -107,6 +107,9 @@ ReplicaFetcher* ReplicaFetchers::fetcher_to(NodeId leader) {
     const auto known = fetchers_.find(leader);
     if (known != fetchers_.end()) {
         const ReplicaFetcher::Peers& peers = known->second->peers();
+        // A fetcher names the broker epoch with which it was created. After this broker has
+        // registered again, the leader would take its fetches for those of an earlier incarnation,
+        // and never let it join the ISR (KIP-903).
         if (peers.endpoint == endpoint && peers.epoch == own->epoch) return known->second.get();
         retire(leader);
     }

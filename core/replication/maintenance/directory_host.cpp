@@ -20,7 +20,9 @@ DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
         Folder& folder = folders_[found.name];
         folder.topic_id = found.topic_id;
         folder.is_complete = found.topic_id.has_value();
-        // Until its reactor reports, a partition keeps the offsets of the files.
+        // Until its reactor reports, a partition keeps the offsets of the files. Otherwise the
+        // first checkpoint of another reactor would drop its log start, and after a crash its
+        // deleted records would come back.
         of(storage::CheckpointKind::recovery_point)[at_start][found.name] = found.recovery_point;
         of(storage::CheckpointKind::log_start)[at_start][found.name] = found.log_start;
         if (found.clean_end > Offset(0))
@@ -46,6 +48,11 @@ void DirectoryHost::create(const storage::PartitionName& name,
         return;
     }
     if (failure_) return done(Unexpected{*failure_});
+    // The checkpoint files know a partition only by its name. Suppose that a topic with a log start
+    // of 10 is deleted and created again, gets three records, and the broker crashes before the
+    // next checkpoint. Recovery would discard all three. So the old lines are removed, durably,
+    // before the new folder exists. The test `ANewTopicDoesNotInheritTheLogStartOfADeletedOne`
+    // checks it.
     if (!folders_.contains(name) && is_in_files(name)) {
         forget(name);
         held_.emplace_back([this, name, topic_id, done = std::move(done)]() mutable {
@@ -56,6 +63,9 @@ void DirectoryHost::create(const storage::PartitionName& name,
     }
     Folder& folder = folders_[name];
     if (folder.failure) return done(Unexpected{*folder.failure});
+    // The folder still belongs to a deleted topic of this name. If the new topic opened it, it
+    // would serve the old records, and lose its own when the removal arrives. The test
+    // `DeletesTheFolderOfATopicAndANewTopicOfThatNameIsEmpty` checks it.
     if (folder.topic_id && folder.topic_id != topic_id) {
         folder.waiting.push_back({topic_id, std::move(done)});
         return;
@@ -102,7 +112,10 @@ void DirectoryHost::remove(const storage::PartitionName& name,
         });
         return;
     }
-    // The folder can belong to another topic of this name, whose log may still be open.
+    // Only the topic that has the folder may delete it. Suppose that a topic is deleted, created
+    // and deleted again while the log of the first is still closing. The second deletion would
+    // remove the folder under that open log, and the first would later remove that of a third
+    // topic. The test `ADeletedTopicDoesNotDeleteTheFolderOfANewOne` checks it.
     const auto folder = folders_.find(name);
     if (folder == folders_.end()) return done({});
     if (folder->second.topic_id != topic_id) {
@@ -149,6 +162,9 @@ void DirectoryHost::removed(const storage::PartitionName& name,
     forget(name);
     auto folder = folders_.extract(name);
     if (folder.empty()) return;
+    // A folder that could not be removed may still have the old records, which a new topic of this
+    // name would serve as its own. So the name is blocked until the next start. The test
+    // `ANewTopicDoesNotGetAFolderThatCouldNotBeDeleted` checks it.
     if (!outcome) folders_[name] = {.topic_id = Uuid{}, .failure = outcome.error()};
     for (Waiting& waiting : folder.mapped().waiting)
         create(name, waiting.topic_id, std::move(waiting.done));

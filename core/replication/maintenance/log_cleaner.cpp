@@ -81,6 +81,9 @@ void LogCleaner::notice(const Replica& replica) {
     if (!is_running_) arm();
 }
 
+// A pass ends when its settings change. A throttled pass can take hours, and would otherwise go on
+// removing records after an operator has turned compaction off to keep them. The test
+// `RemovesNoRecordAfterCompactionWasTurnedOff` checks it.
 void LogCleaner::reconsider(const metadata::Image& before) {
     if (!is_running_ || is_stopped_ || have_same_configs(before, *replicas_.image())) return;
     if (timer_.is_armed() && backoff() != backoff_) arm();
@@ -120,7 +123,8 @@ storage::OffsetCheckpoint LogCleaner::clean_ends() const {
     replicas_.for_each([&](const Replica& replica) {
         if (replica.state() == nullptr) return;
         const Offset end = replica.log().clean_end();
-        // A line with 0 replaces the one that was read at the start.
+        // A line with 0 replaces the one that was read at the start. If the old line outlived a
+        // truncation to 0, the new records below it would count as compacted after a restart.
         if (end > Offset(0) || replica.had_clean_end()) offsets[replica.name()] = end;
     });
     return offsets;
@@ -133,6 +137,9 @@ void LogCleaner::save_then_compact() {
     hooks_.save(gate_.wrap([this] { compact_dirtiest(); }));
 }
 
+// A pass stops at the high watermark. If an uncommitted a=2 replaced the committed a=1, and the
+// next leader truncated a=2, this replica would have no value for the key. The property
+// `compaction-keeps-latest` checks it.
 storage::CompactionRequest LogCleaner::request_for(const Replica& replica, WallTime now) {
     return {now, replica.state()->high_watermark, policy_of(replica.name().topic), limits_};
 }

@@ -163,7 +163,8 @@ void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
                           [this, kind, points = std::move(recovery_points), done = std::move(done)](
                               const DirectoryReply& saved) mutable {
                               // An error stops the node: without the checkpoint, deleted records
-                              // would come back after a restart.
+                              // would come back after a restart. The test
+                              // `ReportsAFailedWriteOfACheckpoint` checks it.
                               if (!saved.outcome)
                                   return listener_.on_failure(saved.outcome.error());
                               if (kind == CheckpointKind::recovery_point) note_saved(points);

@@ -3,7 +3,7 @@
 // RetentionClock is the wall clock, for the age of records and producers. When the wall clock jumps
 // ahead, as with a wrong time server, young records would look old and be deleted. So a jump is
 // ignored for an hour; then the new time is believed, because a clock that was wrong before can
-// also jump to the right time.
+// also jump to the right time. The test `IgnoresAJumpAheadForAnHour` checks it.
 
 #include "core/base/time.hpp"
 

@@ -265,7 +265,10 @@ void Stepper::on(const DeleteRecords& event) {
 }
 
 // Returns the lowest log start of this replica and the followers that are alive. DeleteRecords
-// waits for it, because a follower that still had the records would serve them after an election.
+// waits for it. Suppose that A answered as soon as it had moved its own log start to 4, and then
+// crashed. B would be elected with a log start of 0, and serve records that the client knows as
+// deleted. Every member of the ISR counts, because the controller may elect any of them. The
+// transcript `partition_replicated_deletes` checks it.
 Offset Stepper::low_watermark() const {
     Offset low = state_.log_start;
     for (const Follower& follower : state_.followers) {
