@@ -1,7 +1,8 @@
-// ControllerChannel with fake controllers, of which one leads.
+// ControllerChannel and IsrChanges with fake controllers, of which one leads.
 
 #include "core/broker/cluster/controller_channel.hpp"
 
+#include "core/broker/cluster/isr_changes.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/protocol/codec/codec.hpp"
@@ -17,6 +18,8 @@
 
 #include <memory>
 #include <optional>
+#include <utility>
+#include <vector>
 
 namespace glasslog::broker {
 namespace {
@@ -28,7 +31,10 @@ public:
     void start() override {}
 };
 
-// A controller that leads an empty log and responds to each Envelope with the same error.
+const replication::PartitionId changed_partition{Uuid{0, 7}, PartitionIndex(0)};
+
+// A controller that leads an empty log, responds to each Envelope with the same error, and refuses
+// each change of an ISR.
 class RefusingController final : public rpc::Handler {
 public:
     void handle(const rpc::ConnectionFacts&, rpc::Request request) override {
@@ -45,6 +51,10 @@ public:
                 if (is_slow) return envelopes_.push_back(std::move(request));
                 return request.responder.respond(
                     protocol::encode(protocol::EnvelopeResponse{std::nullopt, error}, version));
+            case protocol::AlterPartitionRequest::key:
+                if (std::exchange(drops_next_change, false))
+                    return request.responder.close_connection();
+                return request.responder.respond(protocol::encode(ineligible(), version));
             default:
                 request.responder.close_connection();
         }
@@ -64,9 +74,20 @@ public:
 
     WireError error = WireError::none;
     bool is_slow = false;  // Envelopes stay unanswered
+    bool drops_next_change = false;
     int envelope_count = 0;
 
 private:
+    static protocol::AlterPartitionResponse ineligible() {
+        protocol::AlterPartitionResponse response;
+        auto& topic = response.topics.emplace_back();
+        topic.topic_id = changed_partition.topic;
+        auto& partition = topic.partitions.emplace_back();
+        partition.partition_index = changed_partition.index;
+        partition.error_code = WireError::ineligible_replica;
+        return response;
+    }
+
     static protocol::ApiVersionsResponse versions() {
         protocol::ApiVersionsResponse response;
         for (const protocol::Api& api : protocol::apis())
@@ -223,6 +244,27 @@ TEST_F(ControllerChannelTest, ASlowForwardedRequestDoesNotDelayThoseOfTheBroker)
 
     EXPECT_EQ(controller_.envelope_count, 1);
     EXPECT_TRUE(is_answered);
+}
+
+TEST_F(ControllerChannelTest, OnlyARepeatedIsrChangeIsReportedAsARetry) {
+    const BrokerEpoch epoch(5);
+    std::vector<bool> are_retries;
+    IsrChanges changes(broker_runtimes_.front(),
+                       *channel_,
+                       epoch,
+                       NodeId(1),
+                       [&](const replication::PartitionId&, const replication::IsrAltered& answer) {
+                           EXPECT_EQ(answer.error, WireError::ineligible_replica);
+                           are_retries.push_back(answer.is_retry);
+                       });
+
+    for (const bool is_dropped : {false, true, false}) {
+        controller_.drops_next_change = is_dropped;
+        changes.ask(changed_partition, {LeaderEpoch(0), 0, {{NodeId(1), epoch}}});
+        world_.run_for(Duration::seconds(10));
+    }
+
+    EXPECT_THAT(are_retries, testing::ElementsAre(false, true, false));
 }
 
 }  // namespace
