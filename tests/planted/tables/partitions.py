@@ -60,9 +60,12 @@ MUTANTS = {
         "    return is_former ? WireError::none : WireError::none;"),
     "every error of AlterPartition ends the proposal": (
         "core/replication/partition/followers.cpp",
-        "    if (event.error == WireError::ineligible_replica ||\n"
-        "        event.error == WireError::operation_not_attempted) {",
-        "    if (event.error != WireError::none) {"),
+        "    if (event.error != WireError::none || !is_newer) return;\n",
+        "    if (event.error != WireError::none) {\n"
+        "        withdraw_proposal();\n"
+        "        return isr_changed();\n"
+        "    }\n"
+        "    if (!is_newer) return;\n"),
     "the response to an earlier AlterPartition ends the proposal": (
         "core/replication/partition/followers.cpp",
         "    if (event.based_on != state_.partition_epoch) return;\n",
