@@ -1,5 +1,7 @@
 #include "core/replication/log_settings.hpp"
 
+#include "core/base/check.hpp"
+
 #include <algorithm>
 
 namespace glasslog::replication {
@@ -23,6 +25,7 @@ storage::RetentionPolicy total_retention(const metadata::TopicSettings& settings
 
 storage::LogConfig log_config(const metadata::TopicSettings& settings,
                               const ReplicaOptions& options) {
+    CHECK(!settings.is_tiered || !settings.is_compacting, "a tiered log is not compacted");
     storage::LogConfig config;
     config.segment_bytes = static_cast<std::uint64_t>(settings.segment_bytes);
     config.segment_time = milliseconds_or_never(settings.segment_ms);

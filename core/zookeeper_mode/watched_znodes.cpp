@@ -1,6 +1,7 @@
 // What the controller does when it has read a watched znode: brokers that come and go, topics that
 // others write, and the requests below /admin.
 
+#include "core/base/check.hpp"
 #include "core/metadata/image/node_sets.hpp"
 #include "core/zookeeper_mode/active_controller.hpp"
 
@@ -271,6 +272,7 @@ bool ActiveController::complete_deletions() {
         for (auto path = znodes.rbegin(); path != znodes.rend(); ++path)
             plan.add_write({{remove(*path)}, true});
         for (const Uuid& id : deleted) {
+            CHECK(is_deleted_everywhere(*image()->find_topic(id)), "no log outlives its znodes");
             plan.remove_topic(id);
             deleting_.erase(id);
             links_.end_deletion(id);
@@ -284,6 +286,7 @@ bool ActiveController::complete_deletions() {
 // The znodes of a topic stay until every replica has confirmed the deletion of its log, also one
 // that is down. Suppose that they were removed while B is down. No later controller would know of
 // the topic, so B would keep the old log for ever, under a name that a new topic can take.
+// complete_deletions() asserts it when it removes them.
 bool ActiveController::is_deleted_everywhere(const metadata::Topic& topic) const {
     return std::ranges::all_of(topic.partitions, [&](const metadata::PartitionState& partition) {
         return std::ranges::all_of(partition.replicas, [&](NodeId replica) {

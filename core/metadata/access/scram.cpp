@@ -104,6 +104,9 @@ bool is_scram_mechanism(std::int8_t number) {
     return std::ranges::find(mechanisms, number, &Mechanism::number) != mechanisms.end();
 }
 
+// Every broker can read the metadata log. A client proves that it knows the client key, so only the
+// hash of that key is stored. With the key or the salted password, any reader of the log could
+// authenticate as that user.
 void derive_scram_keys(ByteView salted, protocol::UserScramCredentialRecord& record) {
     const auto mechanism = std::ranges::find(mechanisms, record.mechanism, &Mechanism::number);
     CHECK(mechanism != mechanisms.end());

@@ -76,7 +76,8 @@ void add_default(std::string_view key, std::vector<ConfigSynonym>& synonyms) {
         synonyms.push_back({std::string(key), std::move(value), ConfigSource::default_value});
 }
 
-// Brings the value into normal form, and removes the values of sensitive settings.
+// Brings the value into normal form, and removes the values of sensitive settings. The synonyms
+// repeat the value, so a client that asked for them could otherwise still read a password.
 ConfigEntry finished(const config::Definition& definition, ConfigEntry entry) {
     entry.name = definition.key;
     entry.type = definition.type;
@@ -395,10 +396,14 @@ std::optional<std::string> local_retention_complaint(const RetentionPair& pair,
 
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
     TopicSettings settings = settings_from(describe_topic(layers, topic));
-    // A default of the brokers can change after the topic was checked. Compaction would rewrite a
-    // segment during its upload, and drop tombstones and markers whose records are in the store.
+    // tiering_complaint() refuses a compacted topic, but the brokers' default policy can become
+    // `compact` later. Suppose that a record is in the store, and its tombstone is still local.
+    // Compaction would drop the tombstone and never reach the record, so the deleted key would
+    // return. Every replica takes its settings from here; log_config() asserts it.
     if (settings.is_tiered) settings.is_compacting = false;
-    // Replicas delete synced segments because of its records, so no record of it may be lost.
+    // A replica deletes a local segment when this topic says that the store has a copy. If a power
+    // loss, retention or compaction then removed that record, nobody could find the only copy. So
+    // each record is synced, and all are kept, whatever an operator has set.
     if (topic == remote_log_metadata_topic) {
         settings.flush_messages = 1;
         settings.is_deleting = settings.is_compacting = false;

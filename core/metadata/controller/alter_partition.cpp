@@ -99,7 +99,8 @@ WireError isr_refusal(const Image& image,
         return WireError::invalid_request;
     }
     // After an unclean election, the leader's log is not settled until it has recovered, so no
-    // replica can be in sync with it (KIP-704).
+    // replica can be in sync with it (KIP-704). A follower that joined could be elected with
+    // records that the recovery goes on to change. alter_partition() asserts it.
     if (recovers && isr.size() > 1) return WireError::invalid_request;
     // Only an unclean election starts a recovery; a leader can only end one.
     if (recovers && partition.leader_recovery_state == leader_recovered) {
@@ -111,7 +112,8 @@ WireError isr_refusal(const Image& image,
         const bool joins = !contains(partition.isr, state.broker_id);
         // Suppose that A asks to add B, and B's disk fails before the request arrives. B keeps its
         // broker epoch and stays active, so is_eligible accepts it. It would count towards
-        // min.insync.replicas without having a log, and commits would wait for it.
+        // min.insync.replicas without having a log, and commits would wait for it. The invariant
+        // `replica-sets` checks it.
         if (joins && is_replica_offline(image, partition, state.broker_id))
             return WireError::ineligible_replica;
     }
@@ -170,6 +172,8 @@ AlterPartitionResponse::Partition Controller::alter_partition(
         CHECK(after.leader_epoch >= before->leader_epoch, "leader epochs never decrease");
         records.emplace_back(std::move(*change));
     }
+    CHECK(after.leader_recovery_state == leader_recovered || after.isr.size() == 1,
+          "a recovering leader is alone in the ISR");
     // The change has completed a reassignment that removes the leader.
     if (after.leader != request.broker_id) {
         answer.error_code = WireError::new_leader_elected;

@@ -146,6 +146,9 @@ Finding accepted_finding(const Image& before,
         const bool is_meant = broker != nullptr && (state.broker_epoch == BrokerEpoch(-1) ||
                                                     state.broker_epoch == broker->epoch);
         if (!is_meant) return "replica-sets: another incarnation joined an ISR";
+        const bool joins = !contains(known->isr, state.broker_id);
+        if (joins && is_replica_offline(before, *known, state.broker_id))
+            return "replica-sets: a replica in an offline directory joined an ISR";
     }
     return std::nullopt;
 }
@@ -181,11 +184,15 @@ Finding producer_id_finding(const Image& before,
     return "producer-ids: a block of producer ids was allocated without a record";
 }
 
-Finding repetition_finding(const Decision& decision) {
+Finding records_finding(const Decision& decision) {
     std::set<PartitionRef> changed;
+    bool has_fenced = false;
     for (const Record& record : decision.records) {
+        const auto* broker = std::get_if<protocol::BrokerRegistrationChangeRecord>(&record);
+        if (broker != nullptr && broker->fenced > 0) has_fenced = true;
         const auto* change = std::get_if<protocol::PartitionChangeRecord>(&record);
         if (change == nullptr) continue;
+        if (has_fenced) return "fence-order: a broker is fenced before its partitions are changed";
         const bool sets_leader = change->leader != protocol::PartitionChangeRecord{}.leader;
         if (!change->isr && !change->replicas && !sets_leader) continue;
         if (!changed.insert({change->topic_id, change->partition_id}).second)
@@ -264,12 +271,12 @@ Finding check_decision(const Image& before, const Request& request, const Decisi
     }
     // assign_directory() bases its second record on the first.
     if (std::holds_alternative<protocol::AssignReplicasToDirsRequest>(request)) return std::nullopt;
-    return repetition_finding(decision);
+    return records_finding(decision);
 }
 
 Finding check(const ControllerStep& step) {
     if (step.request != nullptr) return check_decision(step.before, *step.request, *step.decision);
-    if (step.decision != nullptr) return repetition_finding(*step.decision);
+    if (step.decision != nullptr) return records_finding(*step.decision);
     if (auto finding = check_step(step.before, step.after)) return finding;
     return check_invariants(step.after);
 }

@@ -10,10 +10,11 @@
 //   topic-ids         an id belongs to one topic, which never loses a partition
 //   producer-ids      blocks do not overlap, and each is in the log
 //   replica-sets      ISR and ELR are disjoint subsets of the replicas, and the leader is in the
-//                     ISR; only the current process of an active broker joins it; a reassignment
-//                     ends only when the added replicas are in sync
+//                     ISR; only an online replica of an active broker's current process joins it; a
+//                     reassignment ends only when the added replicas are in sync
 //   one-change        a decision sets the ISR, leader and replicas of a partition in one record;
 //                     a second one would be based on the same image, and undo the first
+//   fence-order       the record that fences a broker follows the changes of its partitions
 //
 // See docs/explanation/controller.md, "Rules and invariants".
 

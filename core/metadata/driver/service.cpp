@@ -287,6 +287,8 @@ private:
         // leadership. It must not keep its image from an earlier epoch that this node led. Suppose
         // that it added C to an ISR then, the next controller truncated that record, and the
         // partition went on to commit without C. With the old image, this one could elect C.
+        CHECK(has_failed_ || snapshots_.applied_epoch() >= epoch,
+              "the image has the records of all earlier controllers");
         ControllerShard controller(
             shard_options_,
             {fold_.image(), fold_.is_in_transaction(), std::move(bootstrap)});

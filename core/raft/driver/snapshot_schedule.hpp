@@ -33,6 +33,8 @@ public:
 
     Offset applied_end() const { return applied_.end; }
 
+    LeaderEpoch applied_epoch() const { return applied_.epoch; }
+
     std::int64_t bytes_since_snapshot() const { return bytes_; }
 
 private:

@@ -153,6 +153,8 @@ void Stepper::on(const IsrAltered& event) {
     // processed. Both end the proposal if this was its only copy.
     if (event.error == WireError::ineligible_replica ||
         event.error == WireError::operation_not_attempted) {
+        // A revocation is refused only if a member of the ISR is stopping or gone. The controller
+        // raises the partition epoch when it takes that member out, which ends the proposal.
         if (state_.proposed->is_revoked) return;
         if (event.is_retry) return revoke_proposal();
         withdraw_proposal();
@@ -179,7 +181,8 @@ void Stepper::on(const IsrAltered& event) {
 // refused because C is fenced. If the leader went on to commit without C, the first copy could
 // arrive after C is unfenced, and C would join without these records. So the proposal still counts,
 // and the leader asks for the present ISR. The controller raises the partition epoch for that, and
-// then refuses every copy; if a copy comes first, the new metadata has C in the ISR.
+// then refuses every copy; if a copy comes first, the new metadata has C in the ISR. The property
+// `leader-candidate-complete` checks it.
 void Stepper::revoke_proposal() {
     AlterIsr change{state_.leader_epoch, state_.partition_epoch, {}};
     for (const NodeId node : state_.isr)
