@@ -32,6 +32,20 @@ TEST_F(GroupOffsetsTest, RejectsAnEpochThatTheMemberHasNotReached) {
     EXPECT_EQ(lab.committed(), no_offset);
 }
 
+TEST_F(GroupOffsetsTest, AMemberFetchesOnlyInItsCurrentEpoch) {
+    const std::int32_t current = lab.beat(joining_beat("a")).member_epoch;
+    const auto fetch_as = [&](const std::string& member, std::int32_t epoch) {
+        protocol::OffsetFetchRequest::Group request;
+        request.member_id = member;
+        request.member_epoch = epoch;
+        return lab.error_of(request);
+    };
+
+    EXPECT_EQ(fetch_as("a", current), WireError::none);
+    EXPECT_EQ(fetch_as("a", current - 1), WireError::stale_member_epoch);
+    EXPECT_EQ(fetch_as("expelled", current), WireError::unknown_member_id);
+}
+
 TEST_F(GroupOffsetsTest, AcceptsMetadataOfExactlyTheMaximumSize) {
     const auto error_with = [&](std::size_t bytes) {
         auto request = commit_request("", -1, Offset(5));

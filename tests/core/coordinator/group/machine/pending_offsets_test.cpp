@@ -95,6 +95,15 @@ TEST_F(PendingOffsetsTest, ACommitThatTheLogRefusesIsNotPending) {
     EXPECT_EQ(lab.stable().error_code, WireError::none);
 }
 
+TEST_F(PendingOffsetsTest, KeepAGroupThatHasNothingElse) {
+    commit_in(early, Offset(9));
+
+    lab.run_for(lab_options().offsets.retention_check_interval);
+    lab.end_transaction(early, commits);
+
+    EXPECT_EQ(lab.committed(), Offset(9));
+}
+
 TEST_F(PendingOffsetsTest, TheyAreDeletedWithTheirGroupButDoNotExpire) {
     commit("", -1, Offset(5));
     commit_in(early, Offset(9));

@@ -109,6 +109,28 @@ TEST_F(StreamsGroupTest, RejectsACopartitionGroupWithAnInvalidIndex) {
     EXPECT_EQ(lab.error_of(beat_of({"a", "p"})), WireError::streams_invalid_topology);
 }
 
+TEST_F(StreamsGroupTest, RefusesAMemberWithAnotherTopology) {
+    lab.send(beat_of({"a", "p"}));
+
+    topology.subtopologies[0].source_topics[0] = "payments";
+
+    EXPECT_EQ(lab.error_of(beat_of({"b", "q"})), WireError::invalid_request);
+}
+
+TEST_F(StreamsGroupTest, ExpelsAMemberThatKeepsItsTasks) {
+    create_internal_topics();
+    Instance stubborn{"a", "p"};
+    step(stubborn);
+    lab.send(beat_of({"b", "q"}));
+
+    for (int i = 0; i < 2; ++i) {
+        EXPECT_EQ(lab.error_of(beat_of(stubborn)), WireError::none);
+        lab.run_for(Duration::seconds(20));
+    }
+
+    EXPECT_EQ(lab.error_of(beat_of(stubborn)), WireError::unknown_member_id);
+}
+
 TEST_F(StreamsGroupTest, RejectsSmallRequestsThatWouldTakeMuchMemoryOrTime) {
     StreamsBeat long_ids = beat_of({"a", "p", 1});
     long_ids.active_tasks->push_back({std::string(32'000, 'x'), {PartitionIndex(0)}});
