@@ -55,10 +55,12 @@ public:
     // The shard ignores news of an epoch that is over, so the host must ignore it too. Suppose that
     // the log is being read for epoch 5 when a late notification about epoch 4 arrives. If that
     // stopped the reading, the shard would wait for its machine, and refuse all requests, forever.
+    // The CHECK asserts that both go on with the same epoch.
     void on_leader(LeaderEpoch epoch) final {
         if (epoch <= shard_.epoch()) return;
         on_unloading();
         shard_.begin_load(epoch);
+        CHECK(shard_.epoch() == epoch);
         loading_.emplace(surroundings_);
         loader_.emplace(
             surroundings_.runtime,

@@ -13,7 +13,8 @@ namespace glasslog::shard {
 
 // Appends the batches of a decision, and returns why the log has refused one, if it has. If any
 // batch is too large, the log stays unchanged. The machine replays only what the log has accepted;
-// otherwise it would act on a record that its successor will never find.
+// otherwise it would act on a record that its successor will never find. The test
+// `ARefusedAppendChangesNothing` checks it.
 template <typename Machine>
 std::optional<Refusal> append(const Decision<Machine>& decision,
                               Machine& machine,

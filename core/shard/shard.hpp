@@ -39,7 +39,7 @@ public:
 
     // This node leads the partition in `epoch`. News of an older epoch than epoch() is ignored,
     // here and in unload(). It would discard the machine of the current epoch, and no further news
-    // would come to load another.
+    // would come to load another. The test `IgnoresEventsOfAnOlderEpoch` checks it.
     void begin_load(LeaderEpoch epoch) {
         if (epoch <= epoch_) return;
         unload(epoch);
@@ -139,7 +139,8 @@ private:
         // that another has just written, and an election could then take that offset back. The
         // machine has seen nothing beyond the end of the log, and no election removes what is
         // committed, so waiting for that end is enough. The property `offsets-survive-failover`
-        // checks it for commits.
+        // checks it for commits, and the test `AReplyWaitsForTheRecordsThatItsDecisionSaw` for
+        // reads.
         if (!decision.replies.empty()) waiting_.park(std::move(decision.replies), log_.end());
         wake(decision.wake_at);
     }

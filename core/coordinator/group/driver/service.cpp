@@ -46,7 +46,7 @@ std::int64_t bytes_to_copy(const State& state, const Request& request, const Opt
 // delayed until after the marker of its transaction. It would leave offsets pending that no marker
 // ends, and consumers that require stable offsets would wait forever. The marker has raised the
 // producer's epoch, or removed the guard from its verification, so one of the two checks refuses
-// that commit.
+// that commit. The property `added-before-data` checks it, because it covers this log too.
 WireError producer_error(const replication::State& partition, const Request& request) {
     const auto error_of = [](const log::Verdict& verdict) {
         return std::holds_alternative<WireError>(verdict) ? std::get<WireError>(verdict)

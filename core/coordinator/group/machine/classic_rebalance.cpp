@@ -87,15 +87,16 @@ void complete_join_phase(Step& step) {
     // The new generation fences all that was sent under the old assignment. Suppose that A's commit
     // of 10 is delayed, its partition moves to B now, and B commits 50. A is still a member, so
     // only the generation keeps its commit from setting the group back. The property
-    // `commit-fenced` checks it.
+    // `committed-no-regress` checks it.
     group.generation = next_epoch(group.generation);
     group.protocol_name = group.elect_protocol();
     if (group.members.empty()) {
         enter(step, ClassicState::empty);
         return store_generation(step);
     }
-    // The leader must be a member that receives this response, or nobody would assign. The
-    // invariant `leader-is-member` checks it.
+    // The leader must be a member that receives this response, or nobody would assign. A static
+    // leader that is absent is still a member, so it is replaced too. The end of this function
+    // asserts it.
     if (!group.joining.contains(group.leader)) group.leader = group.joining.begin()->first;
     enter(step, ClassicState::completing_rebalance);
     for (const auto& [id, token] : std::exchange(group.joining, {})) {
@@ -104,6 +105,7 @@ void complete_join_phase(Step& step) {
         group.unsynced.insert(id);
         renew_classic_session(step, id);
     }
+    CHECK(group.unsynced.contains(group.leader));
     step.set_timer({TimerKind::sync}, group.rebalance_timeout());
 }
 

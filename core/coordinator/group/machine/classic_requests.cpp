@@ -93,9 +93,10 @@ void add_member(Step& step, const std::string& id, const JoinGroupRequest& reque
 }
 
 // The member gets its previous assignment. Its new id is stored first, or the next coordinator
-// would know only the old id, and fence the running process. A leader must not compute a new
-// assignment, which a stable group would ignore; before version 9 the only way to prevent this is
-// to name another leader (KIP-814).
+// would know only the old id, and fence the running process; the test
+// `ReplacesAStaticMemberWithoutARebalance` checks it. A leader must not compute a new assignment,
+// which a stable group would ignore; before version 9 the only way to prevent this is to name
+// another leader (KIP-814).
 void resume_generation(Step& step, const std::string& id, const std::string& previous_leader) {
     store_generation(step);
     renew_classic_session(step, id);

@@ -288,7 +288,8 @@ std::string assignor_of(const Step& step) {
 
 // Heartbeats do not extend this timeout. A member whose application hangs can go on sending them,
 // and would keep the partitions that it should revoke from their next owner forever. The invariant
-// `revocation-ends` checks it.
+// `revocation-ends` checks that the timer runs, and the test `ExpelsAMemberThatDoesNotRevoke` that
+// it fires.
 void start_rebalance_timeout(Step& step, const std::string& id) {
     const std::int32_t ms = std::max(step.group.stored.members.at(id).rebalance_timeout_ms, 100);
     step.group.timers.set_if_absent({TimerKind::rebalance, id},

@@ -159,7 +159,8 @@ std::optional<std::string> find_static(const Group& group,
 
 // Suppose that a static member is started twice. The second process gets a new member id and the
 // same partitions. The first one must fail for good: after UNKNOWN_MEMBER_ID it would join again,
-// and the two would replace each other without end.
+// and the two would replace each other without end. The test
+// `ReplacesAStaticMemberWithoutARebalance` checks it.
 Status check_identity(const Group& group, const Identity& who) {
     const std::optional<std::string> current = find_static(group, who.instance_id);
     if (current && current != who.member_id) {
@@ -179,7 +180,8 @@ Status check_identity(const Group& group, const Identity& who) {
 
 Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Context& context) {
     // Suppose that the batch with the epoch of a consumer group was damaged. The group would count
-    // as a classic one without members, although check_identity() still finds them.
+    // as a classic one without members, although check_identity() still finds them. The test
+    // `MembersOfAGroupWithoutAnEpochMustJoinAgain` checks it.
     stored.drop_orphans();
     if (stored.is_blank()) return {};
 

@@ -25,6 +25,7 @@ struct BatchProducer {
 //
 // A step is one batch so that it survives a crash entirely or not at all. Half of a step could, for
 // example, hold the tombstone of a restarted static member without its replacement.
+// Shard::carry_out() asserts it.
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
                                   WallTime timestamp,

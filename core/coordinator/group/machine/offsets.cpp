@@ -27,7 +27,8 @@ const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
 
 // False if the topic was deleted, even if a new one has its name. With the old offset of 500, the
 // group would skip the first 500 records of the new topic. A timer deletes such offsets, but a
-// fetch can come first, so it compares the ids too. Old records have no topic id.
+// fetch can come first, so it compares the ids too; the test `ANewTopicWithTheSameNameHasNoOffsets`
+// checks both. Old records have no topic id.
 bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
     return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
 }
@@ -76,7 +77,8 @@ protocol::OffsetCommitResponse select_offsets(const Step& step,
 // An older epoch is valid only for partitions that the member has owned ever since (KIP-1251).
 // Suppose that A's commit of offset 10 is delayed, the partition moves to B, and B commits 50. A's
 // commit would set the group back to 10, even if the partition has returned to A meanwhile. The
-// property `committed-no-regress` checks the case in which it has not returned.
+// property `committed-no-regress` checks the case in which it has not returned, and the test
+// `AcceptsAnOlderEpochOnlyForPartitionsOwnedSinceThen` one in which the committer is the owner.
 bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const std::int32_t epoch = request.generation_id_or_member_epoch;
     if (step.group.type() == GroupType::streams) {
@@ -255,9 +257,10 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
 
 // ------------------------------------------------------------------------------------------- fetch
 
-// A member with another epoch may ask for a partition that is no longer its own, and would begin to
-// read it; the error makes it wait for its next heartbeat. Tools name no member, and can always
-// fetch.
+// Suppose that A is assigned partition 0 and pauses. It is expelled, and B takes over. If A then
+// got the offset, it would begin to read beside B. The error makes a member that is expelled, or in
+// another epoch, wait for its next heartbeat; the test `AMemberFetchesOnlyInItsCurrentEpoch` checks
+// it. Tools name no member, and can always fetch.
 Status check_fetcher(const Group& group, const protocol::OffsetFetchRequest::Group& request) {
     const std::string id = request.member_id.value_or("");
     const bool is_streams = group.type() == GroupType::streams;
@@ -357,7 +360,8 @@ void delete_group(Step& step, std::string reason) {
 }
 
 // In an empty group, the time counts from when the last member left. Otherwise a short restart of
-// all members could lose the offsets of a topic that has had no new records for a week.
+// all members could lose the offsets of a topic that has had no new records for a week. The test
+// `RetentionBeginsWhenTheLastMemberLeaves` checks it.
 bool has_expired(const Step& step, const CommittedOffset& offset) {
     const std::int64_t now = step.context.wall.milliseconds();
     if (offset.expire_timestamp != -1) return now >= offset.expire_timestamp;
@@ -447,7 +451,8 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     const ClassicState state = group.classic.state;
     // Nothing expires while the subscriptions are incomplete. During a rebalance, or before an
     // expression is resolved, a topic can seem to have no subscriber, and its reader would then
-    // start from auto.offset.reset.
+    // start from auto.offset.reset. The tests `NothingExpiresDuringARebalance` and
+    // `NothingExpiresBeforeARegularExpressionIsResolved` check it.
     const bool is_settled = (state == ClassicState::empty || state == ClassicState::stable) &&
                             !has_unresolved_regex(group.stored);
     const auto subscribed =
@@ -458,7 +463,8 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
         // topic; delete_offset() asserts it for consumer groups. So does one with a pending commit,
         // because a tombstone also erases the pending offsets (Step::write). Suppose that a
         // transaction has sent offset 50, and the old offset 10 expires. The transaction would
-        // commit its results but no offset, and its input would be processed again.
+        // commit its results but no offset, and its input would be processed again. The test
+        // `TheyAreDeletedWithTheirGroupButDoNotExpire` checks it.
         const bool may_expire = subscribed && !subscribed->contains(partition.topic) &&
                                 !group.stored.pending.contains(partition);
         const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));
@@ -470,8 +476,8 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     for (const TopicPartition& partition : obsolete)
         delete_offset(step, partition);
     // A group whose first offsets are still pending is in use: deleting it would erase them, and
-    // their transaction would commit without them. A pending member is about to join with an id
-    // that only this group knows.
+    // their transaction would commit without them; the test `KeepAGroupThatHasNothingElse` checks
+    // it. A pending member is about to join with an id that only this group knows.
     const bool is_unused = group.stored.offsets.empty() && group.stored.pending.empty() &&
                            !group.has_members() && group.classic.pending.empty();
     if (is_retention && is_unused) delete_group(step, "it has no members and no offsets");

@@ -128,13 +128,15 @@ ShareWork take_share_work(Step& step) {
     const std::optional<ShareTopics>& stored = step.group.stored.share.topics;
     const bool has_work =
         stored && !(stored->initializing_topics.empty() && stored->deleting_topics.empty());
-    // Work is handed out again only when its last handler has finished or given up. Otherwise that
-    // one's late deletion could remove a state that was created since. hand_out() asserts it.
+    // A deletion is handed out again only when its last handler has finished or given up. Otherwise
+    // the second handler could finish first, the topic would get a new state, and the late request
+    // of the first would remove that. hand_out() asserts it.
     if (!has_work || step.context.now < step.group.share.work_at) return {};
     const TopicStates states(step.group);
     ShareWork work = removal_of(step, states.deleting);
     // A partition that was added to a topic of the group starts at 0. "latest" would skip the
-    // records that arrive before the first fetch (KAFKA-20742).
+    // records that arrive before the first fetch (KAFKA-20742). The test
+    // `OnlyFurtherPartitionsOfAKnownTopicStartAtZero` checks it.
     for (const TopicIdPartition& partition : states.initializing) {
         const auto known = states.initialized.lower_bound({partition.topic, PartitionIndex(0)});
         const bool is_added = known != states.initialized.end() && known->topic == partition.topic;

@@ -148,7 +148,7 @@ void drop_strangers(StoredGroup& group,
 }
 
 // An assignment without its member would own its partitions forever, because no session ends for
-// it.
+// it. The test `ThePartitionsOfALostMemberAreFree` checks it.
 template <typename Tables>
 void drop_member_rows(StoredGroup& group, Tables& tables, bool has_this_type) {
     if (!has_this_type) {
@@ -212,7 +212,8 @@ PendingRecord StoredGroup::with_pending(const TopicPartition& partition,
 // compaction keeps that one. So a commit also removes the older offsets of other transactions.
 // Suppose that A sends 10, B then sends 50 and commits, and A commits last. If A's marker counted,
 // the offset would be 10 here, but 50 at a coordinator that reads the compacted log. LogReplay uses
-// this function too, so both agree.
+// this function too, so both agree. The test `TheLatestRecordCountsWhateverTheOrderOfTheMarkers`
+// checks it.
 std::vector<TopicPartition> StoredGroup::end_transaction(ProducerId producer,
                                                          log::EndMarker::Kind kind) {
     std::vector<TopicPartition> committed;

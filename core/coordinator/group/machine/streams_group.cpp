@@ -165,7 +165,8 @@ void report_streams_assignment(Step& step, const std::string& id) {
 
 // Heartbeats extend the session, but not the time to revoke. A member whose stream thread hangs can
 // go on sending them, and would keep its tasks from their next owner forever. The invariant
-// `revocation-ends` checks it.
+// `revocation-ends` checks that the timer runs, and the test `ExpelsAMemberThatKeepsItsTasks` that
+// it fires.
 void start_streams_timers(Step& step, const std::string& id) {
     const StreamsTables& tables = step.group.stored.streams;
     step.set_timer({TimerKind::session, id},

@@ -32,6 +32,7 @@ const char* unsupported_in(const StreamsBeat& beat) {
 }
 
 // Each task gets a copy of its subtopology id, so a small request could otherwise fill the memory.
+// The test `RejectsSmallRequestsThatWouldTakeMuchMemoryOrTime` checks it.
 bool are_too_many(const std::optional<std::vector<protocol::StreamsTaskIds>>& tasks) {
     std::int64_t count = 0;
     for (const auto& [id, partitions] : tasks.value_or(std::vector<protocol::StreamsTaskIds>())) {
@@ -167,12 +168,14 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
     if (auto complaint = topology_complaint(topology))
         return fail(WireError::streams_invalid_topology, std::move(complaint));
     // Members of another protocol own partitions that no task accounts for, so both would read
-    // them. The invariant `one-group-type` checks it.
+    // them. The CHECK below asserts it for classic members, and the invariant `one-group-type` for
+    // a consumer group.
     if (step.group.type() != GroupType::classic || step.group.has_members())
         TRY(check_type(step, GroupType::streams));
     // Tasks are named by subtopology and partition. In another topology, the same name could mean
-    // other topics, so two members might read one partition under different names. The invariant
-    // `topology-stays` checks it.
+    // other topics, so two members might read one partition under different names. The test
+    // `RefusesAMemberWithAnotherTopology` checks the refusal, and the invariant `topology-stays`
+    // that the stored topology is never replaced.
     if (tables.topics && *tables.topics != topology) {
         return fail(
             WireError::invalid_request,
@@ -185,6 +188,7 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
         return fail(WireError::group_max_size_reached,
                     "The group has reached group.streams.max.size.");
     TRY(check_memory(step));
+    CHECK(step.group.classic.members.empty());
     if (step.group.stored.classic) step.write(ClassicRecord{});
     clear_classic_group(step);
     if (tables.members.empty()) {

@@ -157,7 +157,8 @@ void ShareLeaders::note_change(const ShareKey& key) {
 }
 
 // A wait that began while no lock was free does not watch the log. It is woken when a lock becomes
-// free, or it would sleep through new records (KAFKA-19227).
+// free, or it would sleep through new records (KAFKA-19227). The test
+// `AWaitingFetchGetsANewRecordAfterOthersHaveMadeRoom` checks it.
 void ShareLeaders::review(const ShareKey& key) {
     const auto found = entries_.find(key);
     if (found == entries_.end()) return;

@@ -17,6 +17,7 @@ bool is_aborted(const protocol::BatchView& batch, const log::AbortedTransactions
 
 // Returns nullopt if the header is damaged. Members check the CRC of the batches that they receive.
 // A hidden batch is checked here, because one flipped bit could make records look like a marker.
+// The test `EndsBeforeADamagedBatch` checks it.
 std::optional<LogBatch> log_batch_of(const protocol::BatchView& batch,
                                      const log::AbortedTransactions& aborted,
                                      Offset last_committed) {
@@ -31,7 +32,7 @@ std::optional<LogBatch> log_batch_of(const protocol::BatchView& batch,
 }
 
 // The CRC does not cover the base offset. If two batches overlap and the first one follows a gap,
-// that one may be damaged.
+// that one may be damaged. The test `DoesNotTakeAJumpOfTheBaseOffsetForCompaction` checks it.
 void drop_last_after_gap(LogRead& read, Offset from) {
     const std::size_t count = read.batches.size();
     const Offset expected = count > 1 ? read.batches[count - 2].range.last + 1 : from;

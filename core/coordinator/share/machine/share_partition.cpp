@@ -79,7 +79,8 @@ bool SharePartition::acquire_batch(const Offer& offer,
         if (offer.is_strict)
             count = std::min(count, offer.record_count_max - record_count(acquired));
         // The limit applies only to new records. Otherwise a released record at the start could not
-        // be delivered again once the window is full, and the partition would stall.
+        // be delivered again once the window is full, and the partition would stall. The property
+        // `queue-drains` checks it.
         if (range.first >= state_.end)
             count = std::min(count, limits_.lock_count_max - (range.first - state_.start));
         if (count <= 0) return false;
@@ -132,7 +133,8 @@ WireError SharePartition::acknowledge(SessionId session,
     };
     for (const auto& [range, type] : acknowledgements) {
         // Records from the end on have no state, so the next test would not see them, and the
-        // member would get a confirmation for records that were never delivered.
+        // member would get a confirmation for records that were never delivered. The test
+        // `RejectsAllAcknowledgementsIfOneRecordIsOfAnotherSession` checks it.
         if (range.last >= state_.end) return WireError::invalid_request;
         if (!std::ranges::all_of(state_.records.within(range), is_own))
             return WireError::invalid_record_state;
@@ -172,7 +174,8 @@ void SharePartition::expire_locks(Instant now) {
 }
 
 // Retention has deleted these records, so nobody can acquire them, and they would hold the start
-// back forever. Acquired ones stay with their members.
+// back forever. Acquired ones stay with their members. The test `KeepsLocksBelowTheStartOfTheLog`
+// checks it.
 void SharePartition::follow_log_start(Offset log_start) {
     if (state_.start < log_start) archive_available({state_.start, log_start - 1});
 }

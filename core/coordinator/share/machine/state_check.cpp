@@ -5,7 +5,8 @@
 namespace glasslog::coordinator::share {
 
 // A query that is already in flight proves nothing for this session: the coordinator may have
-// answered it just before the reset.
+// answered it just before the reset. The test
+// `HoldsASessionUntilAQuerySucceedsThatWasSentAfterItsArrival` checks it.
 bool StateCheck::hold(SessionId session) {
     const bool was_due = is_due();
     awaited_by_[session] = awaited_ = sent_ + 1;
@@ -19,7 +20,7 @@ bool StateCheck::on_summary(const StateResult& stored) {
     const bool has_lost_start =
         stored.progress.start == no_offset && mistake_ != ShareMistake::start_unwritten;
     // Another state epoch means a reset. The loaded state would skip the records that it is meant
-    // to deliver again.
+    // to deliver again. The test `NoticesThatTheOffsetsWereReset` checks it.
     if (stored.state_epoch != state_epoch_ || has_lost_start) return false;
     passed_ = sent_;
     return true;

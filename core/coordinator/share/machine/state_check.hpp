@@ -6,7 +6,8 @@
 // Suppose that the last member of a group is expelled, but its connection stays open, so the leader
 // keeps its SharePartition, which is at offset 100. An operator resets the empty group to offset 0,
 // and starts a new member. That member must get record 0, not record 100. The share coordinator
-// would fence the leader only at its next write, so the leader queries it for each new session.
+// would fence the leader only at its next write, so the leader queries it for each new session. The
+// test `TheSessionOfAFormerMemberDoesNotDefeatAReset` checks it.
 
 #include "core/coordinator/share/machine/share_partition.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"

@@ -88,7 +88,8 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     if (request.kind == Kind::initialize) return initialize(request, context);
     if (request.kind == Kind::summary) return {exists ? result_of(found->second) : StateResult()};
     // Only `initialize` creates a state. Otherwise a late write would bring a deleted one back, and
-    // a new group with the same name would skip the records that the old one has finished.
+    // a new group with the same name would skip the records that the old one has finished. The test
+    // `RejectsAWriteWithoutAStateOrAPartition` checks it.
     if (!exists) return {{WireError::invalid_request}};
     const Stored& stored = found->second;
     if (const WireError error = fencing_error(request, stored); error != WireError::none)
@@ -107,8 +108,8 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
 }
 
 // A repeated request of the group coordinator can arrive after members have begun to work. If it
-// reset the state again, the records that they have finished would be delivered once more. The
-// property `accepted-stays` checks it.
+// reset the state again, the records that they have finished would be delivered once more. The test
+// `ALateInitializationKeepsTheProgress` checks it.
 StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& request,
                                                        const Context& context) const {
     Stored next{.created_ms = context.wall.milliseconds()};
@@ -117,7 +118,7 @@ StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& reque
         // Without a start, the request only asks that a state exists.
         if (request.progress.start == no_offset) return {};
         // Each reset has its own state epoch. A lower one is a delayed request, which would undo a
-        // later reset; an equal one is a repetition.
+        // later reset; an equal one is a repetition. The end of this function asserts it.
         if (const auto error = fencing_error(request, found->second);
             error != protocol::WireError::none)
             return {{error}};

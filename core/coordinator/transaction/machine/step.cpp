@@ -209,7 +209,8 @@ Outcome prepare(const Step& step, const EndTransaction& request) {
     Producer continues_as = next.producer;
     // The markers need the old id, which the records have. The producer cannot keep it, because
     // nothing could fence the last epoch. Its next id is logged with the decision, so that a retry
-    // gets the same one from any coordinator.
+    // gets the same one from any coordinator. The test `ChangesTheProducerIdAfterTheLastEpoch`
+    // checks it.
     if (next.producer.epoch > epoch_max) {
         if (!step.unused_id) return {NeedsProducerId{}};
         next.next_id = *step.unused_id;
@@ -248,9 +249,10 @@ Outcome decide(const Step& step, const InitProducer& request) {
     // with the next crash. initialized() asserts it.
     if (is_prepared(stored.phase)) return {WireError::concurrent_transactions};
     // Suppose that B has replaced A, and A asks for a new epoch after an error. If it got one, it
-    // would fence its own replacement, and commit again. The property `zombie-fenced` checks it. An
-    // old epoch is accepted only from the producer for which the current one is meant: it has
-    // missed the response, or its transaction has timed out (KIP-360).
+    // would fence its own replacement, and commit again. The test
+    // `AZombieCannotAbortTheTransactionOfItsSuccessor` checks it. An old epoch is accepted only
+    // from the producer for which the current one is meant: it has missed the response, or its
+    // transaction has timed out (KIP-360).
     const bool is_stale = request.current && *request.current != stored.producer;
     if (is_stale && request.current != step.entry->replaced) return {WireError::producer_fenced};
     // An open transaction is aborted first, or its records would become a part of the new
@@ -292,9 +294,10 @@ Outcome decide(const Step& step, const AddPartitions& request) {
 Outcome decide(const Step& step, const EndTransaction& request) {
     // A retry returns the current epoch. If A's transaction was aborted for its replacement B, A
     // should not obtain that epoch: it could begin one transaction after another, and keep B
-    // waiting. This guard is lost in a fail-over, because `replaced` is not logged, and nullopt
-    // must pass for the sake of true retries. Kafka has no such guard. Atomicity does not depend on
-    // it: A learns of the abort, B has no epoch yet, and B's next attempt fences A again.
+    // waiting; the test `AReplacedProducerCannotTakeTheEpochThatFencesIt` checks it. This guard is
+    // lost in a fail-over, because `replaced` is not logged, and nullopt must pass for the sake of
+    // true retries. Kafka has no such guard. Atomicity does not depend on it: A learns of the
+    // abort, B has no epoch yet, and B's next attempt fences A again.
     const bool may_continue = request.bumps_epoch && step.entry && step.entry->replaced != nobody;
     if (may_continue && is_predecessor(step.entry->stored, request.producer))
         return repeat_end(step.entry->stored, request);
