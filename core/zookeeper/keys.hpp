@@ -73,8 +73,8 @@ inline constexpr int session_ticks_max = 20;
 
 inline constexpr Setting<Text> data_dir{.key = "dataDir",
                                         .about =
-                                            "This folder has the file myid, and the log and the "
-                                            "snapshots in its folder glasslog. It is required."};
+                                            "This required folder holds the file myid, and the "
+                                            "subfolder glasslog with the log and the snapshots."};
 
 inline constexpr Setting<std::int32_t> client_port{
     .key = "clientPort",
@@ -154,8 +154,8 @@ inline constexpr Setting<Text> dynamic_config_file{
 inline constexpr Setting<bool> reconfig_enabled{
     .key = "reconfigEnabled",
     .about =
-        "The request reconfig can add and remove servers. The log then has the list of voters, and "
-        "the lines server.N only begin it."};
+        "The request reconfig can add and remove servers. The log then holds the list of voters, "
+        "and the lines server.N give only its initial value."};
 
 inline constexpr Setting<std::int32_t> sync_limit{
     .key = "syncLimit",
@@ -169,7 +169,9 @@ inline constexpr Setting<std::int32_t> init_limit{
     .key = "initLimit",
     .default_value = 10,
     .bounds = between(1, 1'000'000),
-    .about = "The word conf prints this number. A follower may take any time to catch up."};
+    .about =
+        "This number is only printed, by the four-letter word conf. A follower may take any time "
+        "to catch up."};
 
 inline constexpr Setting<bool> quorum_listen_on_all_ips{
     .key = "quorumListenOnAllIPs",
@@ -283,7 +285,7 @@ inline constexpr Setting<Text> key_store_location{
     .about = "This PEM, PKCS12 or JKS file has the server's key and certificate."};
 
 inline constexpr Setting<Text> key_store_password{.key = "ssl.keyStore.password",
-                                                  .about = "This password opens the store."};
+                                                  .about = "This password opens the key store."};
 
 inline constexpr Setting<Text> key_store_password_path{
     .key = "ssl.keyStore.passwordPath",
@@ -294,8 +296,8 @@ inline constexpr Setting<Text> trust_store_location{
     .about =
         "The certificates of clients are verified with those in this PEM, PKCS12 or JKS file."};
 
-inline constexpr Setting<Text> trust_store_password{.key = "ssl.trustStore.password",
-                                                    .about = "This password opens the store."};
+inline constexpr Setting<Text> trust_store_password{
+    .key = "ssl.trustStore.password", .about = "This password opens the trust store."};
 
 inline constexpr Setting<Text> trust_store_password_path{
     .key = "ssl.trustStore.passwordPath",
