@@ -119,8 +119,10 @@ private:
             if (!connected) return lose_connection(connected.error());
             connection_ = std::move(*connected);
             const auto timeout_ms = std::min<std::int64_t>(timeout.milliseconds(), INT32_MAX);
-            // With `last_zxid`, a server that lags behind what this client has seen refuses it,
-            // instead of showing it a write undone. The property `session-monotonic` checks it.
+            // Suppose that the ensemble is restored from a backup that has this session, but lacks
+            // its last writes. The client would resume, and see those writes undone. With
+            // `last_zxid`, a server refuses a client that has seen more than it has. The test
+            // `AServerThatHasLostItsDataRefusesItsClients` checks it.
             const ConnectRequest request{last_zxid, std::int32_t(timeout_ms), id, password_, false};
             write({.op = OpCode::connect}, encode(request));
             read();
@@ -208,8 +210,9 @@ private:
     // Suppose that the network cuts off the holder of a lock. The ensemble expires its session
     // after a whole timeout, and gives the lock to another; a client that waited for its socket to
     // fail would still be using it. The last third is the program's time to stop. A pause or a long
-    // delay can use that up, so a resource must also check a fencing token. The property
-    // `lock-exclusion` checks the two together.
+    // delay can use that up, so a resource must also check a fencing token. The test
+    // `AClientLeavesASilentServerBeforeItsSessionCanExpire` checks the timing, and the property
+    // `lock-exclusion` the token.
     void keep_alive() {
         const Instant silence_end = last_received_ + timeout * 2 / 3;
         if (now() >= silence_end) return time_out();

@@ -141,7 +141,8 @@ Error Member::authenticate(const Client& client, const Request& request) {
     std::vector<Identity>& identities = client.connection.identities;
     const std::string scheme = request.texts.at(0).value_or("");
     // The connection itself proves these two identities (`open`), so the credentials are ignored.
-    // If they counted, any client could claim the address or the certificate that an ACL names.
+    // If they counted, any client could claim the address or the certificate that an ACL names. The
+    // test `AClientCannotClaimAnAddressOrACertificate` checks it.
     if (scheme == "ip" || scheme == "x509")
         return has_scheme(identities, scheme) ? Error::ok : Error::auth_failed;
     if (scheme != "digest") return Error::auth_failed;

@@ -138,7 +138,7 @@ void Member::answer_attachment(const Command& command, const Outcome& outcome, O
     // After a change of the leader, open_session can be in the log twice, and opens two sessions.
     // The client has learned the id of the first. If the second moved the connection, the client's
     // pings would renew the wrong session, and its own would expire. Only the first answer finds
-    // `attached_at` unset. The property `ensemble-serves` checks it.
+    // `attached_at` unset. The test `ACopyOfAnOpeningLeavesTheConnectionInItsSession` checks it.
     if (!client || client->connection.attached_at != no_offset) return;
     ClientConnection& connection = client->connection;
     if (connection.unanswered.empty()) return;
@@ -261,7 +261,8 @@ void Member::close_silent_connections(Instant now) {
 // Only the leader hears of every session, and its decision takes effect through the log. If a
 // follower expired a session by itself, it would delete ephemeral znodes that the others keep, and
 // two clients could each see that they hold the same lock. In the log, the expiry has one place
-// among the writes, which is the same for all servers. The property `history-contiguous` checks it.
+// among the writes, which is the same for all servers. The property `ephemeral-iff-session` checks
+// it.
 void Member::expire_sessions(Instant now) {
     const bool is_leader = state_.role == Role::leader;
     if (!is_leader && options_.rules.expiry == ExpiryRule::the_leader) return;

@@ -57,8 +57,10 @@ std::optional<std::string> directory_complaint(const Config& config,
                                       : "the data is not that of an ensemble; remove the lines "
                                         "server.N, or use another dataDir";
     }
-    // With the directory of server 1, server 2 would forget its own votes and records. It could
-    // vote twice in one epoch, or help to elect a leader that lacks a committed write.
+    // Suppose that server 2 has voted for 3 in epoch 5, and restarts with a copy of the directory
+    // of server 1. It has forgotten that vote and its own records, so it could vote again in epoch
+    // 5, or help to elect a leader that lacks a committed write. A directory gets its server's id
+    // before any vote or record. The test `AServerRefusesTheDataOfAnotherId` checks it.
     if (meta.node_id == config.member.id) return std::nullopt;
     return fmt::format(
         "the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",
@@ -127,9 +129,11 @@ public:
         links_.stop();
         if (!log_) return runtime_.executor.post(std::move(done));
         log_->stop(gate_.wrap([this, done = std::move(done)](bool is_clean) mutable {
-            // The marker tells the next start that the log has no torn end. After a failed write it
-            // can have one, which that start would take for damage, and refuse instead of cutting
-            // it off.
+            // The marker tells the next start that the whole log is on the disk, so that it needs
+            // no recovery. Suppose that a sync has failed, and left a hole among records that were
+            // never acknowledged. With the marker, that start would take the hole for damage and
+            // refuse the log, instead of cutting it there. The test
+            // `OnlyAServerThatHasNotFailedMarksItsStopAsClean` checks it.
             if (!is_clean || has_failed_) return done();
             directory_.close_clean(
                 BrokerEpoch(-1),
@@ -190,8 +194,11 @@ private:
         return bound;
     }
 
-    // Nothing was appended, so the last stop still counts as clean. Without its marker, the next
-    // start would take damage for a torn write, and cut the log with all later znodes.
+    // Suppose that a bit of the log flips while the server is stopped. This start refuses the log,
+    // but has already removed the marker of the clean stop. The next one would take the damage for
+    // a torn write, and cut the log there, with all later znodes. Nothing was appended, so the
+    // marker can be put back. The system test
+    // `test_a_changed_bit_in_the_log_of_zookeeper_stops_every_start` checks it.
     void refuse_log(IoError error) {
         if (!was_clean_) return fail(std::move(error));
         directory_.close_clean(BrokerEpoch(-1),
@@ -244,7 +251,7 @@ private:
     // A server cannot know whether a command that it sent to a failed leader was committed. If it
     // did not send it again, the client could wait forever, and all its later writes would be
     // skipped. Sending it again is safe, because the tree skips the copies (Tree::execute). The
-    // properties `ensemble-serves` and `session-monotonic` check it.
+    // test `WritesAtAFollowerSurviveTheLeaderExactlyOnceOnTheSameConnection` checks it.
     void resubmit() {
         resubmit_timer_.cancel();
         forwarder_.reset();
@@ -255,8 +262,8 @@ private:
     bool receive(Forwarded forwarded) {
         // Only the leader can append commands and renew sessions. If another server confirmed them,
         // the sender would take its commands for delivered, and their clients would wait for
-        // replies that never come. A refusal makes it submit them again. The property
-        // `ensemble-serves` checks it.
+        // replies that never come. A refusal makes it submit them again. The scenario
+        // `wrong-ensemble-leader` checks it.
         if (!log_->is_active() || member_.state().role != Role::leader) return false;
         execute(member_.renew(now(), forwarded.active_sessions));
         if (log_->end() - log_->committed_end() > uncommitted_count_max) return false;
@@ -458,16 +465,18 @@ private:
 
     // Suppose that an operator replaces two of three servers with two that are down. If the voters
     // followed, no majority would be left to commit anything, not even the correction. Only the
-    // leader can tell which servers are running, so it writes its refusal into the command. It
-    // judges by the applied configuration, so it also refuses while an earlier reconfig is still on
-    // its way: the two together could have a result that it has never judged. The test
-    // `ReconfigReplacesVotersButNotWithServersThatAreDown` checks the first refusal.
+    // leader can tell which servers are running, so it writes its refusal into the command. The
+    // test `ReconfigReplacesVotersButNotWithServersThatAreDown` checks it.
     Bytes judge_reconfig(Bytes record) {
         auto command = decode_command(record.view());
         if (!command || !is_reconfig(*command)) return record;
         const auto request = decode_request(command->payload.view());
         if (!request) return record;
         const auto servers = reconfigured(member_.tree().config(), *request);
+        // The leader judges by the applied configuration. Suppose that 4 and 5 are down, and one
+        // reconfig replaces 1 of {1,2,3} with 4, and another 2 with 5. Each alone keeps a live
+        // majority, but together they leave {3,4,5}. So none is accepted until the previous one is
+        // applied. The test `AReconfigIsRefusedWhileAnotherIsOnItsWay` checks it.
         if (snapshots_->applied_end() < reconfig_end_) {
             command->refusal = Error::reconfig_in_progress;
         } else if (servers && !has_quorum(*servers, liveness())) {
@@ -482,7 +491,7 @@ private:
         const raft::State& quorum = log_->state();
         // One voter changes at a time. If {1,2,3} became {3,4,5} in one step, 1 and 2 could elect a
         // leader by the old list while 4 and 5 elect another by the new one. Majorities of lists
-        // that differ by one server always overlap. Raft's property `election-safety` checks it.
+        // that differ by one server always overlap. Raft's `append_voters` asserts it.
         if (quorum.kraft_version() < raft::dynamic_voters || quorum.leading.change) return;
         const auto wanted = parse_servers(member_.tree().config(), '\n');
         if (!wanted || wanted->empty()) return;
@@ -497,7 +506,9 @@ private:
     // Suppose that a reconfig shrinks {1,2,3} to {1}, and the operator stops 2 and 3 as soon as it
     // is confirmed. If they were still voters, server 1 would have no majority, not even to remove
     // them. So ClientLinks holds the reply until every removal is committed. A new participant that
-    // is down cannot become a voter, so the wait for additions is limited.
+    // is down cannot become a voter, so the wait for additions is limited. The test
+    // `ReconfigReplacesVotersButNotWithServersThatAreDown` checks that the reply is held: it stops
+    // the old voters as soon as the reply arrives.
     void answer_reconfigs() {
         const auto held_at = links_.held_at();
         if (!held_at) return;

@@ -75,7 +75,8 @@ VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness) {
     const std::string cluster_id(ensemble_cluster_id);
     for (const auto& [id, server] : wanted) {
         // A new voter raises the majority at once. If {1} became {1,2} while 2 is down, nothing
-        // could be committed again, not even the removal of 2.
+        // could be committed again, not even the removal of 2. Raft itself adds only a server that
+        // has caught up; skipping the others keeps them from blocking further changes.
         if (server.is_observer || voters.find(id) != nullptr || !liveness.is_live(id)) continue;
         return protocol::AddRaftVoterRequest{
             cluster_id,
@@ -92,7 +93,8 @@ VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness) {
             if (other.voter_id != voter.voter_id) others[other.voter_id] = {};
         }
         // Suppose that 3 is down, and 2 and 3 are to leave {1,2,3}. Removing 2 first would leave
-        // {1,3} without a live majority. Skipping 2 for the moment removes 3 first.
+        // {1,3} without a live majority. Skipping 2 for the moment removes 3 first. The test
+        // `AVoterThatIsDownIsRemovedBeforeOneThatRuns` checks it.
         if (!has_quorum(others, liveness)) continue;
         change =
             protocol::RemoveRaftVoterRequest{cluster_id, voter.voter_id, voter.voter_directory_id};

@@ -45,7 +45,8 @@ bool is_valid_in_acl(const Identity& identity) {
 
 // The scheme "auth" in a new ACL stands for those identities of the caller for which this is true.
 // Every connection has an address, so if that counted, a client that forgot to log in would get a
-// znode that is open to its whole host, instead of an error.
+// znode that is open to its whole host, instead of an error. The test
+// `AnAddressIsNoLoginForTheSchemeAuth` checks it.
 bool is_authenticated(const Identity& identity) {
     return identity.scheme != "ip" && identity.scheme != super_scheme;
 }
@@ -98,7 +99,7 @@ bool permits(std::span<const Acl> stored, Permission wanted, std::span<const Ide
 
 // A digest is the unsalted hash of a password. A client that may only read the znode could guess
 // the password offline and gain its owner's rights, so only an administrator sees the hash
-// (CVE-2019-0201).
+// (CVE-2019-0201). The test `OnlyAnAdministratorSeesTheDigestsOfAnAcl` checks it.
 std::vector<Acl> visible_acl(const std::vector<Acl>& stored, std::span<const Identity> caller) {
     std::vector<Acl> acl = stored.empty() ? open_acl() : stored;
     if (permits(stored, Permission::admin, caller)) return acl;

@@ -107,13 +107,16 @@ Outcome Tree::resume_session(const Command& command, const Stamp& stamp) {
     // `ephemeral-iff-session` checks it.
     if (found == state_.sessions.end()) return {Verdict::rejected, command.session};
     Session& session = found->second;
-    // Session ids are public, as the owners of ephemeral znodes. Without the password, anyone could
-    // take over a session and its locks.
+    // Session ids are public, as the owners of ephemeral znodes. Without the password, a stranger
+    // could read the owner of a lock, resume that session, and close it: the lock would go to
+    // another client while its holder still uses it. The password is random, and only the session's
+    // client has received it. The test `OnlyThePasswordResumesASession` checks it.
     if (!is_same_password(session.password, as_text(command.payload.view())))
         return {Verdict::rejected, command.session};
     // A server has submitted this resumption twice, and its client may be writing since the first
     // copy. Those writes carry the offset of the first, so a new offset would reject them, and cost
-    // the client a healthy connection.
+    // the client a healthy connection. The test `ACopyOfTheNewestResumptionFencesNothing` checks
+    // it.
     if (session.connection == command.connection) return {};
     // The new offset fences the writes of the former connection (execute). The connection's id
     // could not do that. Suppose that a late copy of an old resumption attaches the old connection

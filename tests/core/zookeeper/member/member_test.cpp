@@ -54,6 +54,10 @@ protected:
 
     std::size_t session_count() const { return member.tree().state().sessions.size(); }
 
+    const ClientConnection& connection(std::uint64_t id) const {
+        return member.state().connections.at(ConnectionId(id));
+    }
+
     Member member{options()};
     Instant now;
     Offset offset;
@@ -110,6 +114,35 @@ TEST_F(MemberTest, ChecksTheAclThatAZnodeHadAtThatPartOfAMulti) {
 
     EXPECT_THAT(seen,
                 testing::ElementsAre("1 multi", "1 notification", "1 notification", "1 multi"));
+}
+
+TEST_F(MemberTest, AClientCannotClaimAnAddressOrACertificate) {
+    connect(1);
+
+    send(1, {.op = OpCode::auth, .data = "10.0.0.1", .texts = {"ip"}});
+    const std::vector<Identity> identities = connection(1).identities;
+    send(1, {.op = OpCode::auth, .data = "CN=admin", .texts = {"x509"}});
+
+    ASSERT_EQ(identities.size(), 1U);
+    EXPECT_EQ(identities.front().id, "127.0.0.1");
+    EXPECT_EQ(seen.back(), "1 closed");
+}
+
+TEST_F(MemberTest, ACopyOfAnOpeningLeavesTheConnectionInItsSession) {
+    member.open(now, ConnectionId(1), {"127.0.0.1"});
+    const std::string password(password_bytes, 'p');
+    take(member.greet(now, ConnectionId(1), encode(ConnectRequest{}).view(), password));
+    const Command opening = log.at(0);
+    commit();
+    const SessionId first = connection(1).session;
+    send(1, set_data("/", "x"));
+
+    log.insert(log.begin(), opening);
+    commit();
+
+    EXPECT_EQ(session_count(), 2U);
+    EXPECT_EQ(connection(1).session, first);
+    EXPECT_THAT(seen, testing::ElementsAre("1 connect", "1 setData"));
 }
 
 TEST_F(MemberTest, ExpiresASilentSessionAtTheTickAfterItsTimeout) {

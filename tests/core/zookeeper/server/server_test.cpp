@@ -68,6 +68,23 @@ protected:
         world.run_for(Duration::seconds(5));
     }
 
+    // Starts z1 alone. It reads `zoo_cfg` and `my_id` again at every restart.
+    NodeId start_single_server() {
+        const NodeId node = world.add_node({.name = "z1"}, [this](auto reactors) {
+            return std::make_unique<ServerProcess>(reactors.front(),
+                                                   *config_from(zoo_cfg, my_id, "zoo.cfg"));
+        });
+        world.start(node);
+        world.run_for(Duration::seconds(1));
+        return node;
+    }
+
+    void crash_and_restart(NodeId node) {
+        world.crash(node);
+        world.restart(node);
+        world.run_for(Duration::seconds(1));
+    }
+
     ClientProcess& connect(const std::string& ensemble) {
         const ClientOptions options{*parse_ensemble(ensemble),
                                     Duration::seconds(10),
@@ -89,8 +106,10 @@ protected:
         return *result;
     }
 
-    const Server& server(NodeId id) {
-        return static_cast<ServerProcess*>(world.program(id))->server;
+    Server& server(NodeId id) { return static_cast<ServerProcess*>(world.program(id))->server; }
+
+    const std::string& failure(NodeId id) {
+        return static_cast<ServerProcess*>(world.program(id))->failure;
     }
 
     NodeId with_role(Role role) {
@@ -100,6 +119,18 @@ protected:
         return no_node;
     }
 
+    std::vector<NodeId> servers_except(NodeId one) const {
+        std::vector<NodeId> others;
+        for (NodeId id(1); id <= NodeId(server_count); ++id) {
+            if (id != one) others.push_back(id);
+        }
+        return others;
+    }
+
+    const Properties with_reconfig{{"reconfigEnabled", "true"},
+                                   {"DigestAuthenticationProvider.superDigest", "super:secret"}};
+    Properties zoo_cfg{{"dataDir", "/data"}, {"clientPort", "2181"}};
+    NodeId my_id{1};
     sim::World world{{}};
     int server_count = 0;
 };
@@ -144,6 +175,18 @@ TEST_F(EnsembleTest, ASessionAndItsWatchesOutliveTheLossOfTheQuorum) {
     EXPECT_THAT(watcher.events, testing::ElementsAre("/e"));
 }
 
+TEST_F(EnsembleTest, AClientLeavesASilentServerBeforeItsSessionCanExpire) {
+    start_servers(3);
+    ClientProcess& process = connect("z1");
+    call(process, create("/lock", "", CreateMode::ephemeral));
+
+    world.pause(NodeId(1));
+    world.run_for(process.client->session_timeout() * 3 / 4);
+
+    EXPECT_THAT(process.states,
+                testing::ElementsAre(SessionState::connected, SessionState::connecting));
+}
+
 TEST_F(EnsembleTest, AServerThatWasAwayCatchesUpFromASnapshot) {
     start_servers(3, {{"snapCount", "10"}});
     const NodeId away = with_role(Role::follower);
@@ -161,9 +204,7 @@ TEST_F(EnsembleTest, AServerThatWasAwayCatchesUpFromASnapshot) {
 }
 
 TEST_F(EnsembleTest, ReconfigReplacesVotersButNotWithServersThatAreDown) {
-    start_servers(5,
-                  {{"reconfigEnabled", "true"},
-                   {"DigestAuthenticationProvider.superDigest", "super:secret"}});
+    start_servers(5, with_reconfig);
     ClientProcess& process = connect("z3");
     const auto reconfig = [&](Buffer joining) {
         return call(process,
@@ -177,6 +218,43 @@ TEST_F(EnsembleTest, ReconfigReplacesVotersButNotWithServersThatAreDown) {
         world.crash(NodeId(id));
 
     EXPECT_EQ(call(connect("z4,z5"), create("/a", "")).error, Error::ok);
+}
+
+TEST_F(EnsembleTest, AReconfigIsRefusedWhileAnotherIsOnItsWay) {
+    start_servers(3, with_reconfig);
+    const NodeId leader = with_role(Role::leader);
+    ClientProcess& process = connect(world.name_of(leader));
+    const std::vector<NodeId> followers = servers_except(leader);
+    for (const NodeId follower : followers)
+        world.pause(follower);
+    std::vector<Error> errors;
+
+    for (const char* joining : {"server.4=z4:1:2:observer", "server.5=z5:1:2:observer"}) {
+        process.client->send({.op = OpCode::reconfig, .zxid = Zxid(-1), .texts = {joining, {}, {}}},
+                             [&](Reply reply) { errors.push_back(reply.error); });
+    }
+    world.run_for(Duration::milliseconds(100));
+    for (const NodeId follower : followers)
+        world.resume(follower);
+    world.run_for(Duration::seconds(3));
+
+    EXPECT_THAT(errors, testing::ElementsAre(Error::ok, Error::reconfig_in_progress));
+}
+
+TEST_F(EnsembleTest, AVoterThatIsDownIsRemovedBeforeOneThatRuns) {
+    start_servers(3, with_reconfig);
+    const NodeId leader = with_role(Role::leader);
+    const std::vector<NodeId> followers = servers_except(leader);
+    world.crash(followers.back());
+    world.run_for(Duration::seconds(3));
+    ClientProcess& process = connect(world.name_of(leader));
+    const std::string leaving = fmt::format("{},{}", followers.front(), followers.back());
+
+    const Reply reply =
+        call(process, {.op = OpCode::reconfig, .zxid = Zxid(-1), .texts = {{}, leaving, {}}});
+
+    EXPECT_EQ(reply.error, Error::ok);
+    EXPECT_EQ(server(leader).log()->state().voters().all().size(), 1U);
 }
 
 TEST_F(EnsembleTest, AServerStopsIfEmptyServersHaveBegunAnotherEnsemble) {
@@ -203,27 +281,58 @@ TEST_F(EnsembleTest, AServerStopsIfEmptyServersHaveBegunAnotherEnsemble) {
     world.restart(NodeId(1));
     world.run_for(Duration::seconds(5));
 
-    EXPECT_THAT(static_cast<ServerProcess*>(world.program(NodeId(1)))->failure,
-                testing::HasSubstr("different ensembles"));
+    EXPECT_THAT(failure(NodeId(1)), testing::HasSubstr("different ensembles"));
 }
 
 TEST_F(EnsembleTest, TheDataOfAStandaloneServerCannotJoinAnEnsemble) {
-    Properties properties{{"dataDir", "/data"}, {"clientPort", "2181"}};
-    const NodeId node = world.add_node({.name = "z1"}, [&](auto reactors) {
-        return std::make_unique<ServerProcess>(reactors.front(),
-                                               *config_from(properties, NodeId(1), "zoo.cfg"));
-    });
-    world.start(node);
-    world.run_for(Duration::seconds(1));
+    const NodeId node = start_single_server();
     ASSERT_EQ(server(node).member().state().role, Role::leader);
-    world.crash(node);
 
-    properties.insert({{"server.1", "z1:2888:3888"}, {"server.2", "z2:2888:3888"}});
-    world.restart(node);
-    world.run_for(Duration::seconds(1));
+    zoo_cfg.insert({{"server.1", "z1:2888:3888"}, {"server.2", "z2:2888:3888"}});
+    crash_and_restart(node);
 
-    EXPECT_THAT(static_cast<ServerProcess*>(world.program(node))->failure,
-                testing::HasSubstr("use another dataDir"));
+    EXPECT_THAT(failure(node), testing::HasSubstr("use another dataDir"));
+}
+
+TEST_F(EnsembleTest, AServerRefusesTheDataOfAnotherId) {
+    zoo_cfg.insert({{"server.1", "z1:2888:3888"}, {"server.2", "z2:2888:3888"}});
+    const NodeId node = start_single_server();
+
+    my_id = NodeId(2);
+    crash_and_restart(node);
+
+    EXPECT_THAT(failure(node), testing::HasSubstr("belongs to server 1, but myid is 2"));
+}
+
+TEST_F(EnsembleTest, AServerThatHasLostItsDataRefusesItsClients) {
+    const NodeId node = start_single_server();
+    ClientProcess& process = connect("z1");
+    call(process, create("/a", ""));
+
+    zoo_cfg["dataDir"] = "/empty";
+    crash_and_restart(node);
+    world.run_for(Duration::seconds(5));
+
+    ASSERT_EQ(server(node).member().state().role, Role::leader);
+    EXPECT_EQ(process.client->state(), SessionState::connecting);
+}
+
+TEST_F(EnsembleTest, OnlyAServerThatHasNotFailedMarksItsStopAsClean) {
+    const NodeId node = start_single_server();
+    const auto files_after_stop = [&] {
+        server(node).stop([] {});
+        world.run_for(Duration::seconds(5));
+        return world.disk(node).files();
+    };
+    const auto has_marker = testing::Contains(testing::EndsWith(".kafka_cleanshutdown"));
+    EXPECT_THAT(files_after_stop(), has_marker);
+    crash_and_restart(node);
+
+    world.inject(sim::FailSync{node, ""});
+    connect("z1");  // The opening of its session needs a sync.
+
+    ASSERT_TRUE(world.run_until([&] { return !failure(node).empty(); }, Duration::seconds(10)));
+    EXPECT_THAT(files_after_stop(), testing::Not(has_marker));
 }
 
 }  // namespace

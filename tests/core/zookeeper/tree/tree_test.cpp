@@ -75,6 +75,28 @@ TEST_F(TreeTest, ALateCopyOfAResumptionDoesNotReviveOldRequests) {
     EXPECT_EQ(apply(old).verdict, Verdict::rejected);
 }
 
+TEST_F(TreeTest, ACopyOfTheNewestResumptionFencesNothing) {
+    Command resume{CommandKind::resume_session, NodeId(1), ConnectionId(1), next.session};
+    resume.payload = password;
+    apply(resume);
+    next.attached_at = stamp.offset;
+
+    apply(resume);
+
+    EXPECT_EQ(apply(command_of(set_data("/", "x"))).verdict, Verdict::executed);
+}
+
+TEST_F(TreeTest, OnlyThePasswordResumesASession) {
+    Command resume{CommandKind::resume_session, NodeId(1), ConnectionId(1), next.session};
+
+    for (const char* guess : {"", "0123456789abcde", "0123456789abcdeX", "0123456789abcdef0"}) {
+        resume.payload = Bytes::copy_of(as_bytes(guess));
+        EXPECT_EQ(apply(resume).verdict, Verdict::rejected) << guess;
+    }
+
+    EXPECT_EQ(apply(command_of(set_data("/", "x"))).verdict, Verdict::executed);
+}
+
 TEST_F(TreeTest, AFailedMultiLeavesNoTrace) {
     write(create("/a", "1", CreateMode::ephemeral));
     const Znodes before = tree.state().znodes;
@@ -171,6 +193,26 @@ TEST_F(TreeTest, NoReadPassesAnAcl) {
 
     EXPECT_EQ(read(exists("/a", Watch::no)).error, Error::no_auth);
     EXPECT_EQ(read(many).parts.at(0).error, Error::no_auth);
+}
+
+TEST_F(TreeTest, OnlyAnAdministratorSeesTheDigestsOfAnAcl) {
+    Request request = create("/a", "");
+    request.acl = {{all_permissions, {"digest", "ana:hash"}},
+                   {static_cast<std::int32_t>(Permission::read), {"world", "anyone"}}};
+    write(request);
+    const Request get_acl{.op = OpCode::get_acl, .path = "/a"};
+
+    EXPECT_EQ(read(get_acl).acl.at(0).identity.id, "ana:x");
+    next.identities = {{"digest", "ana:hash"}};
+    EXPECT_EQ(read(get_acl).acl.at(0).identity.id, "ana:hash");
+}
+
+TEST_F(TreeTest, AnAddressIsNoLoginForTheSchemeAuth) {
+    next.identities = {{"ip", "10.1.2.3"}};
+    Request request = create("/a", "");
+    request.acl = {{all_permissions, {"auth", ""}}};
+
+    EXPECT_EQ(write(request).error, Error::invalid_acl);
 }
 
 TEST_F(TreeTest, MatchesAddressesByTheirNetwork) {
