@@ -1,7 +1,7 @@
 # The page as WebAssembly. It may have 3 MB, so code that takes little of a lesson's time is optimized for size.
 foreach(library core_config core_zookeeper core_zookeeper_mode core_metadata core_replication core_coordinator core_broker
         core_client sim_faults sim_specification sim_mistakes sim_language sim_history sim_properties sim_workloads
-        sim_cluster sim_checkers sim_run gui_session gui_page)
+        sim_cluster sim_checkers sim_run sim_faults gui_model gui_session gui_page)
     target_compile_options(${library} PRIVATE -Oz)
 endforeach()
 
