@@ -17,7 +17,7 @@ namespace glasslog::gui {
 
 // One entry of the menu.
 struct Fault {
-    const char* name;  // of the window's command
+    const char* name;  // identifies the window's command
     const char* label;
     const sim::FaultKind& kind;
     sim::FaultArgument value = {};   // for the first parameter of the kind
