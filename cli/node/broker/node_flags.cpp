@@ -141,7 +141,8 @@ void add_node_flags(options::App& command, NodeFlags& flags) {
                        "Address for /metrics and /health over HTTP (glasslog.metrics.listener)");
     command.add_option("--set,--override KEY=VALUE",
                        flags.properties,
-                       "Setting, as in server.properties; can be repeated");
+                       "Setting, as in server.properties; can be repeated. glasslog reference "
+                       "settings lists all keys");
 }
 
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {

@@ -45,18 +45,16 @@ constexpr const char* zookeeper_examples =
 
 // Lists the keys that have an effect, in a paragraph for each subject.
 std::string zoo_cfg_help() {
-    constexpr std::size_t columns_max = 80;
     std::string help = "\n\nKeys and their defaults (`glasslog reference settings` explains them):";
     for (const zookeeper::KeySection& section : zookeeper::key_sections()) {
-        std::string line = fmt::format("  {}:", section.title.text);
+        std::vector<std::string> entries;
         for (const zookeeper::Key& key : section.keys) {
-            std::string entry = fmt::format(" {}{}", key.name, key.is_prefix() ? "N" : "");
+            std::string entry = fmt::format("{}{}", key.name, key.is_prefix() ? "N" : "");
             if (const std::string value = key.written_default(); !value.empty())
                 entry += '=' + value;
-            if (line.size() + entry.size() > columns_max) help += '\n' + std::exchange(line, "   ");
-            line += entry;
+            entries.push_back(std::move(entry));
         }
-        help += '\n' + line;
+        help += word_list(section.title.text, entries);
     }
     return help;
 }

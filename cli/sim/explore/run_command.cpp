@@ -8,9 +8,11 @@
 #include "cli/sim/scenario_file.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/serve.hpp"
 #include "sim/search/tape.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
 
@@ -45,6 +47,16 @@ constexpr const char* run_examples =
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
     "run,\n"
     "4 a requested fault had no effect.";
+
+// Lists the names that the steps and checks of a scenario can use.
+std::string scenario_words_help() {
+    std::vector<std::string> faults;
+    for (const sim::FaultKind& kind : sim::fault_kinds())
+        faults.emplace_back(kind.name);
+    return "\n\nFaults (`glasslog reference faults` explains them):" + word_list("", faults) +
+           "\n\nProperties (`glasslog reference properties` explains them):" +
+           word_list("", sim::property_names(sim::Simulation::scenario));
+}
 
 // Prints a line of narration with its virtual time.
 void narrate(const SimFlags& flags,
@@ -204,7 +216,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
         ->excludes(seeds)
         ->excludes(trace)
         ->excludes(tape);
-    command->footer(run_examples);
+    command->footer(run_examples + scenario_words_help());
     add_action(*command, flags, action, run);
 }
 
