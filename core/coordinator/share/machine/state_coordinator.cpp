@@ -58,6 +58,8 @@ StateResult result_of(const Stored& stored) {
             .finished_count = has_start ? stored.progress.finished_count() : -1};
 }
 
+// A sender omits the epoch that it cannot know: a reading leader has no state epoch yet, and the
+// group coordinator has no leader epoch. A leader's writes always have both.
 protocol::WireError fencing_error(const StateRequest& request, const Stored& stored) {
     // Suppose that leader A is cut off, and its successor B has read the state. If A could still
     // write, it would confirm the acceptance of a record that B regards as available and delivers.
@@ -80,16 +82,24 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     if (request.kind == Kind::prune) return prune(context);
     const auto found = state_.states.find(request.key);
     const bool exists = found != state_.states.end();
+    // DeleteShareGroupState carries no epoch, so nothing here can recognise a late `remove`. The
+    // group coordinator keeps it apart from new work: it initializes a topic again only after the
+    // deletion was confirmed (group/machine/share_topics.cpp). That does not cover a first copy
+    // that is delayed until after its repetition and the new `initialize`. It erases the new state,
+    // and reads fail until an operator sets the offsets; docs/reference/limitations.md says so.
     if (request.kind == Kind::remove && !exists) return {};
     if (request.kind == Kind::remove)
         return {{}, {batch_of<ShareSnapshotKey>(request.key, {}, context.wall)}};
     if (context.image.find_partition(request.key.topic, request.key.index) == nullptr)
         return {{WireError::unknown_topic_or_partition}};
     if (request.kind == Kind::initialize) return initialize(request, context);
+    // A summary changes nothing, and fences nobody, so it needs no epochs.
     if (request.kind == Kind::summary) return {exists ? result_of(found->second) : StateResult()};
     // Only `initialize` creates a state. Otherwise a late write would bring a deleted one back, and
     // a new group with the same name would skip the records that the old one has finished. The test
-    // `RejectsAWriteWithoutAStateOrAPartition` checks it.
+    // `RejectsAWriteWithoutAStateOrAPartition` checks it. A write that is so late that the new
+    // group has its state is not always fenced, because a new group counts its epochs from the
+    // beginning.
     if (!exists) return {{WireError::invalid_request}};
     const Stored& stored = found->second;
     if (const WireError error = fencing_error(request, stored); error != WireError::none)
@@ -99,8 +109,8 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     if (request.leader_epoch <= stored.leader_epoch) return outcome;
     // The epoch of the reader is logged before the reader gets its response. If it were only in
     // memory, the next share coordinator would accept the writes of the deposed leader again, and
-    // the reader would deliver records whose acceptance was confirmed. The property
-    // `accepted-stays` checks it.
+    // the reader would deliver records whose acceptance was confirmed. The test
+    // `AReadFencesEarlierLeadersAlsoAfterAFailOver` checks it.
     Stored next = stored;
     next.leader_epoch = request.leader_epoch;
     outcome.batches.push_back(snapshot_batch(request.key, next, context.wall));
@@ -143,7 +153,8 @@ StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& reque
 StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
                                                    const Stored& stored,
                                                    WallTime wall) const {
-    CHECK(fencing_error(request, stored) == protocol::WireError::none);
+    CHECK(request.leader_epoch == no_leader_epoch || request.leader_epoch >= stored.leader_epoch);
+    CHECK(request.state_epoch == -1 || request.state_epoch >= stored.state_epoch);
     const std::size_t added = request.progress.deliveries.pieces().size();
     const std::size_t kept = stored.progress.deliveries.pieces().size();
     // Each added range can split a stored one. A state that outgrew a batch could never get another
@@ -186,6 +197,8 @@ StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const 
     // asserts it before it deletes.
     Offset& needed_from = outcome.result.progress.start = context.log_end;
     for (const auto& [key, stored] : state_.states) {
+        // A missing topic is deleted, not too new: the coordinator that created the state had the
+        // topic in its image, and a later coordinator has a later image.
         const bool is_deleted = context.image.find_topic(key.topic) == nullptr;
         const bool is_due = is_deleted || stored.snapshot_offset < cold_below;
         if (!is_due || outcome.batches.size() == batch_count_max) {

@@ -89,10 +89,10 @@ TransactionService::TransactionService(const runtime::Runtime& runtime,
         TransactionHost* const host = hosts_.find(origin.partition.index);
         return host != nullptr && host->is_active(origin);
     };
-    const auto on_marked = [this, is_active](const Origin& origin,
-                                             const transaction::Markers& markers) {
-        CHECK(is_active(origin));
-        hosts_.find(origin.partition.index)->on_marked(markers);
+    const auto on_marked = [this](const Origin& origin, const transaction::Markers& markers) {
+        TransactionHost* const host = hosts_.find(origin.partition.index);
+        CHECK(host != nullptr && host->shard().epoch() == origin.epoch);
+        host->on_marked(markers);
     };
     markers_ = std::make_unique<MarkerSender>(runtime,
                                               std::move(listener),
