@@ -52,10 +52,10 @@ public:
 
     ~Host() override { replicas_.shard_log(id_, nullptr); }
 
-    // The shard ignores news of an epoch that is over, so the host must ignore it too. Suppose that
-    // the log is being read for epoch 5 when a late notification about epoch 4 arrives. If that
-    // stopped the reading, the shard would wait for its machine, and refuse all requests, forever.
-    // The CHECK asserts that both go on with the same epoch.
+    // ShardListeners reports the epochs in order, so this guard is a second line of defence. The
+    // shard ignores news of an epoch that is over, and the host must do likewise. If news of epoch
+    // 4 replaced the reading for epoch 5, the shard would wait for its machine, and refuse all
+    // requests, forever. The CHECK asserts that both go on with the same epoch.
     void on_leader(LeaderEpoch epoch) final {
         if (epoch <= shard_.epoch()) return;
         on_unloading();

@@ -25,8 +25,9 @@ LogLoader::LogLoader(const runtime::Runtime& runtime,
 }
 
 void LogLoader::read() {
-    // After its epoch, the log may be truncated and get the records of another leader, so the
-    // machine would be built from two histories. Host::finish_load() asserts the epoch.
+    // The host destroys this loader when the epoch ends, but only in a later task. Until then, the
+    // replica may be gone, or truncated below `next_`, and the reading would pass for complete with
+    // records that the log no longer has. Host::finish_load() asserts the epoch.
     if (source_.log.leader_epoch() != source_.epoch) return;
     next_ = std::max(next_, source_.replicas.find(source_.partition)->log_start);
     if (next_ >= source_.log.end()) return done_();

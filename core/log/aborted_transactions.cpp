@@ -58,6 +58,9 @@ bool AbortedSearch::add(std::span<const AbortedTransaction> entries) {
     for (; entry != entries.end(); ++entry) {
         if (entry->first_offset < upto) found.push_back(*entry);
         const Offset complete = entry->last_stable_offset;
+        // A list that was merely cut off would let aborted records pass for committed. So the range
+        // shrinks to where the list is complete, and the caller returns no records beyond it. The
+        // test `ShortensARangeWithTooManyTransactions` checks it.
         if (found.size() >= count_max && complete > found.front().last_offset)
             upto = std::min(upto, complete);
         if (complete >= upto) return false;

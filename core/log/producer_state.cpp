@@ -20,8 +20,8 @@ bool has_open_transaction(const ProducerState::Producer& producer) {
 }
 
 // Sequences begin at 0 in each epoch. Without the comparison of epochs, the first batch of a
-// restarted producer could pass for a duplicate, and be acknowledged without being stored. The
-// property `acked-records-kept` checks it.
+// restarted producer could pass for a duplicate, and be acknowledged without being stored. The test
+// `ChecksEpochsAndSequences` checks the comparison.
 const ProducerState::Batch* find_duplicate(const ProducerState::Producer& producer,
                                            const BatchFacts& facts) {
     if (producer.epoch != facts.producer_epoch) return nullptr;
@@ -41,10 +41,14 @@ Sequence expected_sequence(const ProducerState::Producer& producer) {
 
 // A late marker must not end the producer's next transaction. Suppose that the coordinator sends
 // the abort of T1 twice, and the second copy arrives after the first records of T2. It would
-// discard them, although T2 later commits. With transaction.version 2, a marker has the epoch of
-// the next transaction, so one with the epoch of the open transaction is late. A marker of a
-// deposed coordinator is recognised by its coordinator epoch. The properties
-// `marker-matches-decision` and `coordinator-fenced` check it.
+// discard them, although T2 later commits. The copy is recognised in three ways:
+// - Its epoch is lower than the producer's, because the producer has restarted before T2.
+// - With transaction.version 2, T1's marker has the epoch of T2, and T2's own has a higher one. So
+//   a marker with the epoch of the open transaction is late. INT16_MAX is exempt, because no marker
+//   can exceed it, and such a transaction could never end.
+// - It is from a deposed coordinator, whose successor has written a marker here.
+// Before version 2, a late copy from the current coordinator passes, as in Kafka. The properties
+// `marker-matches-decision` and `coordinator-fenced` check the result.
 Verdict check_of_coordinator(const ProducerState::Producer& producer,
                              const BatchFacts& facts,
                              Writer writer) {
@@ -127,10 +131,10 @@ Verdict ProducerState::check(const BatchFacts& facts, Writer writer) const {
     // has at most five in flight. The property `no-duplicate-in-log` checks it.
     if (const Batch* stored = find_duplicate(producer, facts))
         return Duplicate{stored->base_offset(), stored->last_offset, stored->timestamp};
-    // Suppose that an instance pauses, its successor gets the next epoch and begins a transaction,
-    // and the old instance wakes up. Its records would be committed with those of the successor.
-    // The first batch or marker of the new epoch has raised the epoch here, so they are refused.
-    // The partition's `append` asserts it.
+    // Suppose that a producer gives up on a delayed batch, raises its epoch, and writes on. If that
+    // batch arrived and were stored, it would follow later records, and set the epoch here back.
+    // For a batch that would join the transaction of a successor, this is a second line of defence:
+    // the partition's guard_error() refuses it too. The partition's `append` asserts the epoch.
     if (facts.producer_epoch < producer.epoch) return WireError::invalid_producer_epoch;
     // If batch 1 is lost and batch 2 were accepted, the retry of 1 would be stored behind it, or
     // never. So only the next sequence is accepted, and the producer sends both again in order. The

@@ -47,9 +47,11 @@ public:
     }
 
     // Takes a machine that has replayed the whole log. Returns false, without effect, if this node
-    // is no longer the leader of `epoch`: the machine may then lack the records of another leader,
-    // and would, for example, give out a producer epoch for the second time. append() asserts that
-    // a machine writes only in its own epoch.
+    // is no longer the leader of `epoch`. Suppose that the reading for epoch 3 ends when this node
+    // already leads in epoch 5. The machine lacks the records of epoch 4, and would, for example,
+    // give out a producer epoch for the second time. A Host stops such a reading itself, so for it
+    // this is a second line of defence. See the test
+    // `DropsAMachineThatWasLoadedAfterTheLeadershipEnded`.
     bool finish_load(LeaderEpoch epoch, Machine machine) {
         if (!is_loading_ || epoch != epoch_ || log_.leader_epoch() != epoch) return false;
         is_loading_ = false;
@@ -88,7 +90,9 @@ public:
         carry_out(std::move(decision));
     }
 
-    // Like ask(), for work that began in `epoch`: refuses it in any other epoch.
+    // Like ask(), for work that began in `epoch`: refuses it in any other epoch. Another leader may
+    // have changed what the caller checked when it began. The test
+    // `RefusesToContinueWorkOfAnOlderLeadership` checks it.
     void ask_in(LeaderEpoch epoch, Request request, Answer done) {
         if (epoch == epoch_) return ask(std::move(request), std::move(done));
         waiting_.refuse(request, Refusal::not_leader, std::move(done));
@@ -112,10 +116,11 @@ public:
         return std::nullopt;
     }
 
-    // The log is asked directly, because unload() is called only in a later task. Suppose that this
-    // node has just become a follower, and a client commits the offset 50 at the new leader. Until
-    // that task, this machine would still return 10, and try to append to a log that it no longer
-    // leads. append() asserts the epoch of every write.
+    // The log is asked directly, because unload() is called only in a later task. A follower's log
+    // refuses appends by itself. But if this node already leads again, the log would accept the
+    // decisions of a machine that has missed the leader in between; append() asserts the epoch of
+    // every write. Outdated reads become rarer, but remain possible: a leader that is cut off does
+    // not know that it is deposed.
     bool is_active() const { return machine_.has_value() && log_.leader_epoch() == epoch_; }
 
     // The epoch of the last begin_load() or unload().

@@ -155,6 +155,7 @@ void LetterWriter::on_produced(Job job, LetterBatch batch, WireError error) {
         job.letter_count_max = (batch.letter_count + 1) / 2;
         return produce(std::move(job));
     }
+    // Retries would not help, and the records would hold back the start, and so the group, forever.
     if (rejects_content(error) || rejects_all(error)) {
         warn(job, "records are archived without them", protocol::name(error));
     } else if (error != WireError::none) {

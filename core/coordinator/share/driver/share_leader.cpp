@@ -209,7 +209,9 @@ Fetched ShareLeader::offer(const Demand& demand,
 }
 
 // Only committed records are delivered. An election can replace the others, and the new record at
-// the same offset would inherit the acknowledgement of the old one. offer() asserts it.
+// the same offset would inherit the acknowledgement of the old one. The log itself ends a
+// consumer's read there, and offer() asserts it. This end saves useless reads, and keeps a new
+// group from starting beyond offsets that the next leader may fill with other records.
 Offset ShareLeader::readable_end() const {
     const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
     if (log == nullptr) return no_offset;

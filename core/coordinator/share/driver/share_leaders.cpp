@@ -33,8 +33,10 @@ ShareLeaders::~ShareLeaders() {
 }
 
 // A machine is valid for one leader epoch, even if this broker leads again. Another broker may have
-// led in between, and the old machine would deliver the records that were finished there. The
-// property `accepted-stays` checks it.
+// led in between, and the old machine would deliver the records that were finished there. acquire()
+// replaces such a leader, and the log refuses its reads. Failing it here answers the requests that
+// wait in it, which the replacement would lose, and keeps it from acknowledge(), which compares no
+// epochs.
 void ShareLeaders::apply(metadata::ImagePtr image) {
     surroundings_.image = std::move(image);
     for (const auto& [key, entry] : entries_) {
@@ -45,6 +47,8 @@ void ShareLeaders::apply(metadata::ImagePtr image) {
     }
 }
 
+// The log and the image must agree, so that apply() has failed the leader of an earlier epoch
+// before acquire() replaces it.
 std::optional<LeaderEpoch> ShareLeaders::leader_epoch(const ShareKey& key) const {
     const replication::State* const log = surroundings_.replicas.find({key.topic, key.index});
     const metadata::PartitionState* const state =

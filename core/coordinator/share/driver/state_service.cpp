@@ -39,8 +39,14 @@ private:
             runtime.executor.at(runtime.clock.now() + options().prune_interval, gate_.wrap(prune));
     }
 
-    // The new snapshots are committed, but the replicas may have them only in memory. If the old
-    // ones were deleted at once, a power failure could lose both. So the deletion lags one round.
+    // The result arrives when the new snapshots are committed, so no election can take them back.
+    // But nothing syncs them unless the topic has flush.ms, whereas a new log start is saved
+    // durably. If all replicas lost power with the start saved and the snapshots still in memory,
+    // their keys would have no state at all, instead of an older one.
+    //
+    // So the deletion lags one round, which is five minutes. That is a margin, not a guarantee: it
+    // relies on the kernel, which by default writes such pages within about 30 seconds. No
+    // simulated run checks it.
     void on_pruned(const StateResult& result) {
         if (result.error != WireError::none) return;
         const Offset end = std::exchange(obsolete_end_, result.progress.start);

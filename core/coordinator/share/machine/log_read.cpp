@@ -32,7 +32,8 @@ std::optional<LogBatch> log_batch_of(const protocol::BatchView& batch,
 }
 
 // The CRC does not cover the base offset. If two batches overlap and the first one follows a gap,
-// that one may be damaged. The test `DoesNotTakeAJumpOfTheBaseOffsetForCompaction` checks it.
+// its base offset may be damaged. The gap, where its records belong, would then be taken for
+// compaction and archived. The test `DoesNotTakeAJumpOfTheBaseOffsetForCompaction` checks it.
 void drop_last_after_gap(LogRead& read, Offset from) {
     const std::size_t count = read.batches.size();
     const Offset expected = count > 1 ? read.batches[count - 2].range.last + 1 : from;

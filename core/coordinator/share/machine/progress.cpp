@@ -29,7 +29,7 @@ RecordState stored_state(std::int8_t number) {
 // Writes can arrive out of order. Suppose that the write "7 is released" times out and is repeated,
 // and "7 is accepted" follows. If the first copy arrived last and replaced the state, the next
 // leader would deliver an accepted record. So a finished state is never replaced, and an unfinished
-// one only by a later one. The property `accepted-stays` checks it.
+// one only by a later one. The test `WritesInAnyOrderRestoreExactlyTheFinishedRecords` checks it.
 void Progress::merge(OffsetRange range, const Delivery& delivery) {
     range.first = std::max({range.first, start, all_offsets.first});
     if (range.first > range.last || range.last > all_offsets.last) return;

@@ -52,7 +52,8 @@ SharePartition::SharePartition(const Progress& stored, const LockLimits& limits)
 std::vector<Acquired> SharePartition::acquire(const Offer& offer, Instant now) {
     std::vector<Acquired> acquired;
     // Offsets without a visible record are archived, because no member would ever acknowledge them,
-    // and the start could not pass them. The property `queue-drains` checks it.
+    // and the start could not pass them. The test `PassesOverMarkersAbortedRecordsAndHugeGaps`
+    // checks it.
     Offset next = offer.from;
     for (const auto& [range, is_hidden] : offer.batches) {
         if (next < range.first)
@@ -78,9 +79,10 @@ bool SharePartition::acquire_batch(const Offer& offer,
         std::int64_t count = std::min(range.count(), suspects.value_or(INT64_MAX));
         if (offer.is_strict)
             count = std::min(count, offer.record_count_max - record_count(acquired));
-        // The limit applies only to new records. Otherwise a released record at the start could not
-        // be delivered again once the window is full, and the partition would stall. The property
-        // `queue-drains` checks it.
+        // The limit bounds the states that are kept and stored while one record holds the start
+        // back. A record below the end has its state already, so it is exempt, even if the limit
+        // has been lowered. The test `OneUnfinishedRecordStopsNewOnesAtTheLimitOfLocks` checks the
+        // limit.
         if (range.first >= state_.end)
             count = std::min(count, limits_.lock_count_max - (range.first - state_.start));
         if (count <= 0) return false;
@@ -136,6 +138,8 @@ WireError SharePartition::acknowledge(SessionId session,
         // member would get a confirmation for records that were never delivered. The test
         // `RejectsAllAcknowledgementsIfOneRecordIsOfAnotherSession` checks it.
         if (range.last >= state_.end) return WireError::invalid_request;
+        // Records below the start pass, because they are finished and their holder is forgotten.
+        // Success for them means that they are not delivered again, not that this member decided.
         if (!std::ranges::all_of(state_.records.within(range), is_own))
             return WireError::invalid_record_state;
     }

@@ -39,9 +39,9 @@ protocol::WireError result_of(const MarkerResults& results, const MarkerResults:
 
 // The coordinator's epoch lets a partition reject the markers of a deposed coordinator. Such a
 // marker can arrive after the successor has written its own and the producer has begun its next
-// transaction, which it would end by mistake. The property `coordinator-fenced` checks that a
-// partition rejects a lower epoch, and `marker-matches-decision` that no marker ends a transaction
-// against its decision.
+// transaction, which it would end by mistake. The producer's epoch does not reveal this before
+// transaction.version 2, where both transactions have the same one. The property
+// `coordinator-fenced` checks that a partition rejects a lower epoch.
 WriteTxnMarkersRequest::Marker to_wire(const transaction::Markers& markers, LeaderEpoch epoch) {
     WriteTxnMarkersRequest::Marker wire{
         .producer_id = markers.producer.id,

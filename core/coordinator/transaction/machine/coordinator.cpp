@@ -58,9 +58,9 @@ std::int16_t feature_level(const metadata::Image& image) {
 
 // A loaded decision is treated like a new one: it waits for the commit, and then all its markers
 // are sent. The log does not say which of them the previous coordinator had written before it
-// failed. A second marker is harmless, but a missing one leaves the transaction open in that
-// partition, and blocks its read_committed consumers forever. The property `no-hanging-transaction`
-// checks it.
+// failed. A second marker finds nothing to end, because the next transaction begins only after the
+// completion. A missing one leaves the transaction open in that partition, and blocks its
+// read_committed consumers forever. The property `no-hanging-transaction` checks it.
 void Coordinator::load(const Record& record, Offset position, const Context& context) {
     replay(record, position, context);
     if (options_.rules.resumption == Resumption::send_markers) return;

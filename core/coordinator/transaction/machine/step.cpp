@@ -101,8 +101,12 @@ std::optional<PartitionErrors> errors_of(const Partitions& partitions,
 
 // Only partitions that this coordinator sees in its metadata are added. The MarkerSender regards a
 // partition that it does not find as deleted, so one that is merely too new would get no marker.
-// The transaction would stay open there. The property `no-hanging-transaction` checks it.
+// The transaction would stay open there. The test `AddsNoPartitionIfOneIsUnknown` checks it.
 std::optional<PartitionErrors> invalid_partitions(const Step& step, const AddPartitions& request) {
+    // __consumer_offsets may be created only after this request, when the group is looked up.
+    // Before the group's coordinator writes the offsets, it has the partition verified or added,
+    // and that request is not exempt. Turning transaction.partition.verification.enable off gives
+    // this up.
     if (request.addition == Addition::for_offsets) return std::nullopt;
     const auto error_of = [&](const std::string& name, PartitionIndex index) {
         if (request.addition == Addition::by_producer && metadata::is_internal_topic(name))
@@ -123,8 +127,8 @@ WireError check_producer(const Step& step, Producer producer) {
     // test comes first, because the producer may already use the id that it gets at the completion.
     // successor() asserts it.
     if (is_prepared(stored.phase)) return WireError::concurrent_transactions;
-    // The id changes when its epochs run out, or after the transactional id has expired. The new id
-    // starts at epoch 0, so the epoch alone would let a producer with the former id pass. add() and
+    // The id changes when its epochs run out, or after the transactional id has expired. The next
+    // test would refuse a former id too, so this one only chooses Kafka's error for it. add() and
     // prepare() assert the id.
     if (producer.id != stored.producer.id) return WireError::invalid_producer_id_mapping;
     // Suppose that A pauses, and its replacement B begins a transaction with the next epoch.
@@ -167,7 +171,8 @@ bool is_predecessor(const Transaction& stored, Producer producer) {
     if (!is_complete || stored.producer.epoch > epoch_max) return false;
     // An EndTxn before version 5 raises no epoch. Suppose that B replaces A, gets the next epoch,
     // and aborts a transaction in this way. If A's abort passed for a retry, A would get B's epoch,
-    // and both could write. Kafka compares only the epochs. The property `zombie-fenced` checks it.
+    // and both could write. Kafka compares only the epochs. The test
+    // `TheEndOfAnOlderClientIsNotTakenForThatOfAReplacedProducer` checks it.
     if (stored.client_version < epoch_bump_version) return false;
     if (producer.id == stored.producer.id)
         return producer.epoch.value() + 1 == stored.producer.epoch.value();
