@@ -116,6 +116,19 @@ TEST_F(PendingOffsetsTest, TheyAreDeletedWithTheirGroupButDoNotExpire) {
     EXPECT_EQ(lab.committed(), no_offset);
 }
 
+TEST_F(PendingOffsetsTest, SurviveTheCleanupAfterAFormerTopicWithTheSameName) {
+    commit("", -1, Offset(500));
+    lab.delete_topic("orders");
+    lab.set_topic("orders", Uuid{7, 9}, 1);
+    lab.fail_over();
+    commit_in(early, Offset(9));
+
+    lab.run_for(lab_options().offsets.retention_check_interval);
+    lab.end_transaction(early, commits);
+
+    EXPECT_EQ(lab.committed(), Offset(9));
+}
+
 TEST_F(PendingOffsetsTest, AProducerIsFencedOnlyIfItNamesAMember) {
     form_pair();
 
