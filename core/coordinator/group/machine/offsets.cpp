@@ -359,6 +359,16 @@ void delete_group(Step& step, std::string reason) {
     step.is_deleted = true;
 }
 
+// True if an open transaction has sent an offset for this partition of the topic that exists.
+bool awaits_marker(const Step& step, const TopicPartition& partition) {
+    const auto found = step.group.stored.pending.find(partition);
+    const metadata::Topic* topic = step.context.image.find_topic(partition.topic);
+    return found != step.group.stored.pending.end() &&
+           std::ranges::any_of(found->second, [&](const PendingOffset& one) {
+               return belongs_to(one.offset, topic);
+           });
+}
+
 // In an empty group, the time counts from when the last member left. Otherwise a short restart of
 // all members could lose the offsets of a topic that has had no new records for a week. The test
 // `RetentionBeginsWhenTheLastMemberLeaves` checks it.
@@ -459,14 +469,16 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
         is_retention && is_settled ? subscribed_topics(group, step.context.image) : std::nullopt;
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {
+        // A tombstone also erases the pending offsets (Step::write). Suppose that a transaction has
+        // sent offset 50, and the stored offset is deleted because it has expired or belongs to a
+        // former topic with this name. The transaction would commit its results but no offset, and
+        // its input would be processed again. The tests
+        // `TheyAreDeletedWithTheirGroupButDoNotExpire` and
+        // `SurviveTheCleanupAfterAFormerTopicWithTheSameName` check it.
+        if (awaits_marker(step, partition)) continue;
         // The offset of a subscribed topic stays, or the group would lose its place in a quiet
-        // topic; delete_offset() asserts it for consumer groups. So does one with a pending commit,
-        // because a tombstone also erases the pending offsets (Step::write). Suppose that a
-        // transaction has sent offset 50, and the old offset 10 expires. The transaction would
-        // commit its results but no offset, and its input would be processed again. The test
-        // `TheyAreDeletedWithTheirGroupButDoNotExpire` checks it.
-        const bool may_expire = subscribed && !subscribed->contains(partition.topic) &&
-                                !group.stored.pending.contains(partition);
+        // topic. delete_offset() asserts it for consumer groups.
+        const bool may_expire = subscribed && !subscribed->contains(partition.topic);
         const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));
         if (!has_topic || (may_expire && has_expired(step, offset))) obsolete.push_back(partition);
         if (obsolete.size() < tombstones_per_step_max) continue;
