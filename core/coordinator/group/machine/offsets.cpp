@@ -235,8 +235,12 @@ Status finish_commit(Step& step,
 
 Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
     TRY(check_committer(step, request, offsets));
-    if (step.options.rules.commit_fencing != CommitFencing::none && step.group.has_members())
-        CHECK(check_identity(step.group, {request.member_id}).has_value());
+    const Group& group = step.group;
+    if (step.options.rules.commit_fencing != CommitFencing::none && group.has_members()) {
+        CHECK(group.classic.members.contains(request.member_id) ||
+              group.stored.members.contains(request.member_id) ||
+              group.stored.streams.members.contains(request.member_id));
+    }
     TRY(check_size(step, offsets));
     // Each event has a copy of the id, so it is cut. The ids that the coordinator makes are
     // shorter.
@@ -250,7 +254,7 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
                                                 partition.index,
                                                 offset.offset});
     }
-    if (step.group.classic.members.contains(request.member_id))
+    if (group.classic.members.contains(request.member_id))
         renew_classic_session(step, request.member_id);
     return {};
 }

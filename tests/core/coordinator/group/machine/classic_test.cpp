@@ -96,6 +96,26 @@ TEST_F(ClassicGroupTest, ReplacesAStaticMemberWithoutARebalance) {
               WireError::fenced_instance_id);
 }
 
+TEST_F(ClassicGroupTest, RefusesTheCommitsOfAStaticMemberThatMissedARebalance) {
+    const auto before = joined(lab.send(join_request("", "host-1")));
+    const std::string& absent = before.member_id;
+    lab.send(lab.sync_request(before));
+    const Token other = lab.send(join_request("", "host-2"));
+    for (int i = 0; i < 12; ++i) {
+        heartbeat(absent, 1);
+        lab.run_for(Duration::seconds(5));
+    }
+    lab.send(lab.sync_request(joined(other)));
+    EXPECT_EQ(commit(joined(other).member_id, 2, Offset(50)), WireError::none);
+
+    EXPECT_EQ(commit(absent, 1, Offset(10)), WireError::illegal_generation);
+    lab.send(join_request(joined(other).member_id, "host-2"));
+    EXPECT_EQ(joined(lab.send(join_request(absent, "host-1"))).generation_id, 3);
+    EXPECT_EQ(commit(absent, 3, Offset(10)), WireError::rebalance_in_progress);
+
+    EXPECT_EQ(lab.committed(), Offset(50));
+}
+
 TEST_F(ClassicGroupTest, RemovesAStaticMemberByItsInstanceId) {
     lab.send(join_request("", "host-1"));
 

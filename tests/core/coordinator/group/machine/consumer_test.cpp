@@ -1,6 +1,7 @@
 // Groups of the consumer protocol, and the migration between the protocols.
 
 #include "core/coordinator/group/machine/subscriptions.hpp"
+#include "core/protocol/codec/codec.hpp"
 #include "tests/core/coordinator/group/machine/group_test.hpp"
 
 namespace glasslog::coordinator::test {
@@ -39,6 +40,19 @@ TEST_F(ConsumerGroupTest, ExpelsAMemberThatDoesNotRevoke) {
 
     EXPECT_EQ(lab.error_of(owning_beat("a", 2, all)), WireError::unknown_member_id);
     EXPECT_EQ(assigned(lab.beat(owning_beat("b", 3, {}))), all);
+}
+
+TEST_F(ConsumerGroupTest, ADelayedHeartbeatConfirmsNoRevocation) {
+    lab.beat(joining_beat("a"));
+    const Beat delayed = owning_beat("b", lab.beat(joining_beat("b")).member_epoch, {});
+    lab.beat(owning_beat("a", -1, {}));
+    const Partitions all = assigned(lab.beat(delayed));
+    lab.beat(joining_beat("c"));
+    EXPECT_EQ(assigned(lab.beat(owning_beat("b", 4, all))).size(), 2U);
+
+    EXPECT_EQ(lab.error_of(delayed), WireError::fenced_member_epoch);
+
+    EXPECT_TRUE(assigned(lab.beat(owning_beat("c", 5, {}))).empty());
 }
 
 TEST_F(ConsumerGroupTest, AcceptsAnOlderEpochOnlyForPartitionsOwnedSinceThen) {
@@ -167,6 +181,21 @@ TEST_F(ConsumerGroupTest, ConvertsAClassicGroupAndBack) {
     EXPECT_FALSE(lab.group().is_consumer_group());
     EXPECT_EQ(heartbeat(first, 2), WireError::rebalance_in_progress);
     EXPECT_EQ(lab.committed(), Offset(5));
+}
+
+TEST_F(ConsumerGroupTest, AConvertedMemberKeepsThePartitionsThatItReported) {
+    protocol::ConsumerProtocolSubscription subscription{{"orders"}};
+    subscription.owned_partitions.push_back({"orders"});
+    for (std::int32_t index = 0; index < 4; ++index)
+        subscription.owned_partitions[0].partitions.push_back(PartitionIndex(index));
+    Payload bytes(Bytes::from({0, 1}));
+    bytes.append(protocol::encode(subscription, protocol::Version(1)));
+    protocol::JoinGroupRequest join = join_request("", "host-1");
+    join.protocols[0].metadata = bytes.flatten();
+    lab.send(join);
+
+    EXPECT_TRUE(assigned(lab.beat(joining_beat("new"))).empty());
+    EXPECT_EQ(lab.group().stored.target_of("new").size(), 2U);
 }
 
 TEST_F(ConsumerGroupTest, DoesNotConvertTheGroupOfAnotherApplication) {

@@ -129,6 +129,15 @@ TEST_F(PendingOffsetsTest, SurviveTheCleanupAfterAFormerTopicWithTheSameName) {
     EXPECT_EQ(lab.committed(), Offset(9));
 }
 
+TEST_F(PendingOffsetsTest, AreAcceptedInTheSyncPhase) {
+    first = joined(lab.send(join_request(lab.new_member()))).member_id;
+
+    EXPECT_EQ(commit_in(early, Offset(9), first, 1), WireError::none);
+
+    EXPECT_EQ(lab.group_state(), "CompletingRebalance");
+    EXPECT_EQ(lab.stable().error_code, WireError::unstable_offset_commit);
+}
+
 TEST_F(PendingOffsetsTest, AProducerIsFencedOnlyIfItNamesAMember) {
     form_pair();
 
