@@ -52,6 +52,8 @@ WireError producer_error(const replication::State& partition, const Request& req
         return std::holds_alternative<WireError>(verdict) ? std::get<WireError>(verdict)
                                                           : WireError::none;
     };
+    // A delayed marker with an old epoch of the producer or of its coordinator is refused, or it
+    // would decide the offsets of the producer's next transaction.
     if (const auto* marker = std::get_if<CompleteOffsets>(&request.body)) {
         const log::BatchFacts facts{.producer_id = marker->producer_id,
                                     .producer_epoch = marker->producer_epoch,

@@ -216,7 +216,9 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
     if (may_still_read(reported, current.revoking)) return std::nullopt;
 
     // A member that must revoke something stays in its epoch, and gains nothing until it has. It
-    // remains the owner of what it revokes, so no other member gets that meanwhile.
+    // remains the owner of what it revokes, so no other member gets that meanwhile. The previous
+    // epoch is overwritten, so that a heartbeat from that epoch cannot confirm the revocation
+    // (check_member_epoch).
     CurrentAssignment next{.epoch = current.epoch, .previous_epoch = current.epoch};
     for (const auto& entry : current.assigned)
         (target.partitions.contains(entry.first) ? next.assigned : next.revoking).insert(entry);

@@ -37,9 +37,10 @@ void wait_initially(Step& step) {
         std::min(step.options.classic.initial_rebalance_delay, delay.limit - step.context.now));
 }
 
-// Members that wait for an assignment must join again. It is being computed for a set of members
-// that has just changed, and might give partitions to one that has left. complete_join_phase()
-// asserts that none still waits.
+// Members that wait for an assignment get an error, which makes them join again. That assignment
+// will never come, because the leader's SyncGroup is refused in the join phase. Without an answer
+// they would hold up the rebalance, and could be expelled as absent. complete_join_phase() asserts
+// that none still waits.
 void begin_join_phase(Step& step) {
     ClassicGroup& group = step.group.classic;
     for (const auto& [id, token] : std::exchange(group.syncing, {})) {
@@ -88,6 +89,9 @@ void complete_join_phase(Step& step) {
     // of 10 is delayed, its partition moves to B now, and B commits 50. A is still a member, so
     // only the generation keeps its commit from setting the group back. The property
     // `committed-no-regress` checks it.
+    //
+    // The generation is stored only with its assignment (complete_sync). A fail-over before that
+    // returns to the previous one, which is safe because no partition has changed hands yet.
     group.generation = next_epoch(group.generation);
     group.protocol_name = group.elect_protocol();
     if (group.members.empty()) {

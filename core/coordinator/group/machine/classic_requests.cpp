@@ -32,6 +32,7 @@ Status check_join_request(const Step& step, const JoinGroupRequest& request) {
     if (session < limits.session_timeout_min || session > limits.session_timeout_max)
         return fail(WireError::invalid_session_timeout);
     // This id is from a group that has ended. The error makes the client drop its partitions.
+    // check_identity() would return it too, but only after the limits for new members.
     if (step.is_new && !request.member_id.empty()) return fail(WireError::unknown_member_id);
     if (request.protocol_type.empty() || request.protocols.empty())
         return fail(WireError::inconsistent_group_protocol);
@@ -142,6 +143,8 @@ void replace_member(Step& step, const std::string& old_id, const JoinGroupReques
                                      group.elect_protocol() == group.protocol_name &&
                                      topics_of(group, id) == previous_topics;
     if (is_assignment_valid) return resume_generation(step, id, previous_leader);
+    // The new id is stored only with the next assignment. If the coordinator fails before that, its
+    // successor knows the old id and fences the new process, which must be restarted, as in Kafka.
     await_generation(step, id, "a static member has joined again");
 }
 
@@ -179,10 +182,12 @@ void rejoin(Step& step, const JoinGroupRequest& request) {
     await_generation(step, id, "a member has joined again");
 }
 
-// Suppose that a member has missed a rebalance, in which its partition went to another. If its
-// heartbeat succeeded, it would go on reading. The error makes it drop its partitions and join.
-// Likewise, the delayed SyncGroup of an earlier generation would install an assignment for other
-// members; complete_sync() asserts the generation.
+// Suppose that a static member has missed a rebalance, in which its partition went to another. It
+// is still in the group, so check_identity() accepts it. If its heartbeat succeeded, it would keep
+// its session and go on reading beside the new owner. The error makes it drop its partitions and
+// join. Likewise, the leader's delayed SyncGroup of an earlier generation would install an
+// assignment that leaves newer members without partitions, and gives some to members that have
+// left; complete_sync() asserts the generation.
 template <typename Message>
 Status check_generation(const Step& step, const Message& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);

@@ -103,9 +103,13 @@ Status check_beat(const Step& step, const Beat& beat) {
 
 // Suppose that A's heartbeat with an empty list is delayed. A then gets partition 0 in a new epoch,
 // and is later asked to revoke it. If the old heartbeat counted as that revocation, the partition
-// would move to B while A reads it. Its epoch shows that it is outdated. The previous epoch is
-// accepted from a member that has only missed the last response, which shows in that it reports
-// nothing beyond its assignment. The property `single-owner` checks it.
+// would move to B while A reads it. Its epoch shows that it is outdated. The test
+// `ADelayedHeartbeatConfirmsNoRevocation` checks it.
+//
+// The previous epoch is accepted from a member that has only missed the last response, and so
+// reports nothing beyond its assignment. The empty list above does not pass as such a retry,
+// because asking for a revocation overwrites the previous epoch (reconcile). As in Kafka, a delayed
+// heartbeat whose epoch is still accepted cannot be distinguished from a fresh one.
 Status check_member_epoch(const CurrentAssignment& current,
                           std::int32_t epoch,
                           const std::optional<Partitions>& reported) {
@@ -228,6 +232,8 @@ Status handle(Step& step, const Beat& request) {
     }
     std::optional<Partitions> reported;
     if (request.topic_partitions) reported = from_topic_list(*request.topic_partitions);
+    // Joining and leaving need no valid epoch, because a member stops reading before either. A
+    // member that was fenced could not return otherwise.
     if (request.member_epoch != joins) {
         TRY(check_member_epoch(step.group.stored.assignment_of(who.member_id),
                                request.member_epoch,

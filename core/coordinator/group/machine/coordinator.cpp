@@ -180,8 +180,9 @@ Status check_identity(const Group& group, const Identity& who) {
 
 Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Context& context) {
     // Suppose that the batch with the epoch of a consumer group was damaged. The group would count
-    // as a classic one without members, although check_identity() still finds them. The test
-    // `MembersOfAGroupWithoutAnEpochMustJoinAgain` checks it.
+    // as a classic one, so its stored members would get no session timers and stay forever.
+    // check_identity() would still accept them, and a classic heartbeat in their name would crash
+    // the broker. The test `MembersOfAGroupWithoutAnEpochMustJoinAgain` checks it.
     stored.drop_orphans();
     if (stored.is_blank()) return {};
 

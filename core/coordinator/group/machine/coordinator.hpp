@@ -84,8 +84,11 @@ struct State {
     std::set<std::string> with_pending;  // the groups that have offsets of open transactions
     std::int64_t memory_bytes = 0;       // an estimate
 
-    // The highest epoch of any share group since loading. A new group continues from it, so that it
-    // fences the leaders that still have the state of a deleted group with its name.
+    // The highest epoch of any share group since loading. A new group continues from it. Otherwise
+    // a leader that still has the state of a deleted group with that name would have the higher
+    // state epoch, and its next write would make the new group skip records. The test
+    // `AGroupWithTheNameOfADeletedOneHasHigherStateEpochs` checks it. A fail-over forgets the
+    // epochs of deleted groups.
     std::int32_t share_epoch = 1;
 };
 
@@ -132,7 +135,7 @@ private:
 };
 
 // Both return the name of a violated invariant, or nullopt. `before` and `after` must not have a
-// roll_back() between them.
+// roll_back() between them. The unit tests call them after every step; the simulator does not.
 std::optional<std::string_view> check_invariants(const State& state);
 std::optional<std::string_view> check_step(const State& before, const State& after);
 

@@ -296,12 +296,15 @@ Expected<void, DecodeError> LogReplay::add(const protocol::BatchView& batch,
     const auto* offset = std::get_if<OffsetRecord>(&decoded->record);
     StoredGroup& stored = groups_[decoded->group];
     // The transaction may still abort, so its offset stays pending, as at the previous coordinator.
+    // If it counted at once, the group would skip input whose results are then discarded. The test
+    // `AreUnstableUntilTheMarkerAlsoAfterAFailOver` checks it.
     if (offset != nullptr && offset->value && batch.is_transactional()) {
         stored.apply(stored.with_pending(offset->key, {batch.producer_id(), *offset->value}));
         with_pending_.insert(decoded->group);
         return {};
     }
     stored.apply(decoded->record);
+    // A later marker must not revive the offsets that this record has replaced; see Step::write().
     if (offset != nullptr) stored.apply(PendingRecord{offset->key});
     if (stored.is_blank()) groups_.erase(decoded->group);
     return {};

@@ -42,9 +42,10 @@ std::optional<Converted> convert(const ClassicMember& member, const metadata::Im
         .assigned = existing_partitions(assignment->assigned_partitions, image)};
 }
 
-// A cooperative member may still read partitions that it reported and nobody was assigned. They
-// become its `revoking`; if they were free, a new member would get them at once. The property
-// `single-owner` checks it.
+// A member with a cooperative assignor may still read partitions that it reported and nobody was
+// assigned. They become its `revoking`; if they were free, a new member would get them at once, and
+// both would process the same records. The test `AConvertedMemberKeepsThePartitionsThatItReported`
+// checks it.
 void write_converted(Step& step,
                      const std::map<std::string, Converted>& members,
                      std::int32_t epoch) {
@@ -171,6 +172,9 @@ bool downgrade_group(Step& step) {
     if (count == 0 || count != stored.classic_member_count) return false;
     if (!step.options.consumer.may_downgrade || count > step.options.classic.member_count_max)
         return false;
+    // The generation continues from the group epoch, for the reason given in upgrade_group().
+    // Partitions that are still being revoked need no record, because the rebalance below assigns
+    // nothing until their owners have joined or missed its timeout.
     ClassicGroup group{.state = ClassicState::stable,
                        .generation = stored.epoch->epoch,
                        .protocol_type = std::string(consumer_protocol_type)};
@@ -206,6 +210,8 @@ void downgrade_for(Step& step, const protocol::JoinGroupRequest& request) {
                                !stored.members.at(*old_id).classic_member_metadata &&
                                std::ssize(stored.members) == stored.classic_member_count + 1;
     if (replaces_last) remove_consumer_members(step, {*old_id}, "its instance has joined again");
+    // An empty group starts again at generation 0. The commits of its former members stay fenced,
+    // because every classic member gets a new id.
     if (!step.group.is_consumer_group() || !stored.members.empty()) return;
     delete_consumer_records(step);
     step.group.changed_at = step.context.wall;  // for the retention of offsets
@@ -229,8 +235,10 @@ Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request
     if (has_id && request.group_instance_id)
         TRY(check_identity(step.group, {id, request.group_instance_id}));
     if (!old_id && !stored.members.contains(id)) {
-        // An unknown member with partitions was expelled, and they may have other owners by now. It
-        // must give them up first.
+        // A consumer group does not remember the ids from MEMBER_ID_REQUIRED, so it admits unknown
+        // ones. But one that reports partitions was expelled. Suppose that A was expelled at offset
+        // 10, and B has taken over and committed 50. If A were admitted, it would get a valid
+        // epoch, and could commit 10. The error makes it drop its partitions first.
         if (has_id && !converted->reported.empty()) return fail(WireError::unknown_member_id);
         TRY(check_room(step));
     }
@@ -258,8 +266,10 @@ Status sync_consumer_group(Step& step, const protocol::SyncGroupRequest& request
         (request.protocol_name && !stored.classic_protocols.contains(*request.protocol_name)))
         return fail(WireError::inconsistent_group_protocol);
     const CurrentAssignment& current = stored.assignment_of(id);
-    // The target has changed since the member joined, so it must join again. One that has to revoke
-    // stays in its old epoch on purpose, and learns only from this response what it must give up.
+    // The target has changed since the member joined. Its assignment is still safe to use; the
+    // error only saves waiting for the heartbeat that would make it join again. A member that has
+    // to revoke stays in its old epoch on purpose, and learns only from this response what it must
+    // give up.
     if (current.epoch < stored.assignment_epoch() && current.revoking.empty())
         return fail(WireError::rebalance_in_progress);
     step.group.timers.cancel({TimerKind::rebalance, id});

@@ -28,7 +28,7 @@ const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
 // False if the topic was deleted, even if a new one has its name. With the old offset of 500, the
 // group would skip the first 500 records of the new topic. A timer deletes such offsets, but a
 // fetch can come first, so it compares the ids too; the test `ANewTopicWithTheSameNameHasNoOffsets`
-// checks both. Old records have no topic id.
+// checks both. Old records, and those with their own time of expiry, have no topic id.
 bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
     return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
 }
@@ -93,7 +93,9 @@ bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& o
                     }));
     }
     const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
-    // The coordinator has never given this member a higher epoch, so one proves no ownership.
+    // The coordinator has never given this member a higher epoch, so one proves no ownership. The
+    // current epoch is accepted for any partition, as in Kafka: a member that has lost one to a new
+    // target got a new epoch in the step that freed it (reconcile).
     if (epoch >= current.epoch) return epoch == current.epoch;
     return std::ranges::all_of(offsets, [&](const auto& entry) {
         const TopicIdPartition partition{step.context.image.find_topic(entry.first.topic)->id,
@@ -123,12 +125,19 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
         return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
     if (group.type() == GroupType::classic) {
-        // A static member stays in the group although it has missed a rebalance. Suppose that its
-        // partition has moved to B, which has committed 50. Only the old generation shows that its
-        // own commit of 10 would set the group back. The property `commit-fenced` checks it.
+        // A static member stays in the group although it has missed a rebalance. Suppose that A's
+        // partition has moved to B in this way, and B has committed 50. Only the old generation
+        // shows that A's commit of 10 would set the group back. The property `commit-fenced` checks
+        // it.
         if (generation != group.classic.generation) return fail(WireError::illegal_generation);
-        // In the join phase, members commit what they are about to give up. In the sync phase they
-        // have the new generation but no assignment, so their partitions may already be another's.
+        // In the join phase, members commit what they are about to give up. The sync phase is
+        // closed: if that A joins the next rebalance, it has the current generation before an
+        // assignment shows it what it has lost, and its commit of 10 would pass. The test
+        // `RefusesTheCommitsOfAStaticMemberThatMissedARebalance` checks both refusals.
+        //
+        // This is a second line of defence, because a stable group accepts any partition from any
+        // member of its generation. The first is the client, which drops its partitions when it
+        // sees that it has skipped a generation (ClassicProtocol::joined).
         if (group.classic.state != ClassicState::completing_rebalance) return {};
         return fail(WireError::rebalance_in_progress);
     }
@@ -145,8 +154,7 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
 // sent its offsets before it was expelled, B waits for their outcome (fetch_offset). The property
 // `exactly-once` checks it.
 //
-// An older producer names no member; then only its producer epoch fences it. A transactional commit
-// is also valid while a classic group waits for its assignment.
+// An older producer names no member; then only its producer epoch fences it.
 Status check_producer(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const Group& group = step.group;
     const std::int32_t generation = request.generation_id_or_member_epoch;
@@ -160,6 +168,11 @@ Status check_producer(const Step& step, const Commit& request, const NewOffsets&
     if (step.is_new)
         return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
+    // As in Kafka, the sync phase is open to transactions. A member with a cooperative assignor
+    // keeps working during a rebalance, and a refusal would cost it its transaction. Nobody gains a
+    // partition in that phase, and the next owner waits for the marker (fetch_offset); the test
+    // `AreAcceptedInTheSyncPhase` checks it. A static member that has missed a rebalance and joined
+    // again is stopped only by its client (check_committer).
     const bool is_current = group.type() == GroupType::classic
                                 ? generation == group.classic.generation
                                 : is_valid_epoch(step, request, offsets);
@@ -204,6 +217,8 @@ Status store_pending(Step& step, const CommitInTransaction& request, const NewOf
         return found != stored.pending.end() &&
                found->second.size() >= transactions_per_partition_max;
     };
+    // Each write copies the pending offsets of its partition, so their number is limited. The error
+    // makes the producer retry.
     if (std::ranges::any_of(offsets, is_crowded))
         return fail(WireError::coordinator_load_in_progress);
     for (const auto& [partition, offset] : offsets) {
@@ -261,10 +276,11 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
 
 // ------------------------------------------------------------------------------------------- fetch
 
-// Suppose that A is assigned partition 0 and pauses. It is expelled, and B takes over. If A then
-// got the offset, it would begin to read beside B. The error makes a member that is expelled, or in
-// another epoch, wait for its next heartbeat; the test `AMemberFetchesOnlyInItsCurrentEpoch` checks
-// it. Tools name no member, and can always fetch.
+// Suppose that A is assigned partition 0 and pauses before it fetches the offset. It is expelled,
+// and B takes over. If A then got the offset, it would process the same records as B until its next
+// heartbeat. The error only saves that repeated work; check_committer() protects the offsets. The
+// test `AMemberFetchesOnlyInItsCurrentEpoch` checks it. Tools and classic members name no member in
+// this request, so they can always fetch.
 Status check_fetcher(const Group& group, const protocol::OffsetFetchRequest::Group& request) {
     const std::string id = request.member_id.value_or("");
     const bool is_streams = group.type() == GroupType::streams;

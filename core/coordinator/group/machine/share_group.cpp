@@ -115,6 +115,8 @@ Status check_share_member(const Step& step, const ShareBeat& beat) {
     }
     if (!is_member) return fail(WireError::unknown_member_id, "The member is not in the group.");
     const ShareAssignment& current = row_or_empty(tables.assignments, beat.member_id);
+    // The epoch protects no records here, since the leaders' locks do that. It is checked as in
+    // Kafka, so that a member with an outdated assignment joins again.
     const bool is_known = beat.member_epoch == leaves ||
                           beat.member_epoch == current.member_epoch ||
                           beat.member_epoch == current.previous_member_epoch;

@@ -89,9 +89,11 @@ ShareWork removal_of(const Step& step, const std::set<Uuid>& topics) {
 
 }  // namespace
 
-// Running members would go on with the former state. And two changes must not overlap: a deletion
-// that a handler is still repeating could remove the offsets that an operator sets afterwards.
-// hand_out() asserts that no deletion begins during other work.
+// The group must be empty. If the offsets of running members were deleted, their heartbeats would
+// create a new state, which can start at the end of the log and skip all that they had not read.
+// And two changes must not overlap: a deletion that a handler is still repeating could remove the
+// offsets that an operator sets afterwards. hand_out() asserts that no deletion begins during other
+// work.
 Status check_idle_share_group(const Step& step) {
     TRY(check_type(step, GroupType::share));
     if (step.group.has_members())
@@ -130,7 +132,8 @@ ShareWork take_share_work(Step& step) {
         stored && !(stored->initializing_topics.empty() && stored->deleting_topics.empty());
     // A deletion is handed out again only when its last handler has finished or given up. Otherwise
     // the second handler could finish first, the topic would get a new state, and the late request
-    // of the first would remove that. hand_out() asserts it.
+    // of the first would remove that. hand_out() asserts it. The deadline is only in memory, so it
+    // does not cover a handler from before a fail-over or a roll-back (resume_share_group).
     if (!has_work || step.context.now < step.group.share.work_at) return {};
     const TopicStates states(step.group);
     ShareWork work = removal_of(step, states.deleting);
@@ -171,10 +174,10 @@ Status handle(Step& step, const ShareWorkDone& request) {
     return {};
 }
 
-// The group's new epoch becomes the state epoch. It fences a leader that still has the former
-// state, and whose next write would undo the reset (KAFKA-20910). The share coordinator compares
-// the epochs (fencing_error), and StateCoordinator::update() asserts that no such write gets
-// through.
+// The group's new epoch becomes the state epoch. Suppose that an operator resets the start from 100
+// to 0. A leader that still has the former state would raise it to 100 again with its next write
+// (KAFKA-20910). The share coordinator refuses that write for its lower state epoch
+// (fencing_error). The test `EachChangeOfOffsetsHasAHigherStateEpoch` checks that the epoch rises.
 Status handle(Step& step, const AlterShareOffsets& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     if (!step.is_new) TRY(check_idle_share_group(step));

@@ -119,7 +119,8 @@ TakenTasks taken_tasks(const Step& step, const std::string& id) {
     return taken;
 }
 
-// Asserts that a member gains only tasks that it may have now.
+// Asserts that a member gains no task in `taken`. The invariants `single-owner` and
+// `one-copy-per-process` check the result without relying on taken_tasks().
 void check_task_handover(const RoleTasks& before, const RoleTasks& after, const TakenTasks& taken) {
     for (const Task& task : after.active) {
         if (before.active.contains(task)) continue;

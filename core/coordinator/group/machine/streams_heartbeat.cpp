@@ -204,9 +204,13 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
 
 // Suppose that A's heartbeat with empty lists is delayed. A then gets a task in a new epoch, and is
 // later asked to revoke it. If the old heartbeat counted as that revocation, B would start the task
-// while A runs it. Its epoch shows that it is outdated. The previous epoch is accepted from a
-// member that has only missed the last response, which shows in that it reports nothing beyond its
-// assignment. The property `one-active-task` checks it.
+// while A runs it, which the property `one-active-task` forbids. Its epoch shows that it is
+// outdated.
+//
+// The previous epoch is accepted from a member that has only missed the last response, and so
+// reports nothing beyond its assignment. The empty lists above do not pass as such a retry, because
+// asking for a revocation overwrites the previous epoch (reconcile_tasks). A member that leaves has
+// stopped its tasks, and needs no valid epoch.
 Status check_streams_member(const Step& step,
                             const StreamsBeat& beat,
                             const std::optional<RoleTasks>& reported) {

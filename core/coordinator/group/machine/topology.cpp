@@ -147,6 +147,8 @@ private:
         for (const std::string& name : names) {
             largest = std::max(largest, sizes_.at(name));
             if (flexible_.contains(name)) continue;
+            // A task joins the partitions with one index. If the topics differed in size, equal
+            // keys would go to different tasks, and their matches would be lost.
             if (fixed != nullptr && sizes_.at(*fixed) != sizes_.at(name)) {
                 return wrongly_partitioned(
                     fmt::format("The topics {} and {} must have the same number of partitions, but "
@@ -195,6 +197,9 @@ private:
         }
         std::vector<protocol::StreamsTopic> missing;
         for (const auto& [name, wanted] : internal) {
+            // An existing topic must have exactly this size. After a source has grown, a new task
+            // would have no partition for its changelog, and keys would move away from the tasks
+            // that have their state.
             const std::int32_t size = result.internal_sizes.at(name);
             const metadata::Topic* const topic = image_.find_topic(name);
             if (topic == nullptr) {
