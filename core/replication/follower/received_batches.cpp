@@ -20,7 +20,7 @@ Expected<ReceivedBatches, std::string> received_batches(const Bytes& records, Wa
         if (!facts) return Unexpected{facts.error().text()};
         // A batch that was damaged on the leader's disk or on the way must not be copied. The
         // leader would count it as a good copy, and after a crash recovery would cut the log there,
-        // with all committed records behind it. The property `log-intact` checks it.
+        // with all committed records behind it. The test `RefuseABatchWithAWrongCrc` checks it.
         if (!batch->is_crc_right()) {
             return Unexpected{fmt::format("the batch at {} has a wrong CRC", facts->base_offset)};
         }

@@ -92,6 +92,16 @@ TEST(ReceivedBatchesTest, LeaveOutABatchThatIsCutOff) {
     EXPECT_FALSE(received_batches(one.slice(0, one.size() - 5), WallTime()).has_value());
 }
 
+TEST(ReceivedBatchesTest, RefuseABatchWithAWrongCrc) {
+    const Bytes intact = make_batch({.count = 3}).flatten();
+    std::string damaged(as_text(intact.view()));
+    damaged.back() = static_cast<char>(damaged.back() ^ 1);
+
+    const auto received = received_batches(Bytes::copy_of(as_bytes(damaged)), WallTime());
+
+    EXPECT_FALSE(received.has_value());
+}
+
 TEST(FollowerFeedsTest, AnswerAWaitingFetchWhenTheConnectionIsClosed) {
     ReplicaLab lab;
     ASSERT_TRUE(lab.start());
