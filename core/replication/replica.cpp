@@ -192,6 +192,9 @@ void Replica::lead(Lead lead) {
     due_role_ = std::move(lead);
 }
 
+// This role waits, too, so that it replaces a waiting Lead. Otherwise that older role would be
+// taken after the truncation, although another broker leads. `on(Lead)` asserts the order of
+// epochs.
 void Replica::follow(Follow follow) {
     if (partition_ && !partition_->state().is_truncating) return run({std::move(follow)});
     due_role_ = std::move(follow);
@@ -671,6 +674,8 @@ void Replica::delete_records(Offset offset, Duration timeout, Answer<DeleteRecor
     run({DeleteRecords{token, offset, timeout}});
 }
 
+// Retention stops at the high watermark. Followers may not have fetched the records above it, and
+// would skip them if the leader deleted them. `move_log_start` asserts it.
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
     log_.apply_retention(
@@ -730,6 +735,8 @@ void Replica::start_from_store(const Requested& requested, storage::History hist
 void Replica::report_local_start() {
     if (!partition_ || state()->is_truncating) return;
     if (setup_.settings.is_tiered) return run({Tiered{log_.local_start(), state()->copied_end}});
+    // Without tiering, the copies may be deleted (RemoteTasks::next_to_delete). So they release no
+    // further local segment, and the log start moves past the records that only the store has.
     log_.set_copied_end(Offset(0));
     if (state()->local_start > Offset(0) || state()->copied_end > Offset(0))
         run({Tiered{Offset(0), Offset(0)}});

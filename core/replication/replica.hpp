@@ -4,10 +4,10 @@
 // machine's effects on the partition's log, and reports their completions to the machine as events.
 //
 // The effects of a step are executed before the next step begins: log first, then notifications and
-// answers. A callback can send the next request for the same partition: an append, a watch or a
-// change of leadership then waits in a queue until the current step is finished. Reads (fetch,
-// list_offset, end_of_epoch, delete_records) are executed immediately, because a step calls the log
-// before it calls the first callback.
+// answers. A callback can send the next request for the same partition: an append, a deletion, a
+// watch or a change of leadership then waits in a queue until the current step is finished. Reads
+// (fetch, list_offset, end_of_epoch) are executed immediately, because a step calls the log before
+// it calls the first callback. So are propose() and verify(); the effects of such a step wait.
 
 #include "core/base/unique_function.hpp"
 #include "core/metadata/configs/configs.hpp"

@@ -112,7 +112,7 @@ public:
         remote_metadata_.apply(image);
         remote_tasks_.note_deleted_topics(*before, *image);
         // The brokers come first, so that no leader asks to add a broker to the ISR that was just
-        // fenced.
+        // fenced. This only saves a request, which the controller would refuse.
         report_brokers(*before, *image);
         replicas_.apply(image);
         maintenance_.reconsider(*before);

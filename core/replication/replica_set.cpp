@@ -29,8 +29,10 @@ const PartitionState* partition_of(const TopicPtr* topic, std::size_t at) {
     return topic == nullptr ? nullptr : (*topic)->find(index_of(at));
 }
 
-// A folder without a topic id may be that of a deleted topic with the same name. It is used only if
-// the partition depends on it; otherwise the replica copies the records again (KAFKA-16814).
+// A topic can be deleted and created again while this broker is down. The old folder has the same
+// name, and its records would pass for those of the new topic, so the topic id must match. A folder
+// without one is used only if the partition has no leader or this replica can be elected, because
+// it may then be the last copy. Otherwise the replica copies the records again (KAFKA-16814).
 bool is_folder_of(const Topic& topic, const storage::FoundPartition& folder, NodeId self) {
     const PartitionState* const partition = topic.find(folder.name.index);
     if (partition == nullptr) return false;
@@ -105,7 +107,10 @@ void ReplicaSet::change_topic(TopicChange before, TopicChange after) {
         if (!is_here) {
             if (replica != nullptr) remove(id);
         } else if (replica == nullptr) {
-            if (removing_.contains(id)) continue;  // remove_folder() adds it afterwards
+            // A partition that returns while its folder is being deleted waits for add_returned().
+            // A new replica would open that folder and confirm records, which the deletion then
+            // removes.
+            if (removing_.contains(id)) continue;
             if (!settings) settings = metadata::topic_settings(layers(), topic.name);
             add(topic, id.index, *settings);
         } else {
@@ -194,6 +199,8 @@ void ReplicaSet::add(const Topic& topic,
                        .high_watermark = {},
                        .settings = settings,
                        .options = options_};
+    // What was found at the start is valid only then. A replica that is added later has a new
+    // folder, to which the old log start and high watermark do not apply.
     const storage::FoundPartition* folder = has_started_ ? nullptr : find_folder(id, topic.name);
     if (folder != nullptr) {
         const bool was_clean = options_.opened->clean_shutdown.has_value();

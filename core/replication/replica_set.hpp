@@ -25,8 +25,8 @@ public:
                DirectoryClient& directory,
                const ReplicaOptions& options);
 
-    // Opens the logs of `image`. `done` is called when each log is open or has failed. Reactor 0
-    // also renames the directories of partitions that are not in the image.
+    // Opens the logs of `image`. `done` is called when each log is open or has failed. It also
+    // renames the folders of partitions that are not in the image.
     void start(metadata::ImagePtr image, UniqueFunction<void()> done);
 
     void apply(metadata::ImagePtr image);

@@ -56,6 +56,10 @@ void ShardListeners::report(const PartitionId& id, const State& state) {
     News& news = at->second;
     const bool leads = state.role == Role::leader;
     const auto epoch = leads ? std::optional(state.leader_epoch) : std::nullopt;
+    // A resignation is reported before the high watermark. Suppose that a reply waits for offset 7,
+    // and this replica becomes a follower, replaces that record and learns that 7 is committed. The
+    // coordinator must have refused the reply by then (Shard::unload), or it would report success
+    // for a record that is gone.
     if (std::exchange(news.leads, epoch) != epoch) {
         notify(id, [leads, latest = state.leader_epoch](ShardLogListener& shard) {
             leads ? shard.on_leader(latest) : shard.on_resigned(latest);

@@ -71,7 +71,9 @@ void FollowerFeeds::set_position(FeedId id, Feed& feed, const PartitionRead& rea
 }
 
 // Only a read lets a follower join the ISR. If it could not join then, and the partition gets no
-// new records, its position never changes, and the read must be repeated here.
+// new records, its position never changes, and the read must be repeated here. That confirms the
+// position again, which is safe: the feed ends with the connection of the follower's process, and
+// the position names its leader epoch, so that it is refused after an election.
 void FollowerFeeds::repeat_outside_isr(Feed& feed) {
     const Instant now = runtime_.clock.now();
     if (now < feed.rejoin_at) return;

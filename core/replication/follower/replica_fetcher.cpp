@@ -259,9 +259,8 @@ void ReplicaFetcher::take(const PartitionId& id, const FetchResponse::Partition&
         case WireError::offset_moved_to_tiered_storage:
             return start_from_store(id, requested);
         case WireError::fenced_leader_epoch:
-            // This replica has missed an election. It waits for the metadata with the new epoch,
-            // because only a Fetch of that epoch gets its log compared with the new leader's
-            // (KIP-320).
+            // This replica has missed an election, and the leader refuses every Fetch of this epoch
+            // (KIP-320). Waiting for the metadata with the new one only saves these requests.
             followed.fenced = requested.epoch;
             changed_.insert(id);
             return;

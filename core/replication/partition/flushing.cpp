@@ -49,10 +49,10 @@ bool Stepper::is_flush_due() const {
             now_ - state_.oldest_unsynced >= state_.config.flush_interval);
 }
 
-// One sync runs at a time, and batches that are appended meanwhile share the next one. They need
-// it, because the running sync covers only what was appended before it began. If they counted with
-// the running one, a power loss could erase a batch that was acknowledged as synced. The property
-// `synced-is-durable` checks it.
+// One sync runs at a time, and batches that are appended meanwhile share the next one. The running
+// sync covers only what was appended before it began, and `Synced` says how far that is, so these
+// batches do not count with it (advance_local_end). Without wants_sync nothing would be lost, but
+// they would stay unacknowledged until another batch caused a sync.
 void Stepper::request_sync() {
     if (state_.is_failed) return;
     if (state_.is_syncing) {

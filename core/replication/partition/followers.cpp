@@ -40,9 +40,9 @@ Follower* Stepper::find_follower(NodeId node) {
 }
 
 // A Fetch at an offset confirms all records below it. It replaces the previous confirmation, even a
-// higher one: if B confirms 10, loses power and returns with 7 records, the offsets 7 to 9 must not
-// be committed on the strength of a copy that is gone. The property `leader-candidate-complete`
-// checks it.
+// higher one. Suppose that B confirms 10, loses power, leaves the ISR, and returns with 7 records
+// and a new broker epoch. If the 10 stayed, its first Fetch would let it join again, and it could
+// be elected without 7 to 9. The property `leader-candidate-complete` checks it.
 void Stepper::note_progress(const Fetch& event) {
     Follower* const follower = find_follower(event.reader.node);
     CHECK(follower != nullptr, "only replicas of the partition may fetch as followers");
@@ -79,7 +79,8 @@ void Stepper::on(const BrokerChanged& event) {
     if (follower->log_end == no_offset) return;
     // Suppose that B confirms 10, loses power, and registers again with 7 records. The old
     // confirmation must not make it join, so B is eligible only if its last Fetch came from the
-    // registered incarnation. The property `leader-candidate-complete` checks it.
+    // registered incarnation. The controller would refuse the old broker epoch, too (propose), but
+    // commits would wait for B until then. If either epoch is unknown, this test cannot help.
     follower->is_eligible = event.is_active && may_be_same(follower->broker_epoch, event.epoch);
     let_join(*follower);
     advance_high_watermark();
@@ -88,9 +89,10 @@ void Stepper::on(const BrokerChanged& event) {
 
 // --------------------------------------------------------------------------------------------- ISR
 
-// A fenced broker is never proposed, and only one proposal is open at a time. A second one would
-// replace the first in `proposed`, although the controller may have accepted the first; the high
-// watermark would then stop waiting for its new member. `propose` asserts it.
+// A fenced broker is not proposed, because the controller would refuse it. Only one proposal is
+// open at a time. A second one would replace the first in `proposed`, although the controller may
+// have accepted the first; the high watermark would then stop waiting for its new member. `propose`
+// asserts it.
 void Stepper::let_join(const Follower& follower) {
     if (state_.proposed || !follower.is_eligible || is_member(state_.isr, follower.node)) return;
     if (!has_committed_records(follower, state_, rules_.join)) return;
@@ -239,6 +241,9 @@ void Stepper::advance_high_watermark() {
         // `min-isr-respected` checks it.
         const bool may_commit =
             has_enough_replicas(state_) || rules_.min_isr == MinIsrRule::ignored;
+        // The high watermark never falls, although replicated_end() does: a follower that begins to
+        // count can be behind, or may not have fetched yet. Consumers would see the end of the log
+        // move back. `check_step` asserts it.
         if (may_commit) {
             state_.high_watermark = std::max(before, replicated_end(state_, rules_, now_));
         }

@@ -38,6 +38,7 @@ void Stepper::on(const Follow& event) {
     state_.role = Role::follower;
     state_.leader = event.leader;
     state_.leader_epoch = event.epoch;
+    // What the former leader has reported says nothing about the log of this one.
     state_.leader_high_watermark = state_.high_watermark;
     state_.leader_log_start = Offset(0);
     state_.resume_at = no_offset;
@@ -54,18 +55,21 @@ void Stepper::on(const Follow& event) {
 }
 
 // True if the response answers the request that this replica would send at present. Suppose that
-// A's response with offset 5 is delayed until B leads, with another record at 5. It must not be
-// appended, and a late order to truncate must not remove records that B has committed since. During
-// a truncation, the log end is about to change, so no response fits it. The property
-// `prefix-after-reconcile` checks it.
+// A's response with offset 5 arrives when B leads, with another record at 5. It must not be
+// appended, and a late order to truncate must not remove records that B has committed since. The
+// fetcher does not prevent this: it drops the partition only in a later task, and keeps it if the
+// same broker leads again. During a truncation, the log end is about to change, so no response fits
+// it. The property `prefix-after-reconcile` checks it.
 bool Stepper::is_current(const Requested& requested) const {
     return state_.role == Role::follower && !state_.is_failed && !state_.is_truncating &&
            requested == next_request(state_);
 }
 
-// A Fetch at 10 confirms offset 9. If that record were still in memory, the leader would count it
-// as stored here, and a mere crash of this process would lose the copy. `check_invariants` asserts
-// it.
+// A Fetch at 10 confirms offset 9, and the leader may commit it. If that record were still in
+// memory, a crash of this process would lose the copy; if it still waited for a sync that
+// flush.messages demands, a power loss would. The fetcher waits only for the write of its own last
+// response: it knows nothing of syncs, or of what the fetcher of the former leader has begun to
+// write. `check_invariants` asserts it.
 bool may_fetch(const State& state) {
     return state.role == Role::follower && state.leader != no_node && !state.is_failed &&
            !state.is_truncating && state.local_end == state.log_end;
@@ -85,8 +89,9 @@ LeaderEpoch last_fetched_epoch(const State& state) {
 
 // Batches must not overlap the log, and their epochs must neither decrease nor exceed the leader's.
 // Otherwise an offset and an epoch would not identify a record, and comparing the last record would
-// not compare the logs. Gaps are allowed, because compaction leaves them. `on(Replicated)` asserts
-// it.
+// not compare the logs. Gaps are allowed, because compaction leaves them. A correct leader never
+// sends such batches, so this guards against a faulty peer, and against damage to offsets and
+// epochs, which the CRC does not cover. The fetcher drops the response and asks again.
 std::optional<std::string> complaint(const State& state, const Replicated& response) {
     Offset end = state.log_end;
     LeaderEpoch epoch = last_fetched_epoch(state);
@@ -132,9 +137,10 @@ void Stepper::on(const Replicated& event) {
     follow_log_start();
 }
 
-// A follower deletes what the leader has deleted, but only up to its own high watermark. The
-// leader's log start can be above records that are not even written here. `move_log_start` asserts
-// it.
+// A follower deletes what the leader has deleted, but only up to its own high watermark. A response
+// can bring the records 7 to 9 together with a log start of 10. Until they are written, that start
+// would lie beyond what this replica has, so advance_local_end() calls this again. `move_log_start`
+// asserts it. A running truncation sets the log start itself.
 void Stepper::follow_log_start() {
     const Offset to = std::min(state_.leader_log_start, state_.high_watermark);
     if (state_.role != Role::follower || state_.is_truncating || to <= state_.log_start) return;
@@ -170,19 +176,22 @@ void Stepper::on(const Diverged& event) {
     truncate_to(own.epoch == event.end.epoch ? std::min(own.end, event.end.end) : own.end);
 }
 
-// The leader has fewer records than this replica, or has deleted all that this replica needs. The
-// current leader has every committed record, so those beyond its end can go; those below its start
-// are deleted for all replicas. The property `leader-candidate-complete` checks it.
+// The leader has deleted all that this replica needs, or has fewer records and could not compare
+// epochs, as with an empty log here; otherwise it answers with Diverged. Without this step, the
+// follower would repeat the refused Fetch for ever. Nothing is lost: the current leader has every
+// committed record, so those beyond its end can go, and those below its start are deleted for all
+// replicas.
 void Stepper::on(const LeaderRange& event) {
     if (!is_current(event.requested)) return;
     if (event.end < state_.log_end) return truncate_to(event.end);
     if (event.start > state_.log_end) restart_at(event.start);
 }
 
-// The log restarts only beyond its own end, so that every record that it drops is below an offset
-// up to which the store has the leader's records. A restart at a lower offset would drop committed
-// records that this replica has confirmed, and that are not in the store. `Replica::truncate_log`
-// asserts it.
+// The log restarts only beyond its own end, so that the store has the leader's records for every
+// offset that is dropped. A restart at 5 with a log end of 10 would drop 5 to 9, which this replica
+// has confirmed. This is a second line of defence: a leader sends a follower to the store only if a
+// copied segment ends beyond its offset (fetch_reply), but the segment is chosen later, from the
+// answers to other requests. `Replica::truncate_log` asserts it.
 void Stepper::on(const MovedToStore& event) {
     if (is_current(event.requested) && event.end > state_.log_end) restart_at(event.end);
 }

@@ -28,6 +28,7 @@ bool has_enough_replicas(const State& state) {
     return static_cast<std::int64_t>(state.isr.size()) >= effective_min_isr(state);
 }
 
+// This decides only how long the leader waits for a follower. Safety does not depend on the clock.
 bool is_caught_up(const Follower& follower, const State& state, Instant now) {
     if (follower.log_end >= state.local_end) return true;
     return follower.caught_up_at && now - *follower.caught_up_at <= state.config.replica_lag_max;
@@ -47,8 +48,8 @@ bool has_committed_records(const Follower& follower, const State& state, JoinRul
     // of 7. If C joined the ISR with seven records and were elected next, 7 to 9 would be lost. All
     // that earlier leaders committed lies below the start of this epoch, so C must reach that
     // offset (KAFKA-7128). The planted mistake JoinRule::high_watermark omits this. The high
-    // watermark covers what this leader has committed itself. `propose` asserts the one bound, and
-    // `check_step` the other.
+    // watermark covers what this leader has committed itself. `propose` asserts the start of the
+    // epoch, and `check_step` the high watermark.
     const bool checks_epoch = rule == JoinRule::high_watermark_and_epoch_start;
     return follower.log_end >= state.high_watermark &&
            (!checks_epoch || follower.log_end >= state.epoch_start);

@@ -24,15 +24,19 @@ void Stepper::on(const Lead& event) {
     state_.isr = event.isr;
     state_.replicas = event.replicas;
     state_.partition_epoch = event.partition_epoch;
+    // An open proposal is based on an older state, so the controller can only refuse it. If it was
+    // accepted before, this ISR shows that.
     state_.proposed.reset();
     if (leads_already) {
         adopt_followers(event);
         return isr_changed();
     }
 
-    // A new epoch forgets what the followers have confirmed. Suppose that B confirmed 10 to A in
-    // epoch 1, and both truncated to 7 under another leader. When A leads again and appends new
-    // records at 7 to 9, the old confirmation would commit them without B. `check_step` asserts it.
+    // A new epoch forgets what the followers have confirmed. stop_leading() is not enough, because
+    // one metadata image can span two elections. Suppose that B confirms 10 to A in epoch 1, and
+    // truncates to 7 under C in epoch 2. A learns only that it leads again in epoch 3. The old
+    // confirmation would commit 7 to 9, and they would be lost if B were elected next. `check_step`
+    // asserts it.
     state_.role = Role::leader;
     state_.leader = event.self;
     state_.leader_epoch = event.epoch;
@@ -98,7 +102,8 @@ WireError Stepper::produce_error(const Produce& event) const {
     if (state_.is_failed) return WireError::kafka_storage_error;
     // With too few replicas in sync, the batch could not be committed. If it were appended anyway,
     // it would be committed when they return, although its producer got an error and has sent it
-    // again. Refusing it before the append makes the retry harmless.
+    // again. Without idempotence, both copies would stay. Other acks do not wait for the commit, so
+    // they cause no such error.
     if (event.acks == -1 && !has_enough_replicas(state_)) return WireError::not_enough_replicas;
     if (is_overloaded()) return WireError::request_timed_out;
     return WireError::none;
@@ -187,9 +192,10 @@ void Stepper::answer_produce(const ParkedProduce& produce) {
     CHECK(produce.end <= (produce.acks == -1 ? state_.high_watermark : state_.local_end),
           "acknowledges {} too early",
           produce.end);
-    // The batch is committed, but the ISR has shrunk below min.insync.replicas. As in Kafka, the
-    // producer gets an error, because success would claim that many copies. The property
-    // `min-isr-respected` checks it.
+    // This is Kafka's answer if the ISR has shrunk below min.insync.replicas while the request
+    // waited: success would claim that many copies. Here it is a second line of defence, which only
+    // the planted mistake MinIsrRule::ignored reaches. Otherwise the high watermark stands still,
+    // and the request waits for the ISR to grow, or times out.
     const bool is_short = produce.acks == -1 && !has_enough_replicas(state_);
     reply_produce(
         produce.token,

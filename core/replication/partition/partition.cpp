@@ -29,7 +29,11 @@ Partition::Partition(OpenedLog log, PartitionConfig config, Rules rules) : rules
     CHECK(log.synced_end <= log.log_end, "{} {}", log.synced_end, log.log_end);
     state_.config = config;
     state_.log_start = log.log_start;
+    // The checkpoint is a file of its own. After a power loss it can say 10 while the log ends at
+    // 7, and consumers would be offered records that are gone. `check_invariants` asserts the
+    // order.
     state_.high_watermark = std::clamp(log.high_watermark, log.log_start, log.log_end);
+    // An opened log is durable to its end, so all of its records count at once.
     state_.written_end = log.log_end;
     state_.synced_end = log.synced_end;
     state_.local_end = log.log_end;
@@ -105,6 +109,9 @@ void Stepper::on(const Truncated& event) {
     state_.unwritten_bytes = 0;
     while (!state_.uncommitted.empty() && state_.uncommitted.back().end > end)
         state_.uncommitted.pop_back();
+    // The high watermark falls only if committed records were removed, as after an unclean
+    // election. If it stayed at 10 over a log that is cut to 7, the next three records would count
+    // as committed as soon as they arrived. `check_invariants` asserts the order.
     state_.log_start = event.log_start;
     state_.high_watermark =
         event.is_from_store ? end : std::clamp(state_.high_watermark, event.log_start, end);

@@ -12,10 +12,10 @@ namespace glasslog::replication {
 
 // ------------------------------------------------------------------------------------------ errors
 
-// Whichever side has the older epoch has missed an election. A deposed leader could otherwise serve
-// an outdated log to a client that has already read from its successor (KIP-320). A request without
-// an epoch, as from an old client, cannot be checked. The property `end-offset-monotonic` checks
-// it.
+// Whichever side has the older epoch has missed an election. Suppose that a consumer has read up to
+// 10 from B, and then asks the deposed A, whose log ends at 7. It would get an end offset of 7, or
+// OFFSET_OUT_OF_RANGE, and reset its position (KIP-320). A request without an epoch, as from an old
+// client, cannot be checked. The property `end-offset-monotonic` checks it.
 WireError Stepper::epoch_error(LeaderEpoch current) const {
     if (current.value() < 0) return WireError::none;
     if (current < state_.leader_epoch) return WireError::fenced_leader_epoch;
@@ -51,8 +51,10 @@ WireError Stepper::follower_error(const Fetch& event) const {
         return event.current_leader_epoch.value() >= 0 ? WireError::unknown_leader_epoch
                                                        : WireError::not_leader_or_follower;
     }
-    // Likewise, a delayed Fetch of an earlier incarnation can confirm records that the broker has
-    // lost in its crash (KIP-903). `note_progress` asserts it.
+    // Suppose that B sends a Fetch at 10, loses power, and fetches at 7 with a new broker epoch. If
+    // the first Fetch arrived last, it would confirm three records that B has lost (KIP-903). A
+    // Fetch without a broker epoch, from an old follower, cannot be checked. `note_progress`
+    // asserts it.
     const bool is_former = event.reader.broker_epoch.value() >= 0 &&
                            event.reader.broker_epoch < follower->broker_epoch;
     return is_former ? WireError::not_leader_or_follower : WireError::none;
@@ -62,8 +64,8 @@ WireError Stepper::follower_error(const Fetch& event) const {
 
 // Consumers stop at the high watermark, because the next leader may replace any record above it.
 // With read_committed they stop at the last stable offset, because a transaction that is open there
-// may still abort. `fetch_reply` asserts the first limit, and the property `no-precommitted-read`
-// checks the second.
+// may still abort. Followers read further, because a record is committed only after they have it.
+// `fetch_reply` asserts the first limit, and the property `no-precommitted-read` checks the second.
 Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) const {
     if (reader.is_follower() || reader.is_tool()) return state_.local_end;
     if (isolation != IsolationLevel::read_committed) return state_.high_watermark;
@@ -116,8 +118,9 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
         event.reader.is_follower() || event.reader.is_tool() || reply.upto <= state_.high_watermark,
         "a consumer would read uncommitted records");
     // An epoch has one leader, which never truncates. So if the reader's last record has the same
-    // epoch here, the two logs are equal up to it, and comparing that one record is enough. The
-    // property `prefix-after-reconcile` checks it.
+    // epoch here, the two logs are equal up to it, and comparing that one record is enough. A
+    // reader without an epoch has no record to compare, or is too old to send one. The property
+    // `prefix-after-reconcile` checks it.
     if (event.last_fetched_epoch.value() >= 0) {
         const log::EpochEnd end = end_of(event.last_fetched_epoch);
         if (end.epoch == no_leader_epoch) return {.error = WireError::offset_out_of_range};
@@ -129,7 +132,9 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
             return reply;
         }
     }
-    // A follower skips to the end of a copied segment. If that would not help, it gets the records.
+    // A follower below the local start skips to the end of a copied segment. If no known segment
+    // ends beyond its offset, it could not advance that way, so the records are read for it from
+    // the store.
     if (event.reader.is_follower() &&
         event.offset < std::min(state_.local_start, state_.copied_end))
         return {.error = WireError::offset_moved_to_tiered_storage};
@@ -267,8 +272,9 @@ void Stepper::on(const DeleteRecords& event) {
 // Returns the lowest log start of this replica and the followers that are alive. DeleteRecords
 // waits for it. Suppose that A answered as soon as it had moved its own log start to 4, and then
 // crashed. B would be elected with a log start of 0, and serve records that the client knows as
-// deleted. Every member of the ISR counts, because the controller may elect any of them. The
-// transcript `partition_replicated_deletes` checks it.
+// deleted. Every member of the ISR counts, because the controller may elect any of them. A replica
+// that is down and outside the ISR does not, or the request could never succeed; if it is elected
+// later, the records can reappear. The transcript `partition_replicated_deletes` checks it.
 Offset Stepper::low_watermark() const {
     Offset low = state_.log_start;
     for (const Follower& follower : state_.followers) {

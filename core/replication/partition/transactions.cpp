@@ -26,16 +26,19 @@ bool is_open(const log::ProducerState::Producer* producer, ProducerEpoch epoch) 
 bool overtakes(const State& state, const log::BatchFacts& facts) {
     const auto found = state.verifications.find(facts.producer_id);
     if (found == state.verifications.end()) return false;
+    // With a new epoch for each transaction, the first batch has sequence 0 even if it was not
+    // seen.
     const bool is_first = found->second.bumps_epoch && !state.producers.find(facts.producer_id);
     return facts.base_sequence > (is_first ? Sequence(0) : found->second.lowest_sequence);
 }
 
 }  // namespace
 
-// A transaction counts as ended only when its marker is committed. If the leader crashed before
-// that, the transaction would be open again on its successor, and consumers would have read beyond
-// the last stable offset. The result is at least the log start, because retention can delete the
-// start of an open transaction. The property `last-stable-offset-exact` checks it.
+// A transaction counts as ended only when its marker is committed. Suppose that it begins at 5, and
+// the leader crashes with the only copy of its marker. On the successor it is open again, and the
+// last stable offset is 5. If it had counted as ended, consumers would have read beyond 5, and
+// would see the end of the log move back. The result is at least the log start, because retention
+// can delete the start of an open transaction. The property `last-stable-offset-exact` checks it.
 Offset State::last_stable_offset() const {
     const auto is_pending = [&](const UncommittedMarker& one) {
         return one.marker >= high_watermark;
@@ -103,7 +106,12 @@ log::Verdict Stepper::judge(const Produce& event, const log::BatchFacts& facts) 
 void Stepper::note_transaction(const log::BatchFacts& facts) {
     if (const auto found = state_.verifications.find(facts.producer_id);
         found != state_.verifications.end()) {
-        // The first batch of the next transaction can arrive before the marker that has its epoch.
+        // A marker ends the verification, so that a late batch cannot reopen the transaction
+        // (guard_error), and after a data batch the open transaction takes its place. There is one
+        // exception. If each transaction has a new epoch, a marker already carries the epoch of the
+        // next one. A verification with that epoch therefore belongs to the next transaction, whose
+        // first batch would be refused without it. That transaction's own marker has a higher
+        // epoch, and removes it.
         const Verification& entry = found->second;
         const bool is_next =
             facts.is_control && entry.bumps_epoch && entry.epoch == facts.producer_epoch;

@@ -20,8 +20,9 @@ void Stepper::record_batch(const log::BatchFacts& facts) {
     state_.producers.apply(facts);
     // This replica may have been elected in epoch 3 without appending anything, and then get more
     // records of epoch 2. The empty epoch goes first. Otherwise assign() would move the start of
-    // epoch 2 here, and its earlier records would seem to be of another epoch. The property
-    // `producer-state-kept` checks it.
+    // epoch 2 here, and its earlier records would seem to be of epoch 1. As leader, this replica
+    // would then take a follower's stale records of epoch 1 at those offsets for its own. The
+    // property `producer-state-kept` checks it.
     if (state_.epochs.latest() > facts.leader_epoch)
         state_.epochs.truncate_from_end(facts.base_offset);
     // The first batches of an old log can lack an epoch.

@@ -155,8 +155,9 @@ Expected<void, IoError> MetadataTopic::take(Reading& reading, const Fetched& ans
     ByteView rest = batches.view();
     while (const auto batch = protocol::BatchView::read(rest)) {
         if (!batch->is_crc_right()) return topic_error("a batch has a wrong CRC");
-        // Each record is replayed once. A repeated `copying` would bring back a segment that was
-        // deleted, and its `copied` would make replicas rely on objects that are gone.
+        // Each record is replayed once. A correct leader returns nothing below the position, so
+        // this only guards against a faulty one: a repeated `copying` and `copied` would bring back
+        // a deleted segment, and replicas would rely on objects that are gone.
         if (batch->base_offset() >= reading.position && !batch->is_control()) replay(*batch);
         reading.position = std::max(reading.position, batch->next_offset());
         rest = rest.subspan(batch->size());

@@ -11,8 +11,8 @@ namespace {
 
 // States only advance, so that two leaders agree on who came first. A late `copied` must not revive
 // a segment whose objects are being removed, and a late abort must not delete a finished copy. In
-// both cases, replicas would delete local records that the store does not have. The property
-// `tiers-complete` checks it.
+// both cases, replicas would delete local records that the store does not have. The test
+// `TheFirstOfAFinishAndAnAbortWins` checks it.
 bool is_next_state(RemoteState state, const RemoteSegmentUpdate& update) {
     const bool is_abort =
         update.custom_metadata && as_text(update.custom_metadata->view()) == only_if_copying;
@@ -43,11 +43,13 @@ std::vector<RemoteSpan> cover(
 // Two logs that have the same epoch at an offset have the same records up to there. Offsets alone
 // prove nothing. Suppose that A copies 0 to 9 in epoch 1, and B is elected uncleanly and writes
 // other records from 5 on. If B took A's segment for its own, it would delete the only copy of its
-// records, and serve A's instead. The property `tiers-complete` checks it.
+// records, and serve A's instead. The test `UsesOnlyWhatAnUncleanElectionHasKept` and the property
+// `tiers-complete` check it.
 Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
     const Offset end = std::min(segment.end(), lineage.log_end);
-    // Only offsets for which the replica knows an epoch can be compared. The others are trusted,
-    // because a replica that has just restarted its log knows no epochs for the store's records.
+    // Only offsets for which the replica knows an epoch can be compared. Epochs are forgotten below
+    // the log start, so the others are deleted, or older than all epochs. If they counted as a
+    // mismatch, a segment with the log start in its middle could not be read.
     if (lineage.epochs.entries().empty()) return end;
     const Offset known_from = std::max(lineage.epochs.entries().front().start, segment.base);
     for (std::size_t i = 0; i < segment.epochs.size(); ++i) {

@@ -144,8 +144,9 @@ void RemoteTasks::step(const PartitionId& id) {
     } else if (leads && !task.disabled_at) {
         task.disabled_at = runtime_.clock.wall();
     }
-    // Only the leader's log start decides what is deleted; a deleted topic has no leader. After a
-    // failure, deleting pauses for this round, so that it cannot keep the copies from their turn.
+    // Only the leader deletes, because a follower would take the leader's running upload for an
+    // abandoned one, and abort it. A deleted topic has no leader, and no upload that matters. After
+    // a failure, deleting pauses for this round, so that it cannot keep the copies from their turn.
     const bool may_delete = (leads || task.is_topic_deleted) && !task.has_failed_deleting;
     if (const RemoteSegment* const segment = may_delete ? next_to_delete(id, task) : nullptr) {
         check_deletable(id, task, *segment);
@@ -241,9 +242,10 @@ const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Ta
         // A topic that is created again has another id, so nothing can need these segments.
         if (task.is_topic_deleted) return true;
         const State& state = *replicas_.find(id)->state();
-        // A later epoch shows that this broker is deposed. Its log start may belong to a history
-        // that an unclean election has replaced, and says nothing about the segments of its
-        // successor. `check_deletable` asserts it.
+        // A later epoch shows that this broker is deposed. Suppose that A has a log start of 20 and
+        // is cut off. B is elected uncleanly with ten records, appends 10 to 19, copies them and
+        // deletes its local segment. By its own log start, A would delete their only copy.
+        // `check_deletable` asserts it.
         if (is_from_later_leader(segment, state)) return false;
         // Three kinds of segment are due:
         // - It is `copying` or `deleting`, so no replica relies on it. A partition takes one step
@@ -269,7 +271,8 @@ void RemoteTasks::check_deletable(const PartitionId& id,
                                   const RemoteSegment& segment) {
     if (task.is_topic_deleted) return;
     const State& state = *replicas_.find(id)->state();
-    CHECK(!is_from_later_leader(segment, state), "a deposed leader would delete a segment");
+    for (const RemoteSegment::Epoch& one : segment.epochs)
+        CHECK(one.epoch <= state.leader_epoch, "a deposed leader would delete a segment");
     if (segment.state != RemoteState::copied || task.disabled_at) return;
     CHECK(segment.end() <= state.log_start, "the segment at {} is still needed", segment.base);
     for (const auto& [key, other] : metadata_.log_of(id).segments())

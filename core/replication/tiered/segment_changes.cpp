@@ -45,10 +45,12 @@ void trace_segment(runtime::Trace& sink, const RemoteSegment& segment) {
 
 }  // namespace
 
-// Returns false if no segment can be copied. A segment must be below the last stable offset. Above
-// it, the next leader can replace records that the store would keep, and a transaction can be
-// undecided. It must also be flushed: before that, its index files and the snapshot at its end are
-// incomplete, and a copy with half a .txnindex would show aborted records as committed.
+// Returns false if no segment can be copied. A segment must be committed, because a follower that
+// starts from the store takes everything there for committed (on(Truncated)), and would show
+// consumers records that the next leader can replace. The CHECK below asserts it. Stopping at the
+// last stable offset is Kafka's stricter rule; reads do not depend on it, because they also find
+// later aborts. The segment must also be flushed: before that, its index files and the snapshot at
+// its end are incomplete, and a copy with half a .txnindex would show aborted records as committed.
 // `objects_of` asserts it.
 bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
     const storage::PartitionLog& log = replica.log();
@@ -135,10 +137,10 @@ std::vector<RemoteTasks::ObjectChange> RemoteTasks::objects_of(const RemoteSegme
     return objects;
 }
 
-// `epoch` is the one in which this broker led when it described the segment. If it has followed
-// another leader since, a truncation may have replaced the files during the upload. The objects
-// would then have other records than their metadata says, so the copy is given up. The property
-// `tiers-complete` checks it.
+// `epoch` is the one in which this broker led when it described the segment. If it has followed an
+// uncleanly elected leader since, a truncation may have replaced even these committed records
+// during the upload. The objects would then have other records than their metadata says, so the
+// copy is given up. The property `tiers-complete` checks it.
 void RemoteTasks::upload(const RemoteSegment& segment,
                          std::vector<ObjectChange> objects,
                          LeaderEpoch epoch,
