@@ -60,7 +60,8 @@ void Applier::schedule() {
 // The listener hears that it has lost the leadership before it gets further records. Suppose that
 // its record at 9 was truncated, and the next leader has committed another there. A controller that
 // still believed itself active would see the commit pass 9, and report its own write as done.
-// `read_committed` asserts it.
+// `read_committed` asserts it. A disk read that is under way may still deliver first, which is
+// safe: it ends at a high watermark that this node reached as leader.
 void Applier::advance() {
     notify_leadership_lost();
     if (applied_ < log_.log_start()) return load_snapshot();

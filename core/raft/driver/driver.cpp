@@ -294,9 +294,11 @@ void ReplicatedLog::Driver::hold(Effects& effects) {
     if (!is_syncing_) begin_sync();
 }
 
-// Drops the messages that depend on truncated records; their requests get no response. A held fetch
-// acknowledges the records that its step appended. If it were sent after they are cut, their leader
-// would count a copy that does not exist. `end_sync` asserts it.
+// Drops the held messages of steps whose records are truncated; their requests get no response. A
+// held fetch acknowledges the records that its step appended. If it were sent after they are cut,
+// their leader would count a copy that does not exist. This is a second defence: a controller
+// truncates only in response to a later fetch, which waits for the same records (send_fetch), and a
+// broker's fetch commits nothing. `end_sync` asserts it.
 void ReplicatedLog::Driver::drop_held_above(Offset end) {
     std::erase_if(held_, [&](const Held& held) {
         if (held.appended_end <= end) return false;
@@ -363,8 +365,7 @@ void ReplicatedLog::Driver::install_snapshot(SnapshotId id) {
                       snapshot->kraft_version};
         }
         trace::emit(runtime_.trace, kinds::QuorumSnapshot{id.end, id.epoch, 0, true});
-        // The snapshot replaces every record, so no held acknowledgement is true any longer.
-        // `end_sync` asserts it.
+        // The snapshot replaces every record, which for held messages is a truncation to zero.
         drop_held_above(Offset(0));
         log_.restart_at(id, gate_.wrap([this](const Expected<void, IoError>& done) {
             if (!done) fail(done.error());
@@ -619,10 +620,11 @@ void ReplicatedLog::Driver::queue_read(Answering what, const PendingReply& pendi
         return deliver(what.token, std::move(what.head), {});
     }
     auto job = [this, what = std::move(what), asked = pending.bytes_max](std::size_t left) mutable {
-        // A read can wait in the queue while this node loses the leadership and replaces offset 9.
-        // The response would still name the old epoch, so a follower in that epoch would append the
-        // new record 9, although nobody has compared its log with the records before that one. The
-        // property `log-matching` checks it.
+        // A read can wait in the queue while this node loses the leadership of epoch 5, and its
+        // records 8 and 9 are replaced by records of epoch 4 from the next leader. The response
+        // would still name epoch 5, so a follower in that epoch would append the new 9 after its
+        // old 8, and the logs would differ unnoticed. This covers only the wait: a disk read that
+        // has begun is assumed to end before a new leader has replaced the records.
         if (is_alive() && state().epoch == what.head.view.epoch)
             return start_read(std::move(what), std::min(asked, left));
         what.head.error = WireError::fenced_leader_epoch;

@@ -85,6 +85,8 @@ void MetadataLog::load_newest() {
     }));
 }
 
+// A missing file means that no save has ever completed, and so no vote was sent: the file is
+// replaced atomically, and never removed. The node cannot notice that someone has deleted it.
 void MetadataLog::read_quorum_state() {
     auto content = std::make_shared<std::vector<std::uint8_t>>();
     reader_.run(storage::read_whole({quorum_path_, quorum_bytes_max}, content),
@@ -155,10 +157,11 @@ void MetadataLog::opened(Expected<storage::Loaded, IoError> loaded) {
                                                 "of the earlier records is missing",
                                                 loaded->log_start)});
     }
-    // The node crashed after it had fetched a snapshot, and before the snapshot replaced the log:
-    // the log ends below the snapshot, or has a different record there. Complete the replacement.
-    // Otherwise the node would apply records of a deposed leader on top of the snapshot. The
-    // property `metadata-log-matching` checks it.
+    // The log ends below the snapshot, or has a different record there. The node crashed before a
+    // fetched snapshot had replaced the log, or lost unsynced records that its own snapshot
+    // contains. The snapshot is committed, so it wins. Otherwise the node would apply the records
+    // of a deposed leader on top of it, or append at offsets that it already covers. The test
+    // `FetchingASnapshotSurvivesAPowerLossAtAnyMoment` crashes a node during the replacement.
     const bool is_inside = newest.end > loaded->log_start && newest.end <= loaded->log_end;
     const bool is_other = is_inside && log_.epochs().epoch_at(newest.end - 1) != newest.epoch;
     if (newest.end > loaded->log_end || is_other) {
@@ -315,6 +318,8 @@ void MetadataLog::restart_at(SnapshotId snapshot, runtime::IoDone<void> done) {
     if (has_failed_ || is_closing_) return;
     requested_end_ = snapshot.end;
     ++change_count_;
+    // As in truncate(), a running sync must not vouch for the records that will follow the
+    // snapshot.
     if (round_) round_->upto = std::min(round_->upto, snapshot.end);
     log_.restart_at(snapshot.end, gate_.wrap(std::move(done)));
     log_.assign_epoch(snapshot.epoch, snapshot.end);

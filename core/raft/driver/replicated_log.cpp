@@ -71,6 +71,10 @@ void ReplicatedLog::Driver::reply_upgrade(RequestToken token, UpgradeReply answe
 }
 
 Expected<Proposal, WireError> ReplicatedLog::Driver::propose(std::span<const Bytes> values) {
+    // Being leader is not enough: the caller decides by the listener's state, which is complete
+    // only after on_leadership. Before that, it could create a topic that an earlier leader has
+    // already created. Inside a step, the event would only be queued, and its offset be unknown.
+    // The test `OnlyTheActiveLeaderAcceptsProposals` checks that other nodes refuse.
     if (!is_active() || is_stepping_ || !is_alive()) {
         return Unexpected{WireError::not_leader_or_follower};
     }

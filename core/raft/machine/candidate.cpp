@@ -99,7 +99,9 @@ void Stepper::handle_response(const Outstanding& sent, const VoteResponse& respo
     maybe_transition(response.view);
     // A vote counts only in the election that asked for it. A voter that granted it in epoch 5 is
     // free to vote for another candidate in epoch 6. If it counted in epoch 6, too, both candidates
-    // could reach a majority with that one voter. The property `election-safety` checks it.
+    // could reach a majority with that one voter. This is the second defence: leave_role() abandons
+    // the requests of an election, so their responses do not get here. What does get here is a
+    // response that has itself just ended the election, by naming a leader or a higher epoch.
     if (state_.role != role_before || state_.epoch != sent.epoch) return;
     if (state_.role != Role::prospective && state_.role != Role::candidate) return;
     if (response.error != WireError::none) return back_off(sent.to);
@@ -112,10 +114,9 @@ void Stepper::handle_response(const Outstanding& sent, const VoteResponse& respo
 void Stepper::count_votes() {
     CHECK(state_.role == Role::prospective || state_.role == Role::candidate);
     const VoterSet& voters = state_.voters();
-    // Only current voters count, because only their majorities are certain to overlap. A fetched
-    // snapshot can replace the voters during an election; the vote of a removed node could then
-    // complete a majority that shares no voter with that of a rival. The property `election-safety`
-    // checks it.
+    // Only current voters count. Suppose that A has B's vote among {A, B, C, D, E} when it finishes
+    // installing a snapshot with the voters {A, C, D}. Two votes are then a majority, but if B's
+    // counted, A would lead while C and D could elect another leader in the same epoch.
     const auto count = [&](const std::vector<NodeId>& nodes) {
         return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), [&](NodeId id) {
             return voters.find(id) != nullptr;

@@ -14,9 +14,10 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     const bool was_following = state_.role == Role::follower && sent.to == state_.leader;
     maybe_transition(response.view);
     // Records are taken only from the leader of the current epoch, in response to a fetch of that
-    // epoch. Only then has the sender compared this log with its own; the late response of a
-    // deposed leader could make this node truncate records that the new leader has counted.
-    // `append_fetched` asserts it.
+    // epoch. The late response of a deposed leader could make this node truncate records that the
+    // new leader has counted; leave_role() already discards such responses, so this is the second
+    // defence. It is the only one for a fetch that merely asked who leads, and for a response that
+    // has itself just changed the epoch. `append_fetched` asserts the epoch.
     if (!was_following || state_.role != Role::follower || state_.epoch != sent.epoch) {
         if (response.error != WireError::none) back_off(sent.to);
         return;

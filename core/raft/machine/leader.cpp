@@ -12,10 +12,10 @@ namespace glasslog::raft {
 
 namespace {
 
-// The directory id must match, too, unless the voter is static and has none. Suppose that B is
-// started with another disk, and acknowledges x, which A then commits. If B came back with its own
-// disk, B and C would be a majority without x, and could elect a leader that lacks it. The property
-// `quorum-backed` checks it.
+// The directory id must match, too. Suppose that B is started with another disk, and acknowledges
+// x, which A then commits. If B came back with its own disk, B and C would be a majority without x,
+// and could elect a leader that lacks it. The property `quorum-backed` checks it. The configuration
+// of a static quorum names no directories, so it lacks this protection.
 Progress* find_progress(std::vector<Progress>& all, const ReplicaKey& key) {
     const auto at = std::find_if(all.begin(), all.end(), [&](const Progress& one) {
         return one.key == key || (one.key.id == key.id && one.key.directory.is_zero());
@@ -83,10 +83,11 @@ FetchResponse Stepper::new_fetch_response() const {
     head.view = view();
     head.log_start = state_.log_start;
     // Until the leader has committed a record of its own epoch, its high watermark is the one that
-    // it had as a follower, which can be lower than what its predecessor has announced. Suppose
-    // that A has announced 10, and B takes over knowing 7. A replica that took 7 for all that is
-    // committed would miss three records. The first record of the epoch lies above all that earlier
-    // leaders committed, so its commit ends the doubt. `serve_parked_fetches` asserts it.
+    // it had as a follower, which can be too low. Suppose that A has announced 10, and B takes over
+    // knowing 7. Announcing 7 would lose no record, but it would mislead a replica that has just
+    // started into taking 7 for all that is committed. So B announces nothing until the first
+    // record of its epoch is committed, which lies above all that earlier leaders committed.
+    // `serve_parked_fetches` asserts it.
     if (is_leader() && state_.leading.has_committed) head.high_watermark = state_.high_watermark;
     return head;
 }
@@ -96,10 +97,12 @@ WireError Stepper::fetch_error(const FetchRequest& request) const {
                              request.last_fetched_epoch >= LeaderEpoch(0) &&
                              request.last_fetched_epoch <= request.epoch;
     if (!is_possible) return WireError::invalid_request;
-    // A fetch counts only in the epoch in which it was sent. Suppose that B's fetch of epoch 3
-    // acknowledges x and is delayed, while B truncates x under the leader of epoch 4. When A leads
-    // epoch 5, it would count a copy of x that is gone. The sender of a newer fetch may have voted
-    // for a candidate that lacks x. `record_fetch` asserts it.
+    // A fetch counts only in the epoch in which it was sent. Suppose that, of five voters, A is cut
+    // off in epoch 5 after it has sent x to B alone. E leads epoch 6 and writes y there; B leads
+    // epoch 7 and copies x to a majority. If A counted fetches of epoch 7, it would commit x, which
+    // E can still replace (figure 8, see advance_high_watermark). A fetch of an older epoch could
+    // commit nothing, because it ends before this epoch's first record; the error leads its sender
+    // to the new epoch. `record_fetch` asserts both.
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (request.epoch > state_.epoch) return WireError::unknown_leader_epoch;
     if (!is_leader()) return WireError::not_leader_or_follower;
@@ -114,8 +117,8 @@ bool Stepper::needs_snapshot(const FetchRequest& request) const {
     if (request.offset == Offset(0)) return true;
     // The epochs below the snapshot are gone, so divergence() cannot compare them. A follower whose
     // log ends at the snapshot, but in another epoch, has records that were never committed; it
-    // would keep them if it were sent the records that follow. The property `log-matching` checks
-    // it.
+    // would keep them if it were sent the records that follow. If its log is longer, divergence()
+    // first makes it truncate to here. The property `log-matching` checks it.
     const LeaderEpoch epoch = request.last_fetched_epoch;
     if (epoch < state_.snapshot->epoch && request.offset <= state_.snapshot->end) return true;
     return request.offset == state_.log_start && state_.log_start > Offset(0) &&
@@ -135,8 +138,8 @@ std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) co
     }
     const LeaderEpoch epoch = request.last_fetched_epoch;
     const log::EpochEnd end = state_.epochs.end_offset_for(epoch, state_.log_end);
-    // The follower has a higher epoch than any in this log, which needs a disk that has lost
-    // records.
+    // The lookup fails only for an epoch above all in this log. That is a precaution: this log ends
+    // in the leader's epoch, and fetch_error() has rejected higher ones.
     if (end.end == no_offset) return log::EpochEnd{state_.last_epoch(), state_.log_end};
     // The follower's last record is in this log only if its epoch is, and reaches that far. One
     // leader wrote that epoch, so the logs are then equal up to that record.
@@ -187,9 +190,11 @@ void Stepper::serve_parked_fetches() {
     CHECK(options_.rules.commit != CommitRule::own_epoch || head.high_watermark == no_offset ||
               head.high_watermark > state_.leading.epoch_start,
           "an announced high watermark covers the commits of earlier leaders");
-    // The only voter sends no records before they are durable. After a power loss it would elect
-    // itself without them, and other nodes would have records that the quorum has lost. The
-    // property `lone-voter-durable` checks it.
+    // The only voter sends no records before they are durable. It needs no vote request to win, so
+    // it leads before its new epoch is saved. Suppose that it sent x at offset 9 in epoch 3, and
+    // lost power before the sync. It would restart in epoch 2, lead epoch 3 again, and write y at
+    // offset 9; an observer with x would pass for one with y forever. The sync that covers the
+    // records also covers the epoch. The property `lone-voter-durable` checks it.
     const bool is_alone = state_.voters().size() == 1 && state_.is_voter();
     const Offset end = is_alone ? state_.synced_end : state_.log_end;
     std::erase_if(state_.leading.fetches, [&](const ParkedFetch& fetch) {
@@ -232,7 +237,9 @@ Progress* Stepper::record_fetch(const FetchRequest& request) {
         progress = &leading.observers.emplace_back();
         progress->key = request.replica;
     }
-    // A static voter with another disk than the reported one is a different voter.
+    // A static voter that fetches with another disk must report itself again. Otherwise the upgrade
+    // to dynamic voters would name the disk that is gone, and that voter would stop counting. The
+    // test `DropsTheReportOfAReplacedDisk` checks it.
     std::erase_if(leading.reported_voters, [&](const Voter& one) {
         return one.voter_id == request.replica.id && key_of(one) != request.replica;
     });
@@ -355,8 +362,8 @@ void Stepper::advance_high_watermark() {
 void Stepper::set_high_watermark(Offset to) {
     CHECK(to <= state_.log_end, "the high watermark never passes the log end");
     // What was committed stays committed. A follower can have learned 10 from the last leader, and
-    // then hear a lower value, or none, from a new one. If it went back, truncate() would no longer
-    // protect records that it has applied. `check_step` asserts it.
+    // then get no_offset from a new one that has yet to commit. If it went back, truncate() would
+    // no longer protect records that it has applied. `check_step` asserts it.
     if (to <= state_.high_watermark) return;
     state_.high_watermark = to;
     effects_.apply_upto = to;
@@ -387,9 +394,10 @@ void Stepper::rebuild_progress() {
         if (is_self(key_of(voter))) continue;
         Progress progress;
         if (const Progress* before = find_progress(known, key_of(voter))) progress = *before;
-        // A static quorum does not identify disks, so the progress may be that of a former disk. If
-        // it were kept, the new disk would be counted for records that it never had. The property
-        // `quorum-backed` checks it.
+        // At the upgrade to dynamic voters, an entry gains a directory id. Its progress was
+        // recorded by node id alone, and may be that of a former disk. If it were kept, the new
+        // disk would be counted for records that it never had, and they could be committed without
+        // a majority. The test `ResetsTheProgressOfUnidentifiedDisks` checks it.
         if (progress.key != key_of(voter)) progress.end = no_offset;
         progress.key = key_of(voter);
         leading.voters.push_back(std::move(progress));

@@ -26,9 +26,9 @@ WireError Stepper::voter_change_error(bool needs_dynamic_voters) const {
     if (!is_leader()) return WireError::not_leader_or_follower;
     // The planted mistake ReconfigureRule::at_once skips the three waits below.
     const bool must_wait = options_.rules.reconfigure == ReconfigureRule::after_commit_in_own_epoch;
-    // Two changes at once break the overlap. If {A, B, C} grew to {A, B, C, D, E} before B and C
-    // had either record, then B and C would be a majority of the old voters, and A, D and E one of
-    // the new voters. Each group could elect a leader. `append_voters` asserts it.
+    // The leader tracks one change. While it probes a new voter, the log has no record of that
+    // change, so only this check keeps a second request from taking its place. Once the record is
+    // appended, the last check below refuses, too.
     if (must_wait && state_.leading.change) return WireError::request_timed_out;
     // An earlier leader may have begun a change that this one has never seen. Suppose that A, as
     // leader of {A, B, C, D}, appends "add E", sends it only to E, and is cut off. B is elected,
@@ -40,10 +40,12 @@ WireError Stepper::voter_change_error(bool needs_dynamic_voters) const {
     if (needs_dynamic_voters && state_.kraft_version() < dynamic_voters) {
         return WireError::unsupported_version;
     }
-    // The newest change in the log must be committed, whichever leader began it. Until then some
-    // voters may still use the set before it, which is two changes away from the next one. Once it
-    // is committed, those voters can no longer win, because a majority has a newer log.
-    // `append_voters` asserts it.
+    // The previous change must be committed, because two at once break the overlap. If {A, B, C}
+    // grew to {A, B, C, D, E} before B and C had either record, then B and C would be a majority of
+    // the old voters, and A, D and E one of the new voters. Each group could elect a leader. After
+    // the first change is committed, a majority of {A, B, C, D} has it and rejects candidates that
+    // lack it. The two waits above imply this one, for this leader's change and for those of
+    // earlier leaders; it states the rule by the log alone. `append_voters` asserts it.
     if (must_wait && state_.voter_history.back().offset >= state_.high_watermark) {
         return WireError::request_timed_out;
     }
@@ -130,6 +132,7 @@ void Stepper::handle_request(RequestToken token, const RemoveVoterRequest& reque
     if (voter == nullptr || key_of(*voter) != request.voter) {
         return reply_to_change(token, WireError::voter_not_found);
     }
+    // Without voters, nothing could be committed and no leader elected, ever again.
     if (state_.voters().size() == 1) return reply_to_change(token, WireError::invalid_request);
     if (state_.voters().size() == 2 && is_self(request.voter)) {
         // With two voters, the other one could be unable to win afterwards: if only this node has
@@ -157,6 +160,8 @@ void Stepper::handle_request(RequestToken token, const UpdateVoterRequest& reque
         is_leader() && level < dynamic_voters ? WireError::none : voter_change_error(false);
     if (refusal != WireError::none) return reply_to_change(token, refusal);
     const Voter* voter = state_.voters().find(request.voter.voter_id);
+    // An update must keep the directory. With another one it would remove one voter and add another
+    // in a single record, which breaks the overlap as described for AddVoter above.
     if (voter == nullptr || !state_.voters().contains(key_of(request.voter))) {
         return reply_to_change(token, WireError::voter_not_found);
     }
@@ -201,6 +206,9 @@ void Stepper::append_voters(VoterChange change) {
     change.step = ChangeStep::committing;
     change.offset = end - 1;
     change.deadline = now_ + options_.timing.change_voter_timeout;
+    // A controller that adds or updates itself is answered before the commit. It has one request
+    // open to the leader at a time, so it cannot fetch while it waits, and the commit may need its
+    // fetch. If the record is truncated, it asks again (send_voter_change).
     if (!change.answers_when_committed && change.token) {
         reply_to_change(*change.token, WireError::none);
         change.token.reset();

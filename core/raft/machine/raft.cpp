@@ -43,6 +43,9 @@ void open_quorum(State& state, const Options& options, const QuorumState& saved)
 
 }  // namespace
 
+// If the log has no records after its snapshot, the snapshot's epoch stands in. Suppose that A and
+// B have committed x in epoch 4, and B has x only in its snapshot. If B compared logs as if it had
+// no records, it would vote for C, which lacks x. The property `leader-completeness` checks it.
 LeaderEpoch State::last_epoch() const {
     if (const auto latest = epochs.latest()) return *latest;
     return snapshot ? snapshot->epoch : LeaderEpoch(0);
@@ -78,7 +81,8 @@ Raft::Raft(Options options, Opened opened) : options_(std::move(options)) {
     state_.can_vote = options_.can_vote;
     state_.log_start = opened.log_start;
     state_.log_end = opened.log_end;
-    // Recovery has synced what an earlier process left in the page cache.
+    // The first fetch acknowledges this whole log without a sync. That is safe, because recovery
+    // has synced what a crashed process left in the page cache (recovery_segment.cpp).
     state_.synced_end = opened.log_end;
     state_.epochs = std::move(opened.epochs);
     state_.snapshot = opened.snapshot;
@@ -156,9 +160,10 @@ void Stepper::on(const Answered& event) {
     const auto at = std::find_if(state_.outstanding.begin(),
                                  state_.outstanding.end(),
                                  [&](const Outstanding& one) { return one.id == event.id; });
-    // Only the response to an outstanding request counts, and only once. Suppose that, of five
-    // voters, only B grants A its vote, and the network repeats B's response. A would count three
-    // votes, and lead beside the winner of the other three. `handle_response` for votes asserts it.
+    // Only the response to an outstanding request counts. Suppose that, of five voters, only B
+    // grants A its vote, but so slowly that A's request expires and A asks again. If both responses
+    // counted, A would have three votes with its own, and lead beside the winner of the other three
+    // voters. `handle_response` for votes asserts it.
     if (at == state_.outstanding.end()) {
         if (const auto* late = std::get_if<FetchResponse>(&event.response)) {
             handle_late_fetch(event.id, *late);

@@ -17,9 +17,9 @@
 //     │   └────> follower ────┘  └──> follower or unattached                resigned
 //     └──────────────────────────── timeout: the next epoch ───────────────────┘
 //
-// In every role, a message with a higher epoch (except a pre-vote) makes the node a follower in
-// that epoch, or unattached if it names no leader. A node that is not a voter is an observer: it
-// only follows.
+// In every role, a higher epoch in a response, a vote request or a leader's announcement makes the
+// node a follower in that epoch, or unattached if the message names no leader. Pre-votes and
+// fetches raise no epoch. A node that is not a voter is an observer: it only follows.
 //
 // Safety: a committed record must never be lost or replaced. A record is committed when it lies
 // below the leader's high watermark. Any two majorities share a voter, and these rules make that

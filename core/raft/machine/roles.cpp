@@ -31,14 +31,19 @@ void Stepper::leave_role(WireError why) {
     state_.election.granted.clear();
     state_.election.rejected.clear();
     state_.unnotified_voters.clear();
-    // An installation that has begun will replace the log in any role, so the node must remember
-    // it. Otherwise it could append records from a new leader, acknowledge them, and then discard
-    // them with the old log. `append_fetched` and `on(SnapshotInstalled)` assert it.
+    // A partly fetched snapshot is abandoned, because each node writes its own file, and the next
+    // leader's bytes would not continue it. After the last piece, the driver goes on in any role
+    // and replaces the log, so the node must remember that and take no records meanwhile. It would
+    // acknowledge them, and then discard those above the snapshot with the old log.
+    // `append_fetched` asserts it. As a second defence, `Driver::install_snapshot` keeps the log if
+    // the machine has forgotten the installation.
     if (state_.snapshot_fetch && !state_.snapshot_fetch->is_installing)
         state_.snapshot_fetch.reset();
-    // Responses to the requests of the former role must not count. A granted pre-vote looks like a
-    // granted vote, but binds nobody: a candidate that counted a late one could win without a
-    // majority. The property `election-safety` checks it.
+    // The requests of the former role are abandoned, so that the new role need not wait for them,
+    // and their responses match nothing. A granted pre-vote looks like a granted vote, but binds
+    // nobody: a candidate that counted a late one could win without a majority. The handlers of
+    // votes and fetches also compare the epoch of the request, so either defence alone is enough.
+    // The property `election-safety` checks the outcome.
     state_.outstanding.clear();
     state_.backoffs.clear();
     state_.voter_update_due = Instant::never();
@@ -159,11 +164,10 @@ bool Stepper::can_return_to(LeaderEpoch epoch) const {
     return !state_.can_vote && has_no_leader && epoch >= state_.last_epoch();
 }
 
-// Handles the epoch and leader of any received request or response. The higher epoch wins. A node
-// that has voted in epoch 6 has compared the candidate's log with its own; if it went on to
-// acknowledge records of epoch 5, the old leader could commit records that the new one lacks. Its
-// fetches name epoch 6 instead, and the old leader refuses them (fetch_error). The property
-// `leader-completeness` checks it.
+// Handles the epoch and leader that a response or a leader's announcement names. The higher epoch
+// wins, and a voter never follows the leader of a lower one. Suppose that B votes for C in epoch 6,
+// then returns to leader A of epoch 5 and acknowledges x. A commits x, and C, elected with B's
+// vote, overwrites it. `finish` asserts that the epoch of a voter never decreases.
 void Stepper::maybe_transition(const View& view) {
     if (view.epoch > epoch_max || enter_epoch_gradually(view.epoch)) return;
     const bool is_other = names_another_leader(view);

@@ -58,9 +58,9 @@ void Stepper::handle_request(RequestToken token, const FetchSnapshotRequest& req
 
 void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotResponse& response) {
     maybe_transition(response.view);
-    // Pieces count only from the leader that named the snapshot, and only until the last one: a
-    // later piece would overwrite a file that is being installed. The property `snapshot-prefix`
-    // checks it.
+    // A piece counts only while its snapshot is being fetched. This response may itself have
+    // changed the epoch, which abandons the fetch (leave_role). The rest is a precaution: after the
+    // last piece, the node asks for no further one.
     const bool is_expected = state_.role == Role::follower && state_.epoch == sent.epoch &&
                              state_.snapshot_fetch && !state_.snapshot_fetch->is_installing;
     if (!is_expected) return;
@@ -74,8 +74,9 @@ void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotRespon
     }
     if (response.error != WireError::none) return back_off(sent.to);
     SnapshotFetch& fetch = *state_.snapshot_fetch;
-    // Pieces of two snapshots, or a repeated piece, would make a file that no node ever wrote. The
-    // property `snapshot-prefix` checks it.
+    // A correct leader returns the piece that was asked for. Any other would make a file that no
+    // node ever wrote. This is the first of three defences: `SnapshotStore::receive` compares the
+    // position again, and `SnapshotStore::accept` decodes the whole file.
     const bool fits = response.snapshot == fetch.id && response.position == fetch.position &&
                       response.byte_count > 0 &&
                       response.byte_count <= response.size - response.position;
@@ -89,6 +90,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotRespon
     fetch.is_installing = is_last;
 }
 
+// The node may have started an election meanwhile, but it cannot have won: its old log lacked the
+// snapshot's last record, which is committed. So no leader loses its log here.
 void Stepper::on(const SnapshotInstalled& event) {
     CHECK(state_.snapshot_fetch.has_value(), "only a fetched snapshot replaces the log");
     CHECK(state_.snapshot_fetch->id == event.id);
@@ -98,10 +101,9 @@ void Stepper::on(const SnapshotInstalled& event) {
     state_.log_end = event.id.end;
     state_.synced_end = event.id.end;
     state_.epochs = {};
-    // The log is empty, but votes and fetches need the epoch of its last record, so that of the
-    // snapshot stands in. Suppose that A and B have committed x in epoch 4, and B installs a
-    // snapshot with x. If B compared logs as if it had no records, it would vote for C, which lacks
-    // x. The property `leader-completeness` checks it.
+    // The log is empty, and continues in the epoch of the snapshot. This mirrors what
+    // `MetadataLog::restart_at` stores; votes and fetches would also get it from
+    // State::last_epoch().
     state_.epochs.assign(event.id.epoch, event.id.end);
     state_.voter_history = {event.voters};
     // By the voters of the snapshot, this node may no longer be a voter: then it ends its election.

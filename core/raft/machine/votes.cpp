@@ -18,8 +18,9 @@ bool Stepper::is_addressed_to_self(const ReplicaKey& voter) const {
 
 // The directory id identifies the disk (KIP-853). Suppose that A and B have committed x, and B's
 // disk is replaced by an empty one. If B answered as its former self, it would vote for C, which
-// lacks x, and C would lead without x. With a new directory id, B is a stranger whose vote nobody
-// asks for. The property `leader-completeness` checks it.
+// lacks x, and C would lead without x. C's request names the old directory, so B refuses it. The
+// property `leader-completeness` checks it. A static quorum knows no directory ids and sends zero,
+// so it lacks this protection.
 bool Stepper::is_self(const ReplicaKey& voter) const {
     return voter.id == state_.self.id &&
            (voter.directory.is_zero() || voter.directory == state_.self.directory);
@@ -31,7 +32,8 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
     if (error != WireError::none) return reply(token, VoteResponse{error, view(), false});
     // A pre-vote changes no epoch and binds nobody. A real vote request from a higher epoch ends
     // this node's epoch even if it is refused, so after a forgery the candidate is asked first
-    // (forged_requests.cpp).
+    // (forged_requests.cpp). An enormous epoch counts as a forgery, so this path does not need
+    // enter_epoch_gradually().
     if (!request.is_pre_vote && request.epoch > state_.epoch && distrusts_requests()) {
         const WireError unverified = verify_with(request.candidate.id);
         return reply(token, VoteResponse{unverified, view(), false});
@@ -47,7 +49,12 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
         CHECK(request.epoch == state_.epoch, "a vote counts in the epoch of the voter");
         CHECK(state_.voted.id == no_node || state_.voted.id == request.candidate.id,
               "a node votes once in an epoch");
-        CHECK(state_.voted.id != no_node || is_up_to_date(request),
+        const LeaderEpoch own_last_epoch = state_.last_epoch();
+        const bool is_behind =
+            request.last_epoch < own_last_epoch ||
+            (request.last_epoch == own_last_epoch && request.end < state_.log_end);
+        CHECK(!is_behind || state_.voted.id != no_node ||
+                  options_.rules.vote_log == VoteLogRule::any_log,
               "a vote goes to a log that is at least as new");
         needs_durable_quorum_state_ = true;
         if (state_.voted.id == no_node) effects_.has_role_changed = true;
@@ -72,8 +79,9 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
                                                   : request.last_epoch < request.epoch);
     if (!is_possible) return WireError::invalid_request;
     // A node remembers only the vote of its current epoch. If B voted for A in epoch 5, moved on to
-    // epoch 6, and then granted C's delayed request of epoch 5, both A and C could win epoch 5.
-    // `handle_request` asserts it.
+    // epoch 6, and then granted C's delayed request of epoch 5, it would have voted twice in epoch
+    // 5. `handle_request` asserts it. C would not win by that vote, because of a second defence:
+    // the response names epoch 6, which ends C's election before it counts the vote.
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (!is_addressed_to_self(request.voter)) return WireError::invalid_voter_key;
     // A node without a voter set may have a replaced disk, so the request must name the disk.
@@ -117,8 +125,9 @@ bool Stepper::grants_vote(const VoteRequest& request) const {
         }
     }
     // A node has one vote in an epoch. The majorities of two candidates share a voter, so both
-    // could win only if that voter granted two. The candidate that has the vote gets it again,
-    // because the first response may have been lost. `finish` asserts it.
+    // could win only if that voter granted two. `finish` asserts it. The candidate that has the
+    // vote gets it again, because the first response may have been lost; the logs were compared
+    // then. The saved vote of a static quorum has no directory, so after a restart the id suffices.
     const bool is_repeat =
         state_.voted.id == request.candidate.id &&
         (state_.voted.directory.is_zero() || state_.voted.directory == request.candidate.directory);
