@@ -110,6 +110,36 @@ TEST_F(CleanerTest, RemovesAbortedRecordsAndLaterTheirMarker) {
     EXPECT_THAT(file_names(), Not(HasSubstr(".txnindex")));
 }
 
+// A consumer skips the batches of a listed producer until it meets the marker, so it would lose
+// b=1.
+TEST_F(CleanerTest, NeverListsAnAbortWhoseMarkerTheReadLacks) {
+    const ReadRequest request{.from = Offset(2), .upto = Offset(5), .max_bytes = 1000};
+    bool is_over = false;
+    for (int event_count = 0; !is_over; ++event_count) {
+        CompactionLab lab;
+        lab.write({.words = {"a=1"}});
+        lab.write({.words = {"a=2"}, .producer = 10});
+        lab.write({.producer = 10, .marker = Kind::abort});
+        lab.write({.words = {"b=1"}, .producer = 10});
+        lab.write({.producer = 10, .marker = Kind::commit});
+        lab.roll();
+        lab.compact();
+        lab.request.now = lab.request.now + Duration::milliseconds(1000);
+        lab.begin_compaction();
+        lab.lab().run_until([left = event_count]() mutable { return left-- <= 0; });
+        is_over = !lab.is_compacting();
+
+        const bool is_listed = !lab.log().find_aborted(request).found.empty();
+        const auto read =
+            lab.await<ReadResult>([&](auto done) { lab.log().read(request, std::move(done)); });
+
+        ASSERT_TRUE(read && *read) << event_count;
+        const bool has_marker = (*read)->first == Offset(2);
+        ASSERT_TRUE(has_marker || !is_listed) << event_count;
+        ASSERT_FALSE(has_marker && is_over);
+    }
+}
+
 TEST_F(CleanerTest, NeverLeavesAMarkerWithoutItsRecord) {
     lab_.write({.words = {"a=1"}, .producer = 10});
     lab_.epoch = LeaderEpoch(1);
