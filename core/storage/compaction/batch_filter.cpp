@@ -123,7 +123,8 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
     // The marker goes only if all of these hold:
     // - Its horizon has passed, so readers of its records have had time to reach it.
     // - This pass met no batch of its transaction. A horizon can come with the marker from the
-    //   leader, while this replica has served the batches until this pass.
+    //   leader, while this replica has served the batches until this pass. An abort also stays
+    //   listed then, and without its marker consumers would skip the producer's later batches.
     // - It lies below replay_start. Suppose that a transaction is open in the snapshot at 20, and
     //   its marker at 25 is removed: recovery from 20 would leave it open for ever. A marker below
     //   20 is not needed, because that snapshot already shows its effect. For an older snapshot,
@@ -156,9 +157,12 @@ bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
     return facts.is_control && facts.producer_epoch == last.epoch;
 }
 
-// An aborted transaction stays in the index for one more pass than its records: a Fetch may have
-// read them just before the swap. It looks up the aborts afterwards, and without the entry its
-// consumer would take the records for committed.
+// An aborted transaction stays in the index if this pass has met one of its batches. If records of
+// it remain, beyond end_, consumers would otherwise take them for committed. If all are removed,
+// the entry lasts one more pass, as in Kafka; Cleaner::omit_obsolete relies on that, because it
+// applies the new index to the old files. An entry never outlasts its marker (select_marker). The
+// tests `ListsAnAbortedTransactionThatAFullMapHasLeftInPart` and
+// `RemovesAbortedRecordsAndLaterTheirMarker` check the two cases.
 std::optional<log::AbortedTransaction> BatchFilter::follow_transaction(const log::BatchFacts& facts,
                                                                        const FilteredBatch& kept) {
     if (facts.is_transactional && !facts.is_control) {

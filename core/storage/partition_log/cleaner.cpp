@@ -205,6 +205,23 @@ void PartitionLog::Cleaner::read_ended() {
     if (read_count_ == 0 && drained_) std::exchange(drained_, {})();
 }
 
+// A Fetch looks up the aborts and then reads, so a read that waits for the swap pairs the old list
+// with the new file. If the swap removes a listed marker, the consumer would never see that abort
+// end, and skip the producer's later, committed batches. The shorter list also suits the old files,
+// in case the pass is cancelled: it lacks only transactions without batches
+// (BatchFilter::follow_transaction). The test `NeverListsAnAbortWhoseMarkerTheReadLacks` checks it.
+void PartitionLog::Cleaner::omit_obsolete(log::AbortedTransactions& found) const {
+    if (stage_ != Stage::draining && stage_ != Stage::swapping) return;
+    const CleanedSegment& cleaned = *pass_->job.cleaned();
+    std::erase_if(found, [&](const log::AbortedTransaction& one) {
+        return one.last_offset >= cleaned.segment.base && one.last_offset < cleaned.end &&
+               !std::ranges::binary_search(cleaned.segment.aborted,
+                                           one.last_offset,
+                                           {},
+                                           &log::AbortedTransaction::last_offset);
+    });
+}
+
 void PartitionLog::Cleaner::hold_reads(UniqueFunction<void()> drained) {
     holds_reads_ = true;
     if (read_count_ == 0) return drained();

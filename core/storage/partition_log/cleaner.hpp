@@ -59,6 +59,9 @@ public:
         });
     }
 
+    // Removes the entries that the swap is about to remove, if a read would now wait for it.
+    void omit_obsolete(log::AbortedTransactions& found) const;
+
     // Holds back new reads for a move, and calls `drained` when the others have ended.
     void hold_reads(UniqueFunction<void()> drained);
     void release_reads();

@@ -161,7 +161,8 @@ public:
     // Fails with IoCode::not_found if `from` is outside [local_start, log_end].
     void read(const ReadRequest& request, runtime::IoDone<ReadResult> done);
 
-    // Finds the aborted transactions whose records a read of [from, upto) can return.
+    // Finds the aborted transactions whose records a read of [from, upto) can return. The read must
+    // begin in the same task, or compaction can remove their markers in between.
     log::AbortedSearch find_aborted(const ReadRequest& request) const;
 
     // Makes everything that was appended before durable, and returns the offset after it.

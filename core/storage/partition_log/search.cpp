@@ -572,6 +572,7 @@ log::AbortedSearch PartitionLog::State::find_aborted(const ReadRequest& request)
     std::size_t index = segment_holding(request.from);
     while (index < segments_.size() && search.add(segments_[index].aborted))
         ++index;
+    cleaner_.omit_obsolete(search.found);
     return search;
 }
 
