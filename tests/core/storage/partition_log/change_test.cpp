@@ -75,6 +75,24 @@ TEST(PartitionLogChangeTest, AReadDoesNotUseAPositionFromBeforeATruncation) {
     EXPECT_EQ(lab.read_all(Offset(2)), expected);
 }
 
+TEST(PartitionLogChangeTest, AReadThatOverlapsATruncationLeavesNoPosition) {
+    sim::DiskConfig disk;
+    disk.read = {Duration::milliseconds(10), Duration::milliseconds(10)};
+    StorageLab lab(tiny_segments(1000), 1, disk);
+    lab.must_open();
+    ASSERT_TRUE(lab.append({.base = 0}));
+    ASSERT_TRUE(lab.append({.base = 1, .value_bytes = 106}));
+    lab.log().read({.from = Offset(0), .upto = Offset(2), .max_bytes = 1000}, [](const auto&) {});
+
+    lab.log().truncate_to(Offset(1), [](const auto&) {});
+    append_soon(lab, {.base = 1});
+    std::string expected = append_soon(lab, {.base = 2});
+    expected += append_soon(lab, {.base = 3});
+    ASSERT_TRUE(lab.sync());
+
+    EXPECT_EQ(lab.read_all(Offset(2)), expected);
+}
+
 // A sync that waits for another one begins while the roll has created the new file, but the last
 // append to the old file is still running.
 TEST(PartitionLogChangeTest, SyncDuringARollCoversTheOldSegment) {
