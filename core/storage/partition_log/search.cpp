@@ -69,7 +69,10 @@ std::optional<RecordPosition> find_record(ByteView bytes, Offset from, WallTime 
 class PartitionLog::Search::Reader : public std::enable_shared_from_this<Reader> {
 public:
     Reader(State& log, const ReadRequest& request, runtime::IoDone<ReadResult> done)
-        : log_(log), request_(request), done_(std::move(done)) {}
+        : log_(log),
+          request_(request),
+          done_(std::move(done)),
+          rewrite_count_(log.rewrite_count_) {}
 
     // log_ may be used in callbacks: they all go through its gate.
     void start(std::size_t segment) {
@@ -161,7 +164,11 @@ private:
     void finish(const Bytes& chunk, std::size_t begin, std::size_t end, ReadResult result) {
         if (result.first != no_offset) {
             result.batches = Payload(chunk.slice(begin, end - begin));
-            log_.search_.remember({result.next, located_.segment, located_.position + end});
+            // A truncation does not wait for reads, so this one can end after forget(), with a
+            // position of the old file. The test `AReadThatOverlapsATruncationLeavesNoPosition`
+            // checks it.
+            if (!log_.is_rebuilding_ && rewrite_count_ == log_.rewrite_count_)
+                log_.search_.remember({result.next, located_.segment, located_.position + end});
         }
         answer(std::move(result));
     }
@@ -183,6 +190,7 @@ private:
     State& log_;
     ReadRequest request_;
     runtime::IoDone<ReadResult> done_;
+    std::uint64_t rewrite_count_;  // the log's count when the read began
     Located located_;
     std::uint64_t wanted_ = 0;
     std::size_t needed_ = 0;
