@@ -115,9 +115,9 @@ Expected<OffsetCheckpoint, DecodeError> decode_offset_checkpoint(ByteView text) 
         offsets[std::move(entry->name)] = entry->offset;
         ++line_count;
     }
-    // A file that has lost whole lines still parses, and only the count shows the damage. Their
-    // partitions would silently lose their offsets, such as the log start that hides deleted
-    // records.
+    // A file that has lost whole lines still parses, and only the count shows the damage. It is
+    // refused as in Kafka. That saves no offset, since LogDirectory then ignores the whole file,
+    // but the operator gets a warning.
     if (line_count != *count)
         return Unexpected{broken("offset checkpoint: the number of lines is wrong", text.size())};
     return offsets;

@@ -90,6 +90,8 @@ void CompactionJob::advance() {
     scanned_bytes_ += facts.size_bytes;
     if (phase_ == Phase::map) return map(*batch);
     if (phase_ == Phase::copy) return copy(*batch);
+    // A marker above the high watermark can still be truncated, which reopens its transaction. A
+    // read_committed consumer would stop before its a=2, and find the a=1 that it replaced gone.
     if (facts.base_offset >= plan_.request.high_watermark || !survey_->add(facts)) end_survey();
 }
 

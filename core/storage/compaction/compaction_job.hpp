@@ -23,7 +23,7 @@
 //
 // 1. A record replaces an older one only if it is durable and committed
 //    (Cleaner::durable_segments, readable_end), and if its transaction has committed
-//    (Cleaner::range_of, BatchFilter::map).
+//    (TransactionSurvey::decided_end, BatchFilter::map).
 // 2. A tombstone outlasts the older values of its key by delete.retention.ms, and a marker the
 //    records of its transaction (BatchFilter::select_records, select_marker).
 // 3. The headers that carry an epoch, a producer's sequence or the end of a segment stay

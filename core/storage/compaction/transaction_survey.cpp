@@ -23,8 +23,10 @@ bool TransactionSurvey::add(const log::BatchFacts& facts) {
     return facts.last_offset + 1 < end_ || !open_.empty();
 }
 
-// A pass ends before the first transaction without a marker. If its a=2 replaced a=1 and it then
-// aborted, the key would have no value. The property `compaction-keeps-latest` checks it.
+// A pass ends before the first transaction whose marker the survey has not seen. If its a=2
+// replaced a=1 and it turned out to be aborted, the key would have no value. Cleaner::range_of
+// stops at open transactions, but not at one whose marker is uncommitted or in the active segment.
+// The test `StopsAtATransactionWhoseMarkerIsNotCommitted` checks it.
 Offset TransactionSurvey::decided_end() const {
     Offset end = end_;
     for (const auto& [producer, first] : open_)

@@ -189,6 +189,7 @@ void PartitionLog::State::truncate_to(Offset end, runtime::IoDone<void> done) {
     rebuild(std::move(plan), std::move(done));
     log_end_ = end;
     log_start_ = std::min(log_start_, end);
+    // Reads try the tail first, and would find the removed batches in place of their successors.
     tail_.drop_from(end);
 }
 
@@ -303,8 +304,9 @@ void PartitionLog::State::apply_retention(WallTime now,
         });
         return;
     }
-    // A deletion would cancel the compaction, and one that takes longer than the interval of this
-    // check would never end. A later call deletes the segments.
+    // A pass of compaction reads the oldest segments, and its swap would bring deleted ones back.
+    // If retention cancelled it, a pass that takes longer than the interval of this check would
+    // never end. So a later call deletes the segments. `delete_oldest` asserts it.
     if (cleaner_.is_running())
         return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
     std::vector<SegmentSummary> all = summaries();
@@ -337,7 +339,7 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
     CHECK(!config_.is_tiered || segments_[count].base <= std::max(copied_end_, log_start_),
           "the store lacks records below {}",
           segments_[count].base);
-    cleaner_.cancel();
+    CHECK(!cleaner_.is_running(), "a swap would bring the deleted records back");
     std::vector<Offset> bases;
     for (std::size_t i = 0; i < count; ++i) {
         bases.push_back(segments_.front().base);
@@ -365,7 +367,8 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
 }
 
 // Renames the oldest segment first, and each one durably. In any other order a crash could leave
-// the segments 0 and 20 without 10, and consumers would skip its records without an error. The
+// the segments 0 and 20 without 10. The saved log start can still be 0, and recovery looks for no
+// hole below the recovery point, so consumers would skip from 9 to 20 without an error. The
 // property `log-intact` checks it.
 void PartitionLog::State::rename_deleted(std::vector<Offset> bases) {
     CHECK(!flusher_.is_busy(), "a flush would create files of a deleted segment");

@@ -27,7 +27,8 @@ trace::OffsetList removed_offsets(const CleanedSegment& cleaned) {
 }  // namespace
 
 // Only durable records may replace older ones. If a=2 were unsynced when it replaced a=1, a power
-// loss would leave the key without any value. `plan_of` asserts it.
+// loss would leave the key without any value. readable_end() sets the same limit for the dirty
+// range, and `plan_of` asserts it; this one also keeps the survey from trusting an unsynced marker.
 std::vector<SegmentSummary> PartitionLog::Cleaner::durable_segments() const {
     std::vector<SegmentSummary> segments = log_.summaries();
     segments.pop_back();
@@ -49,8 +50,8 @@ Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) con
     return std::min(durable, request.high_watermark);
 }
 
-// The range also ends at the first open transaction. If its a=2 replaced a=1 and it then aborted,
-// the key would have no value. The property `compaction-keeps-latest` checks it.
+// The range also ends at the first open transaction. That only saves passes which could clean
+// nothing: a pass stops there by itself (TransactionSurvey::decided_end).
 DirtyRange PartitionLog::Cleaner::range_of(const CompactionRequest& request) const {
     const Offset open = log_.producers_.first_open_transaction().value_or(log_.log_end_);
     return dirty_range(durable_segments(),
@@ -61,9 +62,10 @@ DirtyRange PartitionLog::Cleaner::range_of(const CompactionRequest& request) con
 
 bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
                                    const CompactionRequest& request) const {
-    // After a restart, the high watermark can be below records that were cleaned before. A pass for
-    // an expired horizon would then change records that this replica does not know to be committed,
-    // so it waits. `plan_of` asserts it.
+    // After a restart, the high watermark can be below the saved clean end. Usually it only lags,
+    // but a checkpoint from before a truncation can call uncommitted records clean. As a
+    // precaution, a pass for an expired horizon waits instead of rewriting them. `plan_of` asserts
+    // it.
     if (range.start > readable_end(request)) return false;
     if (horizon_ && *horizon_ <= request.now) return true;
     if (range.end == range.start || readable_end(request) == blocked_at_) return false;
@@ -158,8 +160,8 @@ void PartitionLog::Cleaner::run_slice() {
 }
 
 void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) {
-    // A cancelled pass has copied segments that may be about to be truncated or deleted. Swapping
-    // its files in would bring those records back. `swap` asserts it.
+    // A cancelled pass has copied segments that may be about to be truncated. Swapping its files in
+    // would bring those records back. `swap` asserts it.
     if (!outcome || is_cancelled_ || log_.failure_) return discard(outcome);
     for (std::size_t i = 0; i < pass_->files.size(); ++i)
         pass_->files[i] = pass_->runner.keep(CompactionJob::slots[i]);
@@ -237,7 +239,7 @@ void PartitionLog::Cleaner::release_reads() {
 
 void PartitionLog::Cleaner::swap() {
     CHECK(read_count_ == 0, "a read would use positions of the old files");
-    CHECK(!is_cancelled_, "a truncation or retention may have changed the segments");
+    CHECK(!is_cancelled_, "a truncation may have changed the segments");
     CHECK(!is_uncleanable_, "a leftover file would make recovery undo the swap");
     stage_ = Stage::swapping;
     const CleanedSegment& cleaned = *pass_->job.cleaned();

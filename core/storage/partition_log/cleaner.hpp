@@ -11,8 +11,9 @@
 //     over, cancelled    resting <-------------------------------------------------+
 //     or failed
 //
-// Appends, syncs and rolls never wait for it. Reads from the disk wait during a swap. Truncation,
-// retention and close cancel the pass, and wait for the end of its current slice or swap.
+// Appends, syncs and rolls never wait for it. Reads from the disk wait during a swap. A truncation,
+// a move and close cancel the pass, and wait for the end of its current slice or swap. Retention
+// deletes nothing during a pass.
 //
 // compaction/compaction_job.hpp has the course of a pass, and the safety argument of compaction.
 

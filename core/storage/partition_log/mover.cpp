@@ -79,6 +79,7 @@ void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {
     moved_bytes_ = 0;
     for (const runtime::DirectoryEntry& copy : copies) {
         const auto file = to_copy_.find(copy.name);
+        // The epoch file is replaced as a whole, so a copy of the same size can have other epochs.
         const bool is_valid =
             !are_outdated && file != to_copy_.end() && copy.name != epoch_file_name;
         const bool is_log = copy.name.ends_with(".log");
@@ -225,6 +226,8 @@ void PartitionLog::Mover::continue_in_copy() {
 void PartitionLog::Mover::finish(Expected<void, IoError> outcome) {
     State& log = log_;
     const bool was_exclusive = is_last_pass_;
+    // Once a rename has begun, nobody knows which folder the next start will keep. Records that
+    // were appended to the other one would be lost, so the log fails.
     if (!outcome && is_renaming_) log.fail(outcome.error());
     if (!log.refuse_failed(done_)) log.answer<void>(std::move(done_), std::move(outcome));
     log.mover_.reset();

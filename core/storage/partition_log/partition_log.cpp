@@ -113,7 +113,7 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     stored_epochs_ = std::move(recovered.epochs);
     CHECK(stored_epochs_.entries().empty() ||
               stored_epochs_.entries().back().start <= recovered.log_end,
-          "new records would get an epoch whose records are gone");
+          "the log would claim an epoch whose records are gone");
     epochs_ = stored_epochs_;
     epochs_.truncate_from_start(recovered.log_start);
     producers_ = log::ProducerState(config_.producer_count_max, rules_.duplicates);

@@ -213,8 +213,8 @@ public:
     std::optional<std::uint32_t> compaction_need(const CompactionRequest& request) const;
 
     // Runs one pass of compaction if it is due (docs/explanation/compaction.md). All other calls
-    // are allowed meanwhile; a truncation, the deletion of a segment and close() end the pass
-    // early, without an error. Only an error during a swap makes the log fail.
+    // are allowed meanwhile; a truncation, a move and close() end the pass early, without an error,
+    // and apply_retention() deletes nothing. Only an error during a swap makes the log fail.
     void compact(const CompactionRequest& request, runtime::IoDone<void> done);
 
     // Ends the running pass in the same way. A swap that has begun is completed.

@@ -417,15 +417,18 @@ Step RecoveryJob::finish_log() {
         begin_empty(log.log_start);
         log.log_end = log.log_start;
     }
-    // An epoch that begins at or beyond the log end has lost its records. If it stayed, the records
-    // that take their offsets would be attributed to it. `PartitionLog::State::adopt` asserts it.
+    // An epoch that begins at or beyond the log end has lost its records. If it stayed, a Raft node
+    // would claim a record of that epoch in elections, and could win against logs with committed
+    // records that it lacks. `PartitionLog::State::adopt` asserts that none begins beyond the end.
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
     must_write_epochs_ |=
         log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));
     write_epochs_if_changed();
     remove_snapshots();
-    // The name of the newest segment may not be durable yet. A power loss would then take the whole
-    // file, although its records are synced. The property `synced-is-durable` checks it.
+    // The log will count its names as durable, but a new log that is truncated before its first
+    // sync has never synced them. A power loss would then take the whole file, although its records
+    // are synced. This also makes the removal of a .txnindex durable (write_aborted). The property
+    // `synced-is-durable` checks it.
     if (log.report.scanned_segment_count > 0) queue_.emplace_back(SyncDirectory{plan_.directory});
     return go(Phase::done);
 }
@@ -463,10 +466,11 @@ void RecoveryJob::enqueue(std::vector<DiskOp> operations) {
     std::move(operations.begin(), operations.end(), std::back_inserter(queue_));
 }
 
-// Snapshots beyond the log end are removed durably before the log is used. If the log is cut from
-// 20 to 15 and grows to 25, the next start would trust a snapshot at 20 that describes other
-// batches. Among the rest, the newest is kept, and so are those at the base of a segment, which are
-// deleted with it. The property `producer-state-kept` checks it.
+// Snapshots beyond the log end are removed durably before the log is used. Suppose that the log is
+// cut from 20 to 15, grows to 20 again, rolls, and crashes before the new snapshot is written. The
+// old one, which describes other batches, would become that of the new segment. Among the rest, the
+// newest is kept, and so are those at the base of a segment, which are deleted with it. The
+// property `producer-state-kept` checks it.
 void RecoveryJob::remove_snapshots() {
     const auto beyond = snapshots_.upper_bound(result_->log_end);
     result_->snapshot_end = result_->segments.front().base;

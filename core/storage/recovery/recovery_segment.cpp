@@ -135,7 +135,8 @@ Step RecoveryJob::scan_opened(const Completion& completion) {
     scanner_.emplace(0, completion.size, checks_crc ? CheckCrc::yes : CheckCrc::no);
     // After a failed sync, the page cache can contain batches that the disk does not have, and that
     // no later sync will write. They would pass the scan, count as durable, and vanish in the next
-    // power loss. So the scan reads from the disk. The property `synced-is-durable` checks it.
+    // power loss. So the scan reads from the disk. A truncation needs no such care, because a log
+    // whose sync has failed refuses it. The property `synced-is-durable` checks it.
     const bool is_opening = !plan_.cut_at && !plan_.restart_at;
     if (is_opening && pass_ == Pass::recover)
         return ask(DropCache{active_slot}, Phase::scan_reloaded);
@@ -160,7 +161,8 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     const log::BatchFacts& facts = batch.facts;
     // The checksum does not cover the base offset, so a batch must also fit its place. If a torn
     // write turned offset 18 into 2, the log would have two records at 2, and its indexes would be
-    // out of order. `finish_log` asserts that the segments do not overlap.
+    // out of order. `OffsetIndex::append` asserts that order. An offset that is too high passes,
+    // because compaction leaves such gaps.
     if (facts.base_offset < segment_.end)
         return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
     const bool fits = facts.base_offset >= segment_.base &&
@@ -191,8 +193,9 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
         if (aborted && pass_ == Pass::recover) segment_.aborted.push_back(*aborted);
     }
     const auto latest = result_->epochs.latest();
-    // The checkpoint can have later epochs whose records are gone. These records would seem to be
-    // of such an epoch, and the leader could not notice that the logs diverge.
+    // The epoch file can be older than the records. Suppose that it has epoch 5 at offset 10, but
+    // the replica has since replaced those records by some of epoch 4. If the entry stayed, they
+    // would count as epoch 5, and a leader of that epoch would take them for its own.
     if (pass_ == Pass::recover && latest > facts.leader_epoch)
         must_write_epochs_ |= result_->epochs.truncate_from_end(facts.base_offset);
     const bool is_new_epoch =
@@ -208,8 +211,8 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
     // lost. The `recover` pass needs no index, and decides instead.
     if (pass_ == Pass::tail) return recover_last_segment(broken.reason);
     // These records were synced, so no crash explains the damage. Cutting here would silently
-    // discard acknowledged records, in this segment and in all later ones. The property
-    // `synced-is-durable` checks it.
+    // discard acknowledged records, in this segment and in all later ones. The next statement
+    // asserts that only a segment from the recovery point on is cut.
     if (pass_ == Pass::rebuild)
         return fail(
             fmt::format("{}: {} at position {}, below the recovery point: synced records are "
@@ -218,9 +221,12 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                         broken.reason,
                         broken.position));
     CHECK(current_ >= first_recovered_, "synced records would be cut");
-    // Later segments are deleted before the file is cut, so a crash in between leaves only a
-    // longer log, which is cut again. In the other order, segment 0 could end at offset 8 while
-    // segment 10 still exists, and the replica would claim offsets 8 and 9 without having them.
+    // Later segments are deleted before the file is cut. In the other order, a crash could leave
+    // segment 0 ending at offset 8 beside segment 10, and the replica would claim 8 and 9 without
+    // having them. `has_hole` would miss this gap after a truncation below the saved recovery
+    // point, where nothing is scanned, and in a compacted log, where the snapshot at 10 excuses it.
+    // In this order, an interrupted recovery meets the bad batch again, and an interrupted
+    // truncation leaves a longer, valid log, which the follower truncates again.
     RecoveryReport& report = result_->report;
     report.reason = fmt::format("{}: {} at position {}",
                                 segment_file_name(segment_.base, SegmentFile::log),
@@ -242,7 +248,9 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
 // 10 were kept after one that ends at 8, this replica would confirm 8 and 9 without having them.
 // Two kinds of gap are legitimate: an append has begun the next segment at an offset that does not
 // fit into this one, or compaction has removed the records. In the second case, a later producer
-// snapshot proves that this segment was synced. `pass_finished` asserts that no other gap stays.
+// snapshot proves that this segment was synced. `pass_finished` asserts that a log without
+// compaction keeps only the first kind, and the test
+// `KeepsTheSegmentsBehindOneThatKafkaHasCompacted` has the second.
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
@@ -274,9 +282,10 @@ Step RecoveryJob::scan_ended() {
                                         segment_.end);
             drop_segments_from(current_ + 1);
         }
-        // After a crash of the process the batches are complete, but possibly only in the page
-        // cache. The recovery point is about to pass them, so no later start would notice if a
-        // power loss tore them. The property `synced-is-durable` checks it.
+        // The log will count all that is kept as durable. LogDirectory has synced the files at the
+        // start, but a truncation keeps appends that nobody has synced, and a power loss would take
+        // them. It could also undo the cut, and bring the removed records back. The property
+        // `synced-is-durable` checks it.
         queue_.emplace_back(SyncFile{active_slot});
         write_aborted();
     }
@@ -319,7 +328,11 @@ void RecoveryJob::write_missing_snapshot(Offset next_base) {
 }
 
 Step RecoveryJob::pass_finished() {
-    CHECK(pass_ != Pass::recover || !has_hole(), "the log would claim records that it lacks");
+    if (!is_last() && !plan_.open.is_compacted) {
+        const Offset next = found_[current_ + 1].base;
+        CHECK(next == segment_.end || next - segment_.base > INT32_MAX,
+              "the log would claim records that it lacks");
+    }
     if (is_last()) result_->active = std::move(indexes_);
     result_->segments.push_back(std::exchange(segment_, {}));
     scanner_.reset();
@@ -345,7 +358,8 @@ void RecoveryJob::drop_segments_from(std::size_t index) {
 }
 
 // Writes the complete indexes of a sealed segment, durably. The active one keeps its indexes in
-// memory, and its index files are emptied.
+// memory, and its index files are emptied, because its flush appends all entries to them, and
+// entries of removed batches would stay in front.
 void RecoveryJob::write_indexes() {
     const std::string offsets = segment_path(segment_.base, SegmentFile::offset_index);
     const std::string times = segment_path(segment_.base, SegmentFile::time_index);
