@@ -117,6 +117,34 @@ TEST(AlterConfigsTest, RejectsADuplicateResource) {
     EXPECT_TRUE(lab.last.records.empty());
 }
 
+TEST(AlterConfigsTest, AllNodesKeepOneMinInsyncReplicas) {
+    ControllerLab lab;
+    const std::string key = "min.insync.replicas";
+    protocol::AlterConfigsRequest omission;
+    omission.resources.emplace_back().resource_type = ConfigResourceType::broker;
+
+    EXPECT_EQ(ask(lab, {broker({{key, set, "2"}}, "1")}), WireError::invalid_request);
+    EXPECT_EQ(ask(lab, {broker({{key, remove, std::nullopt}})}), WireError::invalid_request);
+    EXPECT_EQ(lab.ask<protocol::AlterConfigsResponse>(omission).responses.at(0).error_code,
+              WireError::invalid_config);
+}
+
+TEST(AlterConfigsTest, EnablingTheElrLeavesOneMinInsyncReplicas) {
+    ControllerLab lab;
+    const std::string key = "min.insync.replicas";
+    const std::string elr = "eligible.leader.replicas.version";
+    lab.replay({protocol::FeatureLevelRecord{elr, 0},
+                protocol::ConfigRecord{ConfigResourceType::broker, "", key, std::nullopt},
+                protocol::ConfigRecord{ConfigResourceType::broker, "1", key, "2"}});
+    UpdateFeatures request{{}, protocol::Version(2)};
+    request.body.feature_updates.push_back({.feature = elr, .max_version_level = 1});
+
+    lab.ask<protocol::UpdateFeaturesResponse>(request);
+
+    EXPECT_TRUE(lab.image().configs_of({ConfigResourceType::broker, ""}).contains(key));
+    EXPECT_FALSE(lab.image().configs_of({ConfigResourceType::broker, "1"}).contains(key));
+}
+
 TEST(AlterConfigsTest, SetsAppendsSubtractsAndRemoves) {
     ControllerLab lab;
     lab.create("full");

@@ -380,6 +380,24 @@ TEST(ServiceTest, ANewLeaderAbortsAnOpenTransaction) {
     EXPECT_EQ(lab.image().find_topic("ghost"), nullptr);
 }
 
+TEST(ServiceTest, TakesNoSnapshotWithinATransaction) {
+    ServiceLab lab;
+    lab.snapshot_after_bytes = 1;
+    ASSERT_TRUE(lab.start());
+    lab.lab().run(Duration::seconds(1));
+    const auto has_snapshot_after = [&](const Record& record) {
+        const std::vector<Bytes> values{encode_record(record)};
+        EXPECT_TRUE(lab.service().log().propose(values).has_value());
+        lab.lab().run(Duration::seconds(1));
+        const raft::SnapshotId id{lab.service().log().end(), LeaderEpoch(1)};
+        const std::string name = raft::snapshot_file_name({id, raft::SnapshotFileKind::whole});
+        return lab.lab().image().contents("data/__cluster_metadata-0/" + name).has_value();
+    };
+
+    EXPECT_FALSE(has_snapshot_after(protocol::BeginTransactionRecord{"half"}));
+    EXPECT_TRUE(has_snapshot_after(protocol::EndTransactionRecord{}));
+}
+
 // Creates topics until the crash; returns those whose creation was acknowledged.
 std::set<std::string> work(ServiceLab& lab) {
     std::set<std::string> answered;
