@@ -31,9 +31,10 @@ Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
 }
 
 // This is the last resort when every candidate has restarted uncleanly: the last leader had the
-// longest log. While an eligible replica exists, even one that is down, the partition waits for it,
-// because it has all committed records and the last leader may have lost some. This election counts
-// as unclean. choose_leader() asserts that it waits.
+// longest log. It needs no operator's consent, because no replica is left that is known to be
+// complete, so waiting would gain nothing. While an eligible replica exists, even one that is down,
+// the partition waits for it, because it has all committed records and the last leader may have
+// lost some. This election counts as unclean. choose_leader() asserts that it waits.
 Election last_known_leader(const Ballot& ballot) {
     if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
     // This controller stores only the last leader here. A longer list would not say who that was.
@@ -72,11 +73,14 @@ Election choose_leader(const Ballot& ballot, ElectionKind kind) {
     const NodeId leader = election.leader;
     CHECK(leader == no_node || contains(ballot.acceptable, leader), "a leader is alive");
     CHECK(leader == no_node || contains(ballot.replicas, leader), "a leader is a replica");
-    CHECK(leader == no_node || election.is_unclean() || contains(ballot.isr, leader) ||
-              (ballot.isr.empty() && contains(ballot.eligible, leader)),
+    const std::vector<NodeId>& complete = ballot.isr.empty() ? ballot.eligible : ballot.isr;
+    CHECK(leader == no_node || election.is_unclean() || contains(complete, leader),
           "a clean election chooses a replica that has all committed records");
-    CHECK(!election.is_unclean() || first_valid(ballot, ballot.replicas).leader == no_node,
-          "a clean election comes first");
+    for (const NodeId node : ballot.replicas) {
+        CHECK(!election.is_unclean() || !contains(complete, node) ||
+                  !contains(ballot.acceptable, node),
+              "a clean election comes first");
+    }
     CHECK(election.from != ElectedFrom::last_known || ballot.eligible.empty(),
           "the partition waits for an eligible replica");
     CHECK(election.from != ElectedFrom::any_replica || kind == ElectionKind::unclean,
