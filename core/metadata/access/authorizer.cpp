@@ -31,7 +31,7 @@ bool applies(const Acl& acl, const AccessQuery& query) {
 
 // Keeps the first ACL that denies, or else the first one that allows. If all users may read a topic
 // but Eve may not, the result must not depend on which ACL is visited first, so nothing replaces a
-// denial. The property `acls-respected` checks it.
+// denial. The test `ADenialWinsAndImpliesNothing` checks it.
 void weigh(const std::map<Uuid, Acl>& acls, const AccessQuery& query, AccessVerdict& verdict) {
     for (const auto& [id, acl] : acls) {
         if (!applies(acl, query)) continue;
@@ -106,7 +106,8 @@ AccessVerdict Authorizer::decide(const AccessQuery& query) const {
         }
     });
     // Before the first image, every resource seems to have no ACL. A broker that has just restarted
-    // would then open protected topics to everybody, so the default applies only after apply().
+    // would then open protected topics to everybody, so the default applies only after apply(). The
+    // test `AResourceWithoutAclsIsOpenOnlyAfterTheyAreLoaded` checks it.
     if (!has_acl) verdict.is_allowed = is_loaded_ && options_.allows_without_acl;
     return verdict;
 }

@@ -28,18 +28,20 @@ using protocol::WireError;
 using Resource = protocol::IncrementalAlterConfigsRequest::Resource;
 using Change = protocol::IncrementalAlterConfigsRequest::Config;
 
-// The ELR depends on min.insync.replicas, so a new value clears it. If the minimum fell from 3 to 2
-// with the ISR {A, B}, these two would commit records that an eligible C never gets. But while a
-// partition has no leader, it commits nothing, and its eligible replicas still have all committed
-// records: without them and its last known leader it could never elect a leader again. An empty
-// name means all topics. The records are in the batch of the new value, so no leader sees it before
-// the ELR is cleared. The property `leader-candidate-complete` checks it.
+// The eligible leader replicas (ELR) depend on min.insync.replicas, so a new value clears them. If
+// the minimum fell from 3 to 2 with the ISR {A, B}, these two would commit records that an eligible
+// C never gets, and C could be elected without them. The records are in the batch of the new value,
+// so no leader sees it before the ELR is cleared. An empty name means all topics. The test
+// `ANewMinInsyncReplicasClearsTheElr` checks it.
 void clear_elr(const Image& image, const std::string& topic_name, std::vector<Record>& records) {
     std::vector<Record> changes;
     bool keeps_any = false;
     const auto add_changes = [&](const std::string& /*name*/, const TopicPtr& topic) {
         for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
             const PartitionState& partition = topic->partitions[at];
+            // A partition with an empty ISR is exempt. It commits nothing, and needs its ELR and
+            // its last known leader to elect a leader again; that election applies the new minimum.
+            // The test `APartitionWithoutLeaderKeepsItsElrUntilTheNextElection` checks it.
             keeps_any = keeps_any || partition.isr.empty();
             if (partition.isr.empty() || partition.eligible_leader_replicas.empty()) continue;
             protocol::PartitionChangeRecord change;
@@ -192,7 +194,7 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
     const bool removes = change.config_operation == ConfigOperation::remove;
     // The controller and all leaders must use one value. A leader with a lower one would commit
     // records while the controller keeps replicas eligible that lack them. After a removal, each
-    // node would fall back on its own file. The property `leader-candidate-complete` checks it.
+    // node would fall back on its own file. The test `AllNodesKeepOneMinInsyncReplicas` checks it.
     if (change.name == settings::min_insync_replicas.key && is_for_all == removes) {
         return refuse(
             "min.insync.replicas can only be set for the whole cluster, and cannot be removed");
@@ -307,7 +309,8 @@ private:
                 return Refusal{WireError::invalid_request, std::move(*sentence)};
         }
         // Omitting a setting removes it here. Each node would then use the value in its own file,
-        // and a leader with a lower one would commit records that eligible replicas lack.
+        // and a leader with a lower one would commit records that eligible replicas lack. The test
+        // `AllNodesKeepOneMinInsyncReplicas` checks it.
         const bool drops_min_isr = before_.contains(settings::min_insync_replicas.key) &&
                                    !after_.contains(settings::min_insync_replicas.key);
         if (drops_min_isr && resource_.resource_name.empty()) {

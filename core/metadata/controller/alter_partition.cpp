@@ -65,8 +65,11 @@ WireError view_refusal(const PartitionState& partition,
     if (wanted.leader_epoch > partition.leader_epoch) return WireError::not_controller;
     if (wanted.partition_epoch > partition.partition_epoch) return WireError::not_controller;
     // Only the current leader knows who is in sync. If a deposed A could set the ISR to {A}, it
-    // would be elected again without the records that its successor has committed.
-    // alter_partition() asserts this check and the next.
+    // would be elected again without the records that its successor has committed. A new leader
+    // also raises the partition epoch, so the check below would refuse A too, except for a
+    // repetition in ZooKeeper mode; this error tells A that it is deposed. The next line refuses
+    // what no epoch reveals: a sender with current metadata that is not the leader.
+    // alter_partition() asserts both.
     if (wanted.leader_epoch < partition.leader_epoch) return WireError::fenced_leader_epoch;
     if (request.broker_id != partition.leader) return WireError::invalid_request;
     // The change is a compare-and-set on the partition epoch (KIP-497). Suppose that A adds C,
@@ -98,9 +101,10 @@ WireError isr_refusal(const Image& image,
     if (!recovers && wanted.leader_recovery_state != leader_recovered) {
         return WireError::invalid_request;
     }
-    // After an unclean election, the leader's log is not settled until it has recovered, so no
-    // replica can be in sync with it (KIP-704). A follower that joined could be elected with
-    // records that the recovery goes on to change. alter_partition() asserts it.
+    // After an unclean election, a leader may repair its log before it reports that it has
+    // recovered (KIP-704), and no replica can be in sync with a log that still changes. This is
+    // Kafka's rule, kept for compatibility: Glasslog's leaders have nothing to repair, and report
+    // the end of the recovery in their first request. alter_partition() asserts it.
     if (recovers && isr.size() > 1) return WireError::invalid_request;
     // Only an unclean election starts a recovery; a leader can only end one.
     if (recovers && partition.leader_recovery_state == leader_recovered) {
@@ -159,7 +163,9 @@ AlterPartitionResponse::Partition Controller::alter_partition(
     auto change = change_partition({topic.id, wanted.partition_index}, *before, target, scope);
     // A leader asks for the present ISR to revoke an earlier request that may still be on its way
     // (Stepper::revoke_proposal). Even an empty record raises the partition epoch, so that
-    // view_refusal rejects that request when it arrives.
+    // view_refusal rejects that request when it arrives. Otherwise it could add a follower after
+    // the leader has stopped waiting for it. The test
+    // `AskingForThePresentIsrRevokesADelayedRequest` checks it.
     if (!change && is_current) {
         change.emplace();
         change->topic_id = topic.id;
@@ -204,8 +210,8 @@ Response Controller::decide(const AlterPartitionRequest& request,
         const Topic* topic = image_.find_topic(asked.topic_id);
         for (const auto& wanted : asked.partitions) {
             // The image does not have the first change yet, so a second change of the same
-            // partition would pass the check of the partition epoch, and overwrite it. The
-            // invariant `one-change` checks it.
+            // partition would pass the check of the partition epoch, and overwrite it. The test
+            // `RejectsASecondIsrForAPartitionInOneRequest` checks it.
             const bool is_first = decided.insert({asked.topic_id, wanted.partition_index}).second;
             if (topic != nullptr && is_first) {
                 answer.partitions.push_back(alter_partition(request, *topic, wanted, records));
@@ -238,11 +244,13 @@ WireError Controller::assign_directory(const AssignReplicasToDirsRequest& reques
         // The replica in the new directory starts empty. Suppose that B was eligible when its disk
         // failed, and gets a new one. If it stayed in the ISR or ELR, it could be elected now that
         // its directory is online, and the others would truncate to its empty log. check_result
-        // asserts that it leaves.
+        // asserts that it leaves. Without the ELR feature, the last member of an ISR stays even so
+        // (keep_last_member).
         scope.presence.unclean = id;
         target.isr = without(before->isr, {id});
     } else if (!is_directory_online(broker, directory)) {
-        // A replica in an offline directory is not available.
+        // A replica in an offline directory can neither lead nor fetch, so commits would wait for
+        // it.
         scope.presence.leaves = id;
         target.isr = without(before->isr, {id});
     }
@@ -278,7 +286,8 @@ Response Controller::decide(const AssignReplicasToDirsRequest& request,
                 auto& one = answered.partitions.emplace_back();
                 one.partition_index = partition.partition_index;
                 // A partition that is listed twice is refused. Both changes would be based on one
-                // state, so the second could restore an ISR that the first has reduced.
+                // state, so the second could restore an ISR that the first has reduced. The test
+                // `RejectsASecondDirectoryForAPartitionInOneRequest` checks it.
                 one.error_code = decided.insert(which).second
                                      ? assign_directory(request, which, directory.id, records)
                                      : WireError::invalid_request;

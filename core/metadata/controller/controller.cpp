@@ -61,7 +61,8 @@ Decision Controller::begin(Instant now) {
     soft_ = {};
     // Sessions are not in the log, so each unfenced broker gets a new one. Without it, a broker
     // that failed together with the last controller would never be fenced. Fenced brokers get none:
-    // they are probably down, and a new incarnation must be able to register.
+    // they are probably down, and a new incarnation must be able to register. The tests
+    // `AFailOverRestartsAllSessions` and `AFailOverDropsTheSessionsOfFencedBrokers` check it.
     image_.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
         if (!broker->is_fenced) soft_.sessions[id].deadline = now + options_.session_timeout;
     });
@@ -103,8 +104,10 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
     Decision decision;
     Response response =
         std::visit([&](const auto& one) { return decide(one, at, decision.records); }, request);
-    // A user's request must fit one batch, which is atomic. If it were split, a crash could leave a
-    // topic with only some of its partitions. ControllerShard::handle() also limits its bytes.
+    // A user's request must fit one batch, which is atomic. Below metadata.version 3.6-IV1 there
+    // are no transactions, so a crash between two batches could leave a topic with only some of its
+    // partitions. At later levels the limit only bounds the work of one request, as in Kafka.
+    // ControllerShard::handle() also limits its bytes.
     if (is_user_operation(request) && decision.records.size() > options_.records_per_request_max) {
         decision.records.clear();
         response = refuse_all(request,

@@ -29,7 +29,8 @@
 // 2. Only the current leader adds a replica, and only if it has seen the latest state of the
 //    partition (view_refusal) and names the replica's current process (is_eligible).
 // 3. A broker that may have lost records leaves ISR and ELR when it registers again (decide for
-//    BrokerRegistration). The requests of its former process have no effect (is_stale).
+//    BrokerRegistration). The requests of its former process have no effect (is_stale). Without
+//    the ELR feature, the last member of an ISR stays, and its disk is trusted (keep_last_member).
 // 4. A replica is in the ELR only while the ISR is too small to commit anything (next_elr).
 // 5. A reassignment removes replicas only when their successors are in sync
 //    (complete_reassignment).

@@ -34,9 +34,10 @@ bool for_each_partition(const Topic& topic, Visit visit) {
 
 }  // namespace
 
-// The settings of a single broker are left out. If this node had its own minimum of 3 and the
-// leaders one of 2, they would commit with the ISR {A, B} while C stays eligible without these
-// records. The property `leader-candidate-complete` checks it.
+// The controller must use the leaders' minimum. If it had 3 and they had 2, they would commit with
+// the ISR {A, B} while C stays eligible without these records. Leaving out this node's own settings
+// is only a second line of defence: add_elr_records() removes the values of single brokers, and
+// broker_key_refusal() accepts no new ones.
 std::int64_t Controller::min_isr(const Topic& topic) const {
     return topic_value(cluster_layers(), topic.name, settings::min_insync_replicas);
 }
@@ -92,9 +93,8 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     const bool is_preferred = kind == ElectionKind::preferred;
     const bool is_done =
         is_preferred ? before->leader == before->replicas.front() : before->leader != no_node;
-    // An unclean election is only for a partition without a leader. A present leader has all
-    // committed records, and another replica might not. choose_leader() asserts that a valid leader
-    // is preferred.
+    // This only selects the error code. choose_leader() keeps a valid leader even in an unclean
+    // election, and asserts that.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
     auto change = change_partition({topic.id, index}, *before, {}, scope_of(topic, kind));
     if (!change) {
@@ -173,8 +173,9 @@ Response Controller::decide(const ElectLeadersRequest& request,
             // The message omits the name, because a request can have one long name and a million
             // partitions.
             Outcome outcome{WireError::unknown_topic_or_partition, "unknown topic"};
-            // The image does not have the first election yet, so a second one would be based on an
-            // outdated state. The invariant `one-change` checks it.
+            // The image does not have the first election yet, so a second one would repeat its
+            // record, and raise the leader epoch twice for one leader. The test
+            // `ElectsOneLeaderForAPartitionThatIsListedTwice` checks it.
             if (elected.contains({asked.topic, index})) {
                 outcome = {WireError::election_not_needed, "the partition is listed twice"};
             } else if (topic != nullptr) {
@@ -212,7 +213,7 @@ void Controller::elect_uncleanly(Records& records) const {
             if (state.leader != no_node) return true;
             if (!is_allowed) is_allowed = allows_unclean_election(*topic);
             // An unclean election can lose committed records, so without the topic's consent the
-            // partition stays offline.
+            // partition stays offline. The test `ElectsUncleanlyOnlyIfEnabled` checks it.
             if (!*is_allowed) return false;
             ignore(elect_leader(*topic, index, ElectionKind::unclean, records),
                    "the next pass retries");

@@ -12,8 +12,9 @@ std::vector<NodeId> next_elr(const ElrStep& step) {
     // check_result asserts it.
     if (static_cast<std::int64_t>(step.isr_after.size()) >= step.min_isr) return {};
     // A smaller ISR commits nothing, so each replica that leaves it now, or was eligible before,
-    // keeps all committed records. The exception is one that has restarted uncleanly, and may have
-    // lost its unsynced ones.
+    // keeps all committed records. A leader that has not learnt of the change still waits for the
+    // replica, so it commits nothing without it either. The exception is one that has restarted
+    // uncleanly, and may have lost its unsynced ones.
     std::vector<NodeId> eligible = step.elr;
     eligible.insert(eligible.end(), step.isr_before.begin(), step.isr_before.end());
     std::sort(eligible.begin(), eligible.end());

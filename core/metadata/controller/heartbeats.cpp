@@ -44,8 +44,10 @@ Controller::BrokerStep Controller::next_step(const BrokerHeartbeatRequest& reque
         // Suppose that B led a partition, restarted, and has read the metadata log only up to that
         // time. If it were unfenced, clients would be sent to it while it still takes itself for
         // the leader. Its registration follows the records that took away its partitions, so it has
-        // applied these when it has caught up. Its replicas in offline directories must also leave
-        // their ISRs first, or this decision could elect them. The step `unfence` asserts both.
+        // applied these when it has caught up. A broker also asks to stay fenced until its logs are
+        // open (want_fence), which only it can know. Its replicas in offline directories must also
+        // leave their ISRs first, or this decision could elect them. The step `unfence` asserts
+        // both.
         const bool may = is_caught_up && !has_news_of_offline(broker, request);
         return may && !request.want_fence ? BrokerStep::unfence : BrokerStep::stay;
     }
@@ -53,7 +55,8 @@ Controller::BrokerStep Controller::next_step(const BrokerHeartbeatRequest& reque
         // The broker may stop when all active brokers know the new leaders. Until then they send
         // clients and fetches to it, and these would find it gone. Each heartbeat reports how far
         // its broker has applied the log, so it is enough that the lowest of these offsets has
-        // reached the records of the shutdown. The step `shut_down_now` asserts it.
+        // reached the records of the shutdown. The test
+        // `AControlledShutdownWaitsUntilEveryBrokerHasAppliedItsLastRecord` checks it.
         if (by_broker_.leads_anything(id)) return BrokerStep::stay;
         const bool is_known = soft_.sessions.at(id).shutdown_offset <= lowest_active_offset();
         return is_known ? BrokerStep::shut_down_now : BrokerStep::stay;
@@ -78,8 +81,9 @@ Offset Controller::lowest_active_offset() const {
 }
 
 // Removes the replicas in directories that went offline from their ISRs, and records which
-// directories are online and cordoned. Steps other than `stay` change the partitions themselves,
-// and two changes would be based on the same state. The invariant `one-change` checks it.
+// directories are online and cordoned. Only the step `stay` needs the removal. Fencing and shutting
+// down remove the broker from all ISRs themselves, and a second change would be based on the same
+// state; a broker with such news is not unfenced. The invariant `one-change` checks it.
 void Controller::take_directories(const BrokerHeartbeatRequest& request,
                                   BrokerStep step,
                                   Records& records) const {
@@ -165,6 +169,9 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
     // at least as high, so waiting for it is safe.
     const bool is_leaving = broker.is_in_controlled_shutdown;
     if (is_leaving && session.shutdown_offset == no_offset) session.shutdown_offset = image_.offset;
+    // After a fail-over, the offset of the registration is unknown, and the broker epoch stands in
+    // for it. That is the first offset of the same decision, and from metadata.version 3.6-IV1 on,
+    // a broker applies a decision as a whole.
     const Offset registered = std::max(session.registered_at, Offset(broker.epoch.value()));
     response.is_caught_up = request.current_metadata_offset >= registered;
     response.is_fenced = broker.is_fenced;

@@ -64,10 +64,12 @@ public:
             after_.eligible_leader_replicas);
         set(record.last_known_elr, before_.last_known_elr, after_.last_known_elr);
         set(record.leader, before_.leader, after_.leader);
-        // A removed replica deletes its log, so the leader must not count it for the high watermark
-        // any longer. Naming the leader raises the leader epoch: the leader starts afresh with the
-        // new replicas, and rejects fetches from before the removal. Any rule but `removal_bumps`
-        // is a planted mistake. The invariant `leader-epochs` checks it.
+        // A removed replica deletes its log. Suppose that B confirms offset 10, is removed, and is
+        // added again, empty. A leader that skips the image in between, or gets a delayed Fetch of
+        // the old replica, would take B for in sync, and add it to the ISR. The broker epoch does
+        // not reveal this, because B has not restarted. Naming the leader raises the leader epoch,
+        // so the leader forgets all confirmations, and rejects fetches from before the removal. Any
+        // rule but `removal_bumps` is a planted mistake. The invariant `leader-epochs` checks it.
         const bool loses_replica = !contains_all(after_.replicas, before_.replicas);
         const bool bumps = scope_.rules.reassignment_epoch == ReassignmentEpochRule::removal_bumps;
         if (loses_replica && bumps) record.leader = after_.leader;
@@ -75,11 +77,12 @@ public:
     }
 
 private:
-    // A removed replica deletes its log. If a move from [1, 2] to [3, 4] ended before 3 and 4 were
-    // in sync, the only copies would be deleted. So the added replicas must be in the ISR, and it
-    // must not be empty without the removed ones. If fewer replicas remain than there were, all of
-    // them must be in sync (KAFKA-19975): going from [1, 2, 3] to [1, 2] with the ISR {1, 3} would
-    // leave one copy. The invariant `replica-sets` checks the added replicas.
+    // A removed replica deletes its log. If a move from [1, 2] to [3, 4] ended while neither 3 nor
+    // 4 was in sync, the only copies would be deleted; if just 3 was, one failed disk would lose
+    // the records. So the ISR must not be empty without the removed replicas, and must have all
+    // added ones. If fewer replicas remain than there were, all of them must be in sync
+    // (KAFKA-19975): going from [1, 2, 3] to [1, 2] with the ISR {1, 3} would leave one copy. The
+    // invariant `replica-sets` checks the added replicas.
     void complete_reassignment() {
         if (!is_reassigning(after_)) return;
         const auto replicas = without(after_.replicas, after_.removing_replicas);
@@ -98,10 +101,9 @@ private:
         }
     }
 
-    // A partition with fewer replicas than min.insync.replicas commits when all are in sync. So the
-    // controller caps the minimum as the leader does (effective_min_isr), and both agree on which
-    // ISR can commit. If the controller's number were higher, it would keep replicas eligible while
-    // the leader commits without them. The property `leader-candidate-complete` checks it.
+    // A partition with fewer replicas than min.insync.replicas commits when all are in sync, so the
+    // minimum is capped as on the leader (effective_min_isr). No safety depends on the cap here: it
+    // matters only for an ISR of all replicas, which leaves nobody to be eligible.
     std::int64_t min_isr() const {
         return std::min(scope_.min_isr, static_cast<std::int64_t>(after_.replicas.size()));
     }
@@ -191,7 +193,9 @@ private:
         if (scope_.has_elr && !stays) return;
         after_.isr = before_.isr;
         std::erase_if(after_.isr, [&](NodeId node) { return !contains(after_.replicas, node); });
-        // A reassignment was cancelled although none of the original replicas is in sync.
+        // A reassignment was cancelled although none of the original replicas is in sync or alive.
+        // One of them takes the place, and will lead without some committed records.
+        // cancel_reassignment() gets here only if the topic allows unclean elections.
         if (after_.isr.empty() && !before_.isr.empty()) after_.isr = {after_.replicas.front()};
         after_.eligible_leader_replicas = without(after_.eligible_leader_replicas, after_.isr);
     }

@@ -1,6 +1,6 @@
 // Reassignment: moves replicas to other brokers while the partition stays available. The replicas
-// are first the target followed by the remaining old ones; the old ones are removed when the whole
-// target is in sync (partition_change.hpp). Source: KIP-455, KIP-860.
+// are first the target followed by the remaining old ones; the old ones are removed when the added
+// ones are in sync (complete_reassignment in partition_change.cpp). Source: KIP-455, KIP-860.
 
 #include "core/base/check.hpp"
 #include "core/metadata/controller/controller.hpp"
@@ -54,7 +54,8 @@ PartitionTarget towards(const PartitionState& before, const std::vector<NodeId>&
 // then delete the only replicas that are known to have all committed records: if a move from [1] to
 // [2, 3] has the ISR {2}, only the outdated 1 would remain. While the ISR is empty, both an
 // eligible replica and the last leader must remain: an eligible one may return without its unsynced
-// records, and only the last leader can be elected then.
+// records, and only the last leader can be elected then. cancel_reassignment() asserts the case of
+// the ISR.
 bool needs_adding_replicas(const PartitionState& partition) {
     const auto loses_all = [&](const std::vector<NodeId>& nodes) {
         return !nodes.empty() && without(nodes, partition.adding_replicas).empty();
@@ -140,7 +141,8 @@ Response Controller::decide(const AlterPartitionReassignmentsRequest& request,
         for (const Wanted& wanted : topic.partitions) {
             // Both changes would be based on the same state. A record has only the fields that
             // differ from it, so the second could set the replicas, and leave the first one's list
-            // of added replicas. The invariant `one-change` checks it.
+            // of added replicas. The test `RejectsASecondTargetForAPartitionInOneRequest` checks
+            // it.
             const bool is_first = decided_here.insert(wanted.partition_index).second;
             auto [error, message] =
                 is_first ? reassign(request, topic.name, wanted, records)

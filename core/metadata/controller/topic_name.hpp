@@ -10,7 +10,9 @@
 namespace glasslog::metadata {
 
 // Returns an error message unless the name is valid: it has 1 to 249 letters, digits, dots,
-// underscores or hyphens of ASCII, and is neither "." nor "..".
+// underscores or hyphens of ASCII, and is neither "." nor "..". The name becomes part of a folder's
+// name on each broker: a '/' would lead out of the data directory, and a longer name would exceed
+// what a file system allows.
 std::optional<std::string> topic_name_complaint(std::string_view name);
 
 // Names that differ only in '.' and '_' collide, because metrics replace both by '_'.

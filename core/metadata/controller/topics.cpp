@@ -298,11 +298,12 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
         const std::string& name = topics[at].name;
         if (twice.contains(name)) {
             // The image would not have the first entry yet, so both would be created, as two topics
-            // with one name. All entries with this name share one error. The invariant `topic-ids`
-            // checks it.
+            // with one name. All entries with this name share one error. The test
+            // `ReturnsOneErrorForADuplicateTopic` checks it.
             if (repeated.erase(name) == 0) continue;
             refuse(name, WireError::invalid_request, "duplicate topic");
         } else if (name == metadata_topic) {
+            // Its first partition would get the folder that holds the log of the quorum.
             refuse(name,
                    WireError::invalid_request,
                    "the metadata log cannot be created as a topic");
@@ -517,8 +518,8 @@ std::optional<Refusal> growth_refusal(const Topic* topic, std::int32_t count) {
     if (topic->name == remote_log_metadata_topic)
         return Refusal{WireError::invalid_partitions, "brokers would not find the remote segments"};
     const std::size_t present = topic->partitions.size();
-    // The count is the new total, so a repeated request adds nothing. A lower one would drop
-    // records. The invariant `topic-ids` checks that no partition is lost.
+    // The count is the new total, so a repeated request adds nothing. No record can remove a
+    // partition, so a lower count is refused too. The test `CreatesPartitionsLikeKafka` checks it.
     if (count > static_cast<std::int64_t>(present)) return std::nullopt;
     return Refusal{
         WireError::invalid_partitions,
@@ -546,6 +547,8 @@ Response Controller::decide(const CreatePartitions& request,
     std::int64_t left = options_.partitions_per_request_max;
     for (const Grown& wanted : request.body.topics) {
         if (twice.contains(wanted.name)) {
+            // Both entries would number their partitions from the same index, so the records of the
+            // second would replace the replicas that the first has reported as created.
             if (repeated.erase(wanted.name) == 0) continue;
             answer(wanted.name, {WireError::invalid_request, "duplicate topic"});
             continue;

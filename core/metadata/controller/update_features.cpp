@@ -37,7 +37,8 @@ bool is_type(FeatureUpgradeType type) {
 
 // Names a node that does not support the level; nullopt if all do. Every node reads the log. If the
 // level were raised while an old broker is registered, even a fenced one, it could not decode the
-// new records, and would stop. A node that registers later is checked by feature_refusal.
+// new records, and would stop. A node that registers later is checked by feature_refusal. The test
+// `ABrokerOfKafka43BlocksTheUpgrade` checks it.
 std::optional<std::string> support_complaint(const Image& image, const Update& update) {
     const auto supported = supported_features();
     const auto own = std::find_if(supported.begin(), supported.end(), [&](const auto& one) {
@@ -108,8 +109,9 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
                            present,
                            level);
     }
-    // Disabling the feature clears the ELR, which is all that such a partition knows about who has
-    // its committed records. Only an unclean election could then give it a leader.
+    // Disabling the feature clears the ELR, which is all that a partition with an empty ISR knows
+    // about who has its committed records. Only an unclean election could then give it a leader.
+    // The test `RejectsADowngradeOfElrWhileAnIsrIsEmpty` checks it.
     if (update.feature == elr_version && has_empty_isr(image_)) {
         return "some partitions have an empty ISR; without eligible leader replicas they cannot "
                "elect a leader";
@@ -120,7 +122,8 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
 // Eligible leader replicas need the same min.insync.replicas on all nodes. If the controller's file
 // said 3 and a leader's 2, the leader would commit with the ISR {A, B} while C stays eligible
 // without these records. So one value goes into the log, where it overrides every file, and the
-// values of single brokers are removed. The property `leader-candidate-complete` checks it.
+// values of single brokers are removed. The test `EnablingTheElrLeavesOneMinInsyncReplicas` checks
+// it.
 void Controller::add_elr_records(Records& records) const {
     const auto& all = image_.configs_of({ConfigResourceType::broker, ""});
     if (!all.contains(min_isr_key)) {
@@ -173,6 +176,8 @@ Response Controller::decide(const UpdateFeatures& request, const Moment& /*at*/,
         if (update->max_version_level > 0) {
             add_elr_records(records);
         } else {
+            // Without the feature, a new min.insync.replicas clears no ELR. A list that stayed
+            // could become outdated, and would count again when the feature returns.
             records.emplace_back(protocol::ClearElrRecord{});
         }
     }

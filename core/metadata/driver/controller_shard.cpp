@@ -56,7 +56,8 @@ ControllerShard::Decision ControllerShard::begin(Instant now) {
     std::vector<DecisionBatch> batches;
     // The last controller failed within a decision. Unless its transaction is aborted first, all
     // new records would count as a part of it, and would not take effect. Readers of the log would
-    // hide a topic whose creation was acknowledged. The property `acked-topics-kept` checks it.
+    // hide a topic whose creation was acknowledged. The test `ANewLeaderAbortsAnOpenTransaction`
+    // checks it.
     if (std::exchange(has_open_transaction_, false)) {
         batches =
             batches_for({protocol::AbortTransactionRecord{"another controller became active"}});

@@ -12,8 +12,8 @@
 
 namespace glasslog::metadata {
 
-// Receives committed images in order. If several images are committed before it runs, it receives
-// only the newest.
+// Receives committed images in order. It can miss some: while the mailbox of its reactor is full,
+// only the newest is kept.
 using MetadataFeed = UniqueFunction<void(ImagePtr)>;
 
 class Publisher {

@@ -170,6 +170,9 @@ private:
     // are decided afterwards.
     void ask_quorum(std::int16_t level, Request request, Answer<Response> done) {
         const bool is_only_checked = std::get<UpdateFeatures>(request).body.validate_only;
+        // This is a trial: its records are dropped, and handle() does not change the image. The
+        // quorum cannot take back a level, so an invalid request must be refused before it is
+        // asked.
         const auto tried =
             shard_.machine()->handle(request, RequestToken(0), runtime_.clock.now(), log_.end());
         const auto& verdict =
@@ -239,6 +242,8 @@ private:
 
     void settle() {
         is_settling_ = false;
+        // The fold may have skipped a batch that it could not decode. Its image would then lack
+        // committed changes, and could name a leader that has been deposed.
         if (has_failed_) return;
         Image image = fold_.image();
         image.controller = log_.state().leader;
@@ -247,6 +252,8 @@ private:
             publisher_.publish(std::move(image), snapshots_.applied_end() <= traced_end_);
         }
         if (is_another && controller_changed_) controller_changed_();
+        // The replies follow the image. Otherwise a client that has just created a topic could ask
+        // this node for it, and not find it. The test `PublishesTheImageBeforeTheReply` checks it.
         shard_.commit(snapshots_.applied_end());
         snapshot_if_due();
     }
@@ -257,8 +264,8 @@ private:
 
     // The image lacks the records of an open transaction. A snapshot in its middle would replace
     // them in the log, and the second half would later be applied without the first. A node that
-    // starts from it would have other metadata than the rest. The property `metadata-log-matching`
-    // checks it.
+    // starts from it would have other metadata than the rest. The test
+    // `TakesNoSnapshotWithinATransaction` checks it.
     void snapshot_if_due() {
         if (is_stopped_ || has_failed_ || fold_.is_in_transaction()) return;
         snapshots_.take_if_due(
@@ -271,6 +278,9 @@ private:
 
     void gain(LeaderEpoch epoch) {
         shard_.begin_load(epoch);
+        // Only an empty log gets the bootstrap records; later they would undo every upgrade of a
+        // feature. If the leadership ends while the file is read, finish_load() refuses the
+        // controller.
         if (fold_.image().features.contains(std::string(metadata_version))) return lead(epoch, {});
         bootstrap_records(
             reader_,

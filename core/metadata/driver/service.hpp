@@ -74,8 +74,8 @@ public:
     // called before start() has completed. is_clean: the log was open and closed without error.
     void stop(UniqueFunction<void(bool is_clean)> done);
 
-    // `report` is called once if the log has failed. No request is decided afterwards, and the node
-    // should stop.
+    // `report` is called once if the log has failed. No image is published and no change is
+    // acknowledged afterwards, and the node should stop.
     void on_failure(UniqueFunction<void(IoError)> report);
 
     // `report` is called when this node is notified of a new active controller.

@@ -45,8 +45,9 @@ Topic* ImageDelta::edit(const Uuid& id) {
     return edited_.emplace(id, std::make_shared<Topic>(*found)).first->second.get();
 }
 
-// Returns null unless the broker is registered with this epoch, so that a record about a former
-// process cannot fence or remove its successor.
+// Returns null unless the broker is registered with this epoch. This is a second line of defence
+// against fencing or removing the successor of a process: a controller writes no record about a
+// former one (Controller::is_stale).
 std::shared_ptr<Broker> ImageDelta::edit(NodeId id, BrokerEpoch epoch) const {
     const Broker* before = image_.find_broker(id);
     if (before == nullptr || before->epoch != epoch) return nullptr;
@@ -197,7 +198,8 @@ void ImageDelta::apply_one(const protocol::RemoveTopicRecord& record) {
     const Topic* topic = edit(record.topic_id);
     if (topic == nullptr) return;
     // Settings are stored by name. A new topic with this name would inherit them, and a short
-    // retention of the old topic would delete its records.
+    // retention of the old topic would delete its records. The test
+    // `RemovesTheConfigurationOfADeletedTopic` checks it.
     edited_configs_[{ConfigResourceType::topic, topic->name}].clear();
     // Another topic with the same name can exist already.
     const Topic* named = image_.find_topic(topic->name);
