@@ -43,6 +43,21 @@ TEST_F(MetadataVersionTest, ABrokerOfKafka43BlocksTheUpgrade) {
     EXPECT_EQ(upgrade(33), WireError::none);
 }
 
+TEST_F(MetadataVersionTest, EligibleLeaderReplicasNeedLevel23) {
+    const std::string elr = "eligible.leader.replicas.version";
+    lab.replay({protocol::FeatureLevelRecord{elr, 0}});
+    finalize(22);
+    UpdateFeatures request{{}, protocol::Version(2)};
+    auto& updates = request.body.feature_updates;
+
+    updates.push_back({.feature = elr, .max_version_level = 1});
+    EXPECT_EQ(lab.ask<protocol::UpdateFeaturesResponse>(request).error_code,
+              WireError::invalid_update_version);
+
+    updates.push_back({.feature = "metadata.version", .max_version_level = 23});
+    EXPECT_EQ(lab.ask<protocol::UpdateFeaturesResponse>(request).error_code, WireError::none);
+}
+
 TEST_F(MetadataVersionTest, AnotherControllerCanBeUnregisteredFromLevel33) {
     lab.replay({protocol::RegisterControllerRecord{.controller_id = NodeId(1)},
                 protocol::RegisterControllerRecord{.controller_id = NodeId(2)}});

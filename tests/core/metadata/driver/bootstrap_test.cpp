@@ -171,6 +171,13 @@ TEST(ReleasesTest, AcceptOverridesAndRejectUnknownLevels) {
     EXPECT_THAT(two.error().text(), HasSubstr("contradict"));
 }
 
+TEST(ReleasesTest, RejectEligibleLeaderReplicasBelowLevel23) {
+    const FeatureLevels wanted{{"eligible.leader.replicas.version", 1}};
+
+    EXPECT_FALSE(initial_levels(*find_release("4.0-IV0"), wanted).has_value());
+    EXPECT_TRUE(initial_levels(*find_release("4.0-IV1"), wanted).has_value());
+}
+
 // Kafka 4.3.1 has made these from the same text.
 TEST(ScramTest, MakesTheCredentialsThatKafkaMakes) {
     const Bytes salt = Bytes::copy_of(as_bytes("amnpnqcrl1ps5m00fl5d39mxu"));
