@@ -69,6 +69,21 @@ std::optional<std::string> support_complaint(const Image& image, const Update& u
     return complaint;
 }
 
+// An older metadata.version has no fields for eligible leader replicas, so only the active
+// controller would know them. Suppose that the last member leaves an ISR, and that controller
+// fails. Its successor would find neither ISR nor ELR, and could elect no leader cleanly. The test
+// `EligibleLeaderReplicasNeedLevel23` checks it.
+std::optional<std::string> dependency_complaint(const Image& image,
+                                                const std::map<std::string, const Update*>& updates,
+                                                const Update& update) {
+    if (update.feature != elr_version || update.max_version_level == 0) return std::nullopt;
+    const auto asked = updates.find(std::string(metadata_version));
+    const std::int16_t level = asked == updates.end() ? finalized_level(image, metadata_version)
+                                                      : asked->second->max_version_level;
+    if (level >= elr_records_since) return std::nullopt;
+    return "it needs metadata.version 4.0-IV1 or later";
+}
+
 bool has_empty_isr(const Image& image) {
     bool found = false;
     image.topics_by_id.for_each([&](const Uuid& /*id*/, const TopicPtr& topic) {
@@ -153,7 +168,9 @@ Response Controller::decide(const UpdateFeatures& request, const Moment& /*at*/,
     for (const Update& update : request.body.feature_updates)
         updates[update.feature] = &update;
     for (const auto& [name, update] : updates) {
-        if (auto complaint = level_complaint(*update)) {
+        auto complaint = level_complaint(*update);
+        if (!complaint) complaint = dependency_complaint(image_, updates, *update);
+        if (complaint) {
             response.error_code = WireError::invalid_update_version;
             response.error_message =
                 fmt::format("no feature was updated: cannot set {} to version {}: {}",

@@ -121,6 +121,13 @@ Expected<FeatureLevels, InputError> initial_levels(std::optional<Release> releas
         }
         levels[name] = level;
     }
+    // The records of an older version would drop the eligible leader replicas.
+    if (version < elr_records_since && levels[std::string(elr_version)] > 0) {
+        return Unexpected{InputError{"--feature",
+                                     fmt::format("{} needs a later release", elr_version),
+                                     "metadata.version 4.0-IV1 or later",
+                                     {}}};
+    }
     levels[std::string(metadata_version)] = version;
     std::erase_if(levels, [](const auto& one) { return one.second == 0; });
     return levels;

@@ -34,8 +34,9 @@ const Release* find_release(std::int16_t level);
 using FeatureLevels = std::map<std::string, std::int16_t, std::less<>>;
 
 // The levels that a new cluster finalizes: metadata.version and the defaults of that release,
-// overridden by `wanted`. Without kraft.version. Rejects unknown features and levels, and two
-// different values of metadata.version. where: the flag, for errors.
+// overridden by `wanted`. Without kraft.version. Rejects unknown features and levels, two different
+// values of metadata.version, and eligible leader replicas with one that cannot store them. where:
+// the flag, for errors.
 Expected<FeatureLevels, InputError> initial_levels(std::optional<Release> release,
                                                    const FeatureLevels& wanted);
 
