@@ -32,9 +32,9 @@ Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
 
 // This is the last resort when every candidate has restarted uncleanly: the last leader had the
 // longest log. It needs no operator's consent, because no replica is left that is known to be
-// complete, so waiting would gain nothing. While an eligible replica exists, even one that is down,
-// the partition waits for it, because it has all committed records and the last leader may have
-// lost some. This election counts as unclean. choose_leader() asserts that it waits.
+// complete, so there is nobody to wait for. While an eligible replica exists, even one that is
+// down, the partition waits for it, because it has all committed records and the last leader may
+// have lost some. This election counts as unclean. choose_leader() asserts that it waits.
 Election last_known_leader(const Ballot& ballot) {
     if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
     // This controller stores only the last leader here. A longer list would not say who that was.
