@@ -128,6 +128,14 @@ TEST_F(MemberTest, AClientCannotClaimAnAddressOrACertificate) {
     EXPECT_EQ(seen.back(), "1 closed");
 }
 
+TEST_F(MemberTest, AClientCannotClaimToBeTheSuperUser) {
+    connect(1);
+
+    send(1, {.op = OpCode::auth, .data = "super:guess", .texts = {"super"}});
+
+    EXPECT_EQ(seen.back(), "1 closed");
+}
+
 TEST_F(MemberTest, ACopyOfAnOpeningLeavesTheConnectionInItsSession) {
     member.open(now, ConnectionId(1), {"127.0.0.1"});
     const std::string password(password_bytes, 'p');

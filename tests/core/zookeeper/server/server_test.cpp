@@ -317,6 +317,19 @@ TEST_F(EnsembleTest, AServerThatHasLostItsDataRefusesItsClients) {
     EXPECT_EQ(process.client->state(), SessionState::connecting);
 }
 
+TEST_F(EnsembleTest, RestoringWatchesDoesNotAdvanceTheClientsZxid) {
+    const NodeId node = start_single_server();
+    ClientProcess& process = connect("z1");
+    const Zxid seen = call(process, get_data("/", Watch::yes)).zxid;
+
+    crash_and_restart(node);  // The new epoch raises the server's zxid.
+    world.run_for(Duration::seconds(5));
+
+    ASSERT_EQ(server(node).member().state().watches.all().size(), 1U);
+    ASSERT_GT(server(node).member().tree().state().zxid, seen);
+    EXPECT_EQ(process.client->last_zxid_seen(), seen);
+}
+
 TEST_F(EnsembleTest, OnlyAServerThatHasNotFailedMarksItsStopAsClean) {
     const NodeId node = start_single_server();
     const auto files_after_stop = [&] {
