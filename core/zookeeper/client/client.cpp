@@ -172,7 +172,9 @@ private:
         frames_ = rpc::FrameBuffer(options_.reply_bytes_max);
     }
 
-    // After a pause, a reply can arrive in the same instant; it must stay unread.
+    // After a pause, a reply can arrive in the same instant. The gate would keep it from the
+    // program, but the simulator's checker would see it being read, and count it as received. So
+    // the connection is destroyed at once, which is safe in a timer.
     void time_out() {
         connection_.reset();
         lose_connection("no answer");
@@ -290,8 +292,10 @@ private:
         const auto xid = peek_xid(frame);
         if (xid == ping_xid) return true;
         if (xid == notification_xid) return receive_event(frame);
-        // A server answers in order, so any other xid ends the connection. Given to the oldest
-        // request, such a reply could report the success of a write that has failed.
+        // A correct server answers in order, so any other xid ends the connection. Given to the
+        // oldest request, such a reply could report the success of a write that has failed. The
+        // replies to the client's own logins are exempt, because those are not kept in flight;
+        // after a failed login, the server closes the connection.
         if (in_flight_.empty() || xid != in_flight_.front().request.xid) return xid == auth_xid;
         auto reply = decode_reply(frame, in_flight_.front().request.op);
         if (!reply) return false;
@@ -300,7 +304,7 @@ private:
         // The reply to a setWatches must not advance the zxid. Suppose that the watches need two
         // requests, and the connection breaks after the first reply. The next connection would
         // restore the second half with that reply's zxid, which hides the changes that they have
-        // missed. The property `watch-before-value` checks it.
+        // missed. The test `RestoringWatchesDoesNotAdvanceTheClientsZxid` checks it.
         if (!call.done) return true;
         last_zxid = std::max(last_zxid, reply->zxid);
         note_watches(call.request, *reply);

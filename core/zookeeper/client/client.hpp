@@ -72,7 +72,7 @@ public:
     // Returns the timeout that the server has granted.
     Duration session_timeout() const;
 
-    // The newest zxid in any reply.
+    // Returns the newest zxid in a reply to a request of the program.
     Zxid last_zxid_seen() const;
 
     // Returns the server of the current or last connection.

@@ -116,9 +116,11 @@ bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
     const ClientConnection& connection = found->second;
     const bool has_room = state_.unanswered_count < options_.unanswered_count_max &&
                           state_.unanswered_bytes < options_.unanswered_bytes_max;
-    // A write carries the offset at which the log has attached its connection; without it, the tree
-    // would reject the write as one of a former connection. A read could be served for a session
-    // that has already expired. `receive` asserts that the connection is open.
+    // Until the log has decided, nobody has checked the password, or that the session still exists.
+    // A client whose session has expired could read its lock from this server's lagging tree, and
+    // take itself for the holder. The check of `has_writes` below would let that read pass. A write
+    // must wait, too, because it carries the offset of the attachment, which is still unknown.
+    // `receive` asserts that the connection is open.
     if (connection.stage == Stage::attaching) return false;
     if (connection.stage == Stage::greeting) return true;
     const auto header = peek_request(frame);
@@ -129,7 +131,8 @@ bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
     // leaves `unanswered` only when this server has applied it, so waiting for that is enough.
     // `read` asserts it.
     if (!header || !is_logged(header->op)) return !has_writes;
-    // A small write does not wait for those of other connections.
+    // The limits only bound the memory. One small write per connection may pass them, so that a
+    // client that floods the server cannot keep the others from releasing their locks.
     if (connection.unanswered.empty()) return has_room || frame.size() <= small_write_bytes_max;
     return has_room && connection.attached_at != no_offset;
 }
@@ -248,8 +251,9 @@ void Member::answer_write(Instant now, const Command& command, const Outcome& ou
     Reply answer = outcome.reply;
     if (outcome.verdict == Verdict::rejected) {
         // The session has ended, or has moved to another connection. All later writes on this one
-        // would be rejected, too, so the client must connect again (ZOOKEEPER-710). The rest of
-        // this branch is the planted mistake of keeping it open.
+        // would be rejected, too, and a client that stayed could never write again (ZOOKEEPER-710).
+        // The closing makes it reconnect, and then it resumes its session or learns of its end. The
+        // rest of this branch is the planted mistake of keeping it open.
         if (options_.rules.moved == MovedRule::closes_connection) return close(client->id);
         const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
         constexpr Error session_moved{-118};

@@ -44,9 +44,10 @@ bool is_only_connection(const MemberState& state, SessionId session, ConnectionI
 }  // namespace
 
 // If SASL is required, a client that has not logged in may only log in, ping and leave. Otherwise a
-// stranger could skip the login, and read or change every znode without an ACL. Both ways of a
-// request ask this: `receive` before the log, and `execute_locally` before the tree. `read` asserts
-// it.
+// stranger could skip the login, and read or change every znode whose ACL is open. The exempt
+// requests show no znode, and a closing deletes only the session's own. `receive` keeps such a
+// client's writes from the log, and `execute_locally` rejects them and its reads. `read` asserts it
+// for reads.
 bool Member::lacks_sasl(const ClientConnection& connection, OpCode op) const {
     const bool is_exempt = op == OpCode::sasl || op == OpCode::auth || op == OpCode::ping ||
                            op == OpCode::close_session;
@@ -116,7 +117,8 @@ Reply Member::read(const Client& client, const Request& request) {
           "a session that has ended is not served");
     CHECK(connection.is_local || is_only_connection(state_, connection.session, client.id),
           "a session has one connection on a server");
-    CHECK(!lacks_sasl(connection, request.op), "a required login comes before any read");
+    CHECK(!options_.authentication.requires_sasl || has_scheme(connection.identities, "sasl"),
+          "a required login comes before any read");
     Reply result =
         tree_.read(request, {connection.session, connection.identities, options_.policy.skips_acl});
     const auto watch = [&](const Request& one, Error error) {
@@ -145,6 +147,9 @@ Error Member::authenticate(const Client& client, const Request& request) {
     // test `AClientCannotClaimAnAddressOrACertificate` checks it.
     if (scheme == "ip" || scheme == "x509")
         return has_scheme(identities, scheme) ? Error::ok : Error::auth_failed;
+    // The client chooses the scheme, and the last line stores it. Without this guard, it could name
+    // the scheme "super" with any password, and pass every ACL. The test
+    // `AClientCannotClaimToBeTheSuperUser` checks it.
     if (scheme != "digest") return Error::auth_failed;
     const Authentication& how = options_.authentication;
     const std::string credentials = request.data.value_or("");

@@ -67,6 +67,7 @@ MemberEffects Member::greet(Instant now,
         return finish();
     }
     connection.greeting = *request;
+    // The extra byte keeps a password that is too long from being cut to a right one.
     connection.greeting.password = request->password.value_or("").substr(0, password_bytes + 1);
     connection.last_received = now;
     connection.timeout = std::clamp(Duration::milliseconds(request->timeout_ms),
@@ -98,7 +99,9 @@ MemberEffects Member::greet(Instant now,
 // A read-only server accepts only sessions of its own, which own no znodes, and only from clients
 // that have asked for possibly stale data. Suppose that it resumed a session of the log. The
 // majority would hear nothing of that session, expire it and give its lock to another client, while
-// the first still gets replies here. `receive` asserts that this role serves only local sessions.
+// the first still gets replies here. A local session needs no password, because it has nothing to
+// take over: identities and watches belong to the connection. `receive` asserts that this role
+// serves only local sessions.
 void Member::begin_local_session(const Client& client, const std::string& password) {
     const ConnectRequest& request = client.connection.greeting;
     const bool is_new = request.session == no_session;
@@ -111,9 +114,10 @@ void Member::begin_local_session(const Client& client, const std::string& passwo
 }
 
 // A session has one connection on this server. Suppose that a client gives up a connection without
-// the server noticing, and resumes here. The log rejects the writes of the former connection, but
-// its delayed reads would still be served, and set watches whose events nobody receives. `read`
-// asserts it.
+// the server noticing, and resumes here. Closing the former one frees its watches at once; `read`
+// asserts it. No data depends on this: the log rejects the former connection's writes
+// (Tree::execute), and the client has stopped listening to it. So one on another server may stay
+// until it writes or falls silent.
 void Member::attach(const Client& client, SessionId session) {
     close_connections_of(session, client.id);
     client.connection.session = session;
@@ -136,9 +140,11 @@ void Member::answer_greeting(const Client& client, const std::string& password) 
 void Member::answer_attachment(const Command& command, const Outcome& outcome, Offset offset) {
     const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
     // After a change of the leader, open_session can be in the log twice, and opens two sessions.
-    // The client has learned the id of the first. If the second moved the connection, the client's
-    // pings would renew the wrong session, and its own would expire. Only the first answer finds
-    // `attached_at` unset. The test `ACopyOfAnOpeningLeavesTheConnectionInItsSession` checks it.
+    // Suppose that the client has learned the id of the first and sent a write when the copy is
+    // applied. The copy would remove that write from `unanswered`, so that it gets no reply, and
+    // move the connection to the second session. The client's pings would renew that one, and its
+    // own would expire. Only the first answer finds `attached_at` unset. The test
+    // `ACopyOfAnOpeningLeavesTheConnectionInItsSession` checks it.
     if (!client || client->connection.attached_at != no_offset) return;
     ClientConnection& connection = client->connection;
     if (connection.unanswered.empty()) return;
@@ -156,7 +162,8 @@ void Member::answer_attachment(const Command& command, const Outcome& outcome, O
         if (options_.rules.resume == ResumeRule::the_log) close(client->id);
         return;
     }
-    // The session's other connections are closed even if the password is wrong, as in ZooKeeper.
+    // The session's other connections are closed even if the password is wrong, as in ZooKeeper. A
+    // stranger can thus make the owner reconnect, but the session and its znodes stay.
     close_connections_of(command.session, client->id);
     ConnectResponse expired;
     if (connection.greeting.accepts_read_only) expired.is_read_only = false;
@@ -210,7 +217,8 @@ void Member::restart_timeout(Instant now, SessionId session) {
 MemberEffects Member::renew(Instant now, std::span<const SessionId> sessions) {
     for (const SessionId session : sessions) {
         // A session without a deadline has ended, or its expiry is on its way through the log. A
-        // late sign of life cannot take that back.
+        // late sign of life cannot take that back. If the expiry is lost with this leadership, the
+        // next leader gives the session a new deadline (`enter`).
         if (state_.expiry.deadlines().contains(session)) restart_timeout(now, session);
     }
     return finish();
@@ -250,6 +258,9 @@ MemberEffects Member::on_timer(Instant now, WallTime wall) {
 void Member::close_silent_connections(Instant now) {
     std::vector<ConnectionId> silent;
     for (auto& [id, connection] : state_.connections) {
+        // `receive` reports a session only while this flag is clear. If it stayed set, later pings
+        // would never reach the leader, which would expire a healthy session. The property
+        // `no-early-expiry` checks it.
         connection.is_active = false;
         const Duration grace = connection.stage == Stage::open ? options_.tick * 2 : Duration();
         if (connection.last_received + connection.timeout + grace < now) silent.push_back(id);

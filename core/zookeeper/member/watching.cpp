@@ -50,10 +50,12 @@ Error Member::remove_watches(const Client& client, const Request& request) {
 
 // Watches end with their connection. Suppose that a znode changes while its watcher reconnects: a
 // watch that was simply set again would never report this. So the client names the last zxid that
-// it has seen, and a watch whose znode is newer fires at once. Every write stamps its znode with
-// its zxid, and every creation or deletion its parent, so the comparison finds them. As in
-// ZooKeeper, a znode that was created and deleted in between goes unnoticed, and persistent watches
-// report nothing. The property `watch-before-value` checks it.
+// it has seen, and a watch whose znode is newer fires at once. A setData stamps its znode with its
+// zxid, and a creation or deletion the parent, so the comparison finds them. The property
+// `watch-before-value` checks it. As in ZooKeeper, a znode that was created and deleted in between
+// goes unnoticed, and persistent watches report nothing. Unlike fire_watches(), this checks no ACL:
+// a client that knows the path of a protected znode can learn when it has changed, but not its
+// data.
 void Member::restore_watches(const Client& client, const Request& request) {
     for (std::size_t index = 0; index < request.watches.size(); ++index) {
         const auto type = static_cast<WatchType>(index);
@@ -120,6 +122,8 @@ void Member::notify(const Client& client, const WatchEvent& event, Bytes frame) 
     send(client, {notification_xid, OpCode::notification}, std::move(frame));
 }
 
+// The whole connection is closed, because a client whose watch was silently dropped would wait
+// forever for its event. The test `ClosesTheConnectionWithTheMostWatchesAtTheLimit` checks it.
 void Member::limit_watches() {
     while (state_.watches.bytes() > options_.watch_bytes_max) {
         const auto largest = std::ranges::max_element(state_.connections, {}, [&](const auto& one) {

@@ -103,9 +103,9 @@ void ClientLinks::admit(std::unique_ptr<runtime::Connection> connection) {
         return;
     }
     ++count_by_host_[host];
-    // The id is random, because commands in the log outlive a restart. With a counter, a new
-    // connection would get the id of one from before the restart, and be given the answer to that
-    // one's command, such as another client's session and password.
+    // The id is random, because a command outlives a restart. Suppose that this server forwards an
+    // open_session and restarts before that is committed. With a counter, a new connection could
+    // get the same id, and be given the answer: another client's session and password.
     const ConnectionId id(runtime_.random.draw("zookeeper-connection", "") | 1);
     Link made{id, std::move(connection), rpc::FrameBuffer(config_.frame_bytes_max)};
     Link& link = links_.emplace(id, std::move(made)).first->second;

@@ -29,10 +29,13 @@ Expected<Forwarded, DecodeError> decode_forwarded(ByteView bytes) {
     in(forwarded.active_sessions);
     while (!in.is_at_end() && !in.has_failed()) {
         in(forwarded.commands.emplace_back());
+        // The leader appends these bytes as they are. If they could not be decoded, for example
+        // because a newer release has sent them, they would be committed, and then stop every
+        // server of this release at every start.
         const Command command = TRY(decode_command(forwarded.commands.back().view()));
         // Only the leader hears of all sessions. If it took an expiry from another server, such as
-        // a deposed leader, it would end a session whose client is healthy. The sender's `submit`
-        // asserts that it forwards none.
+        // a deposed leader, it would end a session whose client is healthy. This is a second line
+        // of defence: a server forwards none (Member::expire_sessions), as its `submit` asserts.
         if (command.kind > CommandKind::request) in.fail("only the leader makes this command");
     }
     return in.finish(std::move(forwarded));

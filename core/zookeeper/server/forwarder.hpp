@@ -28,7 +28,8 @@ public:
     // on_loss: something may not have reached the leader; all that was queued is dropped.
     Forwarder(const runtime::Runtime& runtime, Duration timeout, runtime::Task on_loss);
 
-    // Drops what is queued for another leader.
+    // Drops what is queued for another leader, without on_loss: the server submits all unanswered
+    // commands again when it applies the first record of the new epoch.
     void set_leader(const runtime::Endpoint& leader);
 
     // Both need a leader. What is added in one turn of the executor is sent together.

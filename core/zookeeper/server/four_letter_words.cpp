@@ -316,6 +316,9 @@ std::string answer_word(std::string_view word,
                         const Config& config,
                         const ServerFacts& facts) {
     const auto found = std::ranges::find(all_words, word, &Word::text);
+    // A word needs no login and passes no ACL, and `dump` and `wchp` list paths and sessions. So
+    // only the words that the operator has allowed are answered. The test
+    // `AnswersOnlyWordsOfTheWhitelistAndFewWithoutAQuorum` checks it.
     const bool is_allowed = config.words.contains("*") || config.words.contains(std::string(word));
     if (found == all_words.end() || !is_allowed)
         return fmt::format("{} is not executed because it is not in the whitelist.\n", word);

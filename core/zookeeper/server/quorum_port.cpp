@@ -45,7 +45,8 @@ struct QuorumApis {
     }
 };
 
-// Voters are added and removed by reconfig only.
+// AddRaftVoter and RemoveRaftVoter are not served. They would bypass the ACL of reconfig, and the
+// leader would undo them, because it makes the voters follow /zookeeper/config.
 using ServedByRaft = QuorumApis<protocol::FetchRequest,
                                 protocol::VoteRequest,
                                 protocol::BeginQuorumEpochRequest,

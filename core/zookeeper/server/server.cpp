@@ -46,9 +46,13 @@ std::string directory_kind(const Config& config) {
     return fmt::format("{}{}", ensemble_cluster_id, config.servers.empty() ? "-standalone" : "");
 }
 
-// A standalone server leads epochs of its own. If it joined an ensemble, Raft would take its record
-// at epoch 1, offset 5 for the one that the others have there, and keep it: the trees would differ
-// forever. The test `TheDataOfAStandaloneServerCannotJoinAnEnsemble` checks it.
+// Suppose that a server of an ensemble is started without the lines server.N. It elects itself, and
+// confirms writes alone, in epochs that the others use for different records. When it returns, Raft
+// either drops those writes, or lets its log replace what the others have committed, or takes
+// different records with the same epoch and offset for equal. `join` would not notice, because the
+// ensemble's id is unchanged. In the other direction, `join` notices a standalone server's data
+// only when records are applied, after its log may have won an election and replaced the others.
+// The test `TheDataOfAStandaloneServerCannotJoinAnEnsemble` checks that direction.
 std::optional<std::string> directory_complaint(const Config& config,
                                                const storage::MetaProperties& meta) {
     if (meta.cluster_id != directory_kind(config)) {
@@ -60,7 +64,9 @@ std::optional<std::string> directory_complaint(const Config& config,
     // Suppose that server 2 has voted for 3 in epoch 5, and restarts with a copy of the directory
     // of server 1. It has forgotten that vote and its own records, so it could vote again in epoch
     // 5, or help to elect a leader that lacks a committed write. A directory gets its server's id
-    // before any vote or record. The test `AServerRefusesTheDataOfAnotherId` checks it.
+    // before any vote or record. The test `AServerRefusesTheDataOfAnotherId` checks it. An empty
+    // directory has forgotten as much, but looks like that of a new server, and is accepted
+    // (docs/reference/limitations.md).
     if (meta.node_id == config.member.id) return std::nullopt;
     return fmt::format(
         "the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",
@@ -226,8 +232,9 @@ private:
 
     void submit(const Command& command) {
         CHECK(command.kind <= CommandKind::request, "a leader's decision is never passed on");
-        // An earlier command may be lost, and the tree would skip this one for overtaking it. The
-        // member keeps both as unanswered, and the timer submits them in their order.
+        // This only saves work. An earlier command may be lost, and the tree would skip this one
+        // for overtaking it. The member keeps both as unanswered, and the timer submits them in
+        // order.
         if (resubmit_timer_.is_armed()) return;
         if (log_->is_active()) return propose(encode(command));
         if (find_leader()) return forwarder_.add(encode(command));
@@ -260,11 +267,14 @@ private:
     }
 
     bool receive(Forwarded forwarded) {
-        // Only the leader can append commands and renew sessions. If another server confirmed them,
-        // the sender would take its commands for delivered, and their clients would wait for
-        // replies that never come. A refusal makes it submit them again. The scenario
-        // `wrong-ensemble-leader` checks it.
+        // Suppose that an old DNS entry leads a follower to a server that is not the leader. If
+        // that server confirmed what it cannot append, the clients would wait for replies that
+        // never come, and their sessions would expire without renewals. The epoch has not changed,
+        // so `apply` would not submit the commands again. A refusal makes the sender reconnect and
+        // do so. The scenario `wrong-ensemble-leader` checks it.
         if (!log_->is_active() || member_.state().role != Role::leader) return false;
+        // Sessions are renewed even if the commands are refused, or a long backlog would expire the
+        // sessions of healthy clients.
         execute(member_.renew(now(), forwarded.active_sessions));
         if (log_->end() - log_->committed_end() > uncommitted_count_max) return false;
         for (Bytes& command : forwarded.commands)
@@ -288,6 +298,9 @@ private:
         proposal_bytes_ = 0;
         std::vector<Bytes> records = std::exchange(proposal_, {});
         if (records.empty()) return;
+        // A leader proposes only after it has applied all earlier epochs. So it uses its own id
+        // only if the log has none, and a change of the leader does not look like another ensemble
+        // (`join`).
         records.insert(records.begin(), ensemble_record(ensemble_id_.value_or(own_ensemble_id_)));
         if (!log_->propose(records)) resubmit_soon();
     }
@@ -316,7 +329,8 @@ private:
     // If a record cannot be decoded, for example because a newer release has written it, the server
     // fails and applies nothing further. If it skipped the record and went on, it would serve a
     // tree that lacks a confirmed write, and save that tree in its next snapshot. `apply_records`
-    // asserts it.
+    // asserts it. `load` needs no such guard, because a snapshot replaces the whole tree, and so
+    // leaves no gap.
     void apply(const raft::CommittedBatch& batch) {
         if (has_failed_) return;
         const auto view = protocol::BatchView::read(batch.bytes.view());
@@ -329,7 +343,9 @@ private:
         if (has_failed_) return;
         snapshots_->applied(*view);
         // Nothing of an earlier epoch can follow in the log, so what was sent to an earlier leader
-        // and is still unanswered is lost. A new leader submits its own commands again in `lead`.
+        // and is still unanswered is lost, even if that leader has confirmed its receipt. The
+        // forwarder reports no loss then, so without this its client would wait forever. A new
+        // leader submits its own commands again in `lead`.
         if (std::exchange(applied_epoch_, batch.epoch) != batch.epoch && !is_own_epoch())
             resubmit();
         follow_if_current();
@@ -403,6 +419,7 @@ private:
 
     // A server admits clients only when it has applied all that it knows to be committed. While it
     // replays its log, their greetings would wait behind that, and their sessions could expire.
+    // This is not what prevents stale reads: a greeting passes through the log (Member::greet).
     void follow_if_current() {
         const bool is_current = snapshots_->applied_end() >= log_->committed_end();
         if (member_.state().role < Role::follower && !is_own_epoch() && has_leader() && is_current)
@@ -463,10 +480,12 @@ private:
 
     Liveness liveness() const { return {log_->state(), now() - config_.timing().fetch_timeout}; }
 
-    // Suppose that an operator replaces two of three servers with two that are down. If the voters
-    // followed, no majority would be left to commit anything, not even the correction. Only the
-    // leader can tell which servers are running, so it writes its refusal into the command. The
-    // test `ReconfigReplacesVotersButNotWithServersThatAreDown` checks it.
+    // Suppose that an operator replaces 2 and 3 of {1,2,3} with 4 and 5, which are down.
+    // `next_voter_change` would remove 2 and 3, but add neither of the others. The operator would
+    // get a confirmation and count on three copies, while server 1 commits alone, and its disk is
+    // the only one that must have a write. Only the leader can tell which servers are running, so
+    // it writes its refusal into the command. The test
+    // `ReconfigReplacesVotersButNotWithServersThatAreDown` checks it.
     Bytes judge_reconfig(Bytes record) {
         auto command = decode_command(record.view());
         if (!command || !is_reconfig(*command)) return record;
@@ -475,8 +494,9 @@ private:
         const auto servers = reconfigured(member_.tree().config(), *request);
         // The leader judges by the applied configuration. Suppose that 4 and 5 are down, and one
         // reconfig replaces 1 of {1,2,3} with 4, and another 2 with 5. Each alone keeps a live
-        // majority, but together they leave {3,4,5}. So none is accepted until the previous one is
-        // applied. The test `AReconfigIsRefusedWhileAnotherIsOnItsWay` checks it.
+        // majority, but together they leave {3,4,5}, and so server 3 as the only voter. So none is
+        // accepted until the previous one is applied. The test
+        // `AReconfigIsRefusedWhileAnotherIsOnItsWay` checks it.
         if (snapshots_->applied_end() < reconfig_end_) {
             command->refusal = Error::reconfig_in_progress;
         } else if (servers && !has_quorum(*servers, liveness())) {
@@ -491,7 +511,8 @@ private:
         const raft::State& quorum = log_->state();
         // One voter changes at a time. If {1,2,3} became {3,4,5} in one step, 1 and 2 could elect a
         // leader by the old list while 4 and 5 elect another by the new one. Majorities of lists
-        // that differ by one server always overlap. Raft's `append_voters` asserts it.
+        // that differ by one server always overlap. Raft itself refuses a second change while one
+        // is under way, and its `append_voters` asserts that; this guard only saves the request.
         if (quorum.kraft_version() < raft::dynamic_voters || quorum.leading.change) return;
         const auto wanted = parse_servers(member_.tree().config(), '\n');
         if (!wanted || wanted->empty()) return;

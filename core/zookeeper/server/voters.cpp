@@ -98,7 +98,8 @@ VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness) {
         if (!has_quorum(others, liveness)) continue;
         change =
             protocol::RemoveRaftVoterRequest{cluster_id, voter.voter_id, voter.voter_directory_id};
-        // The leader removes itself last.
+        // The leader removes itself last, because that costs an election, which would delay the
+        // other changes.
         if (voter.voter_id != liveness.leader.self.id) break;
     }
     return change;

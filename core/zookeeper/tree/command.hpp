@@ -68,7 +68,7 @@ struct Stamp {
 
 Bytes encode(const Command& command);
 
-// False for the records that Raft writes for itself.
+// False for any other record of a batch, such as the id of the ensemble (server.cpp).
 bool is_command(ByteView record);
 
 Expected<Command, DecodeError> decode_command(ByteView record);

@@ -37,8 +37,10 @@ bool parse_client_address(std::string_view text, ServerAddress& address) {
     return address.client_port != 0 && is_host(address.client_host);
 }
 
-// An ensemble without a participant could never commit again, not even the change that repairs it.
-// Two servers with one address would count as two voters.
+// These lists are mistakes of the operator, and get ZooKeeper's error for that. Without a
+// participant nobody could vote, and of two servers with one address only one could listen. This is
+// a second line of defence: the leader also refuses a list without a live majority (judge_reconfig
+// in server.cpp).
 bool is_possible(const Servers& servers) {
     std::set<std::pair<std::string, std::uint16_t>> addresses;
     bool has_participant = false;

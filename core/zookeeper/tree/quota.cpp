@@ -80,7 +80,8 @@ void Transaction::count_usage(std::string_view path, Usage more) {
     const Znode* const stats = znodes_.find(stats_path);
     if (stats == nullptr) return;
     // Without this, a multi that creates a znode and then fails would leave it counted, and use up
-    // the quota with znodes that do not exist.
+    // the quota with znodes that do not exist. As in ZooKeeper, the statistics change without a new
+    // version or an event.
     save(stats_path);
     znodes_.set_data(stats_path,
                      usage_text(quota_number(stats, "count=") + more.count,

@@ -25,6 +25,9 @@ bool is_create(OpCode op) {
            op == OpCode::create_ttl;
 }
 
+// These are the parts that ZooKeeper allows. Others would be unsafe here: a setACL does not `save`
+// its znode, so it would outlast a failed multi, and a reconfig would escape the leader's check of
+// the new servers, which looks only at a request's header.
 bool is_allowed_in_multi(const Request& part) {
     return is_create(part.op) || part.op == OpCode::remove || part.op == OpCode::set_data ||
            part.op == OpCode::check;
@@ -53,8 +56,9 @@ Expected<void, Error> check_path(std::string_view path) {
 
 // This makes a write a compare-and-set. Of two clients that have read version 3, only the first may
 // write; the second would overwrite a change that it has never seen. The comparison and the write
-// happen in one command, and each write raises the version, so nothing can come between them. The
-// property `replies-match-model` checks it.
+// happen in one command, and each setData raises the version, so nothing can come between them. (A
+// setACL has a version of its own. As in ZooKeeper, a znode that is deleted and created again
+// begins at 0.) The property `replies-match-model` checks it.
 Expected<void, Error> check_version(const Request& request, std::int32_t current) {
     if (request.version == any_version || request.version == current) return {};
     return Unexpected{Error::bad_version};
@@ -208,10 +212,10 @@ void Transaction::erase(const std::string& path) {
 Transaction::Result Transaction::set_data(const Request& request) {
     TRY(check_path(request.path));
     const Znode* const znode = TRY(access(request.path, Permission::write));
-    // The leader makes the voters follow the text of this znode. With setData, a client could name
-    // servers that are down, or undo another operator's change, because only reconfig checks the
-    // list and its version. `overwrite` asserts that the znode stays as it is while reconfig is
-    // disabled.
+    // The leader makes the voters follow the text of this znode. Its ACL does not stop the super
+    // user, nor anyone under skipACL. With setData, such a client could name servers that are down,
+    // or undo another operator's change, because only reconfig checks the list and its version.
+    // `overwrite` asserts that the znode stays as it is while reconfig is disabled.
     if (request.path == config_path) return Unexpected{Error::no_auth};
     const Usage more{0, bytes_of(request.data) - bytes_of(znode->data)};
     TRY(check_quota(request.path, more));
@@ -228,6 +232,8 @@ Stat Transaction::overwrite(const std::string& path, Buffer data) {
     save(path);
     znodes_.set_data(path, std::move(data));
     Znode& znode = znodes_.edit(path);
+    // As in ZooKeeper, this version stays -1 for the servers. A reconfig compares the version
+    // inside their text instead (`reconfigured`).
     if (path != config_path) increment(znode.version);
     znode.mzxid = context_.zxid;
     znode.mtime = context_.time;

@@ -153,21 +153,27 @@ Outcome Tree::execute(const Command& command, const Stamp& stamp) {
         return {Verdict::rejected, command.session};
     // After a lost message or a change of the leader, a server submits all unanswered commands
     // again. A lower number is a duplicate, which would create a second sequential znode. A higher
-    // one has overtaken a lost command, and will be submitted again after it. The counter is part
-    // of the replicated state, so every server skips the same copies. The property
-    // `session-monotonic` checks it.
+    // one has overtaken a lost command: "create /ready" would take effect without the "write the
+    // settings" before it. It is skipped, and its server submits both again. The counter is part of
+    // the replicated state, so every server skips the same copies. The property `session-monotonic`
+    // checks it.
     if (command.sequence != found->second.next_sequence) return {};
     ++found->second.next_sequence;
 
     const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
     const auto request = decode_request(command.payload.view());
     Outcome outcome{Verdict::executed, command.session};
+    // The receiving server has read only the header, so a client can get any bytes committed. They
+    // must have an error as their result: a command that stopped this server would stop all of
+    // them, at every replay. The test `AppliesEveryDamagedCommandThatCanBeDecoded` checks it.
     if (!request || !is_logged(request->op)) {
         ++state_.zxid;
         outcome.reply.error = Error::marshalling_error;
     } else if (request->op == OpCode::close_session) {
         outcome = close_session(command, stamp);
     } else if (request->op == OpCode::sync) {
+        // A sync changes nothing, and works by passing through the log: when its server replies,
+        // that server has applied every write that was confirmed before the sync was sent.
         outcome.reply.path = request->path;
     } else {
         Transaction transaction = begin(command, stamp);
@@ -197,7 +203,9 @@ Outcome Tree::remove_unused(const Command& command, const Stamp& stamp) {
     return {.verdict = Verdict::executed, .changes = transaction.take_changes()};
 }
 
-// Like the first configuration of ZooKeeper, it has no zxid.
+// This copies the servers from the leader's zoo.cfg. Like the first configuration of ZooKeeper, it
+// has no zxid and fires no watch. With reconfigEnabled, no client can miss it, because the first
+// leader logs it before it opens any session.
 Outcome Tree::configure(const Command& command, const Stamp& stamp) {
     const auto servers = parse_servers(as_text(command.payload.view()), '\n');
     if (!servers) return {};
