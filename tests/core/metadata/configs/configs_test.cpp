@@ -83,6 +83,18 @@ TEST_F(ConfigsTest, ConvertsHoursAndMinutesToMilliseconds) {
     EXPECT_EQ(topic_settings(layers(), "orders").retention_ms, -1);
 }
 
+TEST_F(ConfigsTest, TheStateOfShareGroupsIsSyncedWithinThirtySeconds) {
+    const std::string topic = "__share_group_state";
+    EXPECT_EQ(topic_settings(layers(), topic).flush_ms, 30'000);
+    EXPECT_EQ(topic_settings(layers(), "orders").flush_ms, INT64_MAX);
+
+    set(ConfigResourceType::topic, topic, {{"flush.ms", "600000"}});
+    EXPECT_EQ(topic_settings(layers(), topic).flush_ms, 30'000);
+
+    set(ConfigResourceType::topic, topic, {{"flush.ms", "5"}});
+    EXPECT_EQ(topic_settings(layers(), topic).flush_ms, 5);
+}
+
 TEST_F(ConfigsTest, RejectsTheSameValuesAsKafka) {
     const auto is_refused = [](std::string_view key, std::string_view value) {
         return config::complaint(*config::find(ConfigResourceType::topic, key), value).has_value();
