@@ -408,6 +408,10 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         settings.flush_messages = 1;
         settings.is_deleting = settings.is_compacting = false;
     }
+    // A share coordinator deletes old snapshots some minutes after it has written new ones. If
+    // these were still only in memory, a power loss would leave their groups without any state.
+    if (topic == share_state_topic)
+        settings.flush_ms = std::min(settings.flush_ms, share_state_flush_ms_max);
     return settings;
 }
 

@@ -51,6 +51,9 @@ std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
 // Describes the segments in the store of tiered storage.
 inline constexpr std::string_view remote_log_metadata_topic = "__remote_log_metadata";
 
+// The highest flush.ms that applies to __share_group_state.
+inline constexpr std::int64_t share_state_flush_ms_max = 30'000;
+
 // Like topic_config_complaint(), for a group. The limits are broker settings: those of
 // consumer.session.timeout.ms are group.consumer.min.session.timeout.ms and its max.
 std::optional<std::string> group_config_complaint(const ConfigLayers& layers,

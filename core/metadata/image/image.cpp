@@ -6,7 +6,7 @@ namespace glasslog::metadata {
 
 bool is_internal_topic(std::string_view name) {
     return name == "__consumer_offsets" || name == "__transaction_state" ||
-           name == "__share_group_state";
+           name == share_state_topic;
 }
 
 const ListenerEndpoint* Broker::find_endpoint(std::string_view listener) const {

@@ -20,6 +20,7 @@
 namespace glasslog::metadata {
 
 inline constexpr std::string_view metadata_topic = "__cluster_metadata";
+inline constexpr std::string_view share_state_topic = "__share_group_state";
 
 // True for topics that clients cannot write to: __consumer_offsets, __transaction_state,
 // __share_group_state.

@@ -40,13 +40,13 @@ private:
     }
 
     // The result arrives when the new snapshots are committed, so no election can take them back.
-    // But nothing syncs them unless the topic has flush.ms, whereas a new log start is saved
-    // durably. If all replicas lost power with the start saved and the snapshots still in memory,
-    // their keys would have no state at all, instead of an older one.
+    // But they may not be synced yet, whereas a new log start is saved durably. If all replicas
+    // lost power with the start saved and the snapshots still in memory, their keys would have no
+    // state at all, instead of an older one.
     //
-    // So the deletion lags one round, which is five minutes. That is a margin, not a guarantee: it
-    // relies on the kernel, which by default writes such pages within about 30 seconds. No
-    // simulated run checks it.
+    // So the deletion lags one round, which is five minutes, and each replica begins to sync a
+    // record within 30 seconds (metadata::topic_settings). The test
+    // `TheStateOfShareGroupsIsSyncedWithinThirtySeconds` checks that setting.
     void on_pruned(const StateResult& result) {
         if (result.error != WireError::none) return;
         const Offset end = std::exchange(obsolete_end_, result.progress.start);
