@@ -15,9 +15,9 @@ bool StateCheck::hold(SessionId session) {
 
 bool StateCheck::on_summary(const StateResult& stored) {
     CHECK(sent_ > passed_);
-    // A group that was deleted and created again can have the same epoch, but has no start yet. If
-    // an operator has already set one, this check misses it. With the planted mistake
-    // `start_unwritten`, a missing start is normal and proves nothing.
+    // After a fail-over of its coordinator, a group that was deleted and created again can have the
+    // same epoch, but has no start yet. If an operator has already set one, this check misses it.
+    // With the planted mistake `start_unwritten`, a missing start is normal and proves nothing.
     const bool has_lost_start =
         stored.progress.start == no_offset && mistake_ != ShareMistake::start_unwritten;
     // Another state epoch means a reset. The loaded state would skip the records that it is meant
