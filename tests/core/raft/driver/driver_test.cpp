@@ -3,6 +3,7 @@
 
 #include "core/base/random.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/raft/wire/wire.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds.hpp"
 #include "tests/core/raft/quorum_lab.hpp"
@@ -165,6 +166,39 @@ TEST(DriverTest, AFormerLeaderTruncatesItsUncommittedRecords) {
     };
     EXPECT_TRUE(lab.run_until(is_same)) << to_hex(lab.file(old, first_segment).view()) << "\n"
                                         << to_hex(lab.file(next, first_segment).view());
+}
+
+// The restart empties the caches, so that the leader must read the first records from its disk.
+TEST(DriverTest, SendsNoRecordsFromADiskReadThatOutlastsItsEpoch) {
+    QuorumLab lab({});
+    lab.start_all();
+    lab.write("a");
+    for (const NodeId node : {NodeId(1), NodeId(2), NodeId(3)})
+        lab.world().power_loss(node, sim::CrashModel{});
+    for (const NodeId node : {NodeId(1), NodeId(2), NodeId(3)})
+        lab.world().restart(node);
+    lab.write("b");
+    const NodeId old = lab.leader();
+    const FetchRequest fetch{.epoch = lab.log(old).state().epoch,
+                             .replica = {NodeId(4), QuorumLab::directory_of(NodeId(4))},
+                             .offset = Offset(0),
+                             .last_fetched_epoch = LeaderEpoch(0)};
+    std::optional<protocol::FetchResponse> response;
+
+    const auto stall = lab.world().inject(sim::StallDisk{old});
+    lab.log(old).handle(to_wire(fetch, {.cluster_id = "cluster"}),
+                        [&](protocol::FetchResponse answer) { response = std::move(answer); });
+    const auto cut = lab.world().inject(sim::Cut{old, no_node});
+    ASSERT_TRUE(lab.run_until([&] { return lab.has_leader_other_than(old); }));
+    lab.world().heal(cut);
+    ASSERT_TRUE(lab.run_until([&] { return lab.log(old).state().epoch > fetch.epoch; }));
+    ASSERT_FALSE(response.has_value()) << "the read did not wait for the disk";
+    lab.world().heal(stall);
+    ASSERT_TRUE(lab.run_until([&] { return response.has_value(); }));
+
+    const auto& partition = response->responses.at(0).partitions.at(0);
+    EXPECT_EQ(partition.error_code, WireError::fenced_leader_epoch);
+    EXPECT_TRUE(partition.records.value_or(Payload()).empty());
 }
 
 TEST(DriverTest, AFollowerFarBehindFetchesASnapshot) {
