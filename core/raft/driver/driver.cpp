@@ -623,8 +623,7 @@ void ReplicatedLog::Driver::queue_read(Answering what, const PendingReply& pendi
         // A read can wait in the queue while this node loses the leadership of epoch 5, and its
         // records 8 and 9 are replaced by records of epoch 4 from the next leader. The response
         // would still name epoch 5, so a follower in that epoch would append the new 9 after its
-        // old 8, and the logs would differ unnoticed. This covers only the wait: a disk read that
-        // has begun is assumed to end before a new leader has replaced the records.
+        // old 8, and the logs would differ unnoticed. `start_read` checks again when the read ends.
         if (is_alive() && state().epoch == what.head.view.epoch)
             return start_read(std::move(what), std::min(asked, left));
         what.head.error = WireError::fenced_leader_epoch;
@@ -654,6 +653,12 @@ void ReplicatedLog::Driver::reply_from_snapshot(ReplyFromSnapshot what) {
 void ReplicatedLog::Driver::start_read(ReplyFromLog what, std::size_t bytes_max) {
     auto read = [this, token = what.token, head = std::move(what.head)](
                     Expected<storage::ReadResult, IoError> result) mutable {
+        // A truncation does not wait for reads, so the result may contain a later leader's records
+        // (see queue_read). The test `SendsNoRecordsFromADiskReadThatOutlastsItsEpoch` checks it.
+        if (state().epoch != head.view.epoch) {
+            head.error = WireError::fenced_leader_epoch;
+            return finish_read(token, std::move(head), {});
+        }
         finish_read(token, std::move(head), result ? std::move(result->batches) : Payload());
     };
     log_.read({what.offset, what.upto, bytes_max}, gate_.wrap(std::move(read)));
