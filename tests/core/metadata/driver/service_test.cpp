@@ -331,6 +331,22 @@ TEST(ServiceTest, RejectsRequestsWhenTheLogHasFailed) {
     EXPECT_THAT(answers, ElementsAre(WireError::not_controller));
 }
 
+TEST(ServiceTest, DoesNotBecomeTheControllerAfterABatchThatItCannotDecode) {
+    ServiceLab lab;
+    ASSERT_TRUE(lab.start());
+    const std::vector<Bytes> values{Bytes::copy_of(as_bytes("no metadata record"))};
+    ASSERT_TRUE(lab.service().log().propose(values).has_value());
+    lab.lab().run_until([&] { return lab.failure().has_value(); }, Duration::seconds(10));
+    ASSERT_TRUE(lab.failure().has_value());
+
+    lab.crash(std::nullopt);
+    ASSERT_TRUE(lab.begin_start());
+    lab.lab().run(Duration::seconds(10));
+
+    ASSERT_TRUE(lab.service().log().is_active());
+    EXPECT_FALSE(lab.service().is_active());
+}
+
 // The timestamp in the header is that of the newest record, not that of the snapshot's creation.
 TEST(ServiceTest, ASnapshotHasTheTimestampOfItsNewestBatch) {
     ServiceLab lab;
