@@ -277,6 +277,10 @@ private:
     // --- leadership
 
     void gain(LeaderEpoch epoch) {
+        // A failed node takes a while to stop, and can be elected meanwhile. If it has skipped a
+        // batch that removed C from an ISR, its controller could elect C. The test
+        // `DoesNotBecomeTheControllerAfterABatchThatItCannotDecode` checks it.
+        if (has_failed_) return;
         shard_.begin_load(epoch);
         // Only an empty log gets the bootstrap records; later they would undo every upgrade of a
         // feature. If the leadership ends while the file is read, finish_load() refuses the
@@ -297,7 +301,7 @@ private:
         // leadership. It must not keep its image from an earlier epoch that this node led. Suppose
         // that it added C to an ISR then, the next controller truncated that record, and the
         // partition went on to commit without C. With the old image, this one could elect C.
-        CHECK(has_failed_ || snapshots_.applied_epoch() >= epoch,
+        CHECK(snapshots_.applied_epoch() >= epoch,
               "the image has the records of all earlier controllers");
         ControllerShard controller(
             shard_options_,
