@@ -45,9 +45,11 @@ public:
     // `is_forwarded`.
     bool serve_forwarded(const Arrival& arrival, const Bytes& body, Done done);
 
-    // Returns null if the node has no authorizer. Until the node has caught up with the metadata
-    // log, it allows only super users. Otherwise a restarted node that has replayed the creation of
-    // an ACL, but not yet its deletion, would admit a user whose right was revoked.
+    // Returns null if the node has no authorizer. Until the node has applied the metadata log up
+    // to its own high watermark, it allows only super users. Otherwise a restarted node that has
+    // replayed the creation of an ACL, but not yet its deletion, would admit a user whose right was
+    // revoked. After a start from a snapshot, that high watermark is only the snapshot's end, so
+    // later deletions take effect as they are replayed (docs/reference/limitations.md).
     const metadata::Authorizer* authorizer();
 
     metadata::ImagePtr image() const { return service_.image(); }
