@@ -230,6 +230,20 @@ TEST(PartitionLogChangeTest, KeepsRecordsAfterALargeGapOfOffsets) {
     EXPECT_EQ(lab.must_open().log_end, Offset(far + 1));
 }
 
+// The batch begins at an offset that a roll without a gap could have reached as well.
+TEST(PartitionLogChangeTest, KeepsABatchThatEndsJustBeyondTheReachOfASegment) {
+    StorageLab lab;
+    lab.must_open();
+    const std::int64_t far = std::int64_t{INT32_MAX} + 1;
+    ASSERT_TRUE(lab.append({.base = 0}));
+    ASSERT_TRUE(lab.append({.base = far, .count = 2}));
+    ASSERT_TRUE(lab.sync());
+
+    lab.crash(sim::CrashModel{});
+
+    EXPECT_EQ(lab.must_open().log_end, Offset(far + 2));
+}
+
 // The process must report the error and end, also when calls wait for the truncation.
 TEST(PartitionLogChangeTest, AFailedTruncationFailsTheCallsThatWaitForIt) {
     StorageLab lab;
