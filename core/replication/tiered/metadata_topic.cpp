@@ -165,6 +165,10 @@ Expected<void, IoError> MetadataTopic::take(Reading& reading, const Fetched& ans
     return {};
 }
 
+// What cannot be decoded is skipped, because it would otherwise block the tiers of every partition
+// for ever. The CRC was right, so it is a type that Glasslog does not write, or a client's record.
+// This assumes that nobody describes Glasslog's segments in such records: a segment whose `copied`
+// was skipped would look abandoned, and its objects would be deleted.
 void MetadataTopic::replay(const protocol::BatchView& batch) {
     const auto section = protocol::RecordSection::open(batch, metadata_fetch_bytes);
     if (!section) return;

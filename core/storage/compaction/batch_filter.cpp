@@ -128,7 +128,7 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
     // - It lies below replay_start. Suppose that a transaction is open in the snapshot at 20, and
     //   its marker at 25 is removed: recovery from 20 would leave it open for ever. A marker below
     //   20 is not needed, because that snapshot already shows its effect. For an older snapshot,
-    //   see RecoveryJob::may_lack_markers.
+    //   see RecoveryJob::may_lack_markers. The tests `ExpiredMarkerTest` check it.
     if (horizon && *horizon <= plan_.request.now && !had_batch &&
         facts.last_offset < plan_.replay_start) {
         records_.clear();

@@ -246,19 +246,23 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
 
 // A crash can keep a new segment, but lose the last batches of its predecessor. If the segment at
 // 10 were kept after one that ends at 8, this replica would confirm 8 and 9 without having them.
-// Two kinds of gap are legitimate: an append has begun the next segment at an offset that does not
-// fit into this one, or compaction has removed the records. In the second case, a later producer
-// snapshot proves that this segment was synced. `pass_finished` asserts that a log without
+// A gap is legitimate if an append has begun the next segment with offsets that do not fit into
+// this one, or if compaction has removed the records. `pass_finished` asserts that a log without
 // compaction keeps only the first kind, and the test
 // `KeepsTheSegmentsBehindOneThatKafkaHasCompacted` has the second.
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
-    // A roll across a far gap syncs the old segment first (create_segment), so it has lost nothing.
+    // No segment reaches this far, so the roll was across a gap. Such a roll syncs the old segment
+    // first (create_segment), which has therefore lost nothing.
     const bool is_far = next - segment_.base > std::int64_t{INT32_MAX} + 1;
-    const bool is_cleaned =
-        plan_.open.is_compacted && snapshots_.lower_bound(next) != snapshots_.end();
-    const bool is_gap = next > segment_.end && (is_far || is_cleaned);
+    // A later producer snapshot also proves the sync. It is needed after compaction, and for an
+    // append that begins within this segment's reach but ends beyond it. A narrow gap in a log
+    // without compaction counts as damage.
+    const bool is_synced = snapshots_.lower_bound(next) != snapshots_.end();
+    const bool is_wide = next - segment_.end > INT32_MAX / 2;
+    const bool is_gap =
+        next > segment_.end && (is_far || (is_synced && (is_wide || plan_.open.is_compacted)));
     return next != segment_.end && !is_gap;
 }
 
@@ -330,7 +334,7 @@ void RecoveryJob::write_missing_snapshot(Offset next_base) {
 Step RecoveryJob::pass_finished() {
     if (!is_last() && !plan_.open.is_compacted) {
         const Offset next = found_[current_ + 1].base;
-        CHECK(next == segment_.end || next - segment_.base > INT32_MAX,
+        CHECK(next == segment_.end || next - segment_.base > INT32_MAX / 2,
               "the log would claim records that it lacks");
     }
     if (is_last()) result_->active = std::move(indexes_);

@@ -253,8 +253,8 @@ Outcome decide(const Step& step, const InitProducer& request) {
     // A new record would replace the decision, and the markers that are still due would be lost
     // with the next crash. initialized() asserts it.
     if (is_prepared(stored.phase)) return {WireError::concurrent_transactions};
-    // Suppose that B has replaced A, and A asks for a new epoch after an error. If it got one, it
-    // would fence its own replacement, and commit again. The test
+    // Suppose that B has replaced A, and A asks for a new epoch after an error. It would abort B's
+    // open transaction, or get the epoch of an idle B, and commit again. The test
     // `AZombieCannotAbortTheTransactionOfItsSuccessor` checks it. An old epoch is accepted only
     // from the producer for which the current one is meant: it has missed the response, or its
     // transaction has timed out (KIP-360).
