@@ -38,7 +38,8 @@ protected:
         const int count = code_->width;
         const int module = std::min(width(), height()) / (count + 2 * quiet_zone);
         QPainter painter(this);
-        painter.translate((width() - count * module) / 2, (height() - count * module) / 2);
+        // Modules begin at whole pixels, so that their edges are sharp.
+        painter.translate(QPoint((width() - count * module) / 2, (height() - count * module) / 2));
         const int side = (count + 2 * quiet_zone) * module;
         painter.fillRect(-quiet_zone * module, -quiet_zone * module, side, side, Qt::white);
         for (int i = 0; i < count * count; ++i) {

@@ -35,7 +35,7 @@ void add_listed(std::vector<Lesson>& lessons,
     QProcess process;
     process.start(shown(simulator.program()), arguments);
     process.waitForFinished();
-    for (const QJsonValue& entry : QJsonDocument::fromJson(process.readAll()).array()) {
+    for (const QJsonValue entry : QJsonDocument::fromJson(process.readAll()).array()) {
         const auto text = [&](const char* key) { return entry[key].toString().toStdString(); };
         lessons.push_back({.name = entry["name"].toString(),
                            .path = entry["path"].toString(),

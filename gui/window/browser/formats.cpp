@@ -43,7 +43,9 @@ bool is_printable(ByteView bytes) {
 QString indented(const QString& json) {
     QString out;
     int depth = 0;
-    const auto break_line = [&] { out += u'\n' + QString(2 * std::min(depth, 20), u' '); };
+    const auto break_line = [&] {
+        out += u'\n' + QString(qsizetype{2} * std::min(depth, 20), u' ');
+    };
     bool is_in_string = false;
     QChar before;  // the last character outside of strings that is not white space
     for (qsizetype i = 0; i < json.size() && out.size() < document_length_max; ++i) {
