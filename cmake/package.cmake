@@ -93,6 +93,6 @@ set(CPACK_DEBIAN_WINDOW_PACKAGE_NAME glasslog-gui)
 set(CPACK_DEBIAN_WINDOW_PACKAGE_SECTION education)
 set(CPACK_DEBIAN_WINDOW_DESCRIPTION "The window: it shows simulated and real clusters, and has lessons in English
 and Portuguese.")
-set(CPACK_DEBIAN_WINDOW_PACKAGE_DEPENDS "glasslog (= ${PROJECT_VERSION}), fonts-dejavu-core")
+set(CPACK_DEBIAN_WINDOW_PACKAGE_DEPENDS "glasslog (= ${PROJECT_VERSION}), fonts-inter, fonts-dejavu-core")
 set(CPACK_DEBIAN_WINDOW_PACKAGE_RECOMMENDS qt6-translations-l10n)
 include(CPack)

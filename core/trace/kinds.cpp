@@ -7,6 +7,7 @@
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/security.hpp"
+#include "core/trace/kinds/stage.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
@@ -31,6 +32,7 @@ using AllFamilies = FamilyList<kinds::NodeKinds,
                                kinds::ClientKinds,
                                kinds::ScenarioKinds,
                                kinds::LessonKinds,
+                               kinds::StageKinds,
                                kinds::QuorumKinds,
                                kinds::GroupKinds,
                                kinds::TransactionKinds,

@@ -45,7 +45,12 @@ private:
         const gui::Letters& letters = drawable.letters;
         auto [text, origin] = gui::placed(drawable);
         std::ranges::replace(text, '\n', ' ');
-        add(Shape::text, rgb(letters.color), letters.pixels, letters.is_bold, origin.x, origin.y);
+        add(Shape::text,
+            rgb(letters.color),
+            letters.pixels,
+            letters.weight == gui::Weight::bold,
+            origin.x,
+            origin.y);
         out_.texts += text + '\n';
     }
 

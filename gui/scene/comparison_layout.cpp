@@ -22,7 +22,7 @@ Scene layout_side(View view, const Side& side, std::optional<std::size_t> differ
         scene.text(line, letters.elide(text, line.width), letters);
         line.y += line.height;
     };
-    add_line(side.name, {.pixels = sizes::clock, .is_bold = true});
+    add_line(side.name, {.pixels = sizes::clock, .weight = Weight::bold});
     if (view.all.scenario->is_held) {
         const std::string text = outcome_text(side.run, view.tr);
         const bool is_bad = has_bad_outcome(side.run);

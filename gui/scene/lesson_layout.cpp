@@ -52,7 +52,7 @@ bool LessonLayout::build() {
     const Letters plain{.color = Color::secondary, .pixels = smaller_};
     const bool is_exercise = !view_.head.task.en.empty();
     if (state.stop == nullptr) {
-        add(tr(view_.head.title), {.pixels = pixels_, .is_bold = true});
+        add(tr(view_.head.title), {.pixels = pixels_, .weight = Weight::bold});
         if (!view_.head.has_question && !is_exercise)
             add(tr(view_.head.about), plain);  // else it has the answer
     } else if (!is_exercise || view_.verdict.empty()) {
@@ -66,13 +66,13 @@ bool LessonLayout::build() {
     }
     if (state.question != nullptr) {
         add(tr(state.question->text),
-            {.color = Color::quorum, .pixels = smaller_, .is_bold = true});
+            {.color = Color::quorum, .pixels = smaller_, .weight = Weight::bold});
         for (std::size_t i = 0; i < state.question->choices.size(); ++i)
             draw_choice(i);
         y_ += 4;
         if (vote_count_ > 0) add(tr("Votes counted: %1", vote_count_), Letters::small(plain.color));
     }
-    add(tr(view_.head.task), {.color = Color::quorum, .pixels = smaller_, .is_bold = true});
+    add(tr(view_.head.task), {.color = Color::quorum, .pixels = smaller_, .weight = Weight::bold});
     for (std::size_t i = 0; i < view_.offers.size(); ++i)
         draw_offer(i);
     if (!view_.suggestion.en.empty()) {
@@ -82,7 +82,7 @@ bool LessonLayout::build() {
     if (view_.is_solved || (view_.head.has_question && !view_.verdict.empty() && !view_.is_changed))
         add(tr(view_.head.about), {.color = Color::quorum, .pixels = smaller_});
     const Color color = view_.is_verdict_bad ? Color::trouble : Color::ink;
-    add(view_.verdict, {.color = color, .pixels = smaller_, .is_bold = true});
+    add(view_.verdict, {.color = color, .pixels = smaller_, .weight = Weight::bold});
     if (view_.is_changed || is_exercise) add(tr(view_.reason), plain);
     draw_buttons();
     return y_ <= view_.size.height - button_height - 8;
@@ -93,7 +93,7 @@ void LessonLayout::draw_choice(std::size_t index) {
     const bool is_predicted = view_.answers.prediction == index;
     const bool is_right = state.is_revealed && state.question->right == index;
     const bool has_votes = state.is_revealed && vote_count_ > 0;
-    const Letters letters{.pixels = smaller_, .is_bold = is_right};
+    const Letters letters{.pixels = smaller_, .weight = bold_if(is_right)};
     const Box inner = column().adjusted(letter_width + 4, 5, has_votes ? -54 : -24, 0);
     Scene text;
     Box box = column();
@@ -104,7 +104,7 @@ void LessonLayout::draw_choice(std::size_t index) {
                                    6);
     scene_.rectangle(box, look, fmt::format("choice:{}", index));
     scene_.add(std::move(text));
-    const Letters bold = Letters{.pixels = smaller_, .is_bold = true}.centred();
+    const Letters bold = Letters{.pixels = smaller_, .weight = Weight::bold}.centred();
     scene_.text({box.x + 2, box.y, letter_width, box.height}, choice_letter(index), bold);
     Letters sign = bold;
     if (state.is_revealed) sign.color = is_right ? Color::cure : Color::trouble;
@@ -133,7 +133,7 @@ void LessonLayout::draw_offer(std::size_t index) {
     const Color fill = offer == view_.head.change ? Color::halo : Color::paper;
     scene_.rectangle(box, Look::framed(Color::outline, 1, fill, 6), fmt::format("offer:{}", index));
     scene_.add(std::move(text));
-    const Letters bold = Letters{.pixels = smaller_, .is_bold = true}.centred();
+    const Letters bold = Letters{.pixels = smaller_, .weight = Weight::bold}.centred();
     scene_.text({box.x + 2, box.y, letter_width, box.height}, choice_letter(index), bold);
     y_ = box.bottom() + 6;
 }

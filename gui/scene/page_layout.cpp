@@ -25,7 +25,7 @@ constexpr double task_height = 190;  // below the picture of a hand-out
 constexpr std::size_t blanks_max = 4;
 
 constexpr Letters task_letters{.pixels = sizes::title};
-constexpr Letters question_letters{.pixels = sizes::title, .is_bold = true};
+constexpr Letters question_letters{.pixels = sizes::title, .weight = Weight::bold};
 
 // True if a topic of a user has a partition with several replicas.
 bool has_replication(const trace::Snapshot& snapshot) {
@@ -46,7 +46,7 @@ Box column_at(const Scene& page, double y) {
 }
 
 void draw_heading(Scene& page, const std::string& title, const std::string& right) {
-    const Letters letters{.pixels = sizes::clock, .is_bold = true};
+    const Letters letters{.pixels = sizes::clock, .weight = Weight::bold};
     const double end = page.size().width - page_margin - letters.width(right);
     page.text({page_margin, 6, end - 2 * page_margin, 24},
               title,

@@ -257,7 +257,7 @@ std::string QuorumLayout::vote_text(const NodePicture& one) const {
 
 void QuorumLayout::draw_head() {
     const bool is_led = leader() != nullptr;
-    Letters letters{.color = is_led ? Color::ink : Color::trouble, .is_bold = true};
+    Letters letters{.color = is_led ? Color::ink : Color::trouble, .weight = Weight::bold};
     letters.pixels = sizes::title;
     const std::string text = head_text();
     const Box line(margin, 2, view_.size.width - 2 * margin, 24);
@@ -277,7 +277,7 @@ void QuorumLayout::draw_row(std::size_t row) {
     const double x = margin + hexagon_width + gutter;
     const bool is_first = &one == leader();
     const Color color = is_down(one) ? Color::trouble : Color::ink;
-    const Letters role{.color = color, .is_bold = is_first || is_down(one)};
+    const Letters role{.color = color, .weight = bold_if(is_first || is_down(one))};
     scene_.text({x, middle - 19, words_width - 4, 18},
                 role_text(one),
                 role.fitted(role_text(one), words_width - 4));
@@ -308,8 +308,8 @@ void QuorumLayout::draw_hexagon(const NodePicture& one, NodeId id, double middle
     const std::string name = name_of(id);
     const Color ink = votes ? Color::ink : Color::secondary;
     Letters letters{.color = is_down(one) ? Color::trouble : ink,
-                    .is_bold = true,
-                    .is_centred = true};
+                    .weight = Weight::bold,
+                    .align = Align::centre};
     letters = letters.fitted(name, hexagon_width - 12);
     const double height = letters.line_height() * double(letters.wrap(name, box.width - 4).size());
     scene_.paragraph({box.x + 2, middle - height / 2, box.width - 4, 0}, name, letters);

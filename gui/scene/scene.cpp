@@ -46,6 +46,21 @@ void Scene::line(Point from, Point to, const Look& look, const std::string& id) 
     drawables_.push_back({Shape::line, id, box, std::move(points), look, {}, {}});
 }
 
+void Scene::curve(const Curve& curve, const Look& look, const std::string& id) {
+    Polygon points{curve.from, curve.from_handle, curve.to_handle, curve.to};
+    const Box box = Box::around(points);
+    drawables_.push_back({Shape::curve, id, box, std::move(points), look, {}, {}});
+}
+
+void Scene::path(Box square, std::string_view outline, const Look& look, const std::string& id) {
+    drawables_.push_back({Shape::path, id, square, {}, look, std::string(outline), {}});
+}
+
+void Scene::fade(std::size_t first, double opacity) {
+    for (std::size_t i = first; i < drawables_.size(); ++i)
+        drawables_[i].opacity *= opacity;
+}
+
 void Scene::text(Box box, const std::string& text, const Letters& letters, const std::string& id) {
     if (!text.empty()) drawables_.push_back({Shape::text, id, box, {}, {}, text, letters});
 }

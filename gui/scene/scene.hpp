@@ -13,7 +13,12 @@
 
 namespace glasslog::gui {
 
-enum class Shape : std::uint8_t { rectangle, ellipse, polygon, line, text };
+// Curves and paths have round ends and corners.
+enum class Shape : std::uint8_t { rectangle, ellipse, polygon, line, text, curve, path };
+
+// The coordinates of a path, and the width of its line, are in a square with sides of this length
+// around the origin.
+inline constexpr double path_units = 24;
 
 // Only rectangles can be hatched.
 enum class Fill : std::uint8_t { none, solid, hatched };
@@ -51,10 +56,11 @@ struct Drawable {
     Shape shape = Shape::rectangle;
     std::string id;
     Box box;         // bounds every shape; the ends of a line are in `points`
-    Polygon points;  // polygon and line
+    Polygon points;  // polygon, line, and the four points of a curve
     Look look;
-    std::string text;
+    std::string text;  // for a path, its outline
     Letters letters;
+    double opacity = 1;
 
     friend bool operator==(const Drawable&, const Drawable&) = default;
 };
@@ -62,12 +68,22 @@ struct Drawable {
 // The drawables of a picture, the lowest first.
 class Scene {
 public:
-    explicit Scene(Size size = {}) : size_(size) {}
+    explicit Scene(Size size = {}, Color background = Color::paper)
+        : size_(size), background_(background) {}
 
     void rectangle(Box box, const Look& look, const std::string& id = {});
     void ellipse(Box box, const Look& look, const std::string& id = {});
     void polygon(Polygon points, const Look& look, const std::string& id = {});
     void line(Point from, Point to, const Look& look, const std::string& id = {});
+
+    void curve(const Curve& curve, const Look& look, const std::string& id = {});
+
+    // Scales an outline to a square. It is written as in SVG, with the commands M, L, H, V, C and Z
+    // in upper or lower case, each with its letter.
+    void path(Box square, std::string_view outline, const Look& look, const std::string& id = {});
+
+    // Multiplies the opacity of the drawables from the index `first` on.
+    void fade(std::size_t first, double opacity);
 
     // Text that does not fit into the box is elided at the right when it is painted.
     void text(Box box, const std::string& text, const Letters& letters, const std::string& id = {});
@@ -88,6 +104,10 @@ public:
     void add(Scene scene, Point at = {});
 
     Size size() const { return size_; }
+
+    void resize(Size size) { size_ = size; }
+
+    Color background() const { return background_; }
 
     const std::vector<Drawable>& drawables() const { return drawables_; }
 
@@ -114,6 +134,7 @@ public:
 
 private:
     Size size_;
+    Color background_;
     std::vector<Drawable> drawables_;
 };
 

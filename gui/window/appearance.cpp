@@ -1,6 +1,6 @@
 #include "gui/window/appearance.hpp"
 
-#include "gui/window/export/painter.hpp"
+#include "gui/window/paint/painter.hpp"
 
 #include <QApplication>
 #include <QLibraryInfo>
@@ -94,7 +94,7 @@ void use_theme(Theme theme, double scale) {
     palette.setColor(QPalette::PlaceholderText, color(Color::secondary));
     palette.setColor(QPalette::Highlight, color(Color::halo));
     palette.setColor(QPalette::Link, color(Color::quorum));
-    QFont font(QStringLiteral("DejaVu Sans"));
+    QFont font(QStringLiteral("Inter"));
     font.setPixelSize(int(std::lround(sizes::body * scale)));
     QApplication::setPalette(palette);
     QApplication::setFont(font);

@@ -92,7 +92,7 @@ void show_invitation(MainWindow& window) {
         if (const auto opened = open_class(window); !opened) return window.report(opened.error());
     }
     auto* const code = new QrCode;
-    auto* const address = centred_label(font_of(window.width() / 32, true));
+    auto* const address = centred_label(font_of(window.width() / 32, Weight::bold));
     auto* const count = centred_label(font_of(int(sizes::narration * window.scale())));
     auto* const networks = new QComboBox;
     code->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Expanding);

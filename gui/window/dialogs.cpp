@@ -159,7 +159,7 @@ void show_course(MainWindow& window) {
         if (session == nullptr || session->text(0) != heading) {
             session = new QTreeWidgetItem(tree, {heading});
             session->setFlags(Qt::ItemIsEnabled);
-            session->setFont(0, font_of(int(sizes::body * window.scale()), true));
+            session->setFont(0, font_of(int(sizes::body * window.scale()), Weight::bold));
         }
         auto* const item = new QTreeWidgetItem(session,
                                                {shown(words(lesson.title)),

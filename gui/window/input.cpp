@@ -1,7 +1,7 @@
 #include "gui/window/input.hpp"
 
 #include "core/os/trace/trace_files.hpp"
-#include "gui/window/export/painter.hpp"
+#include "gui/window/paint/painter.hpp"
 #include "gui/window/sources/cluster_source.hpp"
 #include "gui/window/sources/zookeeper/ensemble_source.hpp"
 

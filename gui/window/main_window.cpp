@@ -286,8 +286,8 @@ void MainWindow::apply_appearance() {
     scale_ = std::max(0.7, fit) * preferences_.zoom;
     use_theme(theme(), scale_);
     setFont(QApplication::font());
-    clock_->setFont(font_of(int(sizes::clock * scale_), true));
-    badge_->setFont(font_of(int(sizes::body * scale_), true));
+    clock_->setFont(font_of(int(sizes::clock * scale_), Weight::bold));
+    badge_->setFont(font_of(int(sizes::body * scale_), Weight::bold));
     status_->setFont(font_of(int(sizes::small * scale_)));
     speed_->setFixedWidth(int(90 * scale_));
     speed_label_->setFixedWidth(int(64 * scale_) + 16);

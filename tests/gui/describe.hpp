@@ -56,7 +56,8 @@ inline std::string lines_with(const Scene& scene, std::string_view what) {
 inline Box letters_of(const Drawable& drawable) {
     const double width = std::min(drawable.letters.width(drawable.text), drawable.box.width);
     Box out = Box::around(drawable.box.center(), {width - 2, double(drawable.letters.pixels)});
-    if (!drawable.letters.is_centred) out.x = drawable.box.x;
+    if (drawable.letters.align == Align::left) out.x = drawable.box.x;
+    if (drawable.letters.align == Align::right) out.x = drawable.box.right() - out.width;
     return out;
 }
 

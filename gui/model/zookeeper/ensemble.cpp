@@ -5,8 +5,8 @@
 namespace glasslog::gui {
 namespace {
 
-Role controller_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
-    Role role{standing, tr("not the controller"), {}, claim.event};
+ClaimedRole controller_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
+    ClaimedRole role{standing, tr("not the controller"), {}, claim.event};
     if (claim.state == trace::ClaimState::trying) role.text = tr("tries to create /controller");
     if (claim.state == trace::ClaimState::lost) role.text = tr("lost the race for /controller");
     if (standing == Standing::holding) {
@@ -20,8 +20,8 @@ Role controller_role(const trace::ClaimPicture& claim, Standing standing, Transl
     return role;
 }
 
-Role lock_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
-    Role role{standing, tr("waits for the lock"), {}, claim.event};
+ClaimedRole lock_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
+    ClaimedRole role{standing, tr("waits for the lock"), {}, claim.event};
     if (claim.state == trace::ClaimState::resigned) role.text = tr("no longer holds the lock");
     if (standing == Standing::holding) {
         role.text = tr("★ holds the lock, token %1", claim.token);
@@ -142,9 +142,9 @@ std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translat
     return tr("highest token: %1", *seen->second.token);
 }
 
-std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator tr) {
+std::optional<ClaimedRole> role_of(const trace::Snapshot& now, NodeId node, Translator tr) {
     const auto& claims = *now.zookeeper->claims;
-    std::optional<Role> role;
+    std::optional<ClaimedRole> role;
     for (auto at = claims.lower_bound({node, ""}); at != claims.end() && at->first.first == node;
          ++at) {
         const trace::ClaimPicture& claim = at->second;

@@ -49,7 +49,7 @@ std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translat
 enum class Standing : std::uint8_t { waiting, holding, stale };
 
 // What a client believes about being the controller or holding a lock.
-struct Role {
+struct ClaimedRole {
     Standing standing = Standing::waiting;
     std::string text;   // "controller, epoch 2"
     std::string label;  // shorter, for the map; empty while it waits
@@ -59,6 +59,6 @@ struct Role {
 
 // Returns nothing if the node has not tried to get a role. Among several, it prefers one that the
 // node holds.
-std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator tr);
+std::optional<ClaimedRole> role_of(const trace::Snapshot& now, NodeId node, Translator tr);
 
 }  // namespace glasslog::gui

@@ -1,4 +1,4 @@
-// Paints a Drawing (gui/page/drawing.hpp) on a canvas, as gui/window/export/painter.cpp does with Qt.
+// Paints a Drawing (gui/page/drawing.hpp) on a canvas, as gui/window/paint/painter.cpp does with Qt.
 
 const [rectangle, ellipse, polygon, line, text] = [0, 1, 2, 3, 4];
 const dashes = [[], [4, 3], [1, 2]];  // in line widths

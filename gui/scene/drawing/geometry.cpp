@@ -54,6 +54,22 @@ bool Line::crosses(const Line& other) const {
            side_of(other, from) * side_of(other, to) < 0;
 }
 
+Curve Curve::across(Point from, Point to) {
+    const double middle = (from.x + to.x) / 2;
+    return {from, {middle, from.y}, {middle, to.y}, to};
+}
+
+Curve Curve::down(Point from, Point to) {
+    const double middle = (from.y + to.y) / 2;
+    return {from, {from.x, middle}, {to.x, middle}, to};
+}
+
+Point Curve::at(double part) const {
+    const double rest = 1 - part;
+    return from * (rest * rest * rest) + from_handle * (3 * rest * rest * part) +
+           to_handle * (3 * rest * part * part) + to * (part * part * part);
+}
+
 Polygon hexagon(Box box) {
     const double inset = box.width * 0.235;
     return {{box.left(), box.center().y},

@@ -107,6 +107,23 @@ struct Line {
     bool crosses(const Line& other) const;
 };
 
+// A cubic Bézier curve.
+struct Curve {
+    Point from;
+    Point from_handle;
+    Point to_handle;
+    Point to;
+
+    // Returns the curve that leaves and arrives horizontally.
+    static Curve across(Point from, Point to);
+
+    // Returns the curve that leaves and arrives vertically.
+    static Curve down(Point from, Point to);
+
+    // Returns `from` for the part 0, and `to` for the part 1.
+    Point at(double part) const;
+};
+
 // The hexagon has a corner at the left and one at the right.
 Polygon hexagon(Box box);
 

@@ -6,6 +6,27 @@ namespace glasslog::gui {
 namespace {
 
 constexpr double text_margin = 2;
+constexpr int units_per_em = 2048;
+
+// The width of a character in each Weight.
+struct Advance {
+    char32_t character;
+    std::uint16_t units[4];
+};
+
+// tests/gui/window/export_test.cpp compares these with the installed font.
+constexpr Advance advances[] = {
+#include "gui/scene/drawing/advances.inc"
+};
+
+// Characters that the table does not have count as wide ones.
+int units_of(char32_t character, Weight weight) {
+    if (character >= ' ' && character <= '~') return advances[character - ' '].units[int(weight)];
+    const auto* const found =
+        std::ranges::lower_bound(advances, character, {}, &Advance::character);
+    const bool is_there = found != std::end(advances) && found->character == character;
+    return is_there ? found->units[int(weight)] : units_per_em;
+}
 
 // Removes the first character of the text. Invalid UTF-8 gives some other character.
 char32_t take_character(std::string_view& text) {
@@ -20,8 +41,7 @@ char32_t take_character(std::string_view& text) {
 }
 
 double take_width(const Letters& letters, std::string_view& text) {
-    const Advance advance = advance_of(take_character(text));
-    return (letters.is_bold ? advance.bold : advance.regular) * letters.pixels / 2048.0;
+    return units_of(take_character(text), letters.weight) * letters.pixels / double(units_per_em);
 }
 
 // The bytes of the longest prefix that is at most `room` wide; at least one character.

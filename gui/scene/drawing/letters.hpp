@@ -1,7 +1,7 @@
 #pragma once
 
-// The sizes of texts. All pictures use DejaVu Sans without hinting and kerning, so a table gives
-// the width of a text on every screen, on paper and in a browser.
+// The sizes of texts. All pictures use Inter without hinting and kerning, so a table gives the
+// width of a text on every screen, on paper and in a browser.
 
 #include "gui/scene/drawing/palette.hpp"
 
@@ -11,7 +11,7 @@
 
 namespace glasslog::gui {
 
-// These are pixels at scale 1.
+// The sizes in the panes of the layout Debug, in pixels at scale 1.
 namespace sizes {
 
 inline constexpr int small = 11;  // no text is smaller
@@ -28,20 +28,32 @@ inline constexpr double cell_width = 27;  // offsets are printed in every cell
 
 }  // namespace sizes
 
+enum class Weight : std::uint8_t { regular, medium, semibold, bold };
+
+constexpr Weight bold_if(bool is_bold) {
+    return is_bold ? Weight::bold : Weight::regular;
+}
+
+enum class Align : std::uint8_t { left, centre, right };
+
 // The style of a text. It is always centred vertically.
 struct Letters {
     Color color = Color::ink;
     int pixels = sizes::body;
-    bool is_bold = false;
-    bool is_centred = false;
+    Weight weight = Weight::regular;
+    Align align = Align::left;
 
     static Letters small(Color color, bool is_bold = false) {
-        return {.color = color, .pixels = sizes::small, .is_bold = is_bold};
+        return {.color = color, .pixels = sizes::small, .weight = bold_if(is_bold)};
     }
 
-    static Letters strong(Color color) { return {.color = color, .is_bold = true}; }
+    static Letters strong(Color color) { return {.color = color, .weight = Weight::bold}; }
 
-    Letters centred() const { return {color, pixels, is_bold, true}; }
+    Letters centred() const { return {color, pixels, weight, Align::centre}; }
+
+    Letters right_aligned() const { return {color, pixels, weight, Align::right}; }
+
+    Letters in(Color other) const { return {other, pixels, weight, align}; }
 
     // Smaller, down to sizes::small, until the text is at most `room` wide.
     Letters fitted(std::string_view text, double room) const;
@@ -60,15 +72,5 @@ struct Letters {
 
     friend bool operator==(const Letters&, const Letters&) = default;
 };
-
-// The width of a character, in 1/2048 of the font size.
-struct Advance {
-    char32_t character;
-    std::uint16_t regular;
-    std::uint16_t bold;
-};
-
-// Characters that the table does not have count as wide ones.
-Advance advance_of(char32_t character);
 
 }  // namespace glasslog::gui

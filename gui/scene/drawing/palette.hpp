@@ -33,6 +33,46 @@ enum class Color : std::uint8_t {
     owning,  // a member with partitions; a committed offset
     halo,    // behind what is selected
     ring,    // around what a lesson highlights
+
+    // The colours above are those of the layout Debug. The stage and its screens use these.
+    ground,  // behind everything on the stage
+    area,    // a part of the ground that belongs together, such as a group
+    card,
+    well,    // a sunken part of a card
+    track,   // behind options, and the rail of a slider
+    raised,  // the chosen option
+    edge,
+    edge_strong,  // of fields, empty places and switches that are off
+    wire,
+    shadow,
+    text,
+    text_soft,
+    accent,
+    accent_pale,
+    on_accent,  // also on `good` and `harm`
+    harm,       // only for what is down, cut or lost
+    harm_pale,
+    good,
+    warning,
+    warning_bar,
+    key_0,  // tiles, by their keys
+    key_1,
+    key_2,
+    key_3,
+    key_4,
+    key_5,
+    keyless,
+    on_key,
+    gold,  // a crown, and cheese
+    gold_edge,
+    tomato,
+    leaf,
+    band,  // the dark band with the sentence of a lesson
+    band_raised,
+    band_edge,
+    on_band,
+    band_good,
+    band_harm,
 };
 
 // The projector's theme has darker texts and lines, for a bright room. Print is black, white and

@@ -22,7 +22,9 @@ PlacedText placed(const Drawable& text) {
     const Letters& letters = text.letters;
     const Point center = text.box.center();
     std::string shown = letters.elide(text.text, text.box.width);
-    const double x = letters.is_centred ? center.x - letters.width(shown) / 2 + 1 : text.box.x;
+    double x = text.box.x;
+    if (letters.align == Align::centre) x = center.x - letters.width(shown) / 2 + 1;
+    if (letters.align == Align::right) x = text.box.right() - letters.width(shown) + 2;
     return {std::move(shown), {x, center.y + letters.pixels * baseline_shift}};
 }
 

@@ -221,7 +221,7 @@ void ReplicatedLog::draw_name(const ReplicaPicture& log) {
     const Box box(margin, y_ - 4, name_width - 4, 16);
     const std::string id = node_id(log.node);
     const Letters letters =
-        Letters{.color = color, .is_bold = is_leader || is_bad}.fitted(name, box.width);
+        Letters{.color = color, .weight = bold_if(is_leader || is_bad)}.fitted(name, box.width);
     const Box both{box.x - 2, box.y, box.width, 30};
     scene_.rectangle(both, view_.selected == id ? Look::solid(Color::halo, 4) : Look(), id);
     scene_.text(box, name, letters);

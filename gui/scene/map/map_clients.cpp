@@ -40,7 +40,7 @@ void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::
     if (!state.empty()) second = state;
     const std::string name = view.all.node_name(id);
     const double room = box.width - 4;
-    const Letters title{.pixels = sizes::title, .is_bold = true, .is_centred = true};
+    const Letters title{.pixels = sizes::title, .weight = Weight::bold, .align = Align::centre};
     const Letters name_letters = title.fitted(name, room);
     const Letters letters = Letters::small(warning ? Color::trouble : Color::ink).centred();
     std::vector<std::string> lines = name_letters.wrap(name, room);

@@ -40,7 +40,7 @@ constexpr std::size_t links_max = 36;  // beyond it, the map is crowded
 constexpr int labelled_max = 4;        // beyond it, messages have no names
 
 const Letters title_letters{
-    .color = Color::ink, .pixels = sizes::title, .is_bold = true, .is_centred = true};
+    .color = Color::ink, .pixels = sizes::title, .weight = Weight::bold, .align = Align::centre};
 
 using Messages = std::vector<const MessagePicture*>;
 

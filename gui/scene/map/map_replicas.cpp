@@ -30,7 +30,7 @@ void draw_replica_row(Scene& scene, const View& view, const ReplicaPicture& log,
     if (!is_open) look.dash = Dash::dashed;
     scene.rectangle(row, look, id);
     const Box inner = row.adjusted(5, 0, -5, 0);
-    const Letters name = Letters{.is_bold = leads(&log)}.fitted(title_of(log), inner.width);
+    const Letters name = Letters{.weight = bold_if(leads(&log))}.fitted(title_of(log), inner.width);
     const std::vector<NodeId> isr = in_sync_replicas(replicas_of(view.now, log.name));
     const bool lags = is_open && !isr.empty() && std::ranges::count(isr, log.node) == 0;
     const Letters letters = Letters::small(is_bad || lags ? Color::trouble : Color::secondary);

@@ -23,8 +23,8 @@ void draw_zookeeper_server(Scene& scene,
     const Color color = has_crashed(node) ? Color::trouble : Color::ink;
     const Letters title{.color = color,
                         .pixels = sizes::title,
-                        .is_bold = true,
-                        .is_centred = true};
+                        .weight = Weight::bold,
+                        .align = Align::centre};
     const Box line(box.left() + 4, box.top() + 6, box.width - 8, 20);
     const std::string name = view.all.node_name(node.id);
     scene.text(line, name, title.fitted(name, line.width));
@@ -39,7 +39,7 @@ void draw_zookeeper_server(Scene& scene,
 
 Box draw_role_label(Scene& scene, const View& view, NodeId node, Box box) {
     const trace::ZookeeperPicture& picture = *view.now.zookeeper;
-    const std::optional<Role> role = role_of(view.now, node, view.tr);
+    const std::optional<ClaimedRole> role = role_of(view.now, node, view.tr);
     const bool is_holding = role && role->standing == Standing::holding;
     std::string text = role ? role->label : "";
     if (const auto id = picture.session_of->find(node);

@@ -77,7 +77,7 @@ double FailoverPlot::draw_title(double width) {
     const double y = scene_.paragraph(
         {edge, 8, width, 0},
         tr_("Real servers: the controller is killed. When are all partitions served again?"),
-        Letters{.pixels = sizes::title, .is_bold = true});
+        Letters{.pixels = sizes::title, .weight = Weight::bold});
     const auto [least, most] = std::ranges::minmax(rows_, {}, &Failover::wait_seconds);
     const std::string note = tr_("Counted from the end of the timeouts, which add %1 to %2.",
                                  time_text(least.wait_seconds),

@@ -4,7 +4,7 @@
 #include "gui/model/flights.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/scene/page_layout.hpp"
-#include "gui/window/export/painter.hpp"
+#include "gui/window/paint/painter.hpp"
 
 #include <QBuffer>
 #include <QImage>

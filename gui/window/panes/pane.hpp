@@ -3,7 +3,7 @@
 // What all panes of the window have in common, and the list of them.
 
 #include "gui/session/session.hpp"
-#include "gui/window/export/painter.hpp"
+#include "gui/window/paint/painter.hpp"
 #include "gui/window/sources/simulator.hpp"
 
 #include <QWidget>

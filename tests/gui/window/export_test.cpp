@@ -4,7 +4,7 @@
 #include "gui/scene/logs/partition_logs_layout.hpp"
 #include "gui/scene/map/map_layout.hpp"
 #include "gui/window/export/files.hpp"
-#include "gui/window/export/painter.hpp"
+#include "gui/window/paint/painter.hpp"
 #include "tests/gui/runs.hpp"
 
 #include <QDir>
@@ -28,9 +28,10 @@ TEST(PainterTest, TheTableHasTheWidthsOfTheFont) {
             texts.push_back(translation.text);
     }
     for (const char* text : texts) {
-        for (const bool is_bold : {false, true}) {
-            const Letters letters{.pixels = 64, .is_bold = is_bold};
-            const double width = QFontMetricsF(font_of(64, is_bold)).horizontalAdvance(text);
+        for (const Weight weight :
+             {Weight::regular, Weight::medium, Weight::semibold, Weight::bold}) {
+            const Letters letters{.pixels = 64, .weight = weight};
+            const double width = QFontMetricsF(font_of(64, weight)).horizontalAdvance(text);
             EXPECT_NEAR(letters.width(text) - 2, width, width / 200 + 1) << text;
         }
     }

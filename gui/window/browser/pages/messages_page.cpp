@@ -35,7 +35,7 @@ QVariant time_text(WallTime time) {
 }
 
 // A key or a value, as it is shown. size: before the bytes were shortened.
-struct Part {
+struct RecordPart {
     const std::optional<Bytes>& bytes;
     const std::optional<Decoding>& decoding;
     std::size_t size;
@@ -52,7 +52,7 @@ struct Part {
     Format shown_format() const { return is_decoded() ? Format::json : format; }
 };
 
-QString cell_of(const Part& part) {
+QString cell_of(const RecordPart& part) {
     if (!part.bytes) return QObject::tr("(null)");
     const QString preview = preview_of(part.shown(), part.shown_format());
     if (!part.decoding) return preview;
@@ -70,7 +70,7 @@ QString schema_text(const std::optional<Decoding>& decoding) {
 }
 
 // A title with the schema and the size, then the content.
-QString section_of(const QString& title, const Part& part) {
+QString section_of(const QString& title, const RecordPart& part) {
     if (!part.bytes) return title + QStringLiteral(": ") + QObject::tr("(null)");
     const QString size =
         part.size == part.bytes->size() || part.is_decoded()
@@ -149,14 +149,14 @@ protected:
 private:
     From from() const { return From(from_->currentIndex()); }
 
-    Part key_of(const Message& message) const {
+    RecordPart key_of(const Message& message) const {
         return {message.record.key,
                 message.key_decoding,
                 message.key_bytes,
                 format_in(key_format_)};
     }
 
-    Part value_of(const Message& message) const {
+    RecordPart value_of(const Message& message) const {
         return {message.record.value,
                 message.value_decoding,
                 message.value_bytes,

@@ -24,7 +24,7 @@ inline QRectF rect_of(const Box& box) {
 QColor color_of(Color color, Theme theme);
 
 // The font whose widths Letters computes.
-QFont font_of(int pixels, bool is_bold = false);
+QFont font_of(int pixels, Weight weight = Weight::regular);
 
 // Paints the background and all drawables, in the coordinates of the scene.
 void paint(QPainter& painter, const Scene& scene, Theme theme);

@@ -1,8 +1,10 @@
-#include "gui/window/export/painter.hpp"
+#include "gui/window/paint/painter.hpp"
 
 #include "gui/scene/drawing/strokes.hpp"
+#include "gui/window/paint/outline.hpp"
 
 #include <QPainter>
+#include <QPainterPath>
 
 #include <map>
 
@@ -19,6 +21,7 @@ public:
     ScenePainter(QPainter& painter, Theme theme) : painter_(painter), theme_(theme) {}
 
     void paint(const Drawable& drawable) {
+        painter_.setOpacity(drawable.opacity);
         if (drawable.shape == Shape::text) return paint_text(drawable);
         if (drawable.look.fill == Fill::hatched) paint_hatch(drawable);
         if (drawable.look.fill == Fill::solid || drawable.look.line != Color::none)
@@ -27,17 +30,23 @@ public:
 
 private:
     void paint_shape(const Drawable& drawable);
+    void paint_path(const Drawable& drawable);
     void paint_hatch(const Drawable& drawable);
     void paint_text(const Drawable& drawable);
 
     QPainter& painter_;
     Theme theme_;
-    std::map<std::pair<int, bool>, QFont> fonts_;
+    std::map<std::pair<int, Weight>, QFont> fonts_;
+    std::map<std::string, QPainterPath> paths_;
 };
 
 void ScenePainter::paint_shape(const Drawable& drawable) {
     const Look& look = drawable.look;
     QPen pen(color_of(look.line, theme_), look.width, Qt::SolidLine, Qt::FlatCap, Qt::MiterJoin);
+    if (drawable.shape == Shape::curve || drawable.shape == Shape::path) {
+        pen.setCapStyle(Qt::RoundCap);
+        pen.setJoinStyle(Qt::RoundJoin);
+    }
     if (look.dash == Dash::dashed) pen.setDashPattern({4, 3});
     if (look.dash == Dash::dotted) pen.setDashPattern({1, 2});
     painter_.setPen(look.line == Color::none ? QPen(Qt::NoPen) : pen);
@@ -49,8 +58,24 @@ void ScenePainter::paint_shape(const Drawable& drawable) {
     if (drawable.shape == Shape::ellipse) return painter_.drawEllipse(box);
     if (drawable.shape == Shape::polygon) return painter_.drawPolygon(points);
     if (drawable.shape == Shape::line) return painter_.drawLine(points.front(), points.back());
+    if (drawable.shape == Shape::path) return paint_path(drawable);
+    if (drawable.shape == Shape::curve) {
+        QPainterPath curve(points[0]);
+        curve.cubicTo(points[1], points[2], points[3]);
+        return painter_.drawPath(curve);
+    }
     if (look.corner > 0) return painter_.drawRoundedRect(box, look.corner, look.corner);
     painter_.drawRect(box);
+}
+
+void ScenePainter::paint_path(const Drawable& drawable) {
+    const auto [path, is_new] = paths_.try_emplace(drawable.text);
+    if (is_new) path->second = path_of(drawable.text);
+    const QTransform before = painter_.transform();
+    painter_.translate(point_of(drawable.box.center()));
+    painter_.scale(drawable.box.width / path_units, drawable.box.width / path_units);
+    painter_.drawPath(path->second);
+    painter_.setTransform(before);
 }
 
 void ScenePainter::paint_hatch(const Drawable& drawable) {
@@ -63,8 +88,8 @@ void ScenePainter::paint_hatch(const Drawable& drawable) {
 
 void ScenePainter::paint_text(const Drawable& drawable) {
     const Letters& letters = drawable.letters;
-    const auto [font, is_new] = fonts_.try_emplace({letters.pixels, letters.is_bold});
-    if (is_new) font->second = font_of(letters.pixels, letters.is_bold);
+    const auto [font, is_new] = fonts_.try_emplace({letters.pixels, letters.weight});
+    if (is_new) font->second = font_of(letters.pixels, letters.weight);
     const auto [text, origin] = placed(drawable);
     painter_.setFont(font->second);
     painter_.setPen(color_of(letters.color, theme_));
@@ -77,10 +102,11 @@ QColor color_of(Color color, Theme theme) {
     return QColor::fromRgb(rgb_of(color, theme));
 }
 
-QFont font_of(int pixels, bool is_bold) {
-    QFont font(QStringLiteral("DejaVu Sans"));
+QFont font_of(int pixels, Weight weight) {
+    constexpr QFont::Weight weights[] = {QFont::Normal, QFont::Medium, QFont::DemiBold, QFont::Bold};
+    QFont font(QStringList{"Inter", "DejaVu Sans"});  // Inter lacks a few symbols of the layout Debug.
     font.setPixelSize(pixels);
-    font.setBold(is_bold);
+    font.setWeight(weights[int(weight)]);
     font.setHintingPreference(QFont::PreferNoHinting);
     font.setKerning(false);
     font.setStyleStrategy(
@@ -90,11 +116,12 @@ QFont font_of(int pixels, bool is_bold) {
 
 void paint(QPainter& painter, const Scene& scene, Theme theme) {
     const Box all{0, 0, scene.size().width, scene.size().height};
-    painter.fillRect(rect_of(all.grown(1)), color_of(Color::paper, theme));
+    painter.fillRect(rect_of(all.grown(1)), color_of(scene.background(), theme));
     painter.setRenderHint(QPainter::Antialiasing);
     ScenePainter scene_painter(painter, theme);
     for (const Drawable& drawable : scene.drawables())
         scene_painter.paint(drawable);
+    painter.setOpacity(1);
 }
 
 }  // namespace glasslog::gui

@@ -131,9 +131,9 @@ Expected<std::string, QString> self_description(const QCommandLineParser& parser
 }
 
 // Reads the values of options. The first invalid one is kept.
-class Options {
+class OptionReader {
 public:
-    explicit Options(const QCommandLineParser& parser) : parser_(parser) {}
+    explicit OptionReader(const QCommandLineParser& parser) : parser_(parser) {}
 
     template <typename Parse>
     auto read(const QString& name, const QString& expected, Parse parse) {
@@ -312,7 +312,7 @@ struct Request {
 
 Expected<Request, QString> read_request(const QCommandLineParser& parser,
                                         const QSettings& settings) {
-    Options options(parser);
+    OptionReader options(parser);
     Request request;
     request.start = {options.time("at"),
                      options.number("stop", 1, 1'000),

@@ -1,0 +1,59 @@
+#pragma once
+
+// What the screens need from the window or the browser that shows them.
+
+#include "gui/scene/scene.hpp"
+#include "gui/stage/staged_cluster.hpp"
+
+#include <memory>
+
+namespace glasslog::gui {
+
+// A lesson or an exercise of the course.
+struct CourseEntry {
+    std::string name;  // that of its file
+    Bilingual title;
+    Bilingual about;
+    int part = 0;  // its `course` line is part.position; 0 if it has no such line
+    int position = 0;
+    int minutes = 0;
+    bool is_exercise = false;
+    bool is_staged = false;  // it has a `stage` line; the others open in the layout Debug
+};
+
+// The functions that open something return at once, and may do their work later.
+class Platform {
+public:
+    virtual ~Platform() = default;
+
+    // These keep small texts between visits. An unknown key has an empty value.
+    virtual std::string load(const std::string& key) = 0;
+    virtual void store(const std::string& key, const std::string& value) = 0;
+
+    virtual const std::vector<CourseEntry>& course() = 0;
+
+    // Returns the scenario of an entry of the course.
+    virtual Expected<std::string, Phrase> lesson_text(const std::string& name) = 0;
+
+    // These show the layout Debug in place of the screens, until the user comes back.
+    virtual void debug_lesson(const std::string& name) = 0;
+    virtual void debug_scenario(const std::string& scenario, Instant time) = 0;
+    virtual void debug_cluster(const std::string& address) = 0;
+
+    // Lets the user choose a scenario file, and passes its text to App::open_workshop().
+    virtual void open_scenario() = 0;
+    virtual void save_scenario(const std::string& scenario) = 0;
+
+    // Puts a link on the clipboard with which the page or the window opens this scenario.
+    virtual void share_scenario(const std::string& scenario) = 0;
+
+    virtual void copy_text(const std::string& text) = 0;
+    virtual void export_picture(const Scene& scene, Theme theme) = 0;
+    virtual void set_full_screen(bool is_full) = 0;
+
+    // Starts a cluster on this computer, which stops when it is destroyed. A browser returns null.
+    virtual std::unique_ptr<RealCluster> start_cluster() = 0;
+    virtual bool can_start_cluster() const = 0;
+};
+
+}  // namespace glasslog::gui

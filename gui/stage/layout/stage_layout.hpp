@@ -1,0 +1,56 @@
+#pragma once
+
+// Draws the stage: producers on the left, brokers with their logs in the middle, and groups on the
+// right. In a narrow room they stand above each other.
+
+#include "gui/controls/surface.hpp"
+#include "gui/stage/model/gesture.hpp"
+#include "gui/stage/model/subject.hpp"
+
+#include <functional>
+#include <map>
+
+namespace glasslog::gui {
+
+// Which controls the stage has.
+enum class Tools : std::uint8_t {
+    none,      // for lessons and exports; tiles and marks can still be selected
+    playful,   // for the start: a click on a producer sends a record, and brokers have a switch
+    real,      // for a real cluster: switches on servers, bookmarks, topics and a form to send
+    workshop,  // all
+};
+
+// What is typed into the form of a producer.
+struct Draft {
+    std::string key = "ana";
+    std::string value;
+};
+
+// What the user has chosen on the stage. Its controls change it.
+struct StageView {
+    Tools tools = Tools::none;
+    Layer layer = Layer::replicas;
+    std::optional<Subject> selected;      // a selected record is marked wherever it is
+    std::vector<std::string> highlights;  // by a lesson; ids of gui/model/objects.hpp
+    bool is_cutting = false;              // the scissors are in the user's hand
+    std::string topic;                    // the one that has the steppers; empty for the first
+    std::string open_producer;            // the one that shows its form; empty for the first
+    std::map<std::string, Draft> drafts;
+};
+
+// The callbacks must live as long as the controls of the stage.
+struct StageActions {
+    std::function<void(const Gesture&)> apply;
+    std::function<std::optional<Phrase>(const Gesture&)> refusal_of;
+    std::function<void(const Part&)> open_settings;
+};
+
+// Returns the bottom of the stage. It is that of `room`, unless the cluster needs more height even
+// when it is folded, or the room is narrow. The caller then lets the picture scroll.
+double lay_out_stage(Surface& surface,
+                     Box room,
+                     const StageModel& model,
+                     StageView& view,
+                     const StageActions& actions);
+
+}  // namespace glasslog::gui

@@ -1,0 +1,84 @@
+#pragma once
+
+// Turns the events of a run into what the stage shows, at a pace that a person can follow.
+
+#include "gui/model/run.hpp"
+#include "gui/stage/model/subject.hpp"
+
+#include <memory>
+#include <span>
+
+namespace glasslog::gui {
+
+// A simulation can wait for the screen. A real cluster cannot, so what does not fit is shown at
+// once.
+enum class Timing : std::uint8_t { simulated, real };
+
+// What the Director wants from a simulation.
+enum class Demand : std::uint8_t {
+    hold,  // nothing: it shows a moment, has enough to show, or is at a stop of a lesson
+    flow,  // events at the speed of the screen's clock
+    skip,  // events as fast as possible, up to the next one that it shows
+    rest,  // nothing: the cluster has been idle for longer than its timeouts
+};
+
+// A `say` step of a lesson, with the steps of its block.
+struct Narration {
+    std::size_t index = 0;  // counts the stops from 0
+    Bilingual text;
+    std::optional<Question> question;  // the last one, up to the stop that reveals it
+    bool is_revealed = false;
+    std::vector<std::string> highlights;  // ids of gui/model/objects.hpp
+    Bilingual suggestion;
+};
+
+// Its memory is bounded, however long the run is.
+class Director {
+public:
+    Director(Cast cast, Timing timing);
+    ~Director();
+
+    // Takes the next event of the trace. Returns true if the stage will show it.
+    bool see(const trace::Event& event);
+
+    // Says that the trace is complete up to this time.
+    void reach(Instant time);
+
+    // Moves the screen's clock. Returns true if the model has changed.
+    bool advance(Duration elapsed);
+
+    Demand demand() const;
+
+    // True while events wait to be shown, or tiles fly.
+    bool is_busy() const;
+
+    // Shows all that is waiting within a fifth of a second, so that the effect of a gesture follows
+    // at once. It also ends a rest.
+    void hurry();
+
+    // While it is set, events are shown at once and stops are passed. It is for running again from
+    // the start.
+    void set_instant(bool is_instant);
+
+    void set_layer(Layer layer);
+
+    // The last stop that was reached; null before the first.
+    const Narration* narration() const;
+
+    // True once all that happened before a stop is shown, until go_on() is called.
+    bool is_at_stop() const;
+    void go_on();
+
+    // The caller may add what the trace does not say. The next change of the model discards that.
+    StageModel& model();
+
+    const std::vector<Moment>& moments() const;
+
+    Explanation why(const Subject& subject, const Translator& tr) const;
+
+private:
+    struct Parts;
+    std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace glasslog::gui

@@ -1,0 +1,125 @@
+#pragma once
+
+// A simulated cluster that runs while the user watches and changes it. The start screen, lessons
+// and the workshop each have one.
+
+#include "core/base/errors.hpp"
+#include "gui/controls/control.hpp"
+#include "gui/stage/pace/director.hpp"
+#include "gui/stage/staged_cluster.hpp"
+
+#include <memory>
+
+namespace glasslog::gui {
+
+enum class Speed : std::uint8_t { slow, normal, fast };
+
+// A setting of a part of the cluster, from the catalogue of settings.
+struct Setting {
+    std::string key;
+    std::string value;  // what applies now
+    std::string usual;  // the default
+    std::string sentence;
+    std::vector<std::string> choices;  // empty unless it has only a few values
+};
+
+// Returns the colours of one line of a scenario.
+std::vector<ColoredSpan> scenario_colors(std::string_view line);
+
+// Returns the scenario with which the workshop opens: one broker, one topic and one producer.
+std::string first_workshop_scenario();
+
+// Each gesture adds a line to the scenario and continues the run, so text() repeats the run
+// exactly. Going back runs it again from the start, a part in each call of advance().
+class Workshop final : public StagedCluster {
+public:
+    // A scenario with `branch` lines opens at its last one, and others open at their start.
+    static Expected<std::unique_ptr<Workshop>, InputError> open(const std::string& scenario);
+    ~Workshop() override;
+
+    Progress advance(Duration elapsed) override;
+    const StageModel& model() const override;
+    std::optional<Phrase> refusal_of(const Gesture& gesture) const override;
+    Expected<void, Phrase> apply(const Gesture& gesture) override;
+    void set_layer(Layer layer) override;
+    Explanation why(const Subject& subject, const Translator& tr) const override;
+    const std::vector<Moment>& moments() const override;
+
+    // --- time
+
+    // A gesture also ends a pause.
+    void play(bool is_playing);
+    bool is_playing() const;
+    void set_speed(Speed speed);
+    Speed speed() const;
+
+    // The time of the run, and the latest time that this branch has reached.
+    Instant now() const;
+    Instant edge() const;
+
+    // Pauses at an earlier or later time, up to edge(). Playing repeats the gestures that follow
+    // it, whereas a new gesture begins a branch.
+    void rewind(Instant time);
+
+    // While it runs again from the start, returns how much is done, from 0 to 1.
+    std::optional<double> catching_up() const;
+
+    // Why the run cannot go on, or what a checker of the simulator has found.
+    std::optional<Phrase> problem() const;
+
+    // --- gestures
+
+    bool can_undo() const;
+    bool can_redo() const;
+    void undo();
+    void redo();
+
+    // Returns the time at which each branch left its parent. The first is the original run.
+    std::vector<Instant> branches() const;
+    std::size_t branch() const;
+    void switch_to(std::size_t branch);
+
+    // Those that a beginner is likely to want come first.
+    std::vector<Setting> settings_of(const Part& part) const;
+
+    // --- the scenario
+
+    // Returns a scenario for `glasslog sim run`, which ends at edge().
+    std::string text() const;
+
+    // Changes whenever text() gets or loses a line.
+    std::uint64_t revision() const;
+
+    // Runs this scenario instead; undo() brings the old one back. After an error, nothing has
+    // changed.
+    Expected<void, InputError> replace(const std::string& scenario);
+
+    static std::optional<InputError> error_in(const std::string& scenario);
+
+    // The layer of the `stage` line.
+    Layer first_layer() const;
+
+    // --- a lesson
+
+    // One for each stop. It is empty for a stop without a `beat` step.
+    std::vector<Bilingual> beats() const;
+
+    const Narration* narration() const;
+    bool is_at_stop() const;
+
+    // Plays to the next stop. On the way there, it hurries.
+    void go_on();
+
+    // Shows this stop, counted from 0.
+    void go_to_stop(std::size_t index);
+
+    // Drops the steps of the lesson that have not run, so that the user can go on with its cluster.
+    void leave_lesson();
+
+private:
+    struct Parts;
+    explicit Workshop(std::unique_ptr<Parts> parts);
+    std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace glasslog::gui
