@@ -26,6 +26,12 @@ struct Draft {
     std::string value;
 };
 
+// A bookmark in the user's hand. It is drawn at `to.offset`, but the group has not moved yet.
+struct DraggedBookmark {
+    Offset from;
+    gestures::Seek to;
+};
+
 // What the user has chosen on the stage. Its controls change it.
 struct StageView {
     Tools tools = Tools::none;
@@ -36,6 +42,10 @@ struct StageView {
     std::string topic;                    // the one that has the steppers; empty for the first
     std::string open_producer;            // the one that shows its form; empty for the first
     std::map<std::string, Draft> drafts;
+    std::string cut_node = {};  // the node whose links the scissors offer, if there are many
+    bool is_unfolded = false;   // after a press on "+ 5 more"
+    std::optional<DraggedBookmark> dragged_bookmark = {};
+    std::optional<int> dragged_rate = {};  // the position of the slider of the open producer
 };
 
 // The callbacks must live as long as the controls of the stage.

@@ -128,6 +128,9 @@ struct StageProducer {
     // These are not in the trace. The cluster sets them if it knows them.
     std::optional<Acks> acks;
     std::optional<int> rate_per_second;  // 0 if it sends only on request
+
+    std::vector<Content> confirmed =
+        {};  // the newest that are confirmed and not lost, oldest first
 };
 
 struct StageConsumer {
