@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 #include <string_view>
+#include <unistd.h>
 
 namespace glasslog::cli {
 namespace {
@@ -34,6 +35,12 @@ std::string addresses_text(const ClusterPlan& plan) {
             zookeeper_list(plan));
     }
     return text;
+}
+
+bool has_input_ended() {
+    if (!os::wait_readable({STDIN_FILENO}, Duration())) return false;
+    const auto got = os::read_some(STDIN_FILENO, control_bytes_max);
+    return !got || got->empty();
 }
 
 }  // namespace
@@ -76,7 +83,7 @@ ExitCode UpRun::run() {
         node_.run_until([this] { return is_asked_to_stop_; });
     }
     const bool was_interrupted = !is_up && is_asked_to_stop_;
-    const bool has_stopped = stop_all();
+    const bool has_stopped = options_.is_temporary ? kill_all() : stop_all();
     if (was_interrupted) return ExitCode::interrupted;
     return is_up && has_stopped && !has_failed_ ? ExitCode::done : ExitCode::failed;
 }
@@ -181,6 +188,7 @@ void UpRun::arm() {
 }
 
 void UpRun::tick() {
+    if (options_.is_temporary && has_input_ended()) is_asked_to_stop_ = true;
     reap();
     read_commands();
     members_.update_paused();
@@ -351,6 +359,21 @@ bool UpRun::stop_group(const std::vector<std::size_t>& nodes) {
     return std::ranges::all_of(nodes, [&](std::size_t node) {
         return !has_process(node) && has_ended_well(members_.last_exit(node));
     });
+}
+
+// A clean shutdown would only save data that is about to be deleted.
+bool UpRun::kill_all() {
+    phase_ = Phase::stopping;
+    if (player_) player_->cancel();
+    for (std::size_t i = 0; i < cluster_.plan.nodes.size(); ++i)
+        members_.kill(i);
+    const auto all_ended = [this] {
+        reap();
+        return stop_order(StopGroup::brokers).empty() && stop_order(StopGroup::controllers).empty();
+    };
+    const bool has_ended = node_.run_until(all_ended, kill_limit);
+    screen_.release();
+    return has_ended;
 }
 
 bool UpRun::stop_all() {

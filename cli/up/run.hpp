@@ -27,6 +27,7 @@ public:
         Duration start_limit;  // for all nodes to respond, and the quorum to have a leader
         Duration stop_limit;   // for one node to stop; then it is killed
         std::optional<LiveScenario> scenario;
+        bool is_temporary = false;  // it ends with its standard input, and its data is not kept
     };
 
     // cluster: from prepare(), locked by the caller; must outlive this object.
@@ -64,6 +65,7 @@ private:
     void update();
     void report_ready();
     bool stop_all();
+    bool kill_all();
     bool stop_group(const std::vector<std::size_t>& nodes);
     std::vector<std::size_t> stop_order(StopGroup group) const;
     void save();

@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -29,6 +30,7 @@ struct UpFlags {
     std::vector<std::string> properties;
     bool has_trace = false;
     bool is_json = false;
+    bool is_temporary = false;
     std::int64_t start_timeout_s = 60;
     std::int64_t stop_timeout_s = 15;
     std::string program;
@@ -51,6 +53,7 @@ constexpr const char* up_examples =
     "  glasslog up --zookeeper 3 --data /tmp/zk   three ZooKeeper servers, three brokers\n"
     "  glasslog up --zookeeper 3 --brokers 0      an ensemble alone\n"
     "  glasslog up --data /tmp/cluster            starts the existing cluster again\n"
+    "  glasslog up --temporary                    free ports, and nothing is left behind\n"
     "  glasslog up --scenario my.scenario         plays its faults on real processes\n"
     "From another terminal:\n"
     "  glasslog up --status --data /tmp/cluster\n"
@@ -168,8 +171,37 @@ ExitCode run_cluster(UpFlags flags) {
                .form = UpScreen::form_for(flags.is_json),
                .start_limit = Duration::seconds(flags.start_timeout_s),
                .stop_limit = Duration::seconds(flags.stop_timeout_s),
-               .scenario = std::move(scenario)});
+               .scenario = std::move(scenario),
+               .is_temporary = flags.is_temporary});
     return run.run();
+}
+
+// Returns the first port from the wished one on with which all nodes can listen. Without any, it
+// returns the wished one, whose error is then reported.
+std::optional<std::int32_t> free_port(const PlanWish& wish) {
+    constexpr std::int32_t step = 10;
+    constexpr std::int32_t tries_max = 90;
+    PlanWish tried = wish;
+    for (std::int32_t i = 1; i <= tries_max; ++i) {
+        const auto plan = new_plan(tried);
+        if (plan && check_machine(*plan)) return tried.port;
+        tried.port = wish.port.value_or(default_port) + i * step;
+    }
+    return wish.port;
+}
+
+// It must outlive the program that has started it, in order to clean up. So it leaves the process
+// group of that program, and goes on without a reader of its output.
+ExitCode run_temporary(UpFlags flags) {
+    ignore(::setsid(), "a job of a shell leads its own group already");
+    os::survive_closed_output();
+    const auto directory = os::make_temporary_directory("glasslog-cluster");
+    if (!directory) return complain("up", "--temporary: " + directory.error().text());
+    flags.wish.directory = *directory;
+    flags.wish.port = free_port(flags.wish);
+    const ExitCode code = run_cluster(flags);
+    const auto removed = os::remove_tree(*directory);
+    return removed ? code : complain("up", removed.error().text());
 }
 
 std::optional<UpOrder> order_of(const UpFlags& flags) {
@@ -193,7 +225,7 @@ std::optional<UpOrder> order_of(const UpFlags& flags) {
 ExitCode run(UpFlags flags) {
     flags.wish.directory = os::absolute_path(flags.wish.directory);
     if (const auto order = order_of(flags)) return carry_out(*order);
-    return run_cluster(flags);
+    return flags.is_temporary ? run_temporary(flags) : run_cluster(flags);
 }
 
 void add_node_flags(CLI::App& command, UpFlags& flags) {
@@ -249,6 +281,12 @@ void add_node_flags(CLI::App& command, UpFlags& flags) {
 void add_start_flags(CLI::App& command, UpFlags& flags) {
     command.add_option("--data DIR", flags.wish.directory, "Directory of the cluster")
         ->capture_default_str();
+    command
+        .add_flag("--temporary",
+                  flags.is_temporary,
+                  "Use a new directory and the next free ports; when the standard input ends, or "
+                  "at Ctrl-C, kill the nodes and delete the directory")
+        ->excludes("--data");
     command
         .add_option("--port PORT", flags.wish.port, "Port of node 1 for clients (default: 9092)")
         ->check(CLI::Range(1, 65'535));

@@ -61,9 +61,35 @@ runtime::EventId BrokerTrace::emit(runtime::EventKind kind,
                                    runtime::EventId second_cause) {
     if (is_logged(kind.value())) log(kind.value(), bytes);
     if (!is_wanted()) return runtime::no_event;
+    repeat_client_name(kind, bytes);
     const runtime::EventId id = events_.emit(kind, bytes, second_cause);
     if (events_.writer().error() && !is_write_error_logged_) log_write_error();
     return id;
+}
+
+// A connection reports its client id once. A window that begins to watch while a file or another
+// window already reads the events would never learn it, so it is repeated before later requests.
+void BrokerTrace::repeat_client_name(runtime::EventKind kind, ByteView bytes) {
+    namespace kinds = trace::kinds;
+    constexpr Duration interval = Duration::seconds(1);
+    constexpr std::size_t names_max = 4096;  // a close goes unnoticed while no one reads
+    if (kind.value() == kinds::ClientNamed::kind.number) {
+        const Bytes payload = Bytes::copy_of(bytes);
+        const auto named = trace::decode<kinds::ClientNamed>(payload);
+        if (client_names_.size() == names_max) client_names_.erase(client_names_.begin());
+        if (named) client_names_[named->connection] = {payload, clock_.now()};
+    } else if (kind.value() == kinds::ConnectionClosed::kind.number) {
+        const auto closed = trace::decode<kinds::ConnectionClosed>(Bytes::copy_of(bytes));
+        if (closed) client_names_.erase(closed->connection);
+    } else if (kind.value() == kinds::RequestReceived::kind.number && feed_.is_watched()) {
+        const auto request = trace::decode<kinds::RequestReceived>(Bytes::copy_of(bytes));
+        const auto name = request ? client_names_.find(request->connection) : client_names_.end();
+        if (name == client_names_.end() || clock_.now() - name->second.emitted < interval) return;
+        name->second.emitted = clock_.now();
+        events_.emit(runtime::EventKind(kinds::ClientNamed::kind.number),
+                     name->second.payload.view(),
+                     runtime::no_event);
+    }
 }
 
 void BrokerTrace::print(const LogEntry& entry) const {

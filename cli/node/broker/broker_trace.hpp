@@ -36,6 +36,13 @@ public:
     bool is_wanted() const { return feed_.is_wanted(); }
 
 private:
+    // The payload of the client_named of an open connection, and when it was last emitted.
+    struct ClientName {
+        Bytes payload;
+        Instant emitted;
+    };
+
+    void repeat_client_name(runtime::EventKind kind, ByteView bytes);
     void log(std::uint16_t kind, ByteView bytes);
     void log_write_error();
     void print(const LogEntry& entry) const;
@@ -49,6 +56,7 @@ private:
     // Each component has its own limit, so that the events of a start with many partitions do not
     // suppress other lines, such as "listening on".
     std::map<std::string, LogRateLimit> limits_;
+    std::map<std::int64_t, ClientName> client_names_;  // by connection
 };
 
 }  // namespace glasslog::cli
