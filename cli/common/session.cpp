@@ -146,7 +146,7 @@ void add_client_flags(CLI::App& command, ClientFlags& flags) {
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
     SessionConfig config;
     if (!flags.properties_file.empty())
-        config.dialing = TRY(read_client_settings(flags.properties_file));
+        config.dialing = TRY(os::read_client_settings(flags.properties_file));
     config.client_id = flags.client_id.value_or("glasslog-cli");
     if (config.client_id.size() > protocol::string_bytes_max) {
         return Unexpected{InputError{"--client-id",

@@ -2,11 +2,11 @@
 
 // Shared by the commands that are Kafka clients: connection options, an event loop, error messages.
 
-#include "cli/common/dialing.hpp"
 #include "cli/common/messages.hpp"
 #include "cli/common/options.hpp"
 #include "core/client/cluster.hpp"
 #include "core/os/os_node.hpp"
+#include "core/os/settings/dialing.hpp"
 
 #include <memory>
 #include <optional>
@@ -26,7 +26,7 @@ struct ClientFlags {
 };
 
 struct SessionConfig : client::ClusterConfig {
-    Dialing dialing;
+    os::Dialing dialing;
 };
 
 // --bootstrap-server, --request-timeout, --client-id and --command-config.
@@ -64,7 +64,7 @@ public:
 private:
     os::OsNode node_;
     SessionConfig config_;
-    DialingTransport transport_;
+    os::DialingTransport transport_;
 };
 
 // Prints one line to standard error when a broker has throttled the client for the first time.

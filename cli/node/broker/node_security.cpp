@@ -21,7 +21,7 @@ Expected<broker::ListenerSecurity, InputError> read_listener_security(const brok
                                                                       const std::string& name,
                                                                       const std::string& where) {
     broker::Properties file = broker::listener_settings(config.properties, name);
-    if (has_sasl(broker::protocol_of(config, name))) return read_sasl_listener(file, where);
+    if (has_sasl(broker::protocol_of(config, name))) return os::read_sasl_listener(file, where);
     auto rules = parse_name_rules(file[settings::ssl_principal_mapping_rules.key]);
     if (!rules)
         return Unexpected{
@@ -48,11 +48,11 @@ Expected<void, InputError> check_own_login(const broker::ListenerSecurity& liste
 }
 
 // mechanism_key: the setting with the mechanism for this listener.
-Expected<Dialing, InputError> read_dialing(const broker::Config& config,
-                                           const NodeTls& tls,
-                                           const std::string& name,
-                                           const std::string& mechanism_key) {
-    Dialing dialing;
+Expected<os::Dialing, InputError> read_dialing(const broker::Config& config,
+                                               const os::NodeTls& tls,
+                                               const std::string& name,
+                                               const std::string& mechanism_key) {
+    os::Dialing dialing;
     if (tls.dialing().contains(name)) dialing.tls = tls.dialing().at(name);
     if (!has_sasl(broker::protocol_of(config, name))) return dialing;
     const std::string where = fmt::format("listener {}: {}", name, mechanism_key);
@@ -69,7 +69,7 @@ Expected<Dialing, InputError> read_dialing(const broker::Config& config,
         c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     if (file.contains(mechanism + ".sasl.jaas.config"))
         file[settings::sasl_jaas_config.key] = file[mechanism + ".sasl.jaas.config"];
-    dialing.credentials = TRY(read_credentials(file, where));
+    dialing.credentials = TRY(os::read_credentials(file, where));
     const auto own = config.security.listeners.find(name);
     if (own != config.security.listeners.end())
         TRY(check_own_login(own->second, dialing.credentials(), where));
@@ -85,7 +85,7 @@ bool is_only_local(const std::string& host) {
 bool needs_login(const broker::Config& config, const std::string& listener) {
     const broker::SecurityProtocol protocol = broker::protocol_of(config, listener);
     broker::Properties file = broker::listener_settings(config.properties, listener);
-    if (has_sasl(protocol)) return !accepts_unsigned_tokens(file);
+    if (has_sasl(protocol)) return !os::accepts_unsigned_tokens(file);
     return has_tls(protocol) &&
            broker::normal_name(trim(file[settings::ssl_client_auth.key])) == "REQUIRED";
 }
@@ -108,7 +108,7 @@ bool has_credential(const metadata::Image& image, const runtime::Credentials& ow
 
 Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
                                                       const std::string& where) {
-    NodeSecurity node{TRY(NodeTls::read(config, where))};
+    NodeSecurity node{TRY(os::NodeTls::read(config, where))};
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const broker::ListenerAddress& listener : *group) {
             const std::string& name = listener.bind.name;
@@ -117,7 +117,7 @@ Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
                 TRY(read_listener_security(config, name, where + ": listener " + name));
         }
     }
-    for (const std::string& name : dialed_listeners(config)) {
+    for (const std::string& name : os::dialed_listeners(config)) {
         const bool is_of_brokers = name == config.replication_listener;
         const char* const key = is_of_brokers ? settings::sasl_mechanism_inter_broker_protocol.key
                                               : settings::sasl_mechanism_controller_protocol.key;
@@ -161,7 +161,7 @@ Expected<void, InputError> check_requires_logins(const broker::Config& config,
     return {};
 }
 
-metadata::MetadataFeed certificate_watch(NodeTls tls, NodeId node, runtime::Trace& sink) {
+metadata::MetadataFeed certificate_watch(os::NodeTls tls, NodeId node, runtime::Trace& sink) {
     const metadata::ConfigResource own{metadata::ConfigResourceType::broker,
                                        fmt::format("{}", node)};
     return [tls = std::move(tls), own, &sink, seen = metadata::ConfigValuesPtr(), had_tls = false](

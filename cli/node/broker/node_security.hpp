@@ -2,16 +2,16 @@
 
 // Everything that a node needs for TLS and logins, from its settings and their files.
 
-#include "cli/common/dialing.hpp"
-#include "cli/common/tls_settings.hpp"
 #include "core/metadata/driver/publisher.hpp"
+#include "core/os/settings/dialing.hpp"
+#include "core/os/settings/tls_settings.hpp"
 
 namespace glasslog::cli {
 
 struct NodeSecurity {
-    NodeTls tls;
-    Dialing to_brokers;
-    Dialing to_controllers;
+    os::NodeTls tls;
+    os::Dialing to_brokers;
+    os::Dialing to_controllers;
 };
 
 // Completes config.security, and replaces the secrets in config.properties by "[hidden]". Blocks.
@@ -25,7 +25,7 @@ Expected<void, InputError> check_requires_logins(const broker::Config& config,
                                                  const std::string& where);
 
 // Reads the stores again when a dynamic setting of TLS is set for this node.
-metadata::MetadataFeed certificate_watch(NodeTls tls, NodeId node, runtime::Trace& sink);
+metadata::MetadataFeed certificate_watch(os::NodeTls tls, NodeId node, runtime::Trace& sink);
 
 // Warns, once each, if the metadata has ACLs that this node ignores, or if other brokers would
 // reject the SCRAM login of this one.

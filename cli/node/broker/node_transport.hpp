@@ -29,8 +29,8 @@ public:
 private:
     runtime::Runtime plain_;
     std::map<std::string, os::TlsTransport> listeners_;
-    DialingTransport brokers_;
-    DialingTransport controllers_;
+    os::DialingTransport brokers_;
+    os::DialingTransport controllers_;
 };
 
 }  // namespace glasslog::cli

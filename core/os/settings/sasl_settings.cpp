@@ -1,4 +1,4 @@
-#include "cli/common/sasl_settings.hpp"
+#include "core/os/settings/sasl_settings.hpp"
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
@@ -11,7 +11,7 @@
 
 #include <tuple>
 
-namespace glasslog::cli {
+namespace glasslog::os {
 namespace {
 
 constexpr const char* all_mechanisms = "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER";
@@ -22,19 +22,19 @@ Unexpected<InputError> sasl_error(const std::string& where, std::string what, st
 }
 
 // An empty text is a module without options.
-Expected<os::LoginModule, InputError> read_login_module(const std::string& text,
-                                                        const std::string& where) {
-    auto sections = TRY(os::parse_jaas("Server { " + text + " };", where));
-    std::vector<os::LoginModule>& modules = sections["Server"];
+Expected<LoginModule, InputError> read_login_module(const std::string& text,
+                                                    const std::string& where) {
+    auto sections = TRY(parse_jaas("Server { " + text + " };", where));
+    std::vector<LoginModule>& modules = sections["Server"];
     if (modules.size() > 1) return sasl_error(where, "it has several login modules", "keep one");
-    return modules.empty() ? os::LoginModule() : std::move(modules.front());
+    return modules.empty() ? LoginModule() : std::move(modules.front());
 }
 
 Expected<void, InputError> read_plain_users(broker::Properties& file,
                                             const std::string& where,
                                             broker::ListenerSecurity& listener) {
     const std::string key = "plain.sasl.jaas.config";
-    const os::LoginModule module = TRY(read_login_module(file[key], where + ": " + key));
+    const LoginModule module = TRY(read_login_module(file[key], where + ": " + key));
     for (const auto& [user, password] : module.users())
         listener.passwords.emplace(user, password);
     if (module.name.ends_with(".PlainLoginModule") && !listener.passwords.empty()) return {};
@@ -57,8 +57,8 @@ Expected<void, InputError> read_sasl_time(broker::Properties& file,
     return {};
 }
 
-Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(broker::Properties& file,
-                                                                        const std::string& where) {
+Expected<std::shared_ptr<JwtKeySource>, InputError> read_key_source(broker::Properties& file,
+                                                                    const std::string& where) {
     const std::string url(trim(file[settings::sasl_oauthbearer_jwks_endpoint_url.key]));
     if (url.empty())
         return sasl_error(where,
@@ -80,10 +80,10 @@ Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(broker::
     }
     Duration interval = settings::sasl_oauthbearer_jwks_endpoint_refresh.default_value;
     TRY(read_sasl_time(file, settings::sasl_oauthbearer_jwks_endpoint_refresh.key, 1, interval));
-    auto keys = os::fetch_jwt_keys(url);
+    auto keys = fetch_jwt_keys(url);
     const std::string failure = "cannot read the keys of sasl.oauthbearer.jwks.endpoint.url: ";
     if (!keys) return sasl_error(where, failure + keys.error(), {});
-    return std::make_shared<os::JwtKeySource>(
+    return std::make_shared<JwtKeySource>(
         url,
         std::move(*keys),
         interval,
@@ -97,7 +97,7 @@ Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(broker::
 Expected<void, InputError> read_bearer(broker::Properties& file,
                                        const std::string& where,
                                        broker::ListenerSecurity& listener) {
-    os::JwtRules rules{.issuer = file[settings::sasl_oauthbearer_expected_issuer.key]};
+    JwtRules rules{.issuer = file[settings::sasl_oauthbearer_expected_issuer.key]};
     for (const auto audience :
          split_list(file[settings::sasl_oauthbearer_expected_audience.key], ','))
         rules.audiences.emplace(audience);
@@ -111,15 +111,15 @@ Expected<void, InputError> read_bearer(broker::Properties& file,
                        settings::sasl_oauthbearer_clock_skew_seconds.key,
                        1'000,
                        rules.clock_skew));
-    std::shared_ptr<os::JwtKeySource> source;
+    std::shared_ptr<JwtKeySource> source;
     if (!accepts_unsigned_tokens(file)) source = TRY(read_key_source(file, where));
     listener.check_bearer = [rules, source](
                                 std::string_view token,
                                 WallTime now) -> Expected<broker::Identity, std::string> {
         const auto keys = source ? source->keys() : nullptr;
-        const auto claims = os::check_jwt(token, rules, keys.get(), now);
+        const auto claims = check_jwt(token, rules, keys.get(), now);
         if (claims) return broker::Identity{claims->subject, claims->expires_at};
-        if (claims.error() == os::unknown_jwt_key) source->refresh_soon();
+        if (claims.error() == unknown_jwt_key) source->refresh_soon();
         return Unexpected{claims.error()};
     };
     return {};
@@ -129,7 +129,7 @@ Expected<CredentialSource, InputError> read_bearer_file(const std::string& url,
                                                         const std::string& where) {
     const auto read = [path = url.substr(
                            std::min<std::size_t>(url.size(), url.starts_with("file://") ? 7 : 5))] {
-        const auto bytes = os::read_file(path, 1 << 20);
+        const auto bytes = read_file(path, 1 << 20);
         return runtime::Credentials{"OAUTHBEARER",
                                     {},
                                     Secret(bytes ? std::string(trim(as_text(bytes->view()))) : "")};
@@ -214,4 +214,4 @@ Expected<CredentialSource, InputError> read_credentials(broker::Properties file,
     return CredentialSource([credentials] { return credentials; });
 }
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::os

@@ -1,18 +1,22 @@
-#include "cli/common/dialing.hpp"
+#include "core/os/settings/dialing.hpp"
 
-#include "cli/common/messages.hpp"
-#include "cli/common/tls_settings.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/os/process.hpp"
+#include "core/os/settings/tls_settings.hpp"
 
 #include <algorithm>
 
-namespace glasslog::cli {
+namespace glasslog::os {
 
 Expected<Dialing, InputError> read_client_settings(const std::string& path) {
-    const auto bytes = os::read_file(path, 1 << 20);
-    if (!bytes) return Unexpected{unreadable(bytes.error(), "a file with client settings")};
+    const auto bytes = read_file(path, 1 << 20);
+    if (!bytes) {
+        return Unexpected{InputError{bytes.error().subject,
+                                     bytes.error().reason(),
+                                     "a file with client settings",
+                                     {}}};
+    }
     broker::Properties settings = TRY(broker::parse_properties(as_text(bytes->view()), path));
     const bool wants_security = std::ranges::any_of(settings, [](const auto& one) {
         return one.first.starts_with("ssl.") || one.first.starts_with("sasl.");
@@ -28,8 +32,7 @@ Expected<Dialing, InputError> read_client_settings(const std::string& path) {
     }
     Dialing dialing;
     if (has_tls)
-        dialing.tls =
-            std::make_shared<const os::RenewableTls>(TRY(read_client_tls(settings, path)));
+        dialing.tls = std::make_shared<const RenewableTls>(TRY(read_client_tls(settings, path)));
     if (has_sasl) dialing.credentials = TRY(read_credentials(settings, path + ": sasl.mechanism"));
     return dialing;
 }
@@ -39,4 +42,4 @@ DialingTransport::DialingTransport(const runtime::Runtime& plain, const Dialing&
     if (dialing.tls) tls_.emplace(plain, dialing.tls);
 }
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::os

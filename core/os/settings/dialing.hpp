@@ -2,13 +2,13 @@
 
 // How a client or a node connects to a listener: with TLS or without, and as whom.
 
-#include "cli/common/sasl_settings.hpp"
 #include "core/os/security/tls_transport.hpp"
+#include "core/os/settings/sasl_settings.hpp"
 
-namespace glasslog::cli {
+namespace glasslog::os {
 
 struct Dialing {
-    std::shared_ptr<const os::RenewableTls> tls;  // null: plain text
+    std::shared_ptr<const RenewableTls> tls;  // null: plain text
     CredentialSource credentials;
 };
 
@@ -35,8 +35,8 @@ public:
 
 private:
     runtime::Transport& plain_;
-    std::optional<os::TlsTransport> tls_;
+    std::optional<TlsTransport> tls_;
     CredentialSource credentials_;
 };
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::os

@@ -1,4 +1,4 @@
-#include "cli/common/tls_settings.hpp"
+#include "core/os/settings/tls_settings.hpp"
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <filesystem>
 
-namespace glasslog::cli {
+namespace glasslog::os {
 namespace {
 
 // In a properties file, the line breaks of PEM become blanks or vanish.
@@ -43,35 +43,35 @@ public:
         values_ = broker::listener_settings(std::move(values_), listener);
     }
 
-    Expected<os::TlsContext, InputError> for_listening() const {
-        os::TlsConfig config = TRY(common());
+    Expected<TlsContext, InputError> for_listening() const {
+        TlsConfig config = TRY(common());
         if (!config.key_store) return error("TLS needs a key store", "set ssl.keystore.location");
         const std::string auth = broker::normal_name(text(settings::ssl_client_auth.key));
-        if (auth == "REQUIRED") config.client_auth = os::ClientAuth::need;
-        if (auth == "REQUESTED") config.client_auth = os::ClientAuth::want;
-        const bool asks = config.client_auth != os::ClientAuth::none;
+        if (auth == "REQUIRED") config.client_auth = ClientAuth::need;
+        if (auth == "REQUESTED") config.client_auth = ClientAuth::want;
+        const bool asks = config.client_auth != ClientAuth::none;
         if (!asks && !auth.empty() && auth != "NONE")
             return error("ssl.client.auth is not valid", "use required, requested or none");
         if (asks && !config.trust_store) {
             return error("the certificates of clients cannot be verified without a trust store",
                          "set ssl.truststore.location");
         }
-        return os::TlsContext::create(config);
+        return TlsContext::create(config);
     }
 
-    Expected<os::TlsContext, InputError> for_connecting() const {
+    Expected<TlsContext, InputError> for_connecting() const {
         const auto names = values_.find(settings::ssl_endpoint_identification_algorithm.key);
         if (names != values_.end() && broker::normal_name(names->second) != "HTTPS") {
             return error("the check of host names cannot be disabled",
                          "remove ssl.endpoint.identification.algorithm, and name the hosts in the "
                          "subjectAltName of their certificates");
         }
-        return os::TlsContext::create(TRY(common()));
+        return TlsContext::create(TRY(common()));
     }
 
     // A certificate for another subject or fewer names would lock out clients or other nodes.
-    Expected<void, InputError> check_successor(const os::TlsContext& old_one,
-                                               const os::TlsContext& new_one) const {
+    Expected<void, InputError> check_successor(const TlsContext& old_one,
+                                               const TlsContext& new_one) const {
         // An old one that has expired, too, must not prevent the renewal of another listener.
         if (new_one.has_expired() && !old_one.has_expired())
             return error("the certificate has expired", "renew it");
@@ -91,11 +91,11 @@ public:
     }
 
 private:
-    Expected<os::TlsConfig, InputError> common() const {
+    Expected<TlsConfig, InputError> common() const {
         if (!text(settings::ssl_engine_factory_class.key).empty())
             return error("ssl.engine.factory.class is not supported", "remove it");
-        os::TlsConfig config{.protocols = list(settings::ssl_enabled_protocols.key),
-                             .cipher_suites = list(settings::ssl_cipher_suites.key)};
+        TlsConfig config{.protocols = list(settings::ssl_enabled_protocols.key),
+                         .cipher_suites = list(settings::ssl_cipher_suites.key)};
         const std::string of_store = text(settings::ssl_keystore_password.key);
         const std::string of_key = text(settings::ssl_key_password.key);
         if (!of_store.empty() && !of_key.empty() && of_store != of_key) {
@@ -116,7 +116,7 @@ private:
     }
 
     // parts: the settings that contain the store as PEM, in place of a file.
-    Expected<std::optional<os::StoreFile>, InputError> store(
+    Expected<std::optional<StoreFile>, InputError> store(
         const std::string& name,
         const char* location,
         const Secret& password,
@@ -128,7 +128,7 @@ private:
         if (!path.empty() && !content.empty())
             return error(name + " is set both as a file and as text", "remove one of them");
         if (path.empty() && content.empty()) return {std::nullopt};
-        return {os::StoreFile{path.empty() ? name : path, password, Secret(content)}};
+        return {StoreFile{path.empty() ? name : path, password, Secret(content)}};
     }
 
     std::string text(const std::string& key) const {
@@ -165,9 +165,9 @@ Expected<void, InputError> check_own_listeners(const broker::Config& config,
         for (const auto& [bind, advertised] : *group) {
             if (!tls.dialing().contains(bind.name)) continue;
             const std::string host = group == &config.listeners ? advertised.host : "";
-            const auto shaken = os::try_handshake(tls.dialing().at(bind.name)->current(),
-                                                  tls.listening().at(bind.name)->current(),
-                                                  host);
+            const auto shaken = try_handshake(tls.dialing().at(bind.name)->current(),
+                                              tls.listening().at(bind.name)->current(),
+                                              host);
             if (shaken) continue;
             return Unexpected{InputError{where,
                                          fmt::format("nodes could not connect to listener {}: {}",
@@ -200,14 +200,14 @@ Expected<NodeTls, InputError> NodeTls::read(const broker::Config& config,
         for (const broker::ListenerAddress& listener : *group) {
             const std::string& name = listener.bind.name;
             if (!has_tls(config, name)) continue;
-            tls.listening_[name] = std::make_shared<os::RenewableTls>(
+            tls.listening_[name] = std::make_shared<RenewableTls>(
                 TRY(TlsSettings(config, name, where).for_listening()));
         }
     }
     for (const std::string& name : dialed_listeners(config)) {
         if (!has_tls(config, name)) continue;
-        tls.dialing_[name] = std::make_shared<os::RenewableTls>(
-            TRY(TlsSettings(config, name, where).for_connecting()));
+        tls.dialing_[name] =
+            std::make_shared<RenewableTls>(TRY(TlsSettings(config, name, where).for_connecting()));
     }
     TRY(check_own_listeners(config, tls, where));
     return tls;
@@ -253,9 +253,9 @@ Expected<void, InputError> NodeTls::renew(const metadata::ConfigValues& dynamic)
     return {};
 }
 
-Expected<os::TlsContext, InputError> read_client_tls(const broker::Properties& settings,
-                                                     const std::string& where) {
+Expected<TlsContext, InputError> read_client_tls(const broker::Properties& settings,
+                                                 const std::string& where) {
     return TlsSettings(settings, where).for_connecting();
 }
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::os

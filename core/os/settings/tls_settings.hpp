@@ -9,7 +9,7 @@
 #include <map>
 #include <memory>
 
-namespace glasslog::cli {
+namespace glasslog::os {
 
 // The names of the listeners at which this node connects to brokers and controllers.
 std::vector<std::string> dialed_listeners(const broker::Config& config);
@@ -17,7 +17,7 @@ std::vector<std::string> dialed_listeners(const broker::Config& config);
 // The contexts of a node. Copies share them, and any thread can use them.
 class NodeTls {
 public:
-    using Contexts = std::map<std::string, std::shared_ptr<os::RenewableTls>>;  // by listener
+    using Contexts = std::map<std::string, std::shared_ptr<RenewableTls>>;  // by listener
 
     // A setting with the prefix listener.name.NAME. replaces the one without. where: for errors.
     static Expected<NodeTls, InputError> read(const broker::Config& config,
@@ -44,7 +44,7 @@ private:
 };
 
 // Makes the TLS context of a client from its settings. `where` names their file in errors.
-Expected<os::TlsContext, InputError> read_client_tls(const broker::Properties& settings,
-                                                     const std::string& where);
+Expected<TlsContext, InputError> read_client_tls(const broker::Properties& settings,
+                                                 const std::string& where);
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::os

@@ -6,7 +6,7 @@
 
 #include <functional>
 
-namespace glasslog::cli {
+namespace glasslog::os {
 
 // An empty function means that the client does not log in.
 using CredentialSource = std::function<runtime::Credentials()>;
@@ -23,4 +23,4 @@ Expected<CredentialSource, InputError> read_credentials(broker::Properties file,
 // True if OAUTHBEARER takes tokens that anybody can write.
 bool accepts_unsigned_tokens(const broker::Properties& file);
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::os
