@@ -11,8 +11,8 @@ struct Panel {
     std::string id;    // a panel with the same id keeps its scroll position
     std::string name;  // for screen readers
     Box place;
-    Scene scene;
-    std::vector<Control> controls;
+    Scene scene = Scene();
+    std::vector<Control> controls = {};
 };
 
 // Lengths are in the units of a Scene, which the host multiplies by `scale`.

@@ -17,7 +17,7 @@ enum class Icon : std::uint8_t {
     crown, check, cross, warning, question, clock,
     // Commands.
     plus, minus, play, pause, undo, redo, scissors, search, settings, code, more, bin, copy, branch,
-    left, right, down, onward,
+    menu, picture, screen, folder, save, database, lock, left, right, down, onward,
 };
 // clang-format on
 

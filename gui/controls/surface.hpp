@@ -27,8 +27,8 @@ inline constexpr Letters heading{Color::text, 22, Weight::bold};
 
 // A picture with its controls, while it is laid out.
 struct Surface {
-    Scene scene;
-    std::vector<Control> controls;  // in the order of the Tab key
+    Scene scene = Scene();
+    std::vector<Control> controls = {};  // in the order of the Tab key
     Translator tr;
     Easing& easing;
     std::string focused = {};  // the id of a control

@@ -1,0 +1,95 @@
+#include "gui/app/course/course.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr const char* finished_key = "finished";
+
+// Returns the text in lower case, with the letters of Latin-1 without their accents.
+std::string folded_for_search(std::string_view text) {
+    constexpr std::string_view plain =
+        "aaaaaaaceeeeiiiidnooooo-ouuuuyty";  // from U+00C0 and U+00E0 on
+    std::string folded;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const char letter = text[i];
+        if (letter == '\xC3' && i + 1 < text.size())
+            folded += plain[static_cast<unsigned char>(text[++i]) % plain.size()];
+        else
+            folded += letter >= 'A' && letter <= 'Z' ? char(letter - 'A' + 'a') : letter;
+    }
+    return folded;
+}
+
+std::string searched_text_of(const CourseEntry& entry) {
+    const CoursePart& part = course_parts()[std::size_t(part_of(entry) - 1)];
+    const Translator portuguese(Language::portuguese);
+    return folded_for_search(join({entry.name,
+                                   entry.title.en,
+                                   entry.title.pt,
+                                   entry.about.en,
+                                   entry.about.pt,
+                                   part.name,
+                                   part.topics,
+                                   portuguese(part.name),
+                                   portuguese(part.topics)},
+                                  " "));
+}
+
+}  // namespace
+
+int part_of(const CourseEntry& entry) {
+    const auto last = int(course_parts().size());
+    return entry.is_exercise || entry.part < 1 || entry.part > last ? last : entry.part;
+}
+
+Course::Course(Platform& platform) : platform_(platform) {
+    for (std::string& name : split(platform.load(finished_key), ' '))
+        finished_.insert(std::move(name));
+}
+
+const CourseEntry* Course::find(const std::string& name) const {
+    const auto found = std::ranges::find(entries(), name, &CourseEntry::name);
+    return found == entries().end() ? nullptr : &*found;
+}
+
+const CourseEntry* Course::after(const std::string& name) const {
+    const CourseEntry* const entry = find(name);
+    return entry == nullptr || entry == &entries().back() ? nullptr : entry + 1;
+}
+
+const CourseEntry* Course::first_unfinished() const {
+    const auto found = std::ranges::find_if(entries(), [&](const CourseEntry& entry) {
+        return !is_finished(entry.name);
+    });
+    return found == entries().end() ? nullptr : &*found;
+}
+
+std::vector<const CourseEntry*> Course::in_part(int number) const {
+    std::vector<const CourseEntry*> found;
+    for (const CourseEntry& entry : entries()) {
+        if (part_of(entry) == number) found.push_back(&entry);
+    }
+    return found;
+}
+
+std::vector<const CourseEntry*> Course::search(const std::string& query) const {
+    const std::vector<std::string> words = split(folded_for_search(query), ' ');
+    std::vector<const CourseEntry*> found;
+    for (const CourseEntry& entry : entries()) {
+        const std::string text = searched_text_of(entry);
+        if (std::ranges::all_of(words, [&](const std::string& word) {
+                return text.find(word) != text.npos;
+            }))
+            found.push_back(&entry);
+    }
+    return found;
+}
+
+void Course::mark_finished(const std::string& name) {
+    if (find(name) == nullptr || !finished_.insert(name).second) return;
+    platform_.store(finished_key, join({finished_.begin(), finished_.end()}, " "));
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,58 @@
+#pragma once
+
+// The stage within a screen: it passes gestures to a cluster, and answers "Why?" about the
+// selection.
+
+#include "gui/app/parts/screen.hpp"
+#include "gui/stage/layout/stage_layout.hpp"
+
+namespace glasslog::gui {
+
+// Returns "3.25 s", with the decimal mark of the language. decimals: 1 to 3.
+std::string seconds_text(Instant time, int decimals, const Translator& tr);
+
+class StagePane {
+public:
+    StagePane(Navigator& navigator,
+              Tools tools,
+              std::function<void(const Part&)> open_settings = {});
+    StagePane(const StagePane&) = delete;
+    StagePane& operator=(const StagePane&) = delete;
+
+    // Shows this cluster, which must outlive its use here. Null leaves the stage empty.
+    void show(StagedCluster* cluster, Layer layer);
+
+    bool is_empty() const { return cluster_ == nullptr; }
+
+    void set_layer(Layer layer);
+
+    // Shows the reason if the cluster refuses the gesture, and returns false then.
+    bool apply(const Gesture& gesture);
+
+    // Returns the bottom of the stage.
+    double lay_out(Surface& surface, Box room);
+
+    // Fills the room of the composer with the stage.
+    void lay_out_panel(Composer& composer, const std::string& id);
+
+    // Adds the sheet "Why?" if something is selected.
+    void lay_out_why(Composer& composer);
+
+    // Returns the stage without controls.
+    Scene picture(Size size, const Translator& tr) const;
+
+    // Ends a selection, or else puts the scissors away. Returns false if there is nothing to end.
+    bool escape();
+
+    // Returns the sentence about the present moment; empty between moments.
+    std::string moment_sentence(const Translator& tr) const;
+
+    StageView view;
+
+private:
+    Navigator& navigator_;
+    StagedCluster* cluster_ = nullptr;
+    StageActions actions_;
+};
+
+}  // namespace glasslog::gui

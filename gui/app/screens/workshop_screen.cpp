@@ -1,0 +1,286 @@
+#include "gui/app/screens/workshop_screen.hpp"
+
+#include "core/base/check.hpp"
+#include "gui/app/parts/sheet.hpp"
+#include "gui/app/parts/timeline.hpp"
+#include "gui/app/parts/top_bar.hpp"
+#include "gui/controls/shapes.hpp"
+#include "gui/controls/widgets.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr const char* stored_scenario_key = "workshop";
+constexpr double wide_bar_width = 900;
+
+}  // namespace
+
+WorkshopScreen::WorkshopScreen(Navigator& navigator)
+    : navigator_(navigator),
+      stage_(navigator, Tools::workshop, [this](const Part& part) { open_settings(part); }),
+      settings_(stage_),
+      editor_([this](const std::string& scenario) { run_text(scenario); }) {}
+
+void WorkshopScreen::prepare() {
+    if (workshop_) return;
+    auto first = Workshop::open(first_workshop_scenario());
+    CHECK(bool(first));
+    adopt(std::move(*first));
+}
+
+void WorkshopScreen::open(const std::string& scenario) {
+    if (auto opened = Workshop::open(scenario)) return adopt(std::move(*opened));
+    prepare();
+    editor_.open();
+    editor_.edit(scenario);
+}
+
+// The scenario that is replaced stays in the menu, so that no work is lost.
+void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
+    if (!workshop_) last_visit_ = navigator_.platform().load(stored_scenario_key);
+    if (workshop_ && workshop_->can_undo()) last_visit_ = workshop_->text();
+    workshop_ = std::move(workshop);
+    stored_revision_ = workshop_->revision();
+    stage_.show(workshop_.get(), workshop_->first_layer());
+    settings_.close();
+    editor_.discard();
+    moments_.clear();
+}
+
+Progress WorkshopScreen::advance(Duration elapsed) {
+    const bool was_catching_up = workshop_->catching_up().has_value();
+    Progress progress = workshop_->advance(elapsed);
+    if (was_catching_up) progress.has_changed = true;
+    const bool is_revised = stored_revision_ != workshop_->revision();
+    if (is_revised) navigator_.platform().store(stored_scenario_key, workshop_->text());
+    stored_revision_ = workshop_->revision();
+    if (is_revised || moments_branch_ != workshop_->branch()) moments_.clear();
+    moments_branch_ = workshop_->branch();
+    const bool is_newest = workshop_->now() >= workshop_->edge() && !workshop_->catching_up();
+    if (is_newest || workshop_->moments().size() > moments_.size()) moments_ = workshop_->moments();
+    return progress;
+}
+
+void WorkshopScreen::open_settings(const Part& part) {
+    if (navigator_.is_menu_open()) navigator_.toggle_menu();
+    stage_.view.selected.reset();
+    editor_.close();
+    settings_.open(part);
+    navigator_.move_focus(sheet_close_id);
+}
+
+void WorkshopScreen::toggle_editor() {
+    if (navigator_.is_menu_open()) navigator_.toggle_menu();
+    if (editor_.is_open() && !stage_.view.selected) return editor_.close();
+    stage_.view.selected.reset();
+    settings_.close();
+    editor_.open();
+}
+
+void WorkshopScreen::run_text(const std::string& scenario) {
+    const auto replaced = workshop_->replace(scenario);
+    if (!replaced) return navigator_.notify(phrase("%1", replaced.error().message()));
+    editor_.discard();
+}
+
+void WorkshopScreen::save() {
+    navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()));
+}
+
+std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {
+    if (dragged_time_) return {tr("Go to %1", seconds_text(*dragged_time_, 1, tr)), Color::accent};
+    if (workshop_->catching_up()) return {tr("Running again from the start…"), Color::accent};
+    if (std::string sentence = stage_.moment_sentence(tr); !sentence.empty())
+        return {sentence, Color::text};
+    if (const auto problem = workshop_->problem()) return {tr(*problem), Color::harm};
+    if (stage_.view.is_cutting)
+        return {tr("Choose a link to cut it. Choose it again to heal it."), Color::accent};
+    if (workshop_->now() < workshop_->edge() && !workshop_->is_playing())
+        return {
+            tr("This is the past. Play to see it again, or change something to begin a branch."),
+            Color::accent};
+    return {};
+}
+
+void WorkshopScreen::lay_out_bars(Composer& composer) {
+    add_top_bar(composer, navigator_, Tab::workshop, &stage_);
+    const bool is_wide = composer.window().width >= wide_bar_width;
+    composer.add(
+        {"time", composer.tr()("Time and tools"), composer.take_bottom(is_wide ? 80 : 100)},
+        Color::card,
+        [&](Surface& surface, Size size) {
+            draw_rule(surface.scene, {0, 0, size.width, 1});
+            is_wide ? add_wide_bar(surface, size) : add_narrow_bar(surface, size);
+            return size.height;
+        });
+}
+
+void WorkshopScreen::lay_out_sheet(Composer& composer) {
+    if (stage_.view.selected) return stage_.lay_out_why(composer);
+    if (settings_.is_open()) return settings_.lay_out(composer, *workshop_);
+    if (editor_.is_open()) editor_.lay_out(composer, *workshop_);
+}
+
+void WorkshopScreen::add_wide_bar(Surface& surface, Size size) {
+    const double left = add_time_controls(surface, {25, 40}, true) + 22;
+    const double right = add_tools(surface, {size.width - 24, 40}, size.width >= 1200) - 16;
+    add_course_of_events(surface,
+                         {left, 0, right - left, size.height},
+                         {left, 4, right - left, 38});
+}
+
+void WorkshopScreen::add_narrow_bar(Surface& surface, Size size) {
+    add_time_controls(surface, {12, 70}, size.width >= 380);
+    add_tools(surface, {size.width - 12, 70}, false);
+    const Box upper{12, 4, size.width - 24, 40};
+    add_course_of_events(surface,
+                         caption(surface.tr).first.empty() || dragged_time_ ? upper : Box(),
+                         dragged_time_ ? Box() : upper);
+}
+
+// Returns the right end of the controls.
+double WorkshopScreen::add_time_controls(Surface& surface, Point at, bool has_speeds) {
+    const Translator& tr = surface.tr;
+    const bool is_playing = workshop_->is_playing();
+    add_button(surface,
+               {.id = "play",
+                .box = {at.x, at.y - 21, 42, 42},
+                .name = is_playing ? tr("Pause") : tr("Play"),
+                .corner = 21,
+                .press = [this] { workshop_->play(!workshop_->is_playing()); }},
+               {ButtonStyle::main, is_playing ? Icon::pause : Icon::play, ""});
+    if (!has_speeds) return at.x + 42;
+    const Options speeds{"speed",
+                         tr("Speed"),
+                         {tr("slow"), "1×", tr("fast")},
+                         std::size_t(workshop_->speed()),
+                         [this](std::size_t index) { workshop_->set_speed(Speed(index)); }};
+    const Box box{at.x + 42 + at.x * 0.7, at.y - 17, speeds.width(), 34};
+    add_options(surface, box, speeds);
+    return box.right();
+}
+
+// Returns the left end of the buttons.
+double WorkshopScreen::add_tools(Surface& surface, Point right, bool has_texts) {
+    const Translator& tr = surface.tr;
+    std::pair<Control, Icon> tools[] = {
+        {{.id = "undo",
+          .name = tr("Undo"),
+          .refusal = workshop_->can_undo() ? "" : tr("There is nothing to undo."),
+          .press = [this] { workshop_->undo(); }},
+         Icon::undo},
+        {{.id = "cut",
+          .name = tr("Cut"),
+          .is_on = stage_.view.is_cutting,
+          .press = [this] { stage_.view.is_cutting = !stage_.view.is_cutting; }},
+         Icon::scissors},
+        {{.id = "script",
+          .name = tr("Scenario"),
+          .is_on = editor_.is_open(),
+          .press = [this] { toggle_editor(); }},
+         Icon::code}};
+    const double gap = has_texts ? 10 : 6;
+    const auto width_of_tool = [&](const Control& tool) {
+        return has_texts ? std::round(button_width(tool.name, {.icon = Icon::undo})) : 42;
+    };
+    double left = right.x + gap;
+    for (const auto& [tool, icon] : tools)
+        left -= width_of_tool(tool) + gap;
+    double x = left;
+    for (auto& [tool, icon] : tools) {
+        tool.box = {x, right.y - 19, width_of_tool(tool), 38};
+        x = tool.box.right() + gap;
+        add_button(surface, tool, {ButtonStyle::plain, icon, has_texts ? tool.name : ""});
+    }
+    return left;
+}
+
+// Draws the timeline into one box, and the caption into the other. An empty box is left out.
+void WorkshopScreen::add_course_of_events(Surface& surface, Box line, Box words) {
+    const auto [sentence, color] = caption(surface.tr);
+    if (!words.empty() && !sentence.empty()) add_caption(surface, words, sentence, color);
+    if (line.empty()) return;
+    if (const auto done = workshop_->catching_up()) {
+        const Box rail{line.x + 10, line.y + line.height * 0.625 - 3, line.width - 28, 6};
+        surface.scene.rectangle(rail, Look::solid(Color::edge, 3));
+        surface.scene.rectangle({rail.x, rail.y, rail.width * *done, rail.height},
+                                Look::solid(Color::accent, 3));
+        return;
+    }
+    add_timeline(surface,
+                 line,
+                 {.moments = moments_,
+                  .cast = &workshop_->model().cast,
+                  .now = dragged_time_.value_or(workshop_->now()),
+                  .edge = workshop_->edge(),
+                  .has_labels = sentence.empty(),
+                  .move = [this](Instant time, bool is_done) {
+                      dragged_time_ = is_done ? std::nullopt : std::optional(time);
+                      if (is_done && time != workshop_->now()) workshop_->rewind(time);
+                  }});
+}
+
+bool WorkshopScreen::key(Key key) {
+    switch (key) {
+        case Key::space:
+            workshop_->play(!workshop_->is_playing());
+            return true;
+        case Key::undo:
+            if (workshop_->can_undo()) workshop_->undo();
+            return true;
+        case Key::redo:
+            if (workshop_->can_redo()) workshop_->redo();
+            return true;
+        case Key::save:
+            save();
+            return true;
+        case Key::escape:
+            break;
+        default:
+            return false;
+    }
+    if (stage_.escape()) return true;
+    const bool has_sheet = settings_.is_open() || editor_.is_open();
+    settings_.close();
+    editor_.close();
+    return has_sheet;
+}
+
+std::vector<MenuEntry> WorkshopScreen::menu(const Translator& tr) {
+    Platform& platform = navigator_.platform();
+    std::vector<MenuEntry> entries{
+        {"settings", Icon::settings, tr("Settings of the cluster"), [this] { open_settings({}); }}};
+    if (workshop_->can_redo())
+        entries.push_back({"redo", Icon::redo, tr("Redo"), [this] { workshop_->redo(); }});
+    const std::vector<Instant> branches = workshop_->branches();
+    for (std::size_t i = 0; i < branches.size(); ++i) {
+        if (i == workshop_->branch()) continue;
+        const std::string text =
+            i == 0 ? tr("Go to the first run")
+                   : tr("Go to the branch from %1", seconds_text(branches[i], 1, tr));
+        entries.push_back({"branch/" + std::to_string(i), Icon::branch, text, [this, i] {
+                               workshop_->switch_to(i);
+                           }});
+    }
+    entries.push_back({"new", Icon::plus, tr("Begin a new cluster"), [this] {
+                           open(first_workshop_scenario());
+                       }});
+    if (!last_visit_.empty())
+        entries.push_back({"last", Icon::clock, tr("Go back to the last cluster"), [this] {
+                               open(std::string(last_visit_));
+                           }});
+    entries.push_back(
+        {"open", Icon::folder, tr("Open a scenario…"), [&platform] { platform.open_scenario(); }});
+    entries.push_back({"save", Icon::save, tr("Save the scenario…"), [this] { save(); }});
+    entries.push_back({"share", Icon::copy, tr("Copy a link to this run"), [this, &platform] {
+                           platform.share_scenario(workshop_->text());
+                       }});
+    entries.push_back({"debug", Icon::code, tr("Open in Debug"), [this, &platform] {
+                           platform.debug_scenario(workshop_->text(), workshop_->now());
+                       }});
+    return entries;
+}
+
+}  // namespace glasslog::gui

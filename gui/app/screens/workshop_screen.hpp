@@ -1,0 +1,60 @@
+#pragma once
+
+// The workshop: the stage with all its tools, the timeline below it, and sheets for the settings
+// and the scenario.
+
+#include "gui/app/screens/editor_sheet.hpp"
+#include "gui/app/screens/settings_sheet.hpp"
+
+namespace glasslog::gui {
+
+class WorkshopScreen final : public Screen {
+public:
+    explicit WorkshopScreen(Navigator& navigator);
+
+    // Begins with the first cluster, unless there is one. Call it, or one of the next two, before
+    // the screen is shown.
+    void prepare();
+
+    // A scenario with an error opens in the editor.
+    void open(const std::string& scenario);
+    void adopt(std::unique_ptr<Workshop> workshop);
+
+    Progress advance(Duration elapsed) override;
+    void lay_out_bars(Composer& composer) override;
+    void lay_out_sheet(Composer& composer) override;
+
+    void lay_out_body(Composer& composer) override { stage_.lay_out_panel(composer, "workshop"); }
+
+    bool key(Key key) override;
+    std::vector<MenuEntry> menu(const Translator& tr) override;
+
+    std::string announcement(const Translator& tr) const override { return caption(tr).first; }
+
+    StagePane& stage() override { return stage_; }
+
+private:
+    void add_wide_bar(Surface& surface, Size size);
+    void add_narrow_bar(Surface& surface, Size size);
+    double add_time_controls(Surface& surface, Point at, bool has_speeds);
+    double add_tools(Surface& surface, Point right, bool has_texts);
+    void add_course_of_events(Surface& surface, Box line, Box words);
+    std::pair<std::string, Color> caption(const Translator& tr) const;
+    void open_settings(const Part& part);
+    void toggle_editor();
+    void run_text(const std::string& scenario);
+    void save();
+
+    Navigator& navigator_;
+    std::unique_ptr<Workshop> workshop_;
+    StagePane stage_;
+    SettingsSheet settings_;
+    EditorSheet editor_;
+    std::string last_visit_;  // the scenario that the last visit has stored
+    std::uint64_t stored_revision_ = 0;
+    std::vector<Moment> moments_;  // those after a rewind stay on the timeline
+    std::size_t moments_branch_ = 0;
+    std::optional<Instant> dragged_time_;
+};
+
+}  // namespace glasslog::gui
