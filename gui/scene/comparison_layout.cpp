@@ -26,7 +26,7 @@ Scene layout_side(View view, const Side& side, std::optional<std::size_t> differ
     if (view.all.scenario->is_held) {
         const std::string text = outcome_text(side.run, view.tr);
         const bool is_bad = has_bad_outcome(side.run);
-        const Letters letters{is_bad ? Color::trouble : Color::ink, sizes::title, true};
+        const Letters letters{is_bad ? Color::trouble : Color::ink, sizes::title, Weight::bold};
         add_line(text, letters.fitted(text, line.width));
     }
     const bool has_room = top == head_height;
