@@ -66,6 +66,7 @@ nav:
           - how-to/search-for-failures.md
           - how-to/extend-the-simulator.md
           - how-to/use-the-window.md
+          - how-to/debug-a-run.md
           - how-to/hold-a-class.md
           - how-to/*.md
   - Examples:

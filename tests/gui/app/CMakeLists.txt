@@ -1,0 +1,1 @@
+glasslog_test(app_test LABEL gui SOURCES app_test.cpp DEPENDS gui_app)

@@ -1,0 +1,252 @@
+#include "tests/gui/app/app_lab.hpp"
+#include "tests/gui/describe.hpp"
+
+#include <gmock/gmock.h>
+
+#include <set>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+TEST_F(AppTest, TheRestaurantRunsAtOnceAndComesToRest) {
+    play(Duration::seconds(2));
+
+    EXPECT_THAT(words(), HasSubstr("Pantry"));
+    EXPECT_THAT(words(), HasSubstr("1 sent"));
+    EXPECT_TRUE(rest());
+    EXPECT_THAT(words(), HasSubstr("30 sent"));
+}
+
+TEST_F(AppTest, TheSearchIgnoresCaseAccentsAndTheLanguage) {
+    type_into("search", "LIDER cai");
+
+    EXPECT_NE(control("lesson/leader-crash"), nullptr);
+    EXPECT_EQ(control("lesson/restaurant"), nullptr);
+
+    type_into("search", "kerberos");
+
+    EXPECT_THAT(words(), HasSubstr("No lesson has these words"));
+}
+
+TEST_F(AppTest, ALessonThatIsNotStagedOpensInDebug) {
+    press("part/5");
+    press("lesson/leader-crash");
+
+    EXPECT_EQ(platform_.debugged, "leader-crash");
+}
+
+TEST_F(AppTest, ALessonThatCannotBeReadSaysSo) {
+    press("part/5");
+    press("lesson/gone");
+
+    EXPECT_THAT(words(), HasSubstr("gone is missing"));
+}
+
+TEST_F(AppTest, TheFirstLessonAsksRevealsAndCountsAsFinished) {
+    press("first-lesson");
+    for (int stop = 1; stop < 3; ++stop) {
+        ASSERT_TRUE(rest());
+        press("continue");
+    }
+    ASSERT_TRUE(rest());
+    press("choice/0");
+    EXPECT_EQ(control("choice/1")->value, "");
+
+    press("continue");
+    ASSERT_TRUE(rest());
+    EXPECT_EQ(control("choice/0")->value, "a wrong answer");
+    EXPECT_EQ(control("choice/1")->value, "the right answer");
+    EXPECT_EQ(platform_.stored["finished"], "");
+
+    press("stop/6");
+    ASSERT_TRUE(rest());
+    EXPECT_EQ(platform_.stored["finished"], "restaurant");
+    press("back");
+    EXPECT_THAT(control("first-lesson")->name, HasSubstr("What is a log?"));
+}
+
+TEST_F(AppTest, ALessonContinuesInTheWorkshop) {
+    app_.open_lesson("restaurant", 5);
+    ASSERT_TRUE(rest());
+
+    press("play-with");
+    press("switch/pantry");
+    key(Key::save);
+
+    EXPECT_THAT(platform_.saved, HasSubstr("crash pantry"));
+}
+
+TEST_F(AppTest, TheKeyboardAloneAddsABroker) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+
+    for (int i = 0; i < 100 && app_.frame().focused != "add-broker"; ++i)
+        key(Key::next);
+    key(Key::space);
+
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(words(), HasSubstr("Broker 2"));
+}
+
+TEST_F(AppTest, ADisabledControlSaysWhy) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+
+    press("undo");
+
+    EXPECT_EQ(app_.frame().announcement, "There is nothing to undo.");
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(words(), Not(HasSubstr("nothing to undo")));
+}
+
+TEST_F(AppTest, TheEditorShowsEachGestureAndAnErrorAtItsLine) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("script");
+    press("add-broker");
+    const std::string text = control("editor")->value;
+    EXPECT_THAT(text, HasSubstr("add broker b2"));
+
+    type_into("editor", "\n\ntopci x\n" + text);
+    EXPECT_EQ(control("editor")->typing.error_line, 3);
+    EXPECT_NE(control("editor/run")->refusal, "");
+
+    type_into("editor", "cluster brokers 4\ntopic news\n");
+    press("editor/run");
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(words(), HasSubstr("Broker 4"));
+}
+
+TEST_F(AppTest, AScenarioWithAnErrorOpensInTheEditor) {
+    app_.open_workshop("cluster brokers 1\nnonsense\n");
+    play(frame_time);
+
+    EXPECT_EQ(control("editor")->typing.error_line, 2);
+}
+
+TEST_F(AppTest, ASettingShowsItsValueAndWritesALine) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("menu");
+    press("menu/settings");
+    type_into("settings/search", "log.retention.ms");
+
+    type_into("setting/log.retention.ms", "90000");
+    press("setting/log.retention.ms/apply");
+
+    EXPECT_EQ(control("setting/log.retention.ms")->value, "90000");
+    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("set cluster log.retention.ms=90000"));
+}
+
+TEST_F(AppTest, ANewClusterKeepsTheLastOneInTheMenu) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("add-broker");
+
+    press("menu");
+    press("menu/new");
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(words(), Not(HasSubstr("Broker 2")));
+
+    press("menu");
+    press("menu/last");
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(words(), HasSubstr("Broker 2"));
+}
+
+TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {
+    press("menu");
+    press("theme/1");
+    press("reduced-motion");
+    press("menu/language/1");
+
+    const Appearance stored = stored_appearance(platform_, {});
+    EXPECT_EQ(stored.theme, Theme::dark);
+    EXPECT_TRUE(stored.is_motion_reduced);
+    EXPECT_EQ(stored.language, Language::portuguese);
+}
+
+// Returns a line for each text that is too small, cut or covered, and for each id that is not
+// unique.
+std::string faults_of(const Frame& frame) {
+    std::vector<std::string> faults;
+    std::set<std::string> ids;
+    for (const Panel& panel : frame.panels) {
+        faults.push_back(unreadable_texts(panel.scene));
+        for (const Drawable& drawable : panel.scene.drawables()) {
+            if (drawable.shape == Shape::text && drawable.letters.pixels < 14)
+                faults.push_back(drawable.text + " is small");
+        }
+        for (const Control& control : panel.controls) {
+            if (!ids.insert(control.id).second) faults.push_back(control.id + " is there twice");
+            if (control.name.empty()) faults.push_back(control.id + " has no name");
+        }
+    }
+    std::erase(faults, "");
+    return join(faults, "\n");
+}
+
+class EveryScreenTest : public AppTest {
+protected:
+    void expect_readable(const std::string& screen) {
+        for (const Language language : {Language::english, Language::portuguese}) {
+            for (const Size size : {Size{1366, 768},
+                                    {1366, 690},
+                                    {1920, 1080},
+                                    {820, 1180},
+                                    {390, 844},
+                                    {360, 640}}) {
+                app_.set_appearance({.language = language, .is_motion_reduced = true});
+                app_.resize(size);
+                app_.update();
+                EXPECT_EQ(faults_of(app_.frame()), "")
+                    << screen << " in " << language.code << " at " << size.width << "x"
+                    << size.height;
+            }
+        }
+        app_.resize({1366, 768});
+        app_.update();
+    }
+};
+
+TEST_F(EveryScreenTest, TheStartIsReadable) {
+    play(Duration::seconds(8));
+    press("part/1");
+    expect_readable("the start");
+    press("menu");
+    expect_readable("its menu");
+    press("tab/2");
+    expect_readable("the real cluster");
+}
+
+TEST_F(EveryScreenTest, EachStopOfTheFirstLessonIsReadable) {
+    for (std::size_t stop = 0; stop < 6; ++stop) {
+        app_.open_lesson("restaurant", stop);
+        ASSERT_TRUE(rest());
+        expect_readable("stop " + std::to_string(stop + 1));
+    }
+}
+
+TEST_F(EveryScreenTest, TheWorkshopAndItsSheetsAreReadable) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    for (const char* id : {"add-broker",
+                           "add-broker",
+                           "partitions/higher",
+                           "replicas/higher",
+                           "add-group",
+                           "send/shop",
+                           "script",
+                           "menu",
+                           "menu/settings"}) {
+        press(id);
+        ASSERT_TRUE(rest());
+        expect_readable(id);
+    }
+}
+
+}  // namespace
+}  // namespace glasslog::gui
