@@ -75,6 +75,7 @@ struct App::Parts final : Navigator {
 
     void switch_to(Screen& other);
     void open_staged(const CourseEntry& entry, std::optional<std::size_t> stop);
+    ScreenKind screen_kind() const;
     void compose();
     const Control* use(const std::string& id);
     bool press(const std::string& id);
@@ -170,6 +171,12 @@ void App::Parts::present(bool is_wanted) {
     host.set_full_screen(is_wanted);
 }
 
+ScreenKind App::Parts::screen_kind() const {
+    if (screen == &lesson) return ScreenKind::lesson;
+    if (screen == &workshop) return ScreenKind::workshop;
+    return screen == &cluster ? ScreenKind::cluster : ScreenKind::start;
+}
+
 void App::Parts::compose() {
     const Translator tr(chosen.language);
     const bool had_focus = find_control(frame, focused) != nullptr;
@@ -177,6 +184,8 @@ void App::Parts::compose() {
         scale_for(size, has_audience || chosen.theme == Theme::projector || screen == &lesson);
     frame.theme = has_audience && chosen.theme == Theme::light ? Theme::projector : chosen.theme;
     frame.title = "Glasslog";
+    frame.screen = screen_kind();
+    frame.lesson = screen == &lesson ? lesson.name() : "";
     easing.is_reduced = chosen.is_motion_reduced;
 
     Composer composer({size.width / frame.scale, size.height / frame.scale},
@@ -255,6 +264,11 @@ void App::open_workshop() {
     parts_->show(Tab::workshop);
 }
 
+void App::resume_workshop() {
+    parts_->workshop.resume();
+    parts_->show(Tab::workshop);
+}
+
 void App::open_workshop(const std::string& scenario) {
     parts_->workshop.open(scenario);
     parts_->switch_to(parts_->workshop);
@@ -286,6 +300,11 @@ const Appearance& App::appearance() const {
 
 void App::set_appearance(const Appearance& appearance) {
     parts_->set_appearance(appearance);
+}
+
+void App::follow_system(const Appearance& usual) {
+    parts_->chosen = stored_appearance(parts_->host, usual);
+    parts_->is_stale = true;
 }
 
 void App::resize(Size size) {

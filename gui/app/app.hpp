@@ -54,6 +54,9 @@ public:
     // Shows the workshop as the user has left it.
     void open_workshop();
 
+    // As open_workshop(), but a new App continues with what an earlier one has stored.
+    void resume_workshop();
+
     // Shows a scenario in the workshop. One with an error opens in the editor.
     void open_workshop(const std::string& scenario);
 
@@ -71,6 +74,9 @@ public:
 
     const Appearance& appearance() const;
     void set_appearance(const Appearance& appearance);
+
+    // Takes the new preferences of the system, for all that the user has not chosen.
+    void follow_system(const Appearance& usual);
 
     // --- frames
 

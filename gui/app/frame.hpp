@@ -15,11 +15,15 @@ struct Panel {
     std::vector<Control> controls = {};
 };
 
+enum class ScreenKind : std::uint8_t { start, lesson, workshop, cluster };
+
 // Lengths are in the units of a Scene, which the host multiplies by `scale`.
 struct Frame {
     double scale = 1;
     Theme theme = Theme::light;
     std::string title;
+    ScreenKind screen = ScreenKind::start;
+    std::string lesson;         // its name, on the screen of a lesson
     std::vector<Panel> panels;  // they fill the window, and do not overlap
     std::string focused;       // the id of a control; the host scrolls it into view when it changes
     std::string announcement;  // a screen reader says it whenever it changes

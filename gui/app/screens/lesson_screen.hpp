@@ -17,6 +17,8 @@ public:
     // The screen may be shown only after this has succeeded.
     Expected<void, Phrase> open(const CourseEntry& entry, std::optional<std::size_t> stop);
 
+    const std::string& name() const { return entry_.name; }
+
     Progress advance(Duration elapsed) override;
     void lay_out_bars(Composer& composer) override;
 

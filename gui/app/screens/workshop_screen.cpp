@@ -37,6 +37,14 @@ void WorkshopScreen::open(const std::string& scenario) {
     editor_.edit(scenario);
 }
 
+void WorkshopScreen::resume() {
+    if (workshop_) return;
+    const std::string stored = navigator_.platform().load(stored_scenario_key);
+    if (stored.empty()) return;
+    open(stored);
+    last_visit_.clear();
+}
+
 // The scenario that is replaced stays in the menu, so that no work is lost.
 void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
     if (!workshop_) last_visit_ = navigator_.platform().load(stored_scenario_key);

@@ -20,6 +20,9 @@ public:
     void open(const std::string& scenario);
     void adopt(std::unique_ptr<Workshop> workshop);
 
+    // Opens the scenario that was stored last, unless there is a cluster or no such scenario.
+    void resume();
+
     Progress advance(Duration elapsed) override;
     void lay_out_bars(Composer& composer) override;
     void lay_out_sheet(Composer& composer) override;
