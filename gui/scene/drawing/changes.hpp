@@ -8,7 +8,7 @@
 
 namespace glasslog::gui {
 
-inline constexpr std::size_t changed_boxes_max = 16;
+inline constexpr std::size_t changed_boxes_max = 48;
 
 // Contains all pixels that the drawable can touch.
 Box reach_of(const Drawable& drawable);

@@ -1,12 +1,12 @@
 #include "gui/window/paint/painter.hpp"
 
+#include "gui/scene/drawing/changes.hpp"
 #include "gui/scene/drawing/strokes.hpp"
-#include "gui/window/paint/outline.hpp"
+#include "gui/window/paint/paint_cache.hpp"
 
 #include <QPainter>
 #include <QPainterPath>
-
-#include <map>
+#include <QRegion>
 
 namespace glasslog::gui {
 namespace {
@@ -15,10 +15,22 @@ QPointF point_of(Point point) {
     return {point.x, point.y};
 }
 
+// A vector file needs the characters of a text, whereas a screen is faster with shaped glyphs.
+enum class Lettering : std::uint8_t { characters, glyphs };
+
 // Paints the drawables of one scene.
 class ScenePainter {
 public:
-    ScenePainter(QPainter& painter, Theme theme) : painter_(painter), theme_(theme) {}
+    ScenePainter(QPainter& painter, Theme theme, PaintCache& cache, Lettering lettering)
+        : painter_(painter), theme_(theme), cache_(cache), lettering_(lettering) {}
+
+    ~ScenePainter() { painter_.setOpacity(1); }
+
+    void paint_background(const Scene& scene) {
+        const Box all{0, 0, scene.size().width, scene.size().height};
+        painter_.fillRect(rect_of(all.grown(1)), color_of(scene.background(), theme_));
+        painter_.setRenderHint(QPainter::Antialiasing);
+    }
 
     void paint(const Drawable& drawable) {
         painter_.setOpacity(drawable.opacity);
@@ -36,8 +48,8 @@ private:
 
     QPainter& painter_;
     Theme theme_;
-    std::map<std::pair<int, Weight>, QFont> fonts_;
-    std::map<std::string, QPainterPath> paths_;
+    PaintCache& cache_;
+    Lettering lettering_;
 };
 
 void ScenePainter::paint_shape(const Drawable& drawable) {
@@ -69,12 +81,10 @@ void ScenePainter::paint_shape(const Drawable& drawable) {
 }
 
 void ScenePainter::paint_path(const Drawable& drawable) {
-    const auto [path, is_new] = paths_.try_emplace(drawable.text);
-    if (is_new) path->second = path_of(drawable.text);
     const QTransform before = painter_.transform();
     painter_.translate(point_of(drawable.box.center()));
     painter_.scale(drawable.box.width / path_units, drawable.box.width / path_units);
-    painter_.drawPath(path->second);
+    painter_.drawPath(cache_.path(drawable.text));
     painter_.setTransform(before);
 }
 
@@ -88,12 +98,14 @@ void ScenePainter::paint_hatch(const Drawable& drawable) {
 
 void ScenePainter::paint_text(const Drawable& drawable) {
     const Letters& letters = drawable.letters;
-    const auto [font, is_new] = fonts_.try_emplace({letters.pixels, letters.weight});
-    if (is_new) font->second = font_of(letters.pixels, letters.weight);
     const auto [text, origin] = placed(drawable);
-    painter_.setFont(font->second);
     painter_.setPen(color_of(letters.color, theme_));
-    painter_.drawText(point_of(origin), shown(text));
+    if (lettering_ == Lettering::characters) {
+        painter_.setFont(cache_.font(letters));
+        return painter_.drawText(point_of(origin), shown(text));
+    }
+    for (const QGlyphRun& run : cache_.glyphs(text, letters))
+        painter_.drawGlyphRun(point_of(origin), run);
 }
 
 }  // namespace
@@ -103,8 +115,12 @@ QColor color_of(Color color, Theme theme) {
 }
 
 QFont font_of(int pixels, Weight weight) {
-    constexpr QFont::Weight weights[] = {QFont::Normal, QFont::Medium, QFont::DemiBold, QFont::Bold};
-    QFont font(QStringList{"Inter", "DejaVu Sans"});  // Inter lacks a few symbols of the layout Debug.
+    constexpr QFont::Weight weights[] = {QFont::Normal,
+                                         QFont::Medium,
+                                         QFont::DemiBold,
+                                         QFont::Bold};
+    QFont font(
+        QStringList{"Inter", "DejaVu Sans"});  // Inter lacks a few symbols of the layout Debug.
     font.setPixelSize(pixels);
     font.setWeight(weights[int(weight)]);
     font.setHintingPreference(QFont::PreferNoHinting);
@@ -115,13 +131,22 @@ QFont font_of(int pixels, Weight weight) {
 }
 
 void paint(QPainter& painter, const Scene& scene, Theme theme) {
-    const Box all{0, 0, scene.size().width, scene.size().height};
-    painter.fillRect(rect_of(all.grown(1)), color_of(scene.background(), theme));
-    painter.setRenderHint(QPainter::Antialiasing);
-    ScenePainter scene_painter(painter, theme);
+    PaintCache cache;
+    ScenePainter scene_painter(painter, theme, cache, Lettering::characters);
+    scene_painter.paint_background(scene);
     for (const Drawable& drawable : scene.drawables())
         scene_painter.paint(drawable);
-    painter.setOpacity(1);
+}
+
+void paint(
+    QPainter& painter, const Scene& scene, Theme theme, const QRegion& damage, PaintCache& cache) {
+    const QTransform to_widget = painter.transform();
+    ScenePainter scene_painter(painter, theme, cache, Lettering::glyphs);
+    scene_painter.paint_background(scene);
+    for (const Drawable& drawable : scene.drawables()) {
+        if (damage.intersects(to_widget.mapRect(rect_of(reach_of(drawable))).toAlignedRect()))
+            scene_painter.paint(drawable);
+    }
 }
 
 }  // namespace glasslog::gui

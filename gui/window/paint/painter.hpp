@@ -10,8 +10,11 @@
 #include <QString>
 
 class QPainter;
+class QRegion;
 
 namespace glasslog::gui {
+
+class PaintCache;
 
 inline QString shown(const std::string& text) {
     return QString::fromStdString(text);
@@ -28,5 +31,10 @@ QFont font_of(int pixels, Weight weight = Weight::regular);
 
 // Paints the background and all drawables, in the coordinates of the scene.
 void paint(QPainter& painter, const Scene& scene, Theme theme);
+
+// Paints one frame of a moving picture. It skips the drawables outside of `damage`, which is in the
+// coordinates of the widget.
+void paint(
+    QPainter& painter, const Scene& scene, Theme theme, const QRegion& damage, PaintCache& cache);
 
 }  // namespace glasslog::gui
