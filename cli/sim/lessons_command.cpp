@@ -27,6 +27,7 @@ std::string lesson_json(const Lesson& lesson) {
         .text("path", lesson.path)
         .text("twin", lesson.twin)
         .value("session", scenario.course.session)
+        .value("position", scenario.course.position)
         .text("title", scenario.title)
         .text("title_pt", scenario.title_pt)
         .text("about", scenario.about)

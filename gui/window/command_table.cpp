@@ -48,7 +48,14 @@ std::string needs_class(MainWindow& w) {
 Menu file_menu() {
     return {
         tr_later("&File"),
-        {{{"lessons", tr_later("Lessons…"), "Ctrl+L", show_course},
+        {{{"back",
+           tr_later("Back"),
+           "Alt+Left",
+           [](MainWindow& w) { w.leave({Exit::To::origin}); }},
+          {"lessons",
+           tr_later("Course"),
+           "Ctrl+L",
+           [](MainWindow& w) { w.leave({Exit::To::course}); }},
           {"open", tr_later("Open…"), "Ctrl+O", ask_for_input},
           {"paste", tr_later("Open a copied link or text"), "Ctrl+V", open_pasted},
           {"seed",
@@ -62,7 +69,7 @@ Menu file_menu() {
           {"attach", tr_later("Attach to a cluster…"), "Ctrl+K", ask_for_address}},
          {{"save", tr_later("Save as a scenario…"), "Ctrl+S", ask_where_to_save, needs_simulation},
           {"export", tr_later("Export…"), "Ctrl+E", ask_what_to_export}},
-         {{"quit", tr_later("Quit"), "Ctrl+Q", [](MainWindow& w) { w.close(); }}}}};
+         {{"quit", tr_later("Quit"), "Ctrl+Q", [](MainWindow& w) { w.window()->close(); }}}}};
 }
 
 // A command for each direction.

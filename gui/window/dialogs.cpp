@@ -13,14 +13,12 @@
 #include <QFileDialog>
 #include <QFormLayout>
 #include <QGuiApplication>
-#include <QHeaderView>
 #include <QInputDialog>
 #include <QLabel>
 #include <QProgressDialog>
 #include <QPushButton>
 #include <QSpinBox>
 #include <QTextBrowser>
-#include <QTreeWidget>
 
 #include <algorithm>
 #include <ranges>
@@ -135,53 +133,6 @@ QDialog* dialog_of(MainWindow& window,
     return dialog;
 }
 
-void show_course(MainWindow& window) {
-    const std::vector<Lesson> lessons = list_lessons(window.simulator());
-    if (lessons.empty()) return window.report(tr("The lessons are not installed."));
-    const Translator words = window.session().tr;
-    auto* const tree = new QTreeWidget;
-    auto* const about = new QLabel;
-    tree->setAccessibleName(tr("Lessons"));
-    tree->setHeaderLabels({tr("Lesson"), tr("Level"), tr("Minutes")});
-    tree->header()->setStretchLastSection(false);
-    tree->header()->setSectionResizeMode(QHeaderView::ResizeToContents);
-    tree->header()->setSectionResizeMode(0, QHeaderView::Stretch);
-    about->setWordWrap(true);
-    about->setTextFormat(Qt::PlainText);
-    about->setMinimumHeight(about->fontMetrics().height() * 3);
-    QObject::connect(tree, &QTreeWidget::currentItemChanged, about, [about](QTreeWidgetItem* item) {
-        about->setText(item == nullptr ? QString() : item->toolTip(0));
-    });
-    QTreeWidgetItem* session = nullptr;
-    for (const Lesson& lesson : lessons) {
-        const QString heading =
-            lesson.is_exercise ? tr("Exercises") : tr("Session %1").arg(lesson.session);
-        if (session == nullptr || session->text(0) != heading) {
-            session = new QTreeWidgetItem(tree, {heading});
-            session->setFlags(Qt::ItemIsEnabled);
-            session->setFont(0, font_of(int(sizes::body * window.scale()), Weight::bold));
-        }
-        auto* const item = new QTreeWidgetItem(session,
-                                               {shown(words(lesson.title)),
-                                                shown(words(lesson.level.toStdString())),
-                                                QString::number(lesson.minutes)});
-        if (!lesson.is_exercise)
-            item->setToolTip(0, shown(words(lesson.about)));  // it has the answer
-        item->setData(0, Qt::UserRole, lesson.path);
-        if (&lesson == &lessons.front() || lesson.name == base_name(window))
-            tree->setCurrentItem(item);
-    }
-    tree->expandAll();
-    QDialog* const dialog =
-        dialog_of(window, {tree, about}, QDialogButtonBox::Open | QDialogButtonBox::Cancel);
-    dialog->resize(window.width() * 3 / 5, window.height() * 5 / 6);
-    QObject::connect(tree, &QTreeWidget::itemDoubleClicked, dialog, &QDialog::accept);
-    open_dialog(window, dialog, tr("Lessons"), [&window, tree] {
-        const QString path = tree->currentItem()->data(0, Qt::UserRole).toString();
-        if (!path.isEmpty()) window.open({.paths = {path}});
-    });
-}
-
 void show_keys(MainWindow& window) {
     QStringList sections;
     for (const Menu& menu : command_menus()) {
@@ -214,8 +165,10 @@ void show_keys(MainWindow& window) {
 void open_next_lesson(MainWindow& window) {
     const std::vector<Lesson> lessons = list_lessons(window.simulator());
     const auto at = std::ranges::find(lessons, base_name(window), &Lesson::name);
-    if (lessons.end() - at < 2) return show_course(window);
-    window.open({.paths = {(at + 1)->path}});
+    if (lessons.end() - at < 2) return window.leave({Exit::To::course});
+    const Lesson& next = *(at + 1);
+    if (next.is_staged) return window.leave({Exit::To::lesson, next.name.toStdString()});
+    window.open({.paths = {next.path}});
 }
 
 void open_twin(MainWindow& window) {

@@ -24,7 +24,6 @@ void open_dialog(MainWindow& window,
                  const QString& title,
                  std::function<void()> accepted);
 
-void show_course(MainWindow& window);
 void show_keys(MainWindow& window);
 void open_next_lesson(MainWindow& window);
 void open_twin(MainWindow& window);

@@ -10,7 +10,6 @@
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QJsonObject>
-#include <QProcess>
 
 namespace glasslog::gui {
 namespace {
@@ -29,22 +28,20 @@ Expected<void, QString> check_path(const QString& path, qsizetype path_count) {
         QObject::tr("%1: the directory has no traces; glasslog up --trace writes them").arg(path)};
 }
 
-void add_listed(std::vector<Lesson>& lessons,
-                const Simulator& simulator,
-                const QStringList& arguments) {
-    QProcess process;
-    process.start(shown(simulator.program()), arguments);
+void add_listed(std::vector<Lesson>& lessons, QProcess& process, bool is_exercise) {
     process.waitForFinished();
     for (const QJsonValue entry : QJsonDocument::fromJson(process.readAll()).array()) {
         const auto text = [&](const char* key) { return entry[key].toString().toStdString(); };
         lessons.push_back({.name = entry["name"].toString(),
                            .path = entry["path"].toString(),
                            .session = entry["session"].toInt(),
+                           .position = entry["position"].toInt(),
                            .title = {text("title"), text("title_pt")},
                            .about = {text("about"), text("about_pt")},
                            .level = entry["level"].toString(),
                            .minutes = entry["minutes"].toInt(),
-                           .is_exercise = arguments.contains("--exercises")});
+                           .is_exercise = is_exercise,
+                           .is_staged = entry["is_staged"].toBool()});
     }
 }
 
@@ -80,11 +77,27 @@ Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
     return open_merged(std::move(paths));
 }
 
-std::vector<Lesson> list_lessons(const Simulator& simulator) {
+LessonListing::LessonListing(const Simulator& simulator) {
+    lessons_.start(shown(simulator.program()), {"sim", "lessons", "--json"});
+    exercises_.start(shown(simulator.program()), {"sim", "lessons", "--json", "--exercises"});
+}
+
+LessonListing::~LessonListing() {
+    for (QProcess* const process : {&lessons_, &exercises_}) {
+        process->kill();
+        process->waitForFinished();
+    }
+}
+
+std::vector<Lesson> LessonListing::take() {
     std::vector<Lesson> lessons;
-    add_listed(lessons, simulator, {"sim", "lessons", "--json"});
-    add_listed(lessons, simulator, {"sim", "lessons", "--json", "--exercises"});
+    add_listed(lessons, lessons_, false);
+    add_listed(lessons, exercises_, true);
     return lessons;
+}
+
+std::vector<Lesson> list_lessons(const Simulator& simulator) {
+    return LessonListing(simulator).take();
 }
 
 QString twin_of(const Input& input) {

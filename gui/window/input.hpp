@@ -5,6 +5,7 @@
 #include "gui/model/text/language.hpp"
 #include "gui/window/sources/simulator.hpp"
 
+#include <QProcess>
 #include <QStringList>
 
 #include <optional>
@@ -40,14 +41,30 @@ struct Lesson {
     QString name;
     QString path;
     int session = 0;
+    int position = 0;
     Bilingual title;
     Bilingual about;
     QString level;
     int minutes = 0;
     bool is_exercise = false;
+    bool is_staged = false;
 };
 
-// In the order of the course, then the exercises; empty if the lessons are not installed.
+// Asks for the lessons in child processes, so that the window can start meanwhile.
+class LessonListing {
+public:
+    explicit LessonListing(const Simulator& simulator);
+    ~LessonListing();
+
+    // Waits for the list, which is in the order of the course and ends with the exercises. It is
+    // empty if the lessons are not installed.
+    std::vector<Lesson> take();
+
+private:
+    QProcess lessons_;
+    QProcess exercises_;
+};
+
 std::vector<Lesson> list_lessons(const Simulator& simulator);
 
 // The file with the same name in the folder `twins`; empty if it does not exist.

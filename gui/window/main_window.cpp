@@ -25,6 +25,7 @@ namespace glasslog::gui {
 namespace {
 
 constexpr int frame_ms = 16;
+constexpr int resting_frame_ms = 250;  // for panes that wait for a child process
 constexpr int receive_budget_ms = 5;
 
 // At scale 1; a larger window is shown larger. On a projector, texts have 24 pixels at 1080 lines.
@@ -34,7 +35,7 @@ constexpr QSizeF projector_size(1036, 582);
 // The commands of the tool bar, with their signs; null for the text of the command.
 constexpr std::pair<const char*, const char*> playback_tools[] = {
     {"start", "◀◀"}, {"previous-stop", "◀❘"}, {"play", "▶"}, {"next-stop", "❘▶"}, {"end", "▶▶"}};
-constexpr const char* other_tools[] = {"lessons", "fault-menu", "undo", "compare", "only-browser"};
+constexpr const char* other_tools[] = {"fault-menu", "undo", "compare", "only-browser"};
 
 QLabel* plain_label() {
     auto* const label = new QLabel;
@@ -59,8 +60,13 @@ QString speed_text(std::int64_t speed) {
 MainWindow::MainWindow(std::unique_ptr<Source> source,
                        const Input& input,
                        const Simulator& simulator,
-                       const Preferences& preferences)
-    : simulator_(simulator), input_(input), preferences_(preferences), docks_(*this, *this) {
+                       const Preferences& preferences,
+                       Surroundings surroundings)
+    : simulator_(simulator),
+      input_(input),
+      preferences_(preferences),
+      surroundings_(std::move(surroundings)),
+      docks_(*this, *this) {
     install_canvas_access();
     use_language(preferences.language);
     make_menus();
@@ -118,6 +124,8 @@ void MainWindow::make_tool_bar() {
     tool_bar_->setMovable(false);
     tool_bar_->setContextMenuPolicy(Qt::PreventContextMenu);
     menuBar()->setContextMenuPolicy(Qt::PreventContextMenu);
+    tool_bar_->addAction(action("back"));
+    tool_bar_->addSeparator();
     for (const auto& [name, sign] : playback_tools) {
         action(name)->setIconText(QString::fromUtf8(sign));
         tool_bar_->addAction(action(name));
@@ -145,6 +153,7 @@ void MainWindow::begin_session(std::unique_ptr<Source> source) {
     session_ = std::make_unique<Session>(std::move(source), simulator_);
     session_->has_stops = preferences_.has_stops;
     is_failure_wanted_ = true;
+    is_finished_ = false;
     classroom_.begin_lesson();
     translate();
 }
@@ -153,12 +162,16 @@ void MainWindow::open(const Input& input) {
     ask_to_discard(*this, [this, input] { next_input_ = input; });
 }
 
+void MainWindow::leave(const Exit& exit) {
+    if (surroundings_.leave) ask_to_discard(*this, [this, exit] { surroundings_.leave(exit); });
+}
+
 void MainWindow::closeEvent(QCloseEvent* event) {
     event->setAccepted(may_close_ || session_->unsaved_count() == 0);
     if (event->isAccepted()) return;
     ask_to_discard(*this, [this] {
         may_close_ = true;
-        QMetaObject::invokeMethod(this, &QWidget::close, Qt::QueuedConnection);
+        QMetaObject::invokeMethod(window(), &QWidget::close, Qt::QueuedConnection);
     });
 }
 
@@ -190,8 +203,19 @@ void MainWindow::tick() {
     resume_stop();
     show_failure_once();
     const bool has_news = classroom_.poll(*session_);
-    if (has_more || has_moved || has_news || is_quiet_ != was_quiet) refresh();
+    const bool has_changed = has_more || has_moved || has_news || is_quiet_ != was_quiet;
+    if (has_changed) refresh();
     docks_.poll();
+    const bool may_change = session_->is_playing() || session_->is_branching() ||
+                            !session_->branch().is_ended() || classroom_.is_open();
+    if (!has_changed && !may_change) timer_.setInterval(resting_frame_ms);
+}
+
+void MainWindow::report_finish() {
+    const bool is_exercise = !session_->run().head().task.en.empty();
+    if (is_finished_ || !(is_exercise ? session_->is_solved() : session_->is_at_end())) return;
+    is_finished_ = true;
+    if (surroundings_.finish) surroundings_.finish(input_);
 }
 
 void MainWindow::resume_stop() {
@@ -241,6 +265,7 @@ void MainWindow::translate() {
         menu->setTitle(tr(title));
     for (const auto& [command, made] : commands_)
         made->setText(tr(command.text));
+    action("back")->setIconText("← " + tr(surroundings_.origin));
     action("compare")->setIconText(tr("Compare"));
     action("only-browser")->setIconText(tr("Topics and records"));
     for (const auto& [name, sign] : playback_tools)
@@ -270,7 +295,8 @@ void MainWindow::set_layout(Layout layout) {
     menuBar()->setVisible(!is_presented);
     // A picture of the window has the size that was requested for it.
     if (was_presented != is_presented && isVisible() && QApplication::platformName() != "offscreen")
-        setWindowState(windowState().setFlag(Qt::WindowFullScreen, is_presented));
+        window()->setWindowState(
+            window()->windowState().setFlag(Qt::WindowFullScreen, is_presented));
     apply_appearance();
 }
 
@@ -341,6 +367,11 @@ QAction* MainWindow::action(std::string_view name) const {
 }
 
 void MainWindow::refresh() {
+    if (timer_.interval() == resting_frame_ms) {
+        timer_.setInterval(frame_ms);
+        elapsed_.restart();
+    }
+    report_finish();
     preferences_.has_stops = session_->has_stops;
     session_->is_detailed = docks_.layout() == Layout::debug;
     refresh_actions();
@@ -364,8 +395,8 @@ void MainWindow::refresh_actions() {
     // The tool bar has only what applies to this kind of run.
     const bool is_presented = docks_.layout() == Layout::present;
     for (const std::string_view name : other_tools) {
-        const bool applies = name == "only-browser" ? !cluster_address().empty()
-                                                    : name == "lessons" || input_.address.empty();
+        const bool applies =
+            name == "only-browser" ? !cluster_address().empty() : input_.address.empty();
         const bool is_listed = tool_bar_->actions().contains(action(name));
         if (is_listed && (is_presented || !applies)) tool_bar_->removeAction(action(name));
         if (!is_listed && !is_presented && applies)

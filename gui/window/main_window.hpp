@@ -1,6 +1,6 @@
 #pragma once
 
-// The main window: menus, tool bar, docks and status bar around a Session.
+// The layout Debug: menus, tool bar, docks and status bar around a Session.
 
 #include "gui/classroom/classroom.hpp"
 #include "gui/window/commands.hpp"
@@ -11,6 +11,7 @@
 #include <QMainWindow>
 #include <QTimer>
 
+#include <functional>
 #include <memory>
 
 class QLabel;
@@ -29,6 +30,21 @@ struct Preferences {
     double zoom = 1;
 };
 
+// Where the user goes from the layout Debug. The origin is the screen that has opened it.
+struct Exit {
+    enum class To : std::uint8_t { origin, course, lesson };
+
+    To to = To::origin;
+    std::string lesson = {};  // the name of a staged lesson
+};
+
+// What the layout Debug knows of the screens around it. Both functions are optional.
+struct Surroundings {
+    const char* origin = tr_later("Course");
+    std::function<void(const Exit&)> leave = {};
+    std::function<void(const Input&)> finish = {};  // it was played to its end, or solved
+};
+
 // Draws the session once for each frame in which it has changed.
 class MainWindow final : public QMainWindow, public Host {
 public:
@@ -36,12 +52,16 @@ public:
     MainWindow(std::unique_ptr<Source> source,
                const Input& input,
                const Simulator& simulator,
-               const Preferences& preferences = {});
+               const Preferences& preferences = {},
+               Surroundings surroundings = {});
     ~MainWindow() override;
 
     // Replaces the session in the next frame, unless the user keeps unsaved branches. If the input
     // is unchanged, it continues at the same stop. An error is shown in the status bar.
     void open(const Input& input);
+
+    // Leaves the layout Debug, unless the user keeps unsaved branches.
+    void leave(const Exit& exit);
 
     // Waits for the run to reach `time`, and shows that time. Instant::never(): its end.
     void load_until(Instant time);
@@ -102,6 +122,7 @@ private:
     void begin_session(std::unique_ptr<Source> source);
     void show_failure_once();
     void resume_stop();
+    void report_finish();
     void apply_appearance();
     void translate();
     void refresh_actions();
@@ -112,6 +133,7 @@ private:
     Input input_;
     std::optional<Input> next_input_;
     Preferences preferences_;
+    Surroundings surroundings_;
     std::unique_ptr<Session> session_;
     Classroom classroom_;
     Docks docks_;
@@ -122,8 +144,9 @@ private:
     double scale_ = 0;
     bool is_quiet_ = false;           // as shown by the badge
     bool is_failure_wanted_ = false;  // a failing run opens at its failure
-    bool may_close_ = false;          // the user has agreed to discard the branches
-    std::size_t resumed_stop_ = 0;    // after Reload, from 1
+    bool is_finished_ = false;
+    bool may_close_ = false;        // the user has agreed to discard the branches
+    std::size_t resumed_stop_ = 0;  // after Reload, from 1
     QString report_;
     QToolBar* tool_bar_ = nullptr;
     QLabel* clock_ = nullptr;

@@ -47,7 +47,7 @@ QByteArray png_of(const Scene& page, const Export& wanted) {
     return file.data();
 }
 
-QByteArray svg_of(const Scene& page, const std::string& title) {
+QByteArray svg_of(const Scene& page, const std::string& title, Theme theme) {
     QBuffer file;
     QSvgGenerator svg;
     const QRectF all(0, 0, page.size().width, page.size().height);
@@ -57,7 +57,7 @@ QByteArray svg_of(const Scene& page, const std::string& title) {
     svg.setTitle(shown(title).toHtmlEscaped());
     svg.setDescription(QStringLiteral("Glasslog"));
     QPainter painter(&svg);
-    paint(painter, page, Theme::print);
+    paint(painter, page, theme);
     painter.end();
     return file.data();
 }
@@ -110,7 +110,7 @@ Expected<void, std::string> save_frames(const Run& run, const Export& wanted) {
     const Duration flight = std::min(step * flight_frames, Duration::milliseconds(70));
     for (int i = 0; i < wanted.frame_count && (!wanted.progress || wanted.progress(i)); ++i) {
         const Scene page = page_at(run, wanted, wanted.from + step * i, flight);
-        TRY(save(fmt::format("{}frame-{:05}.png", wanted.path, i + 1), png_of(page, wanted)));
+        TRY(save(frame_path(wanted.path, i), png_of(page, wanted)));
     }
     return {};
 }
@@ -122,7 +122,8 @@ Expected<void, std::string> write_export(const Run& run, const Export& wanted) {
     const std::string title = wanted.tr(run.head().title);
     if (path.ends_with(".png"))
         return save(path, png_of(page_at(run, wanted, wanted.time), wanted));
-    if (path.ends_with(".svg")) return save(path, svg_of(page_at(run, wanted, wanted.time), title));
+    if (path.ends_with(".svg"))
+        return save(path, svg_of(page_at(run, wanted, wanted.time), title, Theme::print));
     if (path.ends_with(".pdf"))
         return save(path, pdf_of(layout_handout(run, wanted.time, wanted.tr), title));
     if (path.ends_with(".trace")) return save(path, slice_of(run, wanted));
@@ -130,6 +131,23 @@ Expected<void, std::string> write_export(const Run& run, const Export& wanted) {
     return Unexpected{
         wanted.tr("%1: unknown format; the name must end with .png, .svg, .pdf, .trace or /",
                   path)};
+}
+
+Expected<void, std::string> write_picture(const Scene& scene, const Export& wanted) {
+    const std::string& path = wanted.path;
+    if (path.ends_with(".svg")) return save(path, svg_of(scene, "Glasslog", wanted.theme));
+    if (!path.ends_with(".png"))
+        return Unexpected{
+            wanted.tr("%1: unknown format; the name must end with .png or .svg", path)};
+    Export fitted = wanted;
+    fitted.size = QSizeF(scene.size().width, scene.size().height)
+                      .scaled(wanted.size, Qt::KeepAspectRatio)
+                      .toSize();
+    return save(path, png_of(scene, fitted));
+}
+
+std::string frame_path(const std::string& directory, int index) {
+    return fmt::format("{}frame-{:05}.png", directory, index + 1);
 }
 
 }  // namespace glasslog::gui

@@ -4,7 +4,7 @@
 
 #include "core/base/expected.hpp"
 #include "gui/model/run.hpp"
-#include "gui/scene/drawing/palette.hpp"
+#include "gui/scene/scene.hpp"
 
 #include <QSize>
 
@@ -37,5 +37,12 @@ struct Export {
 
 // The error is a sentence for the user.
 Expected<void, std::string> write_export(const Run& run, const Export& wanted);
+
+// Writes a scene in the colours of `theme`, as an .svg file or as a .png file that fits into
+// `size`.
+Expected<void, std::string> write_picture(const Scene& scene, const Export& wanted);
+
+// Returns the path of a frame, counted from 0, in the directory of an export.
+std::string frame_path(const std::string& directory, int index);
 
 }  // namespace glasslog::gui

@@ -14,7 +14,6 @@
 #include <QTemporaryDir>
 #include <QTextBrowser>
 #include <QToolButton>
-#include <QTreeWidget>
 
 #include <ranges>
 #include <set>
@@ -149,8 +148,10 @@ TEST_F(WindowTest, EveryCommandHasAnEffectByItsKeyOrItsMenuEntry) {
 
     for (const Menu& menu : command_menus()) {
         for (const Command& command : menu.sections | std::views::join) {
-            // The store needs another lesson: see lessons_test.cpp.
-            if (command.name == "quit" || command.name == "dead-store") continue;
+            // The store needs another lesson, and leaving needs the screens: see lessons_test.cpp
+            // and shell/shell_test.cpp.
+            const std::set<std::string> others{"quit", "dead-store", "back", "lessons"};
+            if (others.contains(command.name)) continue;
             if (command.keys.empty()) check(command, "");
             for (const std::string& key : split(command.keys, ' '))
                 check(command, key);
@@ -383,19 +384,6 @@ TEST_F(WindowTest, AnExerciseJudgesEachOffer) {
     press("Shift+B");
     press("End");
     EXPECT_EQ(session().result(), "✓ Solved with p1: acks 1 → all");
-}
-
-TEST_F(WindowTest, TheCourseOpensALesson) {
-    open_recorded();
-    press("Ctrl+L");
-    auto* const tree = dialog()->findChild<QTreeWidget*>();
-    EXPECT_EQ(tree->topLevelItemCount(), 14);
-
-    dialog()->accept();
-    settle();
-
-    EXPECT_EQ(window_->input().name(), "restaurant.scenario");
-    EXPECT_THAT(words("lesson"), HasSubstr("Start (Space)"));
 }
 
 TEST_F(WindowTest, TheLanguageChangesWithoutLosingTheMoment) {
