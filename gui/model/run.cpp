@@ -101,6 +101,10 @@ bool Run::append(std::vector<trace::Event> events) {
             note_mark(event, trace::decode(event));
         if (is_one_of<kinds::TransactionalBatch>(event)) has_transactions_ = true;
         if (has_transactions_ && is_one_of<kinds::RecordConsumed>(event)) note_read(event);
+        if (const Passage* const delivered = traffic_.note(event))
+            elections_.note_delivery(*delivered);
+        elections_.note(event);
+        landmarks_.note(event);
     }
     const bool has_verdict = std::ranges::any_of(events, is_one_of<kinds::Verdict>);
     std::vector<trace::Event> sessions;

@@ -5,6 +5,8 @@
 
 #include "core/timeline/snapshot/timeline.hpp"
 #include "core/trace/file/writer.hpp"
+#include "gui/model/space_time/elections.hpp"
+#include "gui/model/space_time/landmarks.hpp"
 #include "gui/model/text/language.hpp"
 
 #include <map>
@@ -121,6 +123,12 @@ public:
     // The first reads_max reads since the first transactional batch.
     const std::vector<Read>& reads() const { return reads_; }
 
+    const Traffic& traffic() const { return traffic_; }
+
+    const Elections& elections() const { return elections_; }
+
+    const Landmarks& landmarks() const { return landmarks_; }
+
     // The first violated invariant.
     std::optional<trace::EventId> violation() const { return violation_; }
 
@@ -147,6 +155,9 @@ private:
     std::vector<Mark> marks_;
     std::vector<Stop> stops_;
     std::vector<Read> reads_;
+    Traffic traffic_;
+    Elections elections_;
+    Landmarks landmarks_;
     bool has_transactions_ = false;
     std::map<Instant, std::vector<std::string>> panes_;
     std::optional<trace::EventId> violation_;

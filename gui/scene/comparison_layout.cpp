@@ -16,6 +16,7 @@ Scene layout_side(View view, const Side& side, std::optional<std::size_t> differ
     Scene scene(view.size);
     view.now = side.run.at(view.time);
     view.all = side.run.all();
+    view.voters = side.run.elections().at(view.time);
     view.highlights.clear();
     Box line{side_margin, 4, view.size.width - 2 * side_margin, 22};
     const auto add_line = [&](const std::string& text, const Letters& letters) {

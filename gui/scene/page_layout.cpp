@@ -172,7 +172,8 @@ View view_of(const Run& run, Instant time, Size size, Translator tr) {
             .has_disks = !run.is_sampled && shows_pane(run, time, "disk"),
             .has_values = shows_pane(run, time, "values"),
             .is_lesson = !run.panes_at(time).empty(),
-            .effects = transaction_effects(run, now, time)};
+            .effects = transaction_effects(run, now, time),
+            .voters = run.elections().at(time)};
 }
 
 bool shows_pane(const Run& run, Instant time, std::string_view pane) {

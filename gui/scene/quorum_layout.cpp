@@ -2,6 +2,7 @@
 
 #include "gui/model/roles.hpp"
 #include "gui/scene/map/marks.hpp"
+#include "gui/scene/space_time/election_marks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -24,6 +25,7 @@ constexpr double hexagon_width = 78;
 constexpr double hexagon_height = 42;
 constexpr double gutter = 44;  // for the votes, right of the hexagons
 constexpr double words_width = 158;
+constexpr double timer_width = 40;
 constexpr double end_width = 56;  // right of the cells: "end 1234"
 
 // Pre-votes and refusals have no lasting effect, so their arrows disappear after this time.
@@ -80,7 +82,7 @@ public:
     explicit QuorumLayout(const View& view)
         : view_(view),
           scene_(view.size),
-          voters_(voters_of(view.all)),
+          voters_(quorum_rows(view.all)),
           electing_(view.now.voters()) {
         if (electing_.empty()) electing_ = voters_;
         choose_columns();
@@ -117,6 +119,11 @@ private:
     Offset committed_of(const ReplicaPicture& its) const {
         const Offset said = node(its.node).quorum.committed;
         return std::min(std::max(its.high_watermark, said), its.log_end);
+    }
+
+    VoterReading reading_of(NodeId id) const {
+        const auto found = view_.voters.find(id);
+        return found == view_.voters.end() ? VoterReading() : found->second;
     }
 
     bool votes_now(NodeId id) const { return std::ranges::count(electing_, id) > 0; }
@@ -161,6 +168,7 @@ private:
     bool has_open_ = false;
     bool has_lost_ = false;
     bool has_refusal_ = false;
+    bool has_open_timer_ = false;
 };
 
 // The newest offsets of all logs, including records that were lost at their ends.
@@ -249,6 +257,8 @@ std::string QuorumLayout::vote_text(const NodePicture& one) const {
     if (quorum.role.empty()) return {};
     const std::string epoch = view_.tr("epoch %1 · ", quorum.epoch.value());
     if (!votes_now(one.id)) return epoch + view_.tr("not a voter");
+    if (const auto tally = reading_of(one.id).tally)
+        return epoch + tally_text(*tally, electing_.size(), view_.tr);
     if (quorum.voted == no_node) return epoch + view_.tr("no vote");
     const bool is_itself = quorum.voted == one.id;
     return epoch + (is_itself ? view_.tr("voted for itself")
@@ -278,11 +288,18 @@ void QuorumLayout::draw_row(std::size_t row) {
     const bool is_first = &one == leader();
     const Color color = is_down(one) ? Color::trouble : Color::ink;
     const Letters role{.color = color, .weight = bold_if(is_first || is_down(one))};
-    scene_.text({x, middle - 19, words_width - 4, 18},
+    scene_.text({x, middle - 24, words_width - 4, 18},
                 role_text(one),
                 role.fitted(role_text(one), words_width - 4));
     const Letters plain = Letters::small(Color::secondary);
-    scene_.text({x, middle + 1, words_width - 4, 16}, vote_text(one), plain);
+    scene_.text({x, middle - 7, words_width - 4, 16}, vote_text(one), plain);
+    if (const auto timer = reading_of(id).timer) {
+        add_timer_bar(scene_, {x + 1, middle + 13, timer_width, 7}, *timer);
+        scene_.text({x + timer_width + 6, middle + 8, words_width - timer_width - 8, 16},
+                    timer_text(*timer, view_.tr),
+                    timer->left ? plain.in(Color::ink) : plain);
+        has_open_timer_ = has_open_timer_ || !timer->left;
+    }
     if (const ReplicaPicture* const its = log(id)) draw_log(*its, y + 8);
 }
 
@@ -312,7 +329,10 @@ void QuorumLayout::draw_hexagon(const NodePicture& one, NodeId id, double middle
                     .align = Align::centre};
     letters = letters.fitted(name, hexagon_width - 12);
     const double height = letters.line_height() * double(letters.wrap(name, box.width - 4).size());
-    scene_.paragraph({box.x + 2, middle - height / 2, box.width - 4, 0}, name, letters);
+    const std::optional<Tally> tally = reading_of(id).tally;
+    const double top = middle - height / 2 - (tally ? 4 : 0);
+    scene_.paragraph({box.x + 2, top, box.width - 4, 0}, name, letters);
+    if (tally) add_ballots(scene_, {box.center().x, middle + 10}, *tally, electing_.size());
 }
 
 void QuorumLayout::draw_log(const ReplicaPicture& its, double y) {
@@ -461,6 +481,10 @@ void QuorumLayout::draw_legend() {
     if (has_lost_) explain(look_of(EpochCell::lost, {}), view_.tr("truncated"));
     legend.add(0, view_.tr("arrow = vote · dashed = pre-vote"));
     if (has_refusal_) legend.add(0, view_.tr("✕ = refused"));
+    if (has_open_timer_) {
+        const Point at = legend.add(24, view_.tr("restarted before it fires"));
+        add_timer_bar(scene_, {at.x, at.y - 3.5, 20, 7}, {});
+    }
     legend.add(0, view_.tr("thick bar = synced to disk"));
     legend.add(0, view_.tr("◆ = control record"));
 }
@@ -473,6 +497,15 @@ std::vector<NodeId> voters_of(const trace::Snapshot& all) {
         if (node->is_voter && node->role != trace::NodeRole::zookeeper) voters.push_back(id);
     }
     return voters;
+}
+
+std::vector<NodeId> quorum_rows(const trace::Snapshot& all) {
+    std::vector<NodeId> rows = voters_of(all);
+    if (!rows.empty()) return rows;
+    for (const auto& [id, node] : *all.nodes) {
+        if (node->is_voter) rows.push_back(id);
+    }
+    return rows;
 }
 
 bool has_quorum(const trace::Snapshot& all) {

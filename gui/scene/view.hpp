@@ -4,10 +4,12 @@
 
 #include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/objects.hpp"
+#include "gui/model/space_time/elections.hpp"
 #include "gui/model/text/language.hpp"
 #include "gui/model/transactions.hpp"
 #include "gui/scene/scene.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -30,6 +32,7 @@ struct View {
     bool is_lesson = false;   // internal topics and details of a single broker are left out
     bool is_compact = false;  // for a phone: the map has no legend, and its nodes are closer
     TransactionEffects effects = {};
+    std::map<NodeId, VoterReading> voters = {};  // their timers and votes at `time`
 
     View sized(Size other) const {
         View view = *this;

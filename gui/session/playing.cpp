@@ -16,6 +16,7 @@ namespace {
 constexpr Duration flight_length = Duration::milliseconds(350);
 constexpr Duration stretch_length_max = Duration::seconds(7);  // between two stops
 constexpr Duration hurried_stretch_length = Duration::milliseconds(600);
+constexpr Duration election_length = Duration::seconds(6);
 constexpr Duration frame_length_max = Duration::seconds(100);  // so that no product overflows
 
 constexpr std::int64_t speed_max = 10'000'000;
@@ -39,10 +40,16 @@ void Session::show(std::size_t count) {
         now_ = run().timeline().after(count);
     }
     branches_[current_].seen = std::max(branch().seen, time_);
+    follow_with_diagram();
 }
 
 std::int64_t Session::speed() const {
     const std::int64_t chosen = speeds[speed_index()];
+    if (const auto election = next_slow_election(); election && election->begin <= time_) {
+        const Duration length = election->end - election->begin;
+        const std::int64_t slow = length.nanoseconds() / (election_length.nanoseconds() / 1000);
+        return std::clamp<std::int64_t>(slow, 1, chosen);
+    }
     const std::vector<Stop>& stops = run().stops();
     if (!is_hurried_ && (stops.empty() || speed_)) return chosen;
     const std::size_t passed = run().stop_count_at(time_);
@@ -58,12 +65,14 @@ bool Session::advance(Duration elapsed) {
     if (!is_playing_ || pending_) return false;
     const Instant target = time_ + scaled(std::min(elapsed, frame_length_max));
     Instant reached = std::min(target, std::max(playable_until(), time_));
+    if (const auto election = next_slow_election(); election && election->begin > time_)
+        reached = std::min(reached, election->begin);
     const std::size_t next = run().stop_count_at(time_);
     if (next < run().stops().size() && run().stops()[next].time <= reached) {
         reached = run().stops()[next].time;
         if (reveal_ ? reached >= *reveal_ : has_stops) play(false);
         if (!reveal_) is_hurried_ = false;
-    } else if (target > run().story_end() && branch().is_ended()) {
+    } else if (target > run().story_end() && reached >= playable_until() && branch().is_ended()) {
         play(false);
     }
     if (reached == time_) return !is_playing_;
@@ -78,7 +87,7 @@ Instant Session::playable_until() const {
 
 std::vector<trace::MessagePicture> Session::moving() const {
     constexpr Duration slowed_max = Duration::milliseconds(70);  // longer would be misleading
-    const Duration length = flight_length * speeds[speed_index()] / 1000;
+    const Duration length = flight_length * std::min(speed(), speeds[speed_index()]) / 1000;
     const bool is_real = run().header() && !run().header()->origin.machine.empty();
     if (is_real) return flights(run().timeline(), now_, time_, length);
     // A class reads the picture of a stop beside its sentence, so both must be of the same instant.
@@ -194,7 +203,9 @@ bool Session::go_to(const std::string& place) {
 }
 
 void Session::go_to_failure() {
-    if (!run().events().empty()) go_to(run().violation().value_or(run().events().back().id));
+    if (run().events().empty()) return;
+    go_to(run().violation().value_or(run().events().back().id));
+    fit_diagram_to_causes();
 }
 
 void Session::press(const std::string& id) {
@@ -211,6 +222,8 @@ void Session::press(const std::string& id) {
         if (index < run().stops().size()) seek(run().stops()[index].time);
     } else if (kind == "branch") {
         switch_to(index);
+    } else if (kind == "diagram") {
+        press_diagram_button(id);
     } else if (kind == "event") {
         go_to(event_in(id).value_or(trace::no_event));
     } else {

@@ -214,6 +214,8 @@ void Session::switch_to(std::size_t index) {
     equal_count_ = 0;
     reveal_.reset();
     now_ = {};
+    explained_.reset();
+    causes_ = {};
     if (event_in(selected)) selected.clear();  // another event has that id here
     seek(time_);
 }
@@ -335,7 +337,8 @@ View Session::view(Size size) const {
                          (is_detailed || is_changed() || shows_pane(run(), time_, "disk")),
             .has_values = is_detailed || shows_pane(run(), time_, "values"),
             .is_lesson = !is_detailed && !run().panes_at(time_).empty(),
-            .effects = transaction_effects(run(), now_, time_)};
+            .effects = transaction_effects(run(), now_, time_),
+            .voters = run().elections().at(time_)};
 }
 
 // The future of a lesson stays hidden; with several runs, only until the last answer was seen.

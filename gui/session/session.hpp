@@ -5,6 +5,7 @@
 
 #include "gui/model/lesson.hpp"
 #include "gui/scene/comparison_layout.hpp"
+#include "gui/scene/space_time/diagram_view.hpp"
 #include "gui/scene/time_layout.hpp"
 #include "gui/scene/view.hpp"
 #include "gui/session/branch.hpp"
@@ -62,7 +63,8 @@ public:
     // Plays to the end within a few seconds, without pausing.
     void hurry_to_end();
 
-    // Without a chosen speed, a lesson plays faster where its stops are far apart.
+    // Without a chosen speed, a lesson plays faster where its stops are far apart, and an election
+    // takes a few seconds where the quorum is shown.
     void set_speed(int index) { speed_ = index; }
 
     void seek(Instant time);
@@ -80,7 +82,7 @@ public:
     // append of an offset.
     bool go_to(const std::string& place);
 
-    // Goes to the first violation, or else to the verdict.
+    // Goes to the first violation, or else to the verdict, and fits the diagram to its causes.
     void go_to_failure();
 
     // Multiplies the length of the timeline by `factor`, around a time.
@@ -89,6 +91,24 @@ public:
     // What a click on an object does: a choice, offer, stop, branch or event is chosen or shown;
     // any other object is selected.
     void press(const std::string& id);
+
+    // --- the space-time diagram (diagram.cpp)
+
+    // A cluster that is only sampled has no messages to draw.
+    bool has_diagram() const { return !run().traffic().all().empty(); }
+
+    DiagramView diagram_view(Size size) const;
+
+    // The parts are those of TimeWindow.
+    void zoom_diagram(double factor, double around_part);
+    void scroll_diagram(double parts);
+
+    // Stretches the time so that each cause of the selected event can be read.
+    void fit_diagram_to_causes();
+
+    // Lets the diagram follow the time shown again: evenly while it plays, and otherwise with room
+    // for each message.
+    void reset_diagram();
 
     // --- branches
 
@@ -234,6 +254,20 @@ private:
     std::vector<std::size_t> listed_branches() const;
     std::pair<Instant, Instant> axis() const;
 
+    const Causes& causes() const;
+    void press_diagram_button(const std::string& id);
+    void follow_with_diagram();
+    void show_even_time();
+    void spread_messages();
+
+    // These return the election that lasts at the time shown, or else the next one.
+    std::optional<Election> next_election() const;
+    std::optional<Election> next_slow_election() const;
+
+    static TimeWindow usual_window() {
+        return {Instant(), Instant() + Duration::milliseconds(400)};
+    }
+
     Duration scaled(Duration elapsed) const { return elapsed * speed() / 1000; }
 
     // The last moment that can be shown while playing. For a running cluster it is a little in the
@@ -256,6 +290,14 @@ private:
     bool is_playing_ = false;
     bool is_hurried_ = false;        // until the next stop
     std::optional<Instant> reveal_;  // no stop before it pauses
+
+    TimeWindow window_ = usual_window();
+    Instant followed_;  // the time to which the diagram has last scrolled
+    bool is_window_chosen_ = false;
+
+    bool shows_routine_ = true;
+    mutable std::optional<std::size_t> explained_;  // the position of the event of causes_
+    mutable Causes causes_;
 };
 
 }  // namespace glasslog::gui

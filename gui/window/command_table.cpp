@@ -1,5 +1,6 @@
 #include "gui/model/faults.hpp"
 #include "gui/model/inspection.hpp"
+#include "gui/scene/space_time/space_time_layout.hpp"
 #include "gui/window/class_dialogs.hpp"
 #include "gui/window/commands.hpp"
 #include "gui/window/dialogs.hpp"
@@ -312,6 +313,31 @@ void toggle_language(MainWindow& w) {
     w.set_language(next_language(w.session().tr.language()));
 }
 
+Section diagram_commands() {
+    const auto needs_diagram = [](MainWindow& w) {
+        const bool is_shown = w.docks().is_shown("space-time");
+        return is_shown ? "" : w.session().tr("the space-time diagram is not shown");
+    };
+    const auto button = [&](const char* id, const char* text, const char* keys) {
+        return Command{id,
+                       text,
+                       keys,
+                       [id](MainWindow& w) { w.session().press(id); },
+                       needs_diagram};
+    };
+    const auto scroll = [&](const char* name, const char* text, const char* keys, double parts) {
+        const auto run = [parts](MainWindow& w) { w.session().scroll_diagram(parts); };
+        return Command{name, text, keys, run, needs_diagram};
+    };
+    return {button(diagram_button::zoom_in, tr_later("Diagram: zoom in"), "Z"),
+            button(diagram_button::zoom_out, tr_later("Diagram: zoom out"), "Shift+Z"),
+            scroll("diagram-up", tr_later("Diagram: earlier"), "Ctrl+Up", -0.25),
+            scroll("diagram-down", tr_later("Diagram: later"), "Ctrl+Down", 0.25),
+            button(diagram_button::causes, tr_later("Diagram: fit the causes"), "Y"),
+            button(diagram_button::spread, tr_later("Diagram: even or stretched time"), "Shift+Y"),
+            button(diagram_button::routine, tr_later("Diagram: hide or show routine"), "O")};
+}
+
 Menu view_menu() {
     return {
         tr_later("&View"),
@@ -330,6 +356,7 @@ Menu view_menu() {
            "- Ctrl+-",
            [](MainWindow& w) { w.zoom(1 / scale_step); }},
           {"fit", tr_later("Fit to the window"), "0 Ctrl+0", [](MainWindow& w) { w.zoom(0); }}},
+         diagram_commands(),
          {{"why",
            tr_later("Why?"),
            "W",
@@ -369,7 +396,8 @@ Menu pane_menu() {
               alone("groups", tr_later("Only the groups"), "3"),
               alone("quorum", tr_later("Only the quorum"), "4"),
               alone("browser", tr_later("Browse topics and records"), "5"),
-              alone("zookeeper", tr_later("Only ZooKeeper"), "6")},
+              alone("zookeeper", tr_later("Only ZooKeeper"), "6"),
+              alone("space-time", tr_later("Only the space-time diagram"), "7")},
              toggles}};
 }
 

@@ -154,6 +154,7 @@ void show_keys(MainWindow& window) {
         " " +
         tr("Click to select, right-click for faults, double-click for the causes. Drag a line "
            "across links to cut them. On the timeline, drag to seek, and turn the wheel to zoom.") +
+        " " + tr("In the space-time diagram, drag to scroll, and click a time to go there.") +
         "</p><table width=100%><tr><td>" + sections.mid(0, 3).join("") + "</td><td>" +
         sections.mid(3, 3).join("") + "</td><td>" + sections.mid(6).join("") +
         "</td></tr></table>");

@@ -28,26 +28,26 @@ struct Arrangement {
 
 // These are in the order of Layout. The timeline is below all columns.
 constexpr Arrangement arrangements[] = {
-    {{{{35, "map"},
+    {{{{35, "map space-time"},
        {42, "comparison browser quorum zookeeper failover groups transactions logs message"},
        {23, "lesson metrics inspector faults narration events"}}},
-     "events",
+     "events space-time",
      ""},
-    {{{{33, "map"},
-       {39,
+    {{{{40, "map space-time"},
+       {37,
         "comparison browser quorum zookeeper failover groups transactions logs metrics message"},
-       {28, "lesson faults narration events inspector"}}},
+       {23, "lesson faults narration events inspector"}}},
      "lesson",
      "metrics inspector"},
-    {{{{34, "map"},
+    {{{{34, "map space-time"},
        {36, "comparison browser quorum zookeeper failover groups transactions logs metrics"},
        {30, "lesson faults narration events inspector message"}}},
-     "events inspector message metrics timeline",
+     "events inspector message metrics timeline space-time",
      ""},
-    {{{{35, "map"},
+    {{{{35, "map space-time"},
        {42, "comparison browser quorum zookeeper failover groups transactions logs metrics"},
        {23, "lesson faults narration events inspector message"}}},
-     "events inspector message metrics timeline",
+     "events inspector message metrics timeline space-time",
      ""}};
 
 // The map of a large cluster gets more room.
@@ -154,11 +154,17 @@ bool Docks::is_wanted(const PaneSpec& spec, const std::string& alone) const {
         (lists("groups transactions", name) && alone == "logs" && alone_.empty());
     if (name == alone) return true;
     if (!alone_.empty() && !is_beside_alone &&
-        lists("map logs groups transactions quorum zookeeper failover metrics", name))
+        lists("map space-time logs groups transactions quorum zookeeper failover metrics", name))
         return false;
     if (const auto chosen = chosen_.find(spec.name); chosen != chosen_.end()) return chosen->second;
     if ((!alone.empty() && !is_beside_alone) || lists(arrangement.hidden, name)) return false;
+    if (name == "map" && layout_ == Layout::debug && is_diagram_wanted()) return false;
     return lists(arrangement.shown, name) || spec.is_wanted(host_.session());
+}
+
+bool Docks::is_diagram_wanted() const {
+    const auto chosen = chosen_.find("space-time");
+    return chosen == chosen_.end() ? host_.session().has_diagram() : chosen->second;
 }
 
 void Docks::refresh() {
@@ -211,7 +217,8 @@ void Docks::apply_sizes() {
         window_.resizeDocks(shown, heights, Qt::Vertical);
         firsts << shown.front();
         widths << window_.width() *
-                      (shown.front() == dock("map") && is_large_ ? large_map_share : column.share) /
+                      (&column == &columns.front() && is_large_ && is_shown("map") ? large_map_share
+                                                                                   : column.share) /
                       100;
     }
     if (firsts.size() == 2 && firsts.back() == dock("lesson"))

@@ -14,7 +14,8 @@ class QMainWindow;
 
 namespace glasslog::gui {
 
-// `teach` has map, logs and lesson, and `debug` adds events and inspector. `present` has one pane
+// `teach` has map, logs and lesson, and `debug` adds events and inspector, with the space-time
+// diagram in the place of the map. `present` has one pane
 // and the lesson, large enough for a projector. `print` has what the hand-out has.
 enum class Layout : std::uint8_t { teach, debug, present, print };
 
@@ -58,6 +59,7 @@ private:
     QDockWidget* dock(std::string_view name) const { return docks_.find(name)->second; }
 
     bool is_wanted(const PaneSpec& spec, const std::string& alone) const;
+    bool is_diagram_wanted() const;
     void apply_sizes();
 
     QMainWindow& window_;

@@ -15,6 +15,7 @@
 #include <QMenuBar>
 #include <QSlider>
 #include <QStatusBar>
+#include <QTextDocument>
 #include <QToolBar>
 #include <QToolButton>
 
@@ -302,7 +303,10 @@ void MainWindow::set_layout(Layout layout) {
 
 void MainWindow::zoom(double factor) {
     preferences_.zoom = factor == 0 ? 1 : std::clamp(preferences_.zoom * factor, 0.5, 3.0);
-    if (factor == 0) session_->zoom(1e18, {});
+    if (factor == 0) {
+        session_->zoom(1e18, {});
+        session_->reset_diagram();
+    }
     apply_appearance();
 }
 
@@ -416,6 +420,20 @@ QString MainWindow::badge_text() const {
     return is_quiet_ ? tr("● FILE, no new events") : tr("● LIVE FILE");
 }
 
+// The status bar has at most two lines, so that a long message does not squeeze the panes. The
+// tool tip has all of it.
+void MainWindow::show_problem(const QString& text) {
+    const QFontMetrics metrics = problem_->fontMetrics();
+    const int line = std::max(100, width() - status_->sizeHint().width() - 40);
+    const QString shortened = metrics.elidedText(text.simplified(), Qt::ElideRight, line * 7 / 4);
+    problem_->setText(shortened);
+    problem_->setToolTip(shortened == text ? QString()
+                                           : Qt::convertFromPlainText(text, Qt::WhiteSpaceNormal));
+    problem_->setMaximumHeight(2 * metrics.lineSpacing() + 4);
+    // A label that can wrap asks for several lines, even if its text is short.
+    problem_->setWordWrap(metrics.horizontalAdvance(shortened) > width() / 2);
+}
+
 void MainWindow::refresh_texts() {
     const Instant time = session_->time();
     const bool is_exact = docks_.layout() == Layout::debug;
@@ -432,10 +450,7 @@ void MainWindow::refresh_texts() {
     const QString verdict = docks_.is_shown("lesson") && !needs_line
                                 ? ""
                                 : shown(verdict_text(*known.scenario, session_->tr));
-    problem_->setText(!report_.isEmpty() ? report_ : !problem.isEmpty() ? problem : verdict);
-    // A label that can wrap asks for several lines, even if its text is short.
-    problem_->setWordWrap(problem_->fontMetrics().horizontalAdvance(problem_->text()) >
-                          width() / 2);
+    show_problem(!report_.isEmpty() ? report_ : !problem.isEmpty() ? problem : verdict);
     const bool has_failed = !verdict.isEmpty() && is_bad_verdict(*known.scenario);
     const bool is_bad = report_.isEmpty() && (!problem.isEmpty() || has_failed);
     set_color(problem_,

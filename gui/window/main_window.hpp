@@ -127,6 +127,7 @@ private:
     void translate();
     void refresh_actions();
     void refresh_texts();
+    void show_problem(const QString& text);
     QString badge_text() const;
 
     Simulator simulator_;

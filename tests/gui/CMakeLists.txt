@@ -18,4 +18,5 @@ add_dependencies(gui_test glasslog glasslog-gui)
 set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen" COST 100)
 
 add_subdirectory(page)
+add_subdirectory(space_time)
 add_subdirectory(window/browser)

@@ -57,7 +57,7 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
     return is_quorum ? Family::quorum : Family::other;
 }
 
-void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::string& id) {
+Color family_color(Family family) {
     const Color colors[] = {Color::produce,
                             Color::consume,
                             Color::cure,
@@ -67,7 +67,11 @@ void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::
                             Color::produce,
                             Color::quorum,
                             Color::ink};
-    const Color color = colors[int(family)];
+    return colors[int(family)];
+}
+
+void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::string& id) {
+    const Color color = family_color(family);
     const Color line = family == Family::consume && !is_hollow ? Color::ink : color;
     const Look look = Look::framed(line, is_hollow ? 2.4 : 1, is_hollow ? Color::paper : color);
     const double r = sizes::mark_radius;

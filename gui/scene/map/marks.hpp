@@ -25,6 +25,8 @@ enum class Family : std::uint8_t {
 // A Fetch from a broker or controller replicates a log; one from a client consumes records.
 Family family_of(std::int16_t api_key, bool is_of_client);
 
+Color family_color(Family family);
+
 // A request is filled, a response hollow.
 void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::string& id = {});
 

@@ -7,17 +7,19 @@
 #include <QToolTip>
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::gui {
 namespace {
 
 constexpr double stroke_length_min = 14;  // a shorter one is a click
+constexpr double pan_length_min = 4;
 
 // Pressing it does more than to select it.
 bool is_button(const std::string& id) {
     const std::string_view kind = kind_in(id);
     return kind == "command" || kind == "choice" || kind == "offer" || kind == "stop" ||
-           kind == "branch" || kind == "event";
+           kind == "branch" || kind == "diagram" || kind == "event";
 }
 
 }  // namespace
@@ -101,7 +103,7 @@ void Canvas::paintEvent(QPaintEvent*) {
         painter.setPen(QPen(color_of(Color::ink, theme_), 1.6, Qt::DotLine));
         painter.drawRect(rect_of(box->grown(3)));
     }
-    if (!stroke_) return;
+    if (!stroke_ || !on_stroke) return;
     painter.setPen(QPen(color_of(Color::trouble, theme_), 3, Qt::DashLine));
     painter.drawLine(QLineF(stroke_->from.x, stroke_->from.y, stroke_->to.x, stroke_->to.y));
 }
@@ -128,10 +130,11 @@ void Canvas::mousePressEvent(QMouseEvent* event) {
     const std::string id = scene_.hit(at);
     const bool is_left = event->button() == Qt::LeftButton;
     focused_.clear();
-    if (is_left && on_stroke) stroke_ = Line{at, at};
+    has_panned_ = false;
+    if (is_left && (on_stroke || on_pan)) stroke_ = Line{at, at};
     if (is_left && id.empty() && on_drag) return on_drag(at);
     // With a stroke, it is pressed at the release, so that nothing moves.
-    if (is_left ? !on_stroke : !is_button(id)) press(id);
+    if (is_left ? !stroke_ : !is_button(id)) press(id);
 }
 
 void Canvas::mouseMoveEvent(QMouseEvent* event) {
@@ -139,15 +142,20 @@ void Canvas::mouseMoveEvent(QMouseEvent* event) {
     if (on_drag) on_drag(scene_point(event->position()));
     if (!stroke_) return;
     stroke_->to = scene_point(event->position());
+    if (on_pan && (has_panned_ || stroke_->length() >= pan_length_min)) {
+        has_panned_ = true;
+        const Point from = std::exchange(stroke_->from, stroke_->to);
+        on_pan(stroke_->to - from);
+    }
     update();
 }
 
 void Canvas::mouseReleaseEvent(QMouseEvent*) {
     const std::optional<Line> stroke = std::exchange(stroke_, std::nullopt);
-    if (!stroke) return;
+    if (!stroke || has_panned_) return;
     update();
-    if (stroke->length() < stroke_length_min) return press(scene_.hit(stroke->from));
-    on_stroke(*stroke);
+    if (on_stroke && stroke->length() >= stroke_length_min) return on_stroke(*stroke);
+    if (!on_click || !on_click(stroke->from)) press(scene_.hit(stroke->from));
 }
 
 void Canvas::mouseDoubleClickEvent(QMouseEvent* event) {

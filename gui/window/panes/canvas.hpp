@@ -35,9 +35,13 @@ public:
     QRect place_of(const std::string& id) const;
 
     // All are optional. on_drag: for each move with the left button down. on_stroke: at its end;
-    // meanwhile the line is drawn. zoom: makes the picture larger than those of the other panes.
+    // meanwhile the line is drawn. on_pan: like on_drag, but it gets the distance, and a click
+    // still selects. on_click: returns true if it has handled a click. zoom: makes the picture
+    // larger than those of the other panes.
     std::function<void(Point at)> on_drag;
     std::function<void(const Line& stroke)> on_stroke;
+    std::function<void(Point by)> on_pan;
+    std::function<bool(Point at)> on_click;
     std::function<void(int steps, Point at)> on_wheel;
     std::function<double(Size size)> zoom;
 
@@ -63,6 +67,7 @@ private:
     Theme theme_ = Theme::light;
     std::string focused_;
     std::optional<Line> stroke_;
+    bool has_panned_ = false;  // since the button went down
 };
 
 // Makes the objects of every Canvas visible to screen readers. Can be called more than once.

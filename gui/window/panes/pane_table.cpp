@@ -9,6 +9,7 @@
 #include "gui/scene/metrics_layout.hpp"
 #include "gui/scene/page_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
+#include "gui/scene/space_time/space_time_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
 #include "gui/scene/zookeeper/failover_layout.hpp"
 #include "gui/scene/zookeeper/zookeeper_layout.hpp"
@@ -25,7 +26,7 @@ namespace {
 // With more room than this, a few logs are drawn larger.
 constexpr double lanes_width = 450;
 constexpr double lane_height = 230;
-constexpr double zoom_step = 1.3;  // for the timeline
+constexpr double zoom_step = 1.3;  // for each notch of the wheel
 
 // A stroke cuts all links that it crosses.
 void cut_links(Session& session, const std::vector<std::string>& links) {
@@ -129,6 +130,33 @@ Pane* make_timeline(Host& host) {
     return canvas;
 }
 
+// A click on the times at the left goes there.
+Pane* make_space_time(Host& host) {
+    auto* const canvas = new Canvas(host, [&host](Size size) {
+        return layout_space_time(host.session().diagram_view(size));
+    });
+    const auto frame = [&host, canvas] {
+        return DiagramFrame(host.session().diagram_view(canvas->scene().size()));
+    };
+    canvas->on_pan = [&host, canvas, frame](Point by) {
+        host.session().scroll_diagram(-by.y / frame().plot().height);
+        canvas->refresh();
+    };
+    canvas->on_wheel = [&host, canvas, frame](int steps, Point at) {
+        host.session().zoom_diagram(steps > 0 ? zoom_step : 1 / zoom_step, frame().part_at(at.y));
+        canvas->refresh();
+    };
+    canvas->on_click = [&host, frame](Point at) {
+        const Box plot = frame().plot();
+        if (!Box(0, plot.y, plot.x, plot.height).contains(at)) return false;
+        host.session().play(false);
+        host.session().seek(frame().time_at(at.y));
+        host.refresh();
+        return true;
+    };
+    return canvas;
+}
+
 Pane* make_lesson(Host& host) {
     return new Canvas(host, [&host](Size size) {
         Session& session = host.session();
@@ -174,6 +202,8 @@ std::span<const PaneSpec> pane_specs() {
     static constexpr PaneSpec specs[] = {
         {"map", tr_later("Cluster"), "Ctrl+1", make_map,
          [](const Session& s) { return shows(s, "map"); }},
+        {"space-time", tr_later("Space-time diagram"), "Ctrl+Shift+D", make_space_time,
+         [](const Session& s) { return s.has_diagram(); }},
         {"logs", tr_later("Partition logs"), "Ctrl+2", make_logs,
          [](const Session& s) { return shows(s, "logs"); }},
         {"groups", tr_later("Consumer groups"), "Ctrl+3", make_picture<layout_groups>,
@@ -185,7 +215,7 @@ std::span<const PaneSpec> pane_specs() {
          [](const Session& s) { return transactions_height(s.run().all().transactions->size()); }},
         {"quorum", tr_later("Metadata quorum"), "Ctrl+4", make_picture<layout_quorum>,
          [](const Session& s) { return shows(s, "quorum"); },
-         [](const Session& s) { return double(quorum_height(voters_of(s.run().all()).size())); }},
+         [](const Session& s) { return double(quorum_height(quorum_rows(s.run().all()).size())); }},
         {"zookeeper", tr_later("ZooKeeper"), "Ctrl+Shift+K", make_picture<layout_zookeeper>,
          [](const Session& s) { return shows(s, "zookeeper"); }},
         {"failover", tr_later("Measured fail-overs"), "Ctrl+Shift+M", make_failover,

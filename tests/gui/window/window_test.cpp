@@ -10,6 +10,7 @@
 #include <QListWidget>
 #include <QMenu>
 #include <QPlainTextEdit>
+#include <QStatusBar>
 #include <QTableView>
 #include <QTemporaryDir>
 #include <QTextBrowser>
@@ -62,7 +63,7 @@ protected:
     std::string state() {
         const Answers* const answers = session().answers();
         const QWidget* const focus = QApplication::focusWidget();
-        return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {} {} {}",
+        return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}",
                            session().count(),
                            session().is_playing(),
                            session().speed_index(),
@@ -72,6 +73,8 @@ protected:
                            answers ? answers->prediction.value_or(9) : 9,
                            session().selected,
                            shown_panes(),
+                           session().diagram_view({}).window.begin(),
+                           session().diagram_view({}).shows_routine,
                            int(window_->theme()),
                            window_->scale(),
                            labels(),
@@ -90,7 +93,8 @@ void WindowTest::prepare(const std::string& command) {
     if (window_->input().name() != "leader-crash.scenario" || session().branches().size() > 40)
         open_lesson("leader-crash");
     window_->set_language(Language::english);
-    window_->set_layout(command == "teach" ? Layout::debug : Layout::teach);
+    const bool is_of_diagram = command.starts_with("diagram");
+    window_->set_layout(command == "teach" || is_of_diagram ? Layout::debug : Layout::teach);
     window_->set_theme(command == "light" ? Theme::dark : Theme::light);
     window_->zoom(0);
     if (command == "fit") window_->zoom(0.9);
@@ -107,6 +111,7 @@ void WindowTest::prepare(const std::string& command) {
     if (steps.contains(command)) session().act({steps.at(command)});
     const bool is_of_link = command == "cut" || command == "clog" || command == "slow-link";
     session().selected = is_of_link ? "link:1:2" : command == "setting" ? "log:orders-0" : "node:1";
+    if (is_of_diagram) session().selected = event_id("event", session().now().last);
     window_->setFocus();
     settle();
     prepare_class(command);
@@ -212,6 +217,8 @@ TEST_F(WindowTest, EachLayoutHasItsPanes) {
     show(session().run().stops().front().time);
 
     press("F7");
+    EXPECT_EQ(shown_panes(), "space-time logs inspector events metrics timeline");
+    press("Ctrl+Shift+D");
     EXPECT_EQ(shown_panes(), "map logs inspector events metrics timeline");
     press("F11");
     EXPECT_EQ(shown_panes(), "logs lesson");
@@ -284,6 +291,37 @@ TEST_F(WindowTest, ASavedBranchThatFailsOpensAtItsViolation) {
     const std::string why = part_of<QTextBrowser>("inspector").toPlainText().toStdString();
     EXPECT_THAT(why, HasSubstr("acknowledged records were lost"));
     EXPECT_THAT(why, HasSubstr("goes down: power loss"));
+    EXPECT_THAT(words("space-time"), HasSubstr("acknowledged records were lost"));
+    EXPECT_THAT(words("space-time"), HasSubstr("goes down: power loss"));
+}
+
+TEST_F(WindowTest, ADragScrollsTheDiagramAndAClickSelectsOrSeeks) {
+    open_calm();
+    press("F7");
+    Canvas& diagram = canvas("space-time");
+    const Instant top = session().diagram_view({}).window.begin();
+    click("space-time", "node:1");
+
+    QTest::mousePress(&diagram, Qt::LeftButton, {}, {200, 200});
+    QMouseEvent move(QEvent::MouseMove, QPointF(200, 300), {}, Qt::NoButton, Qt::LeftButton, {});
+    QApplication::sendEvent(&diagram, &move);
+    QTest::mouseRelease(&diagram, Qt::LeftButton, {}, {200, 300});
+    QTest::mouseClick(&diagram, Qt::LeftButton, {}, {10, 80});
+
+    EXPECT_EQ(session().selected, "node:1");
+    EXPECT_GT(session().time(), session().diagram_view({}).window.begin());
+    EXPECT_LT(session().time(), top);
+}
+
+TEST_F(WindowTest, ALongMessageDoesNotSwellTheStatusBar) {
+    open_calm();
+    const int height = window_->statusBar()->height();
+
+    window_->report(QString("expected a step\n").repeated(200));
+    settle();
+
+    EXPECT_LE(window_->statusBar()->height(), 2 * height);
+    EXPECT_EQ(window_->width(), 1366);
 }
 
 TEST_F(WindowTest, ASettingOfAProducerIsChangedInABranch) {
