@@ -3,6 +3,7 @@
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "gui/model/question.hpp"
 #include "gui/model/text/loss.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
@@ -18,7 +19,6 @@ namespace kinds = trace::kinds;
 constexpr std::size_t marks_max = 2'000;
 constexpr std::size_t election_marks_max = 200;  // for partitions other than the focus
 constexpr std::size_t stops_max = 1'000;
-constexpr std::size_t choices_max = 4;
 
 template <typename... Kinds>
 bool is_one_of(const trace::Event& event) {
@@ -46,17 +46,6 @@ Head head_of(const trace::ScenarioHead& scenario) {
         head.settings.push_back(change);
     }
     return head;
-}
-
-Question question_of(const kinds::Asked& asked) {
-    Question question{.text = {asked.en, asked.pt}, .right = std::size_t(asked.right)};
-    const std::vector<std::string> portuguese = split(asked.choices_pt, '\n');
-    for (const std::string& english : split(asked.choices_en, '\n')) {
-        const std::size_t index = question.choices.size();
-        if (index == choices_max) break;
-        question.choices.push_back({english, index < portuguese.size() ? portuguese[index] : ""});
-    }
-    return question;
 }
 
 Bilingual step_text(const kinds::FaultInjected& fault) {

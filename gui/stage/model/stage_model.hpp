@@ -77,7 +77,7 @@ struct StageNode {
 struct StageBroker {
     StageNode node;
     bool is_fenced = false;      // the controller has noticed that it is gone
-    bool is_controller = false;  // only in ZooKeeper mode
+    bool is_controller = false;  // in ZooKeeper mode, or if it is a KRaft voter as well
     std::vector<StageLog> logs;
 };
 
@@ -156,7 +156,7 @@ enum class FlightKind : std::uint8_t { produce, replicate, consume, request, res
 // shown that it arrives.
 struct Flight {
     FlightKind kind = FlightKind::produce;
-    NodeId from = no_node;
+    NodeId from = no_node;  // stays no_node if the trace does not name the producer
     NodeId to = no_node;
     double progress = 0;  // grows evenly from 0 to 1
     RecordId record = {};
@@ -191,8 +191,9 @@ struct Moment {
     MomentKind kind = MomentKind::started;
     Instant time;  // of the run
     std::string node;
-    std::string other = {};
+    std::string other = {};  // also the former leader, or the group of a consumer
     PartitionName partition = {};
+    trace::NodeRole role = trace::NodeRole::broker;  // of `node`
 };
 
 struct StageModel {

@@ -1,6 +1,12 @@
 #pragma once
 
 // Turns the events of a run into what the stage shows, at a pace that a person can follow.
+//
+//     trace -> Planner -> Schedule -> Screen -> StageModel
+//
+// The Planner gives each event a time on the screen's clock, after those of its causes. When that
+// time has come, the Screen applies the event. Both fold events into Facts with the same function,
+// so the Screen arrives at exactly what the Planner knows, only later.
 
 #include "gui/model/run.hpp"
 #include "gui/stage/model/subject.hpp"
@@ -32,13 +38,26 @@ struct Narration {
     Bilingual suggestion;
 };
 
+// What a client is going to do. The trace shows that only once the client has done it.
+struct ClientPlan {
+    std::string topic;
+    std::string group = {};  // empty for a producer, and for a consumer without a group
+};
+
 // Its memory is bounded, however long the run is.
 class Director {
 public:
     Director(Cast cast, Timing timing);
     ~Director();
 
-    // Takes the next event of the trace. Returns true if the stage will show it.
+    // Gives the client with this name its place on the stage as soon as it starts.
+    void introduce(const std::string& client, const ClientPlan& plan);
+
+    // Prevents a rest until a lesson has reached this number of stops.
+    void expect_stops(std::size_t count);
+
+    // Takes the next event of the trace. Returns true if a skip should end here, because the stage
+    // will show it. Records do not end the wait for a timeout.
     bool see(const trace::Event& event);
 
     // Says that the trace is complete up to this time.
@@ -52,8 +71,8 @@ public:
     // True while events wait to be shown, or tiles fly.
     bool is_busy() const;
 
-    // Shows all that is waiting within a fifth of a second, so that the effect of a gesture follows
-    // at once. It also ends a rest.
+    // Announces a gesture, before its events. All that its effect would have to wait for is shown
+    // within a fifth of a second. It also ends a rest.
     void hurry();
 
     // While it is set, events are shown at once and stops are passed. It is for running again from
@@ -69,7 +88,8 @@ public:
     bool is_at_stop() const;
     void go_on();
 
-    // The caller may add what the trace does not say. The next change of the model discards that.
+    // Only advance() changes it. The caller may add what the trace does not say, which the next
+    // change can discard.
     StageModel& model();
 
     const std::vector<Moment>& moments() const;

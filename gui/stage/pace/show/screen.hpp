@@ -1,0 +1,50 @@
+#pragma once
+
+// Applies the cues that are due, and keeps the StageModel up to date.
+
+#include "gui/stage/pace/plan/schedule.hpp"
+
+#include <map>
+#include <vector>
+
+namespace glasslog::gui::pace {
+
+class Screen {
+public:
+    Screen(Cast cast, Timing timing);
+
+    void introduce(const std::string& client, const ClientPlan& plan);
+
+    // `now` is the time of the cue.
+    void show(const Cue& cue, ScreenTime now);
+
+    // Takes the sentence of the last moment off the screen.
+    void end_moment();
+
+    // Brings the model up to date with the cues and the flights. Returns true if it has changed.
+    bool refresh(std::vector<Launch>& airborne, ScreenTime now);
+
+    // True if refresh() has something to do, now or later.
+    bool is_busy() const { return is_stale_ || model_.moment || !model_.flights.empty(); }
+
+    StageModel& model() { return model_; }
+
+    const Facts& facts() const { return facts_; }
+
+    const std::vector<Moment>& moments() const { return moments_; }
+
+private:
+    void show_moment(Moment moment, ScreenTime now);
+    void show_launch(const Flight& flight);
+    void show_lingering(const Lingering& lingering);
+    void complete(Launch& launch, ScreenTime now) const;
+
+    Facts facts_;
+    StageModel model_;
+    std::map<PartitionName, std::uint64_t> revisions_;  // of the logs in `model_`
+    std::vector<Moment> moments_;
+    ScreenTime moment_end_;
+    bool is_stale_ = false;
+};
+
+}  // namespace glasslog::gui::pace
