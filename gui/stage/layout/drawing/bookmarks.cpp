@@ -1,0 +1,204 @@
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui::staging {
+namespace {
+
+constexpr std::size_t markers_max = 8;  // in one row
+constexpr double pennant_width = 14;
+constexpr double flag_padding = 16;
+constexpr Letters flag_letters{Color::on_accent, 14, Weight::semibold};
+
+// From the longest label of a bookmark to none.
+enum class FlagWording : std::uint8_t { sentence, name, short_name, none };
+
+std::string bookmark_id(const RowPlan& row, const Bookmark& bookmark) {
+    return "bookmark/" + bookmark.group + "/" + row.partition->name.text();
+}
+
+Subject subject_of(const RowPlan& row, const Bookmark& bookmark) {
+    return {Subject::Kind::bookmark, {row.partition->name, {}, {}}, bookmark.group};
+}
+
+bool is_dragged(const StageView& view, const RowPlan& row, const Bookmark& bookmark) {
+    return view.dragged_bookmark && view.dragged_bookmark->to.group == bookmark.group &&
+           view.dragged_bookmark->to.partition == row.partition->name;
+}
+
+// Returns the offset after the last record that a consumer may read.
+Offset readable_end(const StageLog& log) {
+    const auto tile = std::ranges::find(log.tiles, TileState::unreadable, &Tile::state);
+    return tile == log.tiles.end() ? log.end : tile->offset;
+}
+
+// Above the tiles, a label hides offsets. It is shown where there are none, or where it is needed.
+bool wants_label(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
+    const std::string id = bookmark_id(row, *marker.bookmark);
+    const Surface& surface = canvas.surface;
+    const bool is_last = marker.offset >= row.log->end && row.partition->lost.empty();
+    return canvas.plan.density.style == RowStyle::shelf || row.partition->bookmarks.size() > 1 ||
+           is_last || double(marker.offset.value()) < row.first - 0.5 || surface.focused == id ||
+           surface.hovered == id || surface.hovered == id + "/flag" ||
+           canvas.view.selected == subject_of(row, *marker.bookmark);
+}
+
+std::string label_of_marker(const Canvas& canvas, const RowPlan& row, const Marker& marker, FlagWording wording) {
+    const Translator& tr = canvas.tr;
+    if (wording == FlagWording::none) return {};
+    const bool is_sentence = wording == FlagWording::sentence;
+    if (is_dragged(canvas.view, row, *marker.bookmark))
+        return is_sentence ? tr("read from %1", marker.offset) : std::to_string(marker.offset.value());
+    if (!wants_label(canvas, row, marker)) return {};
+    const std::string name = flag_letters.elide(canvas.name_of_group(marker.bookmark->group),
+                                                wording == FlagWording::short_name ? 52 : 130);
+    if (double(marker.offset.value()) < row.first - 0.5)
+        return "‹ " + (is_sentence ? tr("%1 is at %2", name, marker.offset) : name);
+    return is_sentence && canvas.plan.density.style == RowStyle::shelf ? tr("%1 is here", name) : name;
+}
+
+// Puts the flags into the line, each as near to its pole as the others allow. Returns false if they
+// do not fit.
+bool line_up(std::vector<Marker>& markers, Box line) {
+    double left = line.x;
+    for (Marker& marker : markers) {
+        const bool is_pennant = marker.label.empty();
+        const double width = is_pennant ? pennant_width : flag_letters.width(marker.label) + flag_padding;
+        marker.flag = {std::max(marker.x - (is_pennant ? width / 2 : 1.5), left), line.y, width, line.height};
+        left = marker.flag.right() + 2;
+    }
+    double right = line.right();
+    for (auto marker = markers.rbegin(); marker != markers.rend(); ++marker) {
+        marker->flag.x = std::min(marker->flag.x, right - marker->flag.width);
+        right = marker->flag.x - 2;
+    }
+    return right + 2 >= line.x - 0.01;
+}
+
+// Bookmarks at one place share the height of their pole.
+void place_grips(std::vector<Marker>& markers, const RowPlan& row, double width) {
+    for (auto first = markers.begin(); first != markers.end();) {
+        const auto last = std::find_if(first, markers.end(), [&](const Marker& one) { return one.x > first->x + width; });
+        const double height = row.strip.height / double(last - first);
+        for (double y = row.strip.y; first != last; ++first, y += height)
+            first->grip = {first->x - width / 2, y, width, height};
+    }
+}
+
+void add_dragging(const Canvas& canvas, const RowPlan& row, const Marker& marker, Control& control) {
+    const gestures::Seek seek{marker.bookmark->group, row.partition->name, marker.bookmark->offset};
+    const Offset start = row.log->start;
+    const Offset end = std::max(readable_end(*row.log), start);
+    control.step = [apply = canvas.actions.apply, seek, start, end](int by) {
+        const Offset to = std::clamp(seek.offset + by, start, end);
+        if (to != seek.offset) apply(gestures::Seek{seek.group, seek.partition, to});
+    };
+    // The hand takes the bookmark where it is drawn, and the group's own progress does not move it.
+    const Offset drawn = std::max(seek.offset, Offset(std::llround(row.first)));
+    control.drag = [apply = canvas.actions.apply, &dragged = canvas.view.dragged_bookmark, seek, drawn, start, end,
+                    pitch = row.pitch](const Drag& drag) {
+        const std::int64_t by = std::llround((drag.to.x - drag.from.x) / pitch);
+        const bool is_held = dragged && dragged->to.group == seek.group && dragged->to.partition == seek.partition;
+        if (!is_held && by == 0) return;
+        if (!is_held) dragged = DraggedBookmark{drawn, seek};
+        dragged->to.offset = std::clamp(dragged->from + by, start, end);
+        if (!drag.is_done) return;
+        const gestures::Seek wanted = dragged->to;
+        dragged.reset();
+        if (wanted.offset != seek.offset) apply(wanted);
+    };
+}
+
+void add_marker_controls(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
+    const Bookmark& bookmark = *marker.bookmark;
+    const PartitionName& partition = row.partition->name;
+    Control control = canvas.selecting(
+        {.id = bookmark_id(row, bookmark),
+         .box = marker.grip,
+         .name = canvas.tr("Bookmark of %1 in partition %2", canvas.name_of_group(bookmark.group), partition.partition),
+         .value = canvas.tr("offset %1", marker.offset),
+         .corner = 6},
+        subject_of(row, bookmark));
+    std::string refusal;
+    if (is_for_building(canvas.view.tools)) {
+        refusal = canvas.refusal_of(gestures::Seek{bookmark.group, partition, row.log->start});
+        if (refusal.empty()) control.role = Role::slider;
+        if (refusal.empty()) add_dragging(canvas, row, marker, control);
+    }
+    canvas.surface.add(control);
+    if (marker.flag.empty()) return;
+    // If the bookmark cannot move, its flag says why, and its pole still selects it.
+    control.id += "/flag";
+    control.box = marker.flag;
+    control.refusal = refusal;
+    control.is_tab_stop = !refusal.empty();
+    canvas.surface.add(std::move(control));
+}
+
+void draw_flag(Scene& scene, const Marker& marker) {
+    const Box flag = marker.flag;
+    const double nearest = std::clamp(marker.x, flag.x + 1.5, flag.right() - 1.5);
+    if (std::abs(nearest - marker.x) > 1) {
+        const Point from(marker.x, flag.bottom() - 1.5);
+        const Point to(nearest + (nearest > marker.x ? 4 : -4), from.y);
+        scene.curve(Curve::across(from, to), Look::stroke(Color::accent, 3));
+    }
+    if (!marker.label.empty()) {
+        scene.rectangle(flag, Look::solid(Color::accent, 6));
+        draw_text(scene, flag.center(), marker.label, flag_letters.centred());
+        return;
+    }
+    const Point tip(flag.center().x, flag.bottom() + 1);
+    scene.polygon({tip + Point(-6.5, -17), tip + Point(6.5, -17), tip + Point(6.5, -5.5), tip, tip + Point(-6.5, -5.5)},
+                  Look::solid(Color::accent));
+}
+
+}  // namespace
+
+std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, double labels_left) {
+    std::vector<Marker> markers;
+    if (!row.is_main) return markers;
+    for (const Bookmark& bookmark : row.partition->bookmarks) {
+        if (markers.size() == markers_max) break;
+        const Offset offset = is_dragged(canvas.view, row, bookmark) ? canvas.view.dragged_bookmark->to.offset : bookmark.offset;
+        const double place = canvas.surface.easing.of(bookmark_id(row, bookmark), double(offset.value()));
+        const double x = row.place_of(std::clamp(place, row.first, row.first + row.place_count)).x;
+        markers.push_back({&bookmark, offset, x - (row.pitch - row.tile_width) / 2});
+    }
+    std::ranges::stable_sort(markers, {}, &Marker::x);
+    const RowStyle style = canvas.plan.density.style;
+    place_grips(markers, row, style == RowStyle::thin ? 10 : canvas.plan.is_upright ? 24 : 16);
+    if (style == RowStyle::thin) return markers;
+
+    const double height = style != RowStyle::beside ? 24 : row.strip.y - row.box.y > 24 ? 22 : 18;
+    const double bottom = row.strip.y - (style == RowStyle::shelf ? 12 : style == RowStyle::banner ? 4 : 1);
+    const Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
+    using enum FlagWording;
+    for (const FlagWording wording : {sentence, name, short_name, none}) {
+        for (Marker& marker : markers)
+            marker.label = label_of_marker(canvas, row, marker, wording);
+        if (line_up(markers, line)) return markers;
+    }
+    for (Marker& marker : markers)
+        marker.flag = {};
+    return markers;
+}
+
+void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers) {
+    Scene& scene = canvas.scene;
+    for (const Marker& marker : markers) {
+        const double top = marker.flag.empty() ? row.strip.y - 1 : marker.flag.bottom() - (marker.label.empty() ? 3 : 4);
+        const Box pole{marker.x - 1.5, top + (marker.flag.x > marker.x ? 1 : 0), 3, row.strip.bottom() + 2 - top};
+        scene.rectangle(pole, Look::solid(Color::accent, 1.5));
+        if (marker.flag.empty())
+            scene.polygon({{marker.x - 5, top - 1}, {marker.x + 5, top - 1}, {marker.x, top + 7}}, Look::solid(Color::accent));
+    }
+    for (const Marker& marker : markers) {
+        if (!marker.flag.empty()) draw_flag(scene, marker);
+        if (canvas.view.selected == subject_of(row, *marker.bookmark))
+            draw_selection_ring(scene, (marker.flag.empty() ? marker.grip : marker.flag).grown(1));
+        add_marker_controls(canvas, row, marker);
+    }
+}
+
+}  // namespace glasslog::gui::staging

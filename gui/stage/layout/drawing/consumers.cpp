@@ -1,0 +1,270 @@
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui::staging {
+namespace {
+
+constexpr Duration fast_work = Duration::milliseconds(20);
+constexpr Duration slow_work = Duration::seconds(2);
+constexpr Duration slow_work_min = Duration::milliseconds(500);
+
+// Draws the card of one consumer.
+class ConsumerCard {
+public:
+    ConsumerCard(const Canvas& canvas, const StageGroup& group, const ConsumerPlan& card)
+        : canvas_(canvas),
+          scene_(canvas.scene),
+          tr_(canvas.tr),
+          group_(group),
+          consumer_(*card.consumer),
+          node_(consumer_.node),
+          box_(card.box) {}
+
+    void draw() const;
+
+private:
+    bool is_reading() const { return node_.is_up() && !consumer_.partitions.empty(); }
+
+    bool is_idle() const {
+        return node_.is_up() && consumer_.is_member && consumer_.partitions.empty() && !group_.is_rebalancing;
+    }
+
+    Color lag_color() const { return consumer_.lag > 1 ? Color::warning : Color::good; }
+
+    Icon icon() const;
+    Box draw_own_name(Box line, int pixels) const;
+
+    // These return the longest wording of what they draw.
+    std::string draw_task(Point at, int pixels, double room) const;
+    std::string draw_progress(Point at, int pixels, double room) const;
+
+    Box draw_lag(Point right, int pixels) const;
+    Box add_speed(Box line, bool has_text) const;
+    void draw_last_line(Box line) const;
+
+    void draw_plain(bool is_story) const;
+    void draw_full() const;
+    void draw_compact() const;
+    void draw_line() const;
+
+    const Canvas& canvas_;
+    Scene& scene_;
+    const Translator& tr_;
+    const StageGroup& group_;
+    const StageConsumer& consumer_;
+    const StageNode& node_;
+    Box box_;
+};
+
+Icon ConsumerCard::icon() const {
+    const Cast& cast = canvas_.model.cast;
+    return cast.icon_of(node_.name).value_or(cast.icon_of(group_.name).value_or(Icon::reader));
+}
+
+Box ConsumerCard::draw_own_name(Box line, int pixels) const {
+    const Color color = node_.is_up() && !is_idle() ? Color::text : Color::text_soft;
+    return draw_name(scene_, {line.x, line.center().y}, canvas_.name_of(node_.name), {color, pixels, Weight::bold}, line.width);
+}
+
+std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
+    const auto draw_as = [&](Wordings wordings, Color color, Weight weight = Weight::regular) {
+        draw_fitting(scene_, at, wordings, {color, pixels, weight}, room);
+        return *wordings.begin();
+    };
+    const std::vector<PartitionName>& partitions = consumer_.partitions;
+    if (!node_.is_up()) return draw_as({canvas_.state_of(node_)}, Color::harm, Weight::semibold);
+    if (is_idle()) return draw_as({tr_("idle: no partition is left"), tr_("idle: no partition"), tr_("idle")}, Color::text_soft);
+    if (partitions.empty() && consumer_.is_member)
+        return draw_as({tr_("waits for partitions"), tr_("waits")}, Color::text_soft);
+    if (partitions.empty()) return draw_as({tr_("joins the group"), tr_("joins")}, Color::text_soft);
+    std::vector<std::string> numbers;
+    for (const PartitionName& partition : partitions)
+        numbers.push_back(std::to_string(partition.partition.value()));
+    const std::string list = join(numbers, ", ");
+    return draw_as({partitions.size() == 1 ? tr_("reads partition %1", list) : tr_("reads partitions %1", list),
+                    tr_("reads %1", list),
+                    tr_(plural("%1 partition", "%1 partitions", partitions.size()))},
+                   Color::text_soft);
+}
+
+std::string ConsumerCard::draw_progress(Point at, int pixels, double room) const {
+    const auto draw_as = [&](Wordings wordings, Color color, Weight weight = Weight::semibold) {
+        draw_fitting(scene_, at, wordings, {color, pixels, weight}, room);
+        return *wordings.begin();
+    };
+    if (!node_.is_up() && consumer_.lag > 0) {
+        const std::string state = canvas_.state_of(node_);
+        const std::string behind = tr_("%1 behind", consumer_.lag);
+        return draw_as({state + " · " + behind, behind, state}, Color::warning);
+    }
+    if (!is_reading()) return draw_task(at, pixels, room);
+    std::int64_t confirmed = 0;
+    bool has_losses = false;
+    for (const StageProducer& producer : canvas_.model.producers) {
+        if (producer.topic != group_.topic) continue;
+        confirmed += producer.confirmed_count;
+        has_losses = has_losses || producer.lost_count > 0;
+    }
+    const std::int64_t count = consumer_.processed_count;
+    if (has_losses && count < confirmed)
+        return draw_as({tr_("read %1 of %2 records", count, confirmed), tr_("read %1 of %2", count, confirmed)},
+                       Color::text_soft,
+                       Weight::regular);
+    if (consumer_.lag == 0) return draw_as({tr_("up to date"), tr_("lag %1", 0)}, Color::good);
+    return draw_as({tr_("%1 behind", consumer_.lag), tr_("lag %1", consumer_.lag)}, Color::warning);
+}
+
+Box ConsumerCard::draw_lag(Point right, int pixels) const {
+    if (consumer_.partitions.empty()) return Box::around(right, {});
+    const Letters letters{lag_color(), pixels, Weight::bold, Align::right};
+    return draw_fitting(scene_, right, {tr_("lag %1", consumer_.lag), std::to_string(consumer_.lag)}, letters, 70);
+}
+
+// Adds the button at the left end of the line, and returns the rest of the line.
+Box ConsumerCard::add_speed(Box line, bool has_text) const {
+    if (!canvas_.is_workshop()) return line;
+    const bool is_slow = consumer_.work.value_or(fast_work) >= slow_work_min;
+    const Color color = is_slow ? Color::warning : Color::text_soft;
+    const Letters letters{color, 14, is_slow ? Weight::semibold : Weight::medium};
+    const double text = std::max(letters.width(tr_("slow")), letters.width(tr_("fast")));
+    const Box box{line.x, line.y, has_text ? text + 32 : line.height, line.height};
+    const Control& control = canvas_.surface.add(canvas_.doing(
+        {.id = "slow/" + node_.name,
+         .role = Role::toggle,
+         .box = box,
+         .name = tr_("Make %1 slow", canvas_.name_of(node_.name)),
+         .corner = 8,
+         .is_on = is_slow},
+        gestures::SetWork{node_.name, is_slow ? fast_work : slow_work}));
+    const Box chip = Box::around(box.center(), {box.width, std::min(box.height, 24.0)});
+    const bool is_hovered = canvas_.surface.hovered == control.id;
+    if (has_text || is_slow || is_hovered)
+        scene_.rectangle(chip, Look::framed(is_slow ? Color::warning_bar : Color::none, 1.3, is_hovered ? Color::accent_pale : Color::well, 8));
+    draw_icon(scene_, Icon::clock, has_text ? Point(chip.x + 13, chip.center().y) : chip.center(), color, 16);
+    if (has_text) draw_text(scene_, {chip.x + 24, chip.center().y}, is_slow ? tr_("slow") : tr_("fast"), letters);
+    return line.adjusted(box.width + 8, 0, 0, 0);
+}
+
+void ConsumerCard::draw_last_line(Box line) const {
+    const auto topic = std::ranges::find(canvas_.model.topics, group_.topic, &StageTopic::name);
+    if (is_idle()) {
+        if (!canvas_.is_workshop() || topic == canvas_.model.topics.end()) return;
+        const ButtonFace face{.style = ButtonStyle::link, .pixels = 14};
+        const std::string text = tr_("Add a partition");
+        line = {line.x - 2, line.y, std::min(button_width(text, face), line.width), line.height};
+        return add_button(canvas_.surface,
+                          canvas_.doing({.id = "add-partition/" + node_.name, .box = line, .name = text, .corner = 8},
+                                        gestures::SetPartitions{topic->name, int(topic->partitions.size()) + 1}),
+                          face);
+    }
+    line = add_speed(line, true);
+    const Box lag = draw_lag({line.right(), line.center().y}, 15);
+    const double right = std::min(lag.x - 8, line.right() - 50);
+    const Box rail{line.x + 2, line.center().y - 3, right - line.x - 2, 6};
+    // The bar never fills, so that a growing lag always moves it.
+    const auto count = double(consumer_.lag);
+    const double part = canvas_.surface.easing.of("lag/" + node_.name, count <= 5 ? count / 7 : 1 - 10 / (7 * count));
+    if (rail.width < 12) return;
+    scene_.rectangle(rail, Look::solid(Color::edge, 3));
+    if (part > 0.01)
+        scene_.rectangle({rail.x, rail.y, std::max(rail.width * part, 6.0), rail.height},
+                         Look::solid(consumer_.lag > 1 ? Color::warning_bar : Color::good, 3));
+}
+
+void ConsumerCard::draw_plain(bool is_story) const {
+    const bool has_badge = box_.width >= 140;
+    const double x = box_.x + (has_badge ? 60 : 14);
+    const double y = box_.y + (is_story ? 34 : 25);
+    if (has_badge) draw_badge(scene_, icon(), {box_.x + 32, is_story ? y : y + 11});
+    draw_own_name({x, y - 12, box_.right() - 6 - x, 24}, is_story ? 21 : 18);
+    const std::string state = is_story ? draw_progress({box_.x + 16, y + 40}, 17, box_.width - 22)
+                                       : draw_progress({x, y + 23}, 15, box_.right() - 4 - x);
+    canvas_.add_node(node_, box_, state);
+}
+
+void ConsumerCard::draw_full() const {
+    const bool has_badge = box_.width >= 224;
+    const bool is_wide = box_.width >= 262;
+    const double x = box_.x + (has_badge ? 56 : 14);
+    if (has_badge) draw_badge(scene_, icon(), {box_.x + 30, box_.y + 30}, 17);
+    const std::size_t first_tool = canvas_.surface.controls.size();
+    Box upper{x, box_.y + 3, box_.right() - 12 - x, is_wide ? 38.0 : 35.0};
+    Box middle{x, box_.y + 32, upper.width + 4, 22};
+    Box lower{box_.x + 10, box_.y + 54, box_.width - 22, 27};
+    upper = canvas_.add_node_switch(node_, Anchor::Kind::consumer, upper);
+    if (is_wide) {
+        upper = canvas_.add_node_tool(node_, Part::Kind::consumer, upper);
+    } else if (is_idle()) {
+        lower = canvas_.add_node_tool(node_, Part::Kind::consumer, lower);
+    } else {
+        middle = canvas_.add_node_tool(node_, Part::Kind::consumer, middle.adjusted(0, 0, -4, 0));
+    }
+    draw_own_name(upper, 16);
+    const std::string task = draw_task({x, box_.y + 42}, 14, middle.width);
+    canvas_.add_node(node_, {box_.x, box_.y, std::min(upper.right(), middle.right()) - box_.x, 53},
+                     task + ", " + tr_("lag %1", consumer_.lag));
+    canvas_.reverse_controls(first_tool);
+    draw_last_line(lower);
+}
+
+void ConsumerCard::draw_compact() const {
+    const std::size_t first_tool = canvas_.surface.controls.size();
+    Box upper{box_.x + 12, box_.y + 2, box_.width - 20, 25};
+    upper = canvas_.add_node_switch(node_, Anchor::Kind::consumer, upper);
+    upper = canvas_.add_node_tool(node_, Part::Kind::consumer, upper);
+    if (canvas_.is_workshop()) {
+        upper.width -= upper.height;
+        add_speed({upper.right(), upper.y, upper.height, upper.height}, false);
+    }
+    draw_own_name(upper, 15);
+    const double y = box_.y + 35;
+    const Box lag = draw_lag({box_.right() - 9, y}, 14);
+    const std::string task = draw_task({upper.x, y}, 14, lag.x - 4 - upper.x);
+    canvas_.add_node(node_, {box_.x, box_.y, upper.right() - box_.x, 45}, task + ", " + tr_("lag %1", consumer_.lag));
+    canvas_.reverse_controls(first_tool);
+}
+
+void ConsumerCard::draw_line() const {
+    const std::size_t first_tool = canvas_.surface.controls.size();
+    Box line = box_.adjusted(10, 2, -5, -2);
+    line = canvas_.add_node_switch(node_, Anchor::Kind::consumer, line);
+    line = canvas_.add_node_tool(node_, Part::Kind::consumer, line);
+    const Box name = draw_own_name(line.adjusted(0, 0, -26, 0), 14);
+    const double room = line.right() - name.right() - 6;
+    const std::string lag = tr_("lag %1", consumer_.lag);
+    std::string state = lag;
+    if (is_reading()) {
+        const Letters letters{lag_color(), 14, Weight::bold, Align::right};
+        draw_fitting(scene_, {line.right() - 2, line.center().y}, {lag, std::to_string(consumer_.lag)}, letters, room);
+    } else {
+        state = draw_task({name.right() + 6, line.center().y}, 14, room);
+    }
+    canvas_.add_node(node_, {box_.x, box_.y, line.right() - box_.x, box_.height}, state);
+    canvas_.reverse_controls(first_tool);
+}
+
+void ConsumerCard::draw() const {
+    const std::size_t first = canvas_.drawn_count();
+    const ConsumerStyle style = canvas_.plan.consumer_style;
+    const double corner = style == ConsumerStyle::story ? 16 : box_.height < 60 ? 10 : 14;
+    const bool is_marked = canvas_.view.selected == Subject{Subject::Kind::node, {}, node_.name};
+    if (is_idle() && !is_marked && canvas_.view.highlights.empty()) {
+        scene_.rectangle(box_, Look::framed(Color::edge_strong, 1, Color::well, corner));
+    } else {
+        canvas_.draw_node_card(node_, box_, false, corner);
+    }
+    if (style == ConsumerStyle::story || style == ConsumerStyle::card) draw_plain(style == ConsumerStyle::story);
+    if (style == ConsumerStyle::full) draw_full();
+    if (style == ConsumerStyle::compact) draw_compact();
+    if (style == ConsumerStyle::line) draw_line();
+    canvas_.fade_in(first, node_.name);
+}
+
+}  // namespace
+
+void draw_consumer(const Canvas& canvas, const StageGroup& group, const ConsumerPlan& card) {
+    ConsumerCard(canvas, group, card).draw();
+}
+
+}  // namespace glasslog::gui::staging

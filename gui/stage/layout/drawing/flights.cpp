@@ -1,0 +1,128 @@
+#include "gui/model/text/sentences.hpp"
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui::staging {
+namespace {
+
+constexpr double flight_fading = 0.12;  // the part of a flight in which it appears or vanishes
+
+// The place of a record on a broker.
+struct Berth {
+    const BrokerPlan* card = nullptr;
+    const RowPlan* row = nullptr;
+    Box box;
+};
+
+std::optional<Berth> berth_of(const Plan& plan, NodeId broker, const RecordId& record) {
+    const auto card = std::ranges::find_if(plan.brokers, [&](const BrokerPlan& one) { return one.broker->node.id == broker; });
+    if (card == plan.brokers.end()) return std::nullopt;
+    for (const RowPlan& row : card->rows) {
+        if (row.partition->name == record.partition) return Berth{&*card, &row, row.place_near(record.offset)};
+    }
+    for (const RowPlan& square : card->squares) {
+        if (square.partition->name == record.partition) return Berth{&*card, &square, square.box};
+    }
+    return std::nullopt;
+}
+
+void draw_flying_tile(const Canvas& canvas, Scene& sky, const Flight& flight, Box box) {
+    const int pixels = box.height < 34 ? type::pixels_min : canvas.plan.density.tile_pixels;
+    const TileFace face{canvas.model.cast.icon_of(flight.record.partition.topic), TileStyle::solid, pixels};
+    box.x = std::clamp(box.x, canvas.plan.room.x + 3, canvas.plan.room.right() - box.width - 3);
+    draw_record(sky, box, flight.content, face);
+    if (face.icon && flight.kind == FlightKind::produce) draw_frame(sky, box, Color::accent, 2, 8);
+    const RecordId* const selected = canvas.selected_record();
+    if (selected != nullptr && *selected == flight.record) draw_selection_ring(sky, box);
+}
+
+// A copy swings out to the right, so that it does not hide the tiles between its ends.
+void fly_copy(const Canvas& canvas, Scene& sky, const Flight& flight) {
+    const auto from = berth_of(canvas.plan, flight.from, flight.record);
+    const auto to = berth_of(canvas.plan, flight.to, flight.record);
+    if (!from || !to) return;
+    const double part = ease_in_out(flight.progress);
+    const Point swing(std::clamp(from->card->box.right() - from->box.right(), 30.0, 80.0), 0);
+    const Curve curve{from->box.center(), from->box.center() + swing, to->box.center() + swing, to->box.center()};
+    const Size size{std::lerp(from->box.width, to->box.width, part), std::lerp(from->box.height, to->box.height, part)};
+    draw_flying_tile(canvas, sky, flight, Box::around(curve.at(part), size));
+}
+
+// Returns the opacity of the tile. It appears at its producer, and vanishes into its consumer.
+double fly_record(const Canvas& canvas, Scene& sky, const Flight& flight) {
+    const bool is_read = flight.kind == FlightKind::consume;
+    const auto berth = berth_of(canvas.plan, is_read ? flight.from : flight.to, flight.record);
+    if (!berth) return 0;
+    const Point place = berth->box.center();
+    Route route;
+    if (const Anchor* const client = find_anchor(canvas.anchors, is_read ? flight.to : flight.from)) {
+        route = route_to_log(canvas.plan, *client, *berth->card, *berth->row);
+        route.extend_to(place);
+    } else {
+        const Box card = berth->card->box;
+        route = {{Curve::across({is_read ? card.right() + 40 : card.x - 40, place.y}, place)}};
+    }
+    const double from_client = is_read ? 1 - flight.progress : flight.progress;
+    const double shown = std::min(from_client / flight_fading, 1.0);
+    const double scale = 0.75 + 0.25 * shown;
+    const Size size{berth->box.width * scale, berth->box.height * scale};
+    draw_flying_tile(canvas, sky, flight, Box::around(route.at(ease_in_out(from_client)), size));
+    return shown;
+}
+
+// Returns the opacity of the pill. A request is solid, a response is outlined.
+double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
+    const Anchor* const from = find_anchor(canvas.anchors, flight.from);
+    const Anchor* const to = find_anchor(canvas.anchors, flight.to);
+    if (canvas.view.layer != Layer::protocol || from == nullptr || to == nullptr || from == to) return 0;
+    const double part = ease_in_out(flight.progress) * (flight.is_dropped ? 0.5 : 1);
+    const bool is_request = flight.kind == FlightKind::request;
+    const Color color = flight.is_dropped ? Color::harm : Color::text_soft;
+    const Letters letters{is_request ? Color::card : color, 14, Weight::semibold, Align::centre};
+    const std::string text = api_name(flight.api_key);
+    Box box = Box::around(route_between(canvas.plan, *from, *to).at(part), {letters.width(text) + 16, 22});
+    box.x = std::max(std::min(box.x, canvas.plan.room.right() - box.width - 2), canvas.plan.room.x + 2);
+    Look look = Look::framed(color, 1.3, is_request ? color : Color::card, 11);
+    if (flight.is_dropped) look.dash = Dash::dashed;
+    sky.rectangle(box, look);
+    draw_text(sky, box.center(), text, letters);
+    return std::min(std::min(flight.progress, 1 - flight.progress) / flight_fading, 1.0);
+}
+
+// Copies the drawables of a flight with the id that marks them as moving over the others.
+void add_flight(Scene& scene, const Scene& sky, double opacity) {
+    const std::string id = "flight";
+    for (const Drawable& one : sky.drawables()) {
+        if (one.shape == Shape::text) {
+            scene.text(one.box, one.text, one.letters, id);
+        } else if (one.shape == Shape::path) {
+            scene.path(one.box, one.text, one.look, id);
+        } else if (one.shape == Shape::ellipse) {
+            scene.ellipse(one.box, one.look, id);
+        } else {
+            scene.rectangle(one.box, one.look, id);
+        }
+        scene.fade(scene.drawables().size() - 1, one.opacity * opacity);
+    }
+}
+
+}  // namespace
+
+void draw_flights(const Canvas& canvas) {
+    if (canvas.surface.easing.is_reduced) return;
+    for (const Flight& flight : canvas.model.flights) {
+        Scene sky;
+        double opacity = 1;
+        if (flight.kind == FlightKind::replicate) {
+            fly_copy(canvas, sky, flight);
+        } else if (flight.kind == FlightKind::produce || flight.kind == FlightKind::consume) {
+            opacity = fly_record(canvas, sky, flight);
+        } else {
+            opacity = fly_message(canvas, sky, flight);
+        }
+        if (opacity > 0) add_flight(canvas.scene, sky, opacity);
+    }
+}
+
+}  // namespace glasslog::gui::staging

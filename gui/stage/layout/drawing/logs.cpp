@@ -1,0 +1,202 @@
+#include "gui/model/objects.hpp"
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui::staging {
+namespace {
+
+// Draws the label of one log, in the style of the plan.
+class LogLabel {
+public:
+    LogLabel(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row)
+        : canvas_(canvas),
+          scene_(canvas.scene),
+          tr_(canvas.tr),
+          row_(row),
+          role_(role_of(canvas, card, row)),
+          number_(std::to_string(row.partition->name.partition.value())),
+          has_topics_(canvas.model.topics.size() > 1),
+          color_(card.broker->node.is_up() ? Color::text : Color::text_soft) {}
+
+    // Each returns the box of the label.
+    Box draw_above() const;
+    Box draw_leader() const;
+    Box draw_follower() const;
+    Box draw_thin() const;
+
+private:
+    void draw_sign(Point center, double size) const;
+    void draw_topic_and_number(Point at, const Letters& letters, double room) const;
+
+    Box left_of_tiles() const {
+        return {row_.box.x, row_.box.y, row_.strip.x - row_.box.x - 16, row_.box.height};
+    }
+
+    const Canvas& canvas_;
+    Scene& scene_;
+    const Translator& tr_;
+    const RowPlan& row_;
+    TextRun role_;
+    std::string number_;
+    bool has_topics_;
+    Color color_;
+};
+
+void LogLabel::draw_sign(Point center, double size) const {
+    if (row_.log->role == ReplicaRole::leader) return draw_icon(scene_, Icon::crown, center, Color::text, size);
+    draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
+}
+
+// Draws "orders 2". Only the name of the topic may be shortened.
+void LogLabel::draw_topic_and_number(Point at, const Letters& letters, double room) const {
+    const double rest = room - letters.width(number_) - 2;
+    const Box name = draw_name(scene_, at, canvas_.name_of(row_.topic->name), letters, rest);
+    draw_text(scene_, {name.right() + 2, at.y}, number_, letters);
+}
+
+Box LogLabel::draw_above() const {
+    const int pixels = std::max(canvas_.plan.density.tile_pixels - 2, 16);
+    const Letters strong{color_, pixels, Weight::semibold};
+    const double room = row_.box.width * 0.58;
+    const Point start(row_.box.x + 6, row_.box.y + 16);
+    const bool is_plain = canvas_.view.layer == Layer::records && row_.topic->partitions.size() == 1 &&
+                          row_.topic->replica_count == 1;
+    const std::string topic = canvas_.name_of(row_.topic->name);
+    double end = 0;
+    if (is_plain) {
+        end = draw_kind_and_name(scene_, start, tr_("topic"), {topic, strong}, room);
+    } else {
+        draw_sign(start + Point(11, -1), 23);
+        const Point at = start + Point(29, 0);
+        const std::string partition = has_topics_ ? tr_("partition %1", number_) : tr_("Partition %1", number_);
+        end = at.x;
+        if (has_topics_) end = draw_name(scene_, at, topic, strong, room / 2).right() + 4;
+        const Letters letters = has_topics_ ? Letters{Color::text_soft, pixels} : strong;
+        end = draw_fitting(scene_, {end, at.y}, {partition, number_}, letters, start.x + room - end).right();
+        Letters role = role_.letters;
+        role.pixels = pixels - 2;
+        const Box drawn = draw_fitting(scene_, {end + 8, at.y + 1}, {role_.text}, role, start.x + room - end - 8);
+        if (!drawn.empty()) end = drawn.right();
+    }
+    return {row_.box.x, row_.box.y + 2, end + 4 - row_.box.x, 27};
+}
+
+Box LogLabel::draw_leader() const {
+    const Density& density = canvas_.plan.density;
+    const bool is_narrow = density.label_width < 120;
+    const int pixels = is_narrow ? 14 : density.tile_pixels > 14 ? 17 : 15;
+    const double y = row_.box.center().y;
+    const double x = row_.box.x + (is_narrow ? 8 : 38);
+    const double room = row_.strip.x - x - 8;
+    const Point upper(x, y - pixels * 0.6);
+    Point lower(x, y + pixels * 0.67);
+    const Letters strong{color_, pixels, Weight::bold};
+    if (has_topics_) {
+        draw_topic_and_number(upper, strong, room);
+    } else {
+        draw_fitting(scene_, upper, {tr_("Partition %1", number_), number_}, strong, room);
+    }
+    Letters role = role_.letters;
+    role.pixels = std::max(pixels - 2, type::pixels_min);
+    if (!is_narrow) {
+        draw_sign({row_.box.x + 20, y}, 24);
+    } else if (role.width(role_.text) <= room - 20) {
+        draw_sign(lower + Point(8, -1), 18);
+        lower.x += 20;
+    }
+    draw_name(scene_, lower, role_.text, role, x + room + 4 - lower.x);
+    return left_of_tiles();
+}
+
+Box LogLabel::draw_follower() const {
+    const Density& density = canvas_.plan.density;
+    const Point at(row_.box.x + (density.label_width < 120 ? 8 : 38), row_.strip.center().y);
+    const double room = row_.strip.x - at.x - 6;
+    const Letters letters{role_.letters.color, density.tile_pixels > 14 ? 15 : 14};
+    if (has_topics_) {
+        draw_topic_and_number(at, letters, room);
+    } else {
+        draw_fitting(scene_, at, {tr_("follower of %1", number_), tr_("follows %1", number_), number_}, letters, room);
+    }
+    return left_of_tiles();
+}
+
+Box LogLabel::draw_thin() const {
+    const Point at(row_.box.x + 26, row_.box.center().y);
+    const bool is_special = role_.letters.color != Color::text_soft;
+    const Letters letters{is_special ? role_.letters.color : color_, 14, Weight::bold};
+    draw_sign(at - Point(13, 1), 18);
+    if (has_topics_) {
+        draw_topic_and_number(at, letters, row_.strip.x - at.x - 6);
+    } else {
+        draw_fitting(scene_, at, {number_}, letters, row_.strip.x - at.x);
+    }
+    return left_of_tiles().adjusted(0, 0, 9, 0);
+}
+
+bool is_row_highlighted(const Canvas& canvas, const RowPlan& row) {
+    return row.is_main && std::ranges::any_of(canvas.view.highlights, [&](const std::string& id) {
+               return partition_in(id) == row.partition->name;
+           });
+}
+
+}  // namespace
+
+TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) {
+    const Translator& tr = canvas.tr;
+    const auto special = [](Color color) { return Letters{color, 14, Weight::semibold}; };
+    const bool is_chosen = row.partition->leader == card.broker->node.id;
+    if (row.log->role == ReplicaRole::follower) {
+        if (row.is_main) return {tr("no leader"), special(Color::harm)};
+        if (!row.log->is_in_sync) return {tr("out of sync"), special(Color::warning)};
+        return {tr("follower"), type::note};
+    }
+    if (!is_chosen) return {tr("old leader"), special(Color::warning)};
+    if (row.log->is_new_leader) return {tr("new leader"), special(Color::accent)};
+    return {tr("leader"), type::note};
+}
+
+Control replica_control(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, Box box) {
+    const PartitionName& partition = row.partition->name;
+    const std::string& broker = card.broker->node.name;
+    return canvas.selecting(
+        {.id = "replica/" + broker + "/" + partition.text(),
+         .box = box,
+         .name = canvas.tr("Partition %1 of %2 on %3", partition.partition, canvas.name_of(partition.topic), canvas.name_of(broker)),
+         .value = role_of(canvas, card, row).text,
+         .corner = 8},
+        {Subject::Kind::replica, {partition, {}, {}}, broker});
+}
+
+void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) {
+    const RowStyle style = canvas.plan.density.style;
+    const Box well = style == RowStyle::shelf ? row.box.adjusted(0, 32, 0, -2) : row.box;
+    const double corner = style == RowStyle::shelf ? 12 : style == RowStyle::thin ? 7 : 10;
+    double labels_left = row.strip.x - 12;
+    if (style == RowStyle::banner) {
+        if (is_row_highlighted(canvas, row))
+            draw_highlight_ring(canvas.scene, row.strip.adjusted(-8, -28, 2, 6), corner);
+        return draw_tiles(canvas, card, row, labels_left);
+    }
+    if (row.is_large()) {
+        const bool is_aimed = row.is_main && row.topic->partitions.size() > 1 &&
+                              aimed_partition(canvas) == row.partition->name;
+        const std::size_t first = canvas.drawn_count();
+        canvas.scene.rectangle(well, Look::solid(is_aimed ? Color::accent_pale : Color::well, corner));
+        if (!card.broker->node.is_up()) canvas.scene.fade(first, 0.6);
+    }
+    if (is_row_highlighted(canvas, row)) draw_highlight_ring(canvas.scene, well.grown(-3), corner - 3);
+
+    const LogLabel label(canvas, card, row);
+    const Box box = style == RowStyle::shelf  ? label.draw_above()
+                    : style == RowStyle::thin ? label.draw_thin()
+                    : row.is_large()          ? label.draw_leader()
+                                              : label.draw_follower();
+    if (canvas.surface.add(replica_control(canvas, card, row, box)).is_on)
+        draw_frame(canvas.scene, well, Color::accent, 2, corner);
+    if (style == RowStyle::shelf) labels_left = box.right() + 6;
+    draw_tiles(canvas, card, row, labels_left);
+}
+
+}  // namespace glasslog::gui::staging

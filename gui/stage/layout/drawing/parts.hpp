@@ -1,0 +1,68 @@
+#pragma once
+
+// The parts of the stage. Each function draws its part where the plan has put it, and adds its
+// controls.
+
+#include "gui/stage/layout/drawing/canvas.hpp"
+
+namespace glasslog::gui::staging {
+
+void draw_producers(const Canvas& canvas);
+
+// Draws what lies below the name of the open producer.
+void draw_form(const Canvas& canvas, const ProducerPlan& card);
+
+// Returns the partition that the key in the form chooses; nothing without a form or a key.
+std::optional<PartitionName> aimed_partition(const Canvas& canvas);
+
+void draw_topic_bar(const Canvas& canvas);
+void draw_brokers(const Canvas& canvas);
+
+// Draws the well, the label and the tiles of a log.
+void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row);
+
+// Draws the tiles of a log with their offsets, bookmarks and notes. Bookmarks keep their labels to
+// the right of `labels_left`.
+void draw_tiles(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, double labels_left);
+
+// Returns "leader", "follower" or what is special about this replica, with its colour.
+TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row);
+
+// Returns the control that selects a replica.
+Control replica_control(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, Box box);
+
+// A bookmark in a row.
+struct Marker {
+    const Bookmark* bookmark = nullptr;
+    Offset offset;      // differs from that of the bookmark while it is dragged
+    double x = 0;       // of its pole
+    Box grip = {};      // on the pole
+    Box flag = {};      // empty in a thin row
+    std::string label = {};  // empty for a small pennant
+};
+
+std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, double labels_left);
+void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers);
+
+void draw_groups(const Canvas& canvas);
+void draw_consumer(const Canvas& canvas, const StageGroup& group, const ConsumerPlan& card);
+void draw_quorum(const Canvas& canvas);
+
+// Returns "chose Broker 2" while that is news, and else an empty text.
+std::string news_of_controller(const Canvas& canvas);
+
+void draw_wires(const Canvas& canvas);
+
+// Draws a wire along a route, with an arrowhead at its end if `has_arrow`.
+void draw_route(Scene& scene, const Route& route, const Look& look, bool has_arrow);
+
+// Returns the node whose links the scissors offer, or an empty name if there is room for all links.
+std::string node_for_cutting(const Canvas& canvas);
+
+// Draws the links that are cut, and those that the scissors offer. It must follow all other
+// controls, because its handles avoid them.
+void draw_links(const Canvas& canvas, std::size_t first_control);
+
+void draw_flights(const Canvas& canvas);
+
+}  // namespace glasslog::gui::staging

@@ -1,0 +1,118 @@
+#include "gui/model/objects.hpp"
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui::staging {
+namespace {
+
+constexpr std::size_t links_at_once_max = 7;
+
+// Clients talk only to brokers.
+bool can_talk(const Anchor& one, const Anchor& other) {
+    if (one.node->id == other.node->id) return false;
+    return one.kind == Anchor::Kind::broker || other.kind == Anchor::Kind::broker ||
+           (one.kind == Anchor::Kind::voter && other.kind == Anchor::Kind::voter);
+}
+
+struct StageLink {
+    const Anchor* one = nullptr;
+    const Anchor* other = nullptr;
+    bool is_cut = false;
+    bool is_highlighted = false;
+};
+
+// Lists the links to draw. The node that is chosen for the scissors comes first in its links.
+std::vector<StageLink> visible_links(const Canvas& canvas) {
+    std::vector<StageLink> links;
+    const std::string& chosen = canvas.chosen_for_cutting;
+    for (auto one = canvas.anchors.begin(); one != canvas.anchors.end(); ++one) {
+        for (auto other = one + 1; other != canvas.anchors.end(); ++other) {
+            StageLink link{&*one, &*other, is_cut(canvas.model, one->node->id, other->node->id)};
+            link.is_highlighted = !canvas.view.highlights.empty() && canvas.is_highlighted(link_id(one->node->id, other->node->id));
+            if (other->node->name == chosen) std::swap(link.one, link.other);
+            const bool is_offered = canvas.view.is_cutting && can_talk(*one, *other) &&
+                                    (chosen.empty() || link.one->node->name == chosen);
+            if (link.is_cut || link.is_highlighted || is_offered) links.push_back(link);
+        }
+    }
+    std::ranges::stable_partition(links, &StageLink::is_cut);
+    return links;
+}
+
+// Finds a place on the route that no control takes. Many links begin at one node, so their handles
+// prefer the far end, where the links have parted.
+std::optional<Box> free_place(const Canvas& canvas, const Route& route, std::size_t first_control) {
+    constexpr int steps = 40;
+    const double size = canvas.plan.is_upright ? 32 : 26;
+    const bool is_bracket = route.curves.size() > 1;
+    const bool is_fanned = !canvas.chosen_for_cutting.empty();
+    const std::vector<Control>& controls = canvas.surface.controls;
+    const Point wish = is_bracket && (is_fanned || canvas.plan.is_upright) ? route.curves[3].at(0.2) : route.at(is_fanned ? 0.72 : 0.5);
+    std::optional<Box> best;
+    for (int step = 0; step <= steps; ++step) {
+        const Box box = Box::around(step == 0 ? wish : route.at(double(step) / steps), {size, size});
+        if (best && Line{wish, box.center()}.length() >= Line{wish, best->center()}.length()) continue;
+        const auto is_in_the_way = [&](const Control& control) { return control.takes_focus() && control.box.intersects(box.grown(1)); };
+        const auto is_under = [&](const Anchor& anchor) { return anchor.box.intersects(box.grown(-4)); };
+        if (box.x >= canvas.plan.room.x && box.right() <= canvas.plan.room.right() &&
+            std::ranges::none_of(canvas.anchors, is_under) &&
+            std::none_of(controls.begin() + std::ptrdiff_t(first_control), controls.end(), is_in_the_way))
+            best = box;
+    }
+    return best;
+}
+
+void add_link_handle(const Canvas& canvas, const StageLink& link, Box box) {
+    const Translator& tr = canvas.tr;
+    // The id must not depend on which of the two nodes is chosen.
+    const std::string& one = std::min(link.one, link.other)->node->name;
+    const std::string& other = std::max(link.one, link.other)->node->name;
+    Control control{.id = "link/" + one + "/" + other, .box = box, .corner = box.width / 2};
+    const std::string names[] = {canvas.name_of(one), canvas.name_of(other)};
+    if (canvas.view.is_cutting || canvas.is_workshop()) {
+        control.name = link.is_cut ? tr("Heal the link between %1 and %2", names[0], names[1])
+                                   : tr("Cut the link between %1 and %2", names[0], names[1]);
+        control = canvas.doing(std::move(control), gestures::SetLink{one, other, !link.is_cut});
+    } else {
+        control.name = tr("The link between %1 and %2 is cut", names[0], names[1]);
+        control = canvas.selecting(std::move(control), {Subject::Kind::link, {}, one, other});
+    }
+    const Color color = link.is_cut ? Color::harm : Color::accent;
+    const bool is_filled = link.is_cut != (canvas.surface.hovered == control.id);
+    canvas.scene.ellipse(box, Look::framed(color, 1.8, is_filled ? color : Color::card));
+    draw_icon(canvas.scene, link.is_cut ? Icon::cross : Icon::scissors, box.center(), is_filled ? Color::on_accent : color, box.width * 0.68);
+    canvas.surface.add(std::move(control));
+}
+
+}  // namespace
+
+std::string node_for_cutting(const Canvas& canvas) {
+    if (!canvas.view.is_cutting || canvas.plan.brokers.empty()) return {};
+    std::size_t ends = 0;
+    for (const Anchor& one : canvas.anchors)
+        ends += std::size_t(std::ranges::count_if(canvas.anchors, [&](const Anchor& other) { return can_talk(one, other); }));
+    // The links of an upright stage share their lanes, so only those of one node are distinct.
+    if (ends / 2 <= links_at_once_max && (!canvas.plan.is_upright || canvas.plan.brokers.size() == 1)) return {};
+    for (const Anchor& anchor : canvas.anchors) {
+        if (anchor.node->name == canvas.view.cut_node) return anchor.node->name;
+    }
+    return canvas.plan.brokers.front().broker->node.name;
+}
+
+void draw_links(const Canvas& canvas, std::size_t first_control) {
+    if (!canvas.view.is_cutting && canvas.model.cuts.empty() && canvas.view.highlights.empty()) return;
+    const std::vector<StageLink> links = visible_links(canvas);
+    for (auto link = links.rbegin(); link != links.rend(); ++link) {
+        const Route route = route_between(canvas.plan, *link->one, *link->other);
+        if (link->is_highlighted) draw_route(canvas.scene, route, Look::stroke(Color::halo, 9), false);
+        draw_route(canvas.scene, route, link->is_cut ? Look::stroke(Color::harm, 2, Dash::dashed) : Look::stroke(Color::accent, 2), false);
+    }
+    for (const StageLink& link : links) {
+        if (!link.is_cut && !canvas.view.is_cutting) continue;
+        const auto place = free_place(canvas, route_between(canvas.plan, *link.one, *link.other), first_control);
+        if (place) add_link_handle(canvas, link, *place);
+    }
+}
+
+}  // namespace glasslog::gui::staging

@@ -1,0 +1,278 @@
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace glasslog::gui::staging {
+namespace {
+
+// Returns the box around both, where an empty box counts as nothing.
+Box joined(Box one, Box other) {
+    return one.empty() ? other : one.united(other);
+}
+
+// Draws the tiles of one log, and the note after them.
+class TileRow {
+public:
+    TileRow(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, double labels_left)
+        : canvas_(canvas),
+          scene_(canvas.scene),
+          tr_(canvas.tr),
+          density_(canvas.plan.density),
+          broker_(card.broker->node),
+          row_(row),
+          log_(*row.log),
+          markers_(place_markers(canvas, row, labels_left)),
+          face_{canvas.model.cast.icon_of(row.topic->name),
+                log_.role == ReplicaRole::leader ? TileStyle::solid : TileStyle::outlined,
+                row.strip.height < 34 ? std::min(density_.tile_pixels, 15) : density_.tile_pixels},
+          path_(broker_.name + "/" + log_.partition.text() + "/"),
+          end_x_(row.strip.x) {}
+
+    void draw();
+
+private:
+    // Returns 1 for a place within the strip, and less for one that glides over an end of it.
+    double visible_part(Offset offset) const;
+    Box clipped_place(Offset offset, double part) const;
+
+    void draw_one(const Tile& tile);
+    void draw_missing(const LostRecord& lost);
+    void draw_offset(Offset offset, Box place, bool is_arriving) const;
+    void add_tile_control(Control control, const RecordId& record);
+    void draw_losses() const;
+    void draw_remark() const;
+    void draw_unreadable_remark(Box box, const Letters& letters) const;
+    void draw_empty_hint() const;
+
+    Box note_box() const;
+
+    const Canvas& canvas_;
+    Scene& scene_;
+    const Translator& tr_;
+    const Density& density_;
+    const StageNode& broker_;
+    const RowPlan& row_;
+    const StageLog& log_;
+    std::vector<Marker> markers_;
+    TileFace face_;
+    std::string path_;
+
+    // What has been drawn so far.
+    double end_x_;
+    Box doomed_;
+    Box missing_;
+    Box selected_;
+    bool has_unreadable_ = false;
+    std::optional<std::size_t> tab_stop_;  // an index into the controls
+};
+
+double TileRow::visible_part(Offset offset) const {
+    const double place = double(offset.value()) - row_.first;
+    const double part = std::min({place + 1, row_.place_count - place, 1.0});
+    return part > 0.98 ? 1 : std::max(part, 0.0);
+}
+
+// A tile that glides over an end of the strip gets narrower, so that it covers no label.
+Box TileRow::clipped_place(Offset offset, double part) const {
+    if (part == 1) return row_.place_of(double(offset.value()));
+    const Box place = row_.place_near(offset);
+    const bool is_left = double(offset.value()) < row_.first;
+    const double width = std::max(row_.tile_width - (1 - part) * row_.pitch, 2.0);
+    return {is_left ? place.x : place.right() - width, place.y, width, place.height};
+}
+
+void TileRow::draw_offset(Offset offset, Box place, bool is_arriving) const {
+    if (density_.style == RowStyle::thin || (density_.style == RowStyle::beside && !row_.is_large())) return;
+    const int pixels = density_.tile_pixels > 17 ? 16 : 14;
+    Letters letters{Color::text_soft, pixels, Weight::medium, Align::centre};
+    if (is_arriving) letters = {Color::accent, pixels, Weight::bold, Align::centre};
+    Point at(place.center().x, place.y - (density_.style == RowStyle::banner ? 19 : pixels - 4));
+    if (density_.style == RowStyle::shelf) at.y = place.bottom() + 12;
+    std::string text = std::to_string(offset.value());
+    if (text.size() > 3 && letters.width(text) > row_.pitch - 8) text = "…" + text.substr(text.size() - 2);
+    const Box box = Box::around(at, {letters.width(text), 14});
+    const auto covers = [&](const Marker& marker) { return marker.flag.intersects(box); };
+    if (std::ranges::none_of(markers_, covers)) draw_text(scene_, at, text, letters);
+}
+
+// The newest tile is the tab stop of the log, unless another one is selected or has the focus.
+void TileRow::add_tile_control(Control control, const RecordId& record) {
+    const Box place = control.box;
+    for (const Marker& marker : markers_) {
+        Box& box = control.box;
+        if (marker.grip.right() <= box.x || marker.grip.x >= box.right()) continue;
+        box = marker.x < box.center().x ? box.adjusted(marker.grip.right() - box.x, 0, 0, 0)
+                                        : box.adjusted(0, 0, marker.grip.x - box.right(), 0);
+    }
+    control.corner = 8;
+    control.is_tab_stop = false;
+    std::vector<Control>& controls = canvas_.surface.controls;
+    if (canvas_.surface.add(canvas_.selecting(std::move(control), {Subject::Kind::record, record})).is_on)
+        selected_ = place;
+    const auto is_held = [&](const Control& one) { return one.is_on || one.id == canvas_.surface.focused; };
+    if (!tab_stop_ || !is_held(controls[*tab_stop_])) tab_stop_ = controls.size() - 1;
+}
+
+void TileRow::draw_one(const Tile& tile) {
+    const double part = visible_part(tile.offset);
+    if (part < 0.2) return;
+    const std::size_t first = canvas_.drawn_count();
+    const Box place = clipped_place(tile.offset, part);
+    const double corner = std::min(8.0, place.height * 0.3);
+    const bool is_arriving = tile.state == TileState::arriving;
+    if (is_arriving) {
+        const Color color = face_.icon ? Color::edge_strong : Color::accent;
+        scene_.rectangle(place.grown(-0.5), {color, 1.5, Dash::dashed, face_.icon ? Fill::none : Fill::solid, Color::card, corner});
+    } else {
+        draw_record(scene_, place, tile.content, face_);
+    }
+    if (tile.state == TileState::unreadable && row_.is_large()) {
+        scene_.rectangle(place, {.line = Color::text, .width = 1.6, .dash = Dash::dashed, .corner = corner});
+        has_unreadable_ = true;
+    }
+    if (tile.state == TileState::doomed) doomed_ = joined(doomed_, place);
+    const bool is_dimmed = !broker_.is_up() && tile.state != TileState::doomed;
+    if (is_dimmed || part < 1) scene_.fade(first, part * (is_dimmed ? 0.5 : 1));
+    end_x_ = place.right();
+    if (part < 1) return;
+    if (!is_arriving || !face_.icon) draw_offset(tile.offset, place, is_arriving);
+    if (is_arriving) return;
+    const std::string state = tile.state == TileState::doomed       ? tr_("existed only here")
+                              : tile.state == TileState::unreadable ? tr_("not readable yet")
+                                                                    : std::string();
+    add_tile_control({.id = "tile/" + path_ + std::to_string(tile.offset.value()),
+                      .box = place,
+                      .name = tr_("Record %1: %2", tile.offset, words_of(tile.content, tr_)),
+                      .value = state},
+                     {log_.partition, tile.offset, tile.epoch});
+}
+
+void TileRow::draw_missing(const LostRecord& lost) {
+    if (visible_part(lost.id.offset) < 1) return;
+    const Box place = row_.place_of(double(lost.id.offset.value()));
+    const double corner = std::min(8.0, place.height * 0.3);
+    scene_.rectangle(place, {Color::harm, 1.6, Dash::dashed, Fill::solid, Color::harm_pale, corner});
+    draw_text(scene_, place.center(), "?", {Color::harm, face_.pixels + (face_.pixels > 14 ? 3 : 0), Weight::semibold, Align::centre});
+    missing_ = joined(missing_, place);
+    end_x_ = std::max(end_x_, place.right());
+    add_tile_control({.id = "missing/" + path_ + std::to_string(lost.id.offset.value()),
+                      .box = place,
+                      .name = tr_("Lost record: %1", words_of(lost.content, tr_)),
+                      .value = tr_("never arrived")},
+                     lost.id);
+}
+
+// A note follows the last tile and the bookmarks, or stands below the tiles of a banner.
+Box TileRow::note_box() const {
+    const Box& strip = row_.strip;
+    if (density_.style == RowStyle::banner) return {strip.x, strip.bottom() + 8, strip.width, 26};
+    double x = end_x_;
+    for (const Marker& marker : markers_)
+        x = std::max(x, marker.x - 3);
+    x += strip.right() - x > 150 ? 14 : 7;
+    return {x, strip.y, strip.right() - x, strip.height};
+}
+
+void TileRow::draw_losses() const {
+    const bool is_banner = density_.style == RowStyle::banner;
+    const Box places = doomed_.empty() ? missing_ : doomed_;
+    if (!doomed_.empty()) {
+        const double margin = is_banner ? 5.5 : density_.style == RowStyle::thin ? 1 : 2.5;
+        draw_frame(scene_, doomed_.grown(margin), Color::harm, is_banner ? 3.5 : 2.5, 6 + margin);
+    }
+    const std::string text = doomed_.empty() ? tr_("never arrived") : tr_("existed only here");
+    const std::string brief = doomed_.empty() ? tr_("lost") : tr_("only here");
+    if (!is_banner) {
+        draw_note(scene_, note_box(), {text, brief}, {Color::harm, 14, Weight::bold});
+        return;
+    }
+    const Letters letters = doomed_.empty() ? Letters{Color::harm, 17, Weight::semibold, Align::centre}
+                                            : Letters{Color::harm, 19, Weight::bold, Align::centre};
+    const double x = std::min(places.center().x, row_.strip.right() - letters.width(text) / 2);
+    draw_text(scene_, {x, places.bottom() + (doomed_.empty() ? 19 : 24)}, text, letters);
+}
+
+void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
+    std::string reason = tr_("not readable yet");
+    if (canvas_.view.layer != Layer::records && log_.lacking.size() == 1)
+        reason = tr_("not readable yet: %1 has no copy", canvas_.name_of(log_.lacking.front()));
+    if (canvas_.view.layer != Layer::records && log_.lacking.size() > 1)
+        reason = tr_("not readable yet: %1 copies are missing", log_.lacking.size());
+    draw_note(scene_, box, {reason, tr_("not readable yet"), tr_("not yet readable"), tr_("not yet")}, letters);
+}
+
+void TileRow::draw_empty_hint() const {
+    const bool is_first = canvas_.is_workshop() && aimed_partition(canvas_) == log_.partition;
+    Box box = row_.strip.adjusted(markers_.empty() ? 0 : 8, 0, 0, 0);
+    const Letters letters{Color::text_soft, std::clamp(face_.pixels - 3, 14, 17)};
+    if (!is_first) {
+        draw_note(scene_, box, {tr_("no records yet")}, letters);
+        return;
+    }
+    const Box place = row_.place_of(row_.first);
+    scene_.rectangle(place, {Color::accent, 1.5, Dash::dashed, Fill::solid, Color::card, 8});
+    draw_offset(log_.end, place, true);
+    box = row_.strip.adjusted(place.width + 14, 0, 0, 0);
+    draw_note(scene_, box, {tr_("Press Send, and your record lands here."), tr_("lands here")}, letters);
+}
+
+// A row has room for one remark, so the most important one wins.
+void TileRow::draw_remark() const {
+    const Letters letters{Color::text_soft, density_.tile_pixels > 17 ? 16 : 14, Weight::medium};
+    const Box box = note_box();
+    const std::int64_t newer = log_.end.value() - std::llround(row_.first) - row_.place_count;
+    const std::size_t lost = row_.is_main ? row_.partition->lost.size() : 0;
+    const auto copy = std::ranges::find_if(canvas_.model.flights, [&](const Flight& flight) {
+        return flight.kind == FlightKind::replicate && flight.to == broker_.id &&
+               flight.record.partition == log_.partition;
+    });
+    if (newer > 1 && row_.is_large()) {
+        draw_note(scene_, box, {tr_("%1 newer", newer) + " ›", "›"}, letters);
+    } else if (has_unreadable_ && broker_.is_up()) {
+        draw_unreadable_remark(box, letters);
+    } else if (lost > 0) {
+        const Box text = draw_note(scene_, box.adjusted(6, 0, -6, 0), {tr_("%1 lost", lost)}, {Color::harm, letters.pixels, Weight::bold});
+        if (text.empty()) return;
+        const Box frame = Box::around(text.center(), {text.width + 10, std::min(text.height + 6, box.height)});
+        draw_frame(scene_, frame, Color::harm, 2, 7);
+        canvas_.surface.add(canvas_.selecting(
+            {.id = "losses/" + log_.partition.text(), .box = frame.adjusted(10, 0, 0, 0), .name = tr_("%1 lost", lost)},
+            {Subject::Kind::record, row_.partition->lost.back().id}));
+    } else if (!log_.is_in_sync && density_.style == RowStyle::beside) {
+        draw_note(scene_, box, {tr_("out of sync")}, letters.in(Color::warning));
+    } else if (copy != canvas_.model.flights.end()) {
+        draw_note(scene_, box, {tr_("fetched from %1", canvas_.name_of(copy->from))}, letters);
+    } else if (log_.tiles.empty() && log_.end == log_.start && row_.is_large()) {
+        draw_empty_hint();
+    }
+}
+
+void TileRow::draw() {
+    for (const Tile& tile : log_.tiles)
+        draw_one(tile);
+    if (row_.is_main) {
+        // An offset that the new leader has used again shows its new record.
+        const Offset free = log_.tiles.empty() ? log_.end : std::max(log_.end, log_.tiles.back().offset + 1);
+        std::set<Offset> drawn;
+        for (const LostRecord& lost : row_.partition->lost) {
+            if (lost.id.offset >= free && drawn.insert(lost.id.offset).second) draw_missing(lost);
+        }
+    }
+    if (tab_stop_) canvas_.surface.controls[*tab_stop_].is_tab_stop = true;
+    if (!doomed_.empty() || !missing_.empty()) {
+        draw_losses();
+    } else {
+        draw_remark();
+    }
+    if (!selected_.empty()) draw_selection_ring(scene_, selected_);
+    draw_markers(canvas_, row_, markers_);
+}
+
+}  // namespace
+
+void draw_tiles(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, double labels_left) {
+    TileRow(canvas, card, row, labels_left).draw();
+}
+
+}  // namespace glasslog::gui::staging

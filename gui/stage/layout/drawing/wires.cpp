@@ -1,0 +1,106 @@
+#include "gui/stage/layout/drawing/parts.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui::staging {
+namespace {
+
+struct StageWire {
+    const Anchor* client = nullptr;
+    const BrokerPlan* card = nullptr;
+    const RowPlan* row = nullptr;
+    bool is_accented = false;
+};
+
+// Collects the wires between clients and logs.
+class WireList {
+public:
+    explicit WireList(const Canvas& canvas)
+        : canvas_(canvas), selected_(canvas.selected_record()), aimed_(aimed_partition(canvas)) {
+        for (const BrokerPlan& card : canvas.plan.brokers) {
+            for (const RowPlan& row : card.rows) {
+                if (row.is_main) add_wires_of(card, row);
+            }
+        }
+    }
+
+    std::vector<StageWire> wires;
+
+private:
+    void add_wires_of(const BrokerPlan& card, const RowPlan& row);
+    void add(NodeId client, StageWire wire);
+    bool is_accented(const ProducerPlan& producer, const RowPlan& row) const;
+
+    const Canvas& canvas_;
+    const RecordId* selected_;
+    std::optional<PartitionName> aimed_;
+};
+
+bool WireList::is_accented(const ProducerPlan& producer, const RowPlan& row) const {
+    const StageModel& model = canvas_.model;
+    const PartitionName& partition = row.partition->name;
+    // A tile does not say who has sent it, so its wire is known only if there is no other sender.
+    if (selected_ != nullptr)
+        return selected_->partition == partition &&
+               std::ranges::count(model.producers, partition.topic, &StageProducer::topic) == 1;
+    if (is_for_building(canvas_.view.tools)) return producer.has_form() && aimed_ == partition;
+    return row.log->is_new_leader || std::ranges::any_of(model.flights, [&](const Flight& flight) {
+               return flight.kind == FlightKind::produce && flight.from == producer.producer->node.id &&
+                      flight.record.partition == partition;
+           });
+}
+
+void WireList::add(NodeId client, StageWire wire) {
+    wire.client = find_anchor(canvas_.anchors, client);
+    if (wire.client == nullptr || is_cut(canvas_.model, client, wire.card->broker->node.id)) return;
+    const auto twin = std::ranges::find_if(wires, [&](const StageWire& other) {
+        return canvas_.plan.density.style == RowStyle::thin && other.client == wire.client && other.card == wire.card;
+    });
+    if (twin == wires.end()) return wires.push_back(wire);
+    twin->is_accented = twin->is_accented || wire.is_accented;
+}
+
+void WireList::add_wires_of(const BrokerPlan& card, const RowPlan& row) {
+    const PartitionName& partition = row.partition->name;
+    for (const ProducerPlan& producer : canvas_.plan.producers) {
+        if (producer.producer->topic == partition.topic)
+            add(producer.producer->node.id, {nullptr, &card, &row, is_accented(producer, row)});
+    }
+    const bool is_followed = selected_ != nullptr && selected_->partition == partition;
+    for (const GroupPlan& frame : canvas_.plan.groups) {
+        for (const ConsumerPlan& one : frame.consumers) {
+            if (std::ranges::count(one.consumer->partitions, partition) > 0)
+                add(one.consumer->node.id, {nullptr, &card, &row, is_followed});
+        }
+    }
+}
+
+}  // namespace
+
+void draw_route(Scene& scene, const Route& route, const Look& look, bool has_arrow) {
+    for (const Curve& curve : route.curves) {
+        if (has_arrow && &curve == &route.curves.back()) return draw_wire(scene, curve, look);
+        scene.curve(curve, look);
+    }
+}
+
+void draw_wires(const Canvas& canvas) {
+    // The links of the scissors take the place of the wires.
+    if (canvas.view.is_cutting) return;
+    std::vector<StageWire> wires = WireList(canvas).wires;
+    std::ranges::stable_partition(wires, [](const StageWire& wire) { return !wire.is_accented; });
+    const double width = wires.size() > 16 ? 1.5 : canvas.plan.is_upright ? 2 : 2.5;
+    for (const StageWire& wire : wires) {
+        const StageNode& broker = wire.card->broker->node;
+        const bool is_working = wire.client->node->is_up() && broker.is_up() && wire.row->log->role == ReplicaRole::leader;
+        Look look = wire.is_accented ? Look::stroke(Color::accent, width + 0.8) : Look::stroke(Color::wire, width);
+        if (!is_working) look = Look::stroke(Color::wire, std::min(width, 2.0), Dash::dashed);
+        const Route route = route_to_log(canvas.plan, *wire.client, *wire.card, *wire.row);
+        const std::size_t first = canvas.drawn_count();
+        draw_route(canvas.scene, wire.client->kind == Anchor::Kind::consumer ? route.reversed() : route, look, true);
+        const bool is_shared = canvas.plan.density.style == RowStyle::thin;
+        canvas.fade_in(first, "wire/" + wire.client->node->name + "/" + broker.name + (is_shared ? "" : "/" + wire.row->partition->name.text()));
+    }
+}
+
+}  // namespace glasslog::gui::staging

@@ -1,0 +1,331 @@
+#include "gui/stage/layout/plan/columns.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace glasslog::gui::staging {
+namespace {
+
+constexpr double abreast_gap = 10;
+constexpr double abreast_width_max = 220;
+
+// Returns the box of one of `count` cards that stand side by side in the middle of a column.
+Box box_abreast(Box column, std::size_t index, std::size_t count) {
+    const double pitch = std::min((column.width + abreast_gap) / double(count), abreast_width_max);
+    const double left = column.center().x - (pitch * double(count) - abreast_gap) / 2;
+    return {std::round(left + double(index) * pitch), column.y, std::floor(pitch - abreast_gap), 0};
+}
+
+const StageProducer* open_producer(const StageModel& model, const StageView& view) {
+    if (!is_for_building(view.tools)) return nullptr;
+    const bool is_real = view.tools == Tools::real;
+    for (const StageProducer& producer : model.producers) {
+        if (producer.node.name == (is_real ? "you" : view.open_producer)) return &producer;
+    }
+    return is_real || model.producers.empty() ? nullptr : &model.producers.front();
+}
+
+ProducerPlan sized_producer(const StageProducer& producer,
+                            ProducerStyle style,
+Tools tools) {
+    ProducerPlan card{&producer, style};
+    const bool is_story = style == ProducerStyle::story;
+    if (style != ProducerStyle::line) {
+        if (is_story && !producer.confirmed.empty()) card.confirmed_height = 82;
+        if (producer.lost_count > 0) card.lost_height = is_story ? 118 : 44;
+        if (!producer.queued.empty()) card.queue_height = is_story ? 48 : 36;
+    }
+    const bool has_options = tools == Tools::workshop;
+    const auto set = [&](double height, double port) {
+        card.box.height = height + card.confirmed_height + card.lost_height + card.queue_height;
+        card.body_height = height;
+        card.port = port;
+    };
+    if (style == ProducerStyle::form) set(has_options ? 340 : 246, 164);
+    if (style == ProducerStyle::short_form) set(has_options ? 220 : 158, 85);
+    if (style == ProducerStyle::card) set(72, 36);
+    if (style == ProducerStyle::line) set(36, 18);
+    if (is_story) set(78, (78 + card.confirmed_height + card.lost_height) / 2);
+    return card;
+}
+
+double height_of(const std::vector<ProducerPlan>& cards, double gap) {
+    double sum = -gap;
+    for (const ProducerPlan& card : cards)
+        sum += card.box.height + gap;
+    return sum;
+}
+
+// Lists the producers in the largest styles that fit, and returns the gap between them.
+double size_producers(Plan& plan, const StageModel& model, const StageView& view, Box column) {
+    struct Styles {
+        ProducerStyle open;
+        ProducerStyle others;
+        double gap;
+    };
+
+    using enum ProducerStyle;
+    constexpr Styles ladder[] = {{form, story, 16},
+                                 {form, card, 12},
+                                 {form, line, 6},
+                                 {short_form, card, 12},
+                                 {short_form, line, 6}};
+    const StageProducer* const open = open_producer(model, view);
+    const bool has_stories = view.tools == Tools::none && column.width >= 230 && !plan.is_upright;
+    double gap = 0;
+    for (const Styles& styles : ladder) {
+        if (styles.others == story && !has_stories) continue;
+        if (styles.open == form && plan.is_upright) continue;
+        gap = styles.gap;
+        plan.producers.clear();
+        for (const StageProducer& producer : model.producers) {
+            const ProducerStyle style = &producer == open ? styles.open : styles.others;
+            plan.producers.push_back(sized_producer(producer, style, view.tools));
+        }
+        if (plan.has_producers_abreast || height_of(plan.producers, gap) <= column.height) break;
+    }
+    return gap;
+}
+
+struct GroupMeasures {
+    ConsumerStyle style;
+    double card;
+    double gap;  // between cards
+    double title;
+    double inset;
+    double group_gap;
+    bool has_ghost = false;
+};
+
+// From the largest to the smallest.
+constexpr GroupMeasures group_measures[] = {
+    {ConsumerStyle::story, 100, 0, 0, 0, 16},
+    {ConsumerStyle::card, 72, 0, 0, 0, 12},
+    {ConsumerStyle::full, 84, 12, 44, 14, 12, true},
+    {ConsumerStyle::full, 84, 8, 40, 10, 8},
+    {ConsumerStyle::compact, 46, 6, 42, 10, 8, true},
+    {ConsumerStyle::compact, 46, 4, 32, 6, 6},
+    {ConsumerStyle::line, 28, 3, 27, 4, 4},
+};
+
+// Places the groups from the top of the column, with at most `shown_max` consumers in each.
+double place_groups(Plan& plan,
+                    const StageView& view,
+                    const GroupMeasures& measures,
+                    Box column,
+                    std::size_t shown_max) {
+    double end = column.y - measures.group_gap;
+    for (GroupPlan& frame : plan.groups) {
+        const std::vector<StageConsumer>& consumers = frame.group->consumers;
+        frame = {frame.group, {column.x, end + measures.group_gap, column.width, 0}, measures.title};
+        double y = frame.box.y + measures.title;
+        const auto take = [&](double height) {
+            const Box box{column.x + measures.inset, y, column.width - 2 * measures.inset, height};
+            y += height + measures.gap;
+            return box;
+        };
+        const bool is_folding = consumers.size() > shown_max;
+        const std::size_t shown = is_folding && !view.is_unfolded ? shown_max - 1 : consumers.size();
+        for (std::size_t i = 0; i < shown; ++i)
+            frame.consumers.push_back({&consumers[i], take(measures.card)});
+        if (is_folding) frame.more = {take(fold_height), consumers.size() - shown};
+        if (measures.has_ghost && view.tools == Tools::workshop && !frame.group->name.empty())
+            frame.add_consumer = take(plan.is_upright ? 40 : ghost_height);
+        end = std::max(y - measures.gap + measures.inset, frame.box.y + measures.title);
+        frame.box.height = end - frame.box.y;
+    }
+    return std::max(end, column.y);
+}
+
+// Shows fewer consumers of each group, and then fewer groups, until the column holds them.
+double fold_groups(Plan& plan, const StageView& view, Box column) {
+    const GroupMeasures& measures = *std::prev(std::end(group_measures));
+    const StageView folded{.tools = view.tools};
+    std::size_t shown_max = 16;
+    while (place_groups(plan, folded, measures, column, shown_max) > column.bottom() && shown_max > 2)
+        --shown_max;
+    std::size_t hidden_count = 0;
+    const bool is_folding = plan.groups.size() > 1 && plan.groups.back().box.bottom() > column.bottom();
+    while (is_folding && !view.is_unfolded && plan.groups.size() > 1 &&
+           plan.groups.back().box.bottom() + fold_height + 4 > column.bottom()) {
+        plan.groups.pop_back();
+        ++hidden_count;
+    }
+    const double end = place_groups(plan, view, measures, column, shown_max);
+    if (!is_folding) return end;
+    plan.more_groups = {{column.x, end + 4, column.width, fold_height}, hidden_count};
+    return plan.more_groups.box.bottom();
+}
+
+double fit_groups(Plan& plan, const StageModel& model, const StageView& view, Box column) {
+    const bool is_plain = has_plain_consumers(model, view);
+    const bool has_stories = view.tools == Tools::none && column.width >= 180 && !plan.is_upright;
+    for (const GroupMeasures& measures : group_measures) {
+        if (measures.title == 0 && !is_plain) continue;
+        if (measures.style == ConsumerStyle::story && !has_stories) continue;
+        plan.consumer_style = measures.style;
+        const double end = place_groups(plan, view, measures, column, SIZE_MAX);
+        if (end <= column.bottom() || plan.groups.empty()) return end;
+    }
+    return fold_groups(plan, view, column);
+}
+
+// A card, and the y at which its top would give it straight wires.
+struct Wish {
+    std::size_t index = 0;
+    double top = 0;
+    double height = 0;
+};
+
+// Grants the wishes as well as possible: cards that would overlap share their mean displacement.
+void grant(std::vector<Wish>& wishes, Box column) {
+    struct Run {
+        std::size_t count = 1;
+        double top = 0;
+        double height = 0;
+    };
+
+    double total = 0;
+    for (const Wish& wish : wishes)
+        total += wish.height;
+    const double gap = std::min((column.height - total) / double(wishes.size()), 16.0);
+    std::ranges::stable_sort(wishes, {}, [](const Wish& one) { return one.top + one.height / 2; });
+    std::vector<Run> runs;
+    const auto kept_inside = [&](double top, double height) {
+        return std::max(column.y, std::min(top, column.bottom() + gap - height));
+    };
+    for (const Wish& wish : wishes) {
+        Run run{1, kept_inside(wish.top, wish.height + gap), wish.height + gap};
+        for (; !runs.empty() && runs.back().top + runs.back().height > run.top; runs.pop_back()) {
+            const Run& above = runs.back();
+            const double height = above.height + run.height;
+            const double top = (above.top + run.top - above.height) / 2;
+            run = {above.count + run.count, kept_inside(top, height), height};
+        }
+        runs.push_back(run);
+    }
+    auto wish = wishes.begin();
+    for (Run run : runs) {
+        for (; run.count > 0; --run.count, ++wish) {
+            wish->top = std::round(run.top);
+            run.top += wish->height + gap;
+        }
+    }
+}
+
+// Returns the mean y of the wires of a topic.
+double level_of(const Plan& plan, const std::string& topic, double otherwise) {
+    std::vector<double> ports;
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            if (row.is_main && row.topic->name == topic) ports.push_back(port_of(row, plan.density));
+        }
+    }
+    if (ports.empty()) return otherwise;
+    return std::accumulate(ports.begin(), ports.end(), 0.0) / double(ports.size());
+}
+
+}  // namespace
+
+bool has_plain_consumers(const StageModel& model, const StageView& view) {
+    return !is_for_building(view.tools) &&
+           std::ranges::all_of(model.groups,
+                               [](const StageGroup& group) { return group.consumers.size() == 1; });
+}
+
+double plan_producers(Plan& plan, const StageModel& model, const StageView& view, Box column) {
+    const bool has_ghost = view.tools == Tools::workshop && !plan.is_upright;
+    if (has_ghost) column.height -= ghost_height + 12;
+    const double gap = size_producers(plan, model, view, column);
+    std::vector<ProducerPlan>& cards = plan.producers;
+    const bool is_folding =
+        !plan.has_producers_abreast && cards.size() > 2 && height_of(cards, gap) > column.height;
+    while (is_folding && !view.is_unfolded && cards.size() > 1 &&
+           height_of(cards, gap) + gap + fold_height > column.height)
+        cards.erase(cards.end() - (cards.back().has_form() ? 2 : 1));
+    double end = column.y;
+    for (std::size_t i = 0; i < cards.size(); ++i) {
+        Box box{column.x, i == 0 ? end : end + gap, column.width, 0};
+        if (plan.has_producers_abreast) box = box_abreast(column, i, cards.size());
+        cards[i].box = {box.x, box.y, box.width, cards[i].box.height};
+        end = std::max(end, cards[i].box.bottom());
+    }
+    if (is_folding) {
+        plan.more_producers = {{column.x, end + gap, column.width, fold_height},
+                               model.producers.size() - cards.size()};
+        end = plan.more_producers.box.bottom();
+    }
+    if (cards.empty() && is_for_building(view.tools)) {
+        plan.add_producer = {column.x, end, column.width, inviting_height + 28};
+    } else if (has_ghost) {
+        plan.add_producer = {column.x, end + 12, column.width, ghost_height};
+    }
+    return plan.add_producer.empty() ? end : plan.add_producer.bottom();
+}
+
+double plan_groups(Plan& plan, const StageModel& model, const StageView& view, Box column) {
+    for (const StageGroup& group : model.groups)
+        plan.groups.push_back({&group});
+    if (plan.has_consumers_abreast) {
+        plan.consumer_style = ConsumerStyle::card;
+        for (std::size_t i = 0; i < plan.groups.size(); ++i) {
+            GroupPlan& frame = plan.groups[i];
+            frame.box = box_abreast(column, i, plan.groups.size()).adjusted(0, 0, 0, 72);
+            frame.consumers = {{&frame.group->consumers.front(), frame.box}};
+        }
+        return column.y + 72;
+    }
+    if (model.groups.empty() && is_for_building(view.tools)) {
+        const double height = plan.is_upright ? inviting_height + 28 : column.height;
+        plan.add_group = {column.x, column.y, column.width, height};
+        return plan.add_group.bottom();
+    }
+    if (view.tools != Tools::workshop) return fit_groups(plan, model, view, column);
+
+    const double ghost = plan.is_upright ? 40 : 34;
+    double end = fit_groups(plan, model, view, column.adjusted(0, 0, 0, -ghost - 10));
+    const double spare = column.bottom() - ghost - 10 - end;
+    GroupPlan& last = plan.groups.back();
+    if (!plan.is_upright && spare > 0 && spare < 90 && plan.more_groups.box.empty()) {
+        last.box.height += spare;
+        last.add_consumer.y += spare;
+        end += spare;
+    }
+    const double rest = plan.is_upright ? 0 : column.bottom() - end - 14;
+    plan.add_group = rest >= inviting_height ? Box{column.x, end + 14, column.width, rest}
+                                             : Box{column.x, end + 10, column.width, ghost};
+    return plan.add_group.bottom();
+}
+
+void align_clients(Plan& plan, Box producers, Box groups) {
+    const double middle = producers.center().y;
+    std::vector<Wish> wishes;
+    if (!plan.producers.empty() && plan.more_producers.box.empty() &&
+        plan.producers.back().box.bottom() <= producers.bottom()) {
+        for (const ProducerPlan& card : plan.producers) {
+            const double level = level_of(plan, card.producer->topic, middle);
+            wishes.push_back({wishes.size(), level - card.port, card.box.height});
+        }
+        grant(wishes, producers);
+        for (const Wish& wish : wishes)
+            plan.producers[wish.index].box.y = wish.top;
+    }
+    if (plan.groups.empty() || !plan.more_groups.box.empty()) return;
+    if (plan.groups.back().box.bottom() > groups.bottom()) return;
+    wishes.clear();
+    for (const GroupPlan& frame : plan.groups) {
+        const double level = level_of(plan, frame.group->topic, middle);
+        wishes.push_back({wishes.size(), level - frame.box.height / 2, frame.box.height});
+    }
+    grant(wishes, groups);
+    for (const Wish& wish : wishes) {
+        GroupPlan& frame = plan.groups[wish.index];
+        const double by = wish.top - frame.box.y;
+        frame.box.y += by;
+        frame.more.box.y += by;
+        for (ConsumerPlan& card : frame.consumers)
+            card.box.y += by;
+    }
+}
+
+}  // namespace glasslog::gui::staging

@@ -1,0 +1,33 @@
+#pragma once
+
+// Plans the columns of the stage. Each function takes the largest style that fits into the height
+// of its column, folds what does not fit even in the smallest, and returns the y below its boxes.
+
+#include "gui/stage/layout/plan/plan.hpp"
+
+namespace glasslog::gui::staging {
+
+inline constexpr double ghost_height = 36;
+
+// A ghost button of at least this height also has a picture and a hint.
+inline constexpr double inviting_height = 120;
+
+inline constexpr double fold_height = 28;
+
+double plan_brokers(Plan& plan, const StageModel& model, const StageView& view, Box column);
+double plan_producers(Plan& plan, const StageModel& model, const StageView& view, Box column);
+double plan_groups(Plan& plan, const StageModel& model, const StageView& view, Box column);
+
+// True if each group has one consumer and nothing can be added, so that groups need no frames.
+bool has_plain_consumers(const StageModel& model, const StageView& view);
+
+// Moves each client to the height of its logs, as far as the others and its column allow.
+void align_clients(Plan& plan, Box producers, Box groups);
+
+// Returns the y at which wires meet a log.
+double port_of(const RowPlan& row, const Density& density);
+
+// Returns the place of the tiles of a log.
+Box strip_of(const RowPlan& row, const Density& density);
+
+}  // namespace glasslog::gui::staging

@@ -1,0 +1,160 @@
+#include "gui/stage/layout/plan/columns.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace glasslog::gui::staging {
+namespace {
+
+// What all replicas of a partition must show. They scroll together, so that copies are aligned.
+struct Extent {
+    std::int64_t start = INT64_MAX;
+    std::int64_t end = 0;
+    std::int64_t oldest_tile = INT64_MAX;
+    bool has_trouble = false;     // a row has a label that must not be left out
+    std::optional<double> first;  // chosen by the first row that is settled
+};
+
+// True if the leader waits for a copy that will not come soon.
+bool is_waiting_in_vain(const StageModel& model, const StageBroker& leader, const StageLog& log) {
+    return std::ranges::any_of(model.brokers, [&](const StageBroker& other) {
+        return std::ranges::count(log.lacking, other.node.id) > 0 &&
+               (!other.node.is_up() || is_cut(model, leader.node.id, other.node.id));
+    });
+}
+
+void include(Extent& extent, const RowPlan& row) {
+    const StageLog& log = *row.log;
+    extent.start = std::min(extent.start, log.start.value());
+    extent.end = std::max(extent.end, log.end.value());
+    if (!log.is_in_sync) extent.has_trouble = true;
+    if (row.is_main) {
+        for (const LostRecord& lost : row.partition->lost)
+            extent.end = std::max(extent.end, lost.id.offset.value() + 1);
+        if (!row.partition->lost.empty()) extent.has_trouble = true;
+    }
+    if (log.tiles.empty()) return;
+    extent.end = std::max(extent.end, log.tiles.back().offset.value() + 1);
+    extent.oldest_tile = std::min(extent.oldest_tile, log.tiles.front().offset.value());
+    if (log.tiles.back().state == TileState::doomed) extent.has_trouble = true;
+}
+
+// Returns the width that stays free for a note after the newest tile.
+double note_room(RowStyle style, double strip_width, bool has_trouble) {
+    if (style == RowStyle::thin || style == RowStyle::banner) return 0;
+    if (has_trouble) return strip_width > 340 ? 150 : 80;
+    return style == RowStyle::beside && strip_width > 340 ? 66 : 0;
+}
+
+// The newest tiles are visible, unless the user follows an older record or drags a bookmark.
+std::int64_t first_visible(const Extent& extent, const RowPlan& row, const StageView& view) {
+    std::int64_t first = std::max(extent.start, extent.end - row.place_count);
+    const PartitionName& partition = row.partition->name;
+    if (view.selected && view.selected->kind == Subject::Kind::record) {
+        const RecordId& record = view.selected->record;
+        if (record.partition == partition && record.offset.value() >= extent.oldest_tile)
+            first = std::min(first, record.offset.value());
+    }
+    if (view.dragged_bookmark && view.dragged_bookmark->to.partition == partition)
+        first = std::min(first, view.dragged_bookmark->to.offset.value());
+    return first;
+}
+
+// Lets boxes glide up and down. Widths follow at once, so that nothing leaves the room.
+class Glider {
+public:
+    Glider(Easing& easing, Tools tools)
+        : easing_(easing), prefix_("stage" + std::to_string(int(tools)) + "/") {}
+
+    // Returns the distance by which the box is away from its place. `base` is the place of what
+    // holds it, and `shift` the distance by which that is away.
+    double glide(const std::string& name, Box& box, double base, double shift = 0) {
+        if (box.empty()) return 0;
+        const double target = box.y;
+        box.y = base + shift + of(name + "/y", box.y - base);
+        box.height = of(name + "/height", box.height);
+        return box.y - target;
+    }
+
+    double of(const std::string& name, double target) { return easing_.of(prefix_ + name, target); }
+
+private:
+    Easing& easing_;
+    std::string prefix_;
+};
+
+void glide_broker(Glider& glider, BrokerPlan& card, double top) {
+    const std::string& name = card.broker->node.name;
+    const double base = card.box.y;
+    const double shift = glider.glide(name, card.box, top);
+    for (RowPlan& row : card.rows)
+        glider.glide(name + "/" + row.partition->name.text(), row.box, base, shift);
+    for (RowPlan& square : card.squares)
+        square.box.y += shift;
+    for (Box* box : {&card.squares_label, &card.more_rows.box, &card.more_squares.box})
+        box->y += shift;
+}
+
+void glide_cards(Glider& glider, Plan& plan) {
+    const double top = plan.room.y;
+    for (ProducerPlan& card : plan.producers) {
+        glider.glide(card.producer->node.name, card.box, top);
+        card.port = glider.of(card.producer->node.name + "/port", card.port);
+    }
+    for (BrokerPlan& card : plan.brokers)
+        glide_broker(glider, card, top);
+    for (GroupPlan& frame : plan.groups) {
+        const std::string name = "group/" + frame.group->name;
+        glider.glide(name, frame.box, top);
+        glider.glide(name + "/add", frame.add_consumer, top);
+        for (ConsumerPlan& card : frame.consumers)
+            glider.glide(card.consumer->node.name, card.box, top);
+    }
+    glider.glide("add/producer", plan.add_producer, top);
+    glider.glide("add/broker", plan.add_broker, top);
+    glider.glide("add/group", plan.add_group, top);
+    glider.glide("bar/topic", plan.topic_bar, top);
+    glider.glide("bar/consumers", plan.consumers_heading, top);
+}
+
+}  // namespace
+
+Box RowPlan::place_of(double offset) const {
+    return {strip.x + (offset - first) * pitch, strip.y, tile_width, strip.height};
+}
+
+Box RowPlan::place_near(Offset offset) const {
+    return place_of(std::clamp(double(offset.value()), first, first + place_count - 1));
+}
+
+void settle(Plan& plan, const StageModel& model, const StageView& view, Easing& easing) {
+    Glider glider(easing, view.tools);
+    glide_cards(glider, plan);
+
+    std::map<const StagePartition*, Extent> extents;
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            Extent& extent = extents[row.partition];
+            include(extent, row);
+            if (is_waiting_in_vain(model, *card.broker, *row.log)) extent.has_trouble = true;
+        }
+    }
+    const Density& density = plan.density;
+    for (BrokerPlan& card : plan.brokers) {
+        for (RowPlan& row : card.rows) {
+            Extent& extent = extents[row.partition];
+            row.strip = strip_of(row, density);
+            row.tile_width = density.tile.width;
+            row.pitch = density.pitch;
+            const double room =
+                row.strip.width - note_room(density.style, row.strip.width, extent.has_trouble);
+            row.place_count = std::max(int((room + row.pitch - row.tile_width) / row.pitch), 1);
+            if (!extent.first)
+                extent.first = glider.of("first/" + row.partition->name.text(),
+                                         double(first_visible(extent, row, view)));
+            row.first = *extent.first;
+        }
+    }
+}
+
+}  // namespace glasslog::gui::staging
