@@ -19,4 +19,5 @@ set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen"
 
 add_subdirectory(page)
 add_subdirectory(space_time)
+add_subdirectory(stage_layout)
 add_subdirectory(window/browser)

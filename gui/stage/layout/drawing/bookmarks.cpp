@@ -43,18 +43,23 @@ bool wants_label(const Canvas& canvas, const RowPlan& row, const Marker& marker)
            canvas.view.selected == subject_of(row, *marker.bookmark);
 }
 
-std::string label_of_marker(const Canvas& canvas, const RowPlan& row, const Marker& marker, FlagWording wording) {
+std::string label_of_marker(const Canvas& canvas,
+                            const RowPlan& row,
+                            const Marker& marker,
+                            FlagWording wording) {
     const Translator& tr = canvas.tr;
     if (wording == FlagWording::none) return {};
     const bool is_sentence = wording == FlagWording::sentence;
     if (is_dragged(canvas.view, row, *marker.bookmark))
-        return is_sentence ? tr("read from %1", marker.offset) : std::to_string(marker.offset.value());
+        return is_sentence ? tr("read from %1", marker.offset)
+                           : std::to_string(marker.offset.value());
     if (!wants_label(canvas, row, marker)) return {};
     const std::string name = flag_letters.elide(canvas.name_of_group(marker.bookmark->group),
                                                 wording == FlagWording::short_name ? 52 : 130);
     if (double(marker.offset.value()) < row.first - 0.5)
         return "‹ " + (is_sentence ? tr("%1 is at %2", name, marker.offset) : name);
-    return is_sentence && canvas.plan.density.style == RowStyle::shelf ? tr("%1 is here", name) : name;
+    return is_sentence && canvas.plan.density.style == RowStyle::shelf ? tr("%1 is here", name)
+                                                                       : name;
 }
 
 // Puts the flags into the line, each as near to its pole as the others allow. Returns false if they
@@ -63,8 +68,12 @@ bool line_up(std::vector<Marker>& markers, Box line) {
     double left = line.x;
     for (Marker& marker : markers) {
         const bool is_pennant = marker.label.empty();
-        const double width = is_pennant ? pennant_width : flag_letters.width(marker.label) + flag_padding;
-        marker.flag = {std::max(marker.x - (is_pennant ? width / 2 : 1.5), left), line.y, width, line.height};
+        const double width =
+            is_pennant ? pennant_width : flag_letters.width(marker.label) + flag_padding;
+        marker.flag = {std::max(marker.x - (is_pennant ? width / 2 : 1.5), left),
+                       line.y,
+                       width,
+                       line.height};
         left = marker.flag.right() + 2;
     }
     double right = line.right();
@@ -78,14 +87,19 @@ bool line_up(std::vector<Marker>& markers, Box line) {
 // Bookmarks at one place share the height of their pole.
 void place_grips(std::vector<Marker>& markers, const RowPlan& row, double width) {
     for (auto first = markers.begin(); first != markers.end();) {
-        const auto last = std::find_if(first, markers.end(), [&](const Marker& one) { return one.x > first->x + width; });
+        const auto last = std::find_if(first, markers.end(), [&](const Marker& one) {
+            return one.x > first->x + width;
+        });
         const double height = row.strip.height / double(last - first);
         for (double y = row.strip.y; first != last; ++first, y += height)
             first->grip = {first->x - width / 2, y, width, height};
     }
 }
 
-void add_dragging(const Canvas& canvas, const RowPlan& row, const Marker& marker, Control& control) {
+void add_dragging(const Canvas& canvas,
+                  const RowPlan& row,
+                  const Marker& marker,
+                  Control& control) {
     const gestures::Seek seek{marker.bookmark->group, row.partition->name, marker.bookmark->offset};
     const Offset start = row.log->start;
     const Offset end = std::max(readable_end(*row.log), start);
@@ -95,10 +109,16 @@ void add_dragging(const Canvas& canvas, const RowPlan& row, const Marker& marker
     };
     // The hand takes the bookmark where it is drawn, and the group's own progress does not move it.
     const Offset drawn = std::max(seek.offset, Offset(std::llround(row.first)));
-    control.drag = [apply = canvas.actions.apply, &dragged = canvas.view.dragged_bookmark, seek, drawn, start, end,
+    control.drag = [apply = canvas.actions.apply,
+                    &dragged = canvas.view.dragged_bookmark,
+                    seek,
+                    drawn,
+                    start,
+                    end,
                     pitch = row.pitch](const Drag& drag) {
         const std::int64_t by = std::llround((drag.to.x - drag.from.x) / pitch);
-        const bool is_held = dragged && dragged->to.group == seek.group && dragged->to.partition == seek.partition;
+        const bool is_held =
+            dragged && dragged->to.group == seek.group && dragged->to.partition == seek.partition;
         if (!is_held && by == 0) return;
         if (!is_held) dragged = DraggedBookmark{drawn, seek};
         dragged->to.offset = std::clamp(dragged->from + by, start, end);
@@ -112,13 +132,14 @@ void add_dragging(const Canvas& canvas, const RowPlan& row, const Marker& marker
 void add_marker_controls(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
     const Bookmark& bookmark = *marker.bookmark;
     const PartitionName& partition = row.partition->name;
-    Control control = canvas.selecting(
-        {.id = bookmark_id(row, bookmark),
-         .box = marker.grip,
-         .name = canvas.tr("Bookmark of %1 in partition %2", canvas.name_of_group(bookmark.group), partition.partition),
-         .value = canvas.tr("offset %1", marker.offset),
-         .corner = 6},
-        subject_of(row, bookmark));
+    Control control = canvas.selecting({.id = bookmark_id(row, bookmark),
+                                        .box = marker.grip,
+                                        .name = canvas.tr("Bookmark of %1 in partition %2",
+                                                          canvas.name_of_group(bookmark.group),
+                                                          partition.partition),
+                                        .value = canvas.tr("offset %1", marker.offset),
+                                        .corner = 6},
+                                       subject_of(row, bookmark));
     std::string refusal;
     if (is_for_building(canvas.view.tools)) {
         refusal = canvas.refusal_of(gestures::Seek{bookmark.group, partition, row.log->start});
@@ -149,7 +170,11 @@ void draw_flag(Scene& scene, const Marker& marker) {
         return;
     }
     const Point tip(flag.center().x, flag.bottom() + 1);
-    scene.polygon({tip + Point(-6.5, -17), tip + Point(6.5, -17), tip + Point(6.5, -5.5), tip, tip + Point(-6.5, -5.5)},
+    scene.polygon({tip + Point(-6.5, -17),
+                   tip + Point(6.5, -17),
+                   tip + Point(6.5, -5.5),
+                   tip,
+                   tip + Point(-6.5, -5.5)},
                   Look::solid(Color::accent));
 }
 
@@ -160,8 +185,11 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     if (!row.is_main) return markers;
     for (const Bookmark& bookmark : row.partition->bookmarks) {
         if (markers.size() == markers_max) break;
-        const Offset offset = is_dragged(canvas.view, row, bookmark) ? canvas.view.dragged_bookmark->to.offset : bookmark.offset;
-        const double place = canvas.surface.easing.of(bookmark_id(row, bookmark), double(offset.value()));
+        const Offset offset = is_dragged(canvas.view, row, bookmark)
+                                  ? canvas.view.dragged_bookmark->to.offset
+                                  : bookmark.offset;
+        const double place =
+            canvas.surface.easing.of(bookmark_id(row, bookmark), double(offset.value()));
         const double x = row.place_of(std::clamp(place, row.first, row.first + row.place_count)).x;
         markers.push_back({&bookmark, offset, x - (row.pitch - row.tile_width) / 2});
     }
@@ -171,7 +199,9 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     if (style == RowStyle::thin) return markers;
 
     const double height = style != RowStyle::beside ? 24 : row.strip.y - row.box.y > 24 ? 22 : 18;
-    const double bottom = row.strip.y - (style == RowStyle::shelf ? 12 : style == RowStyle::banner ? 4 : 1);
+    const double bottom = row.strip.y - (style == RowStyle::shelf    ? 12
+                                         : style == RowStyle::banner ? 4
+                                                                     : 1);
     const Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
     using enum FlagWording;
     for (const FlagWording wording : {sentence, name, short_name, none}) {
@@ -187,11 +217,17 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
 void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers) {
     Scene& scene = canvas.scene;
     for (const Marker& marker : markers) {
-        const double top = marker.flag.empty() ? row.strip.y - 1 : marker.flag.bottom() - (marker.label.empty() ? 3 : 4);
-        const Box pole{marker.x - 1.5, top + (marker.flag.x > marker.x ? 1 : 0), 3, row.strip.bottom() + 2 - top};
+        const double top = marker.flag.empty()
+                               ? row.strip.y - 1
+                               : marker.flag.bottom() - (marker.label.empty() ? 3 : 4);
+        const Box pole{marker.x - 1.5,
+                       top + (marker.flag.x > marker.x ? 1 : 0),
+                       3,
+                       row.strip.bottom() + 2 - top};
         scene.rectangle(pole, Look::solid(Color::accent, 1.5));
         if (marker.flag.empty())
-            scene.polygon({{marker.x - 5, top - 1}, {marker.x + 5, top - 1}, {marker.x, top + 7}}, Look::solid(Color::accent));
+            scene.polygon({{marker.x - 5, top - 1}, {marker.x + 5, top - 1}, {marker.x, top + 7}},
+                          Look::solid(Color::accent));
     }
     for (const Marker& marker : markers) {
         if (!marker.flag.empty()) draw_flag(scene, marker);

@@ -15,30 +15,45 @@ std::string draw_broker_state(const Canvas& canvas, const BrokerPlan& card, Box 
     const StageBroker& broker = *card.broker;
     const auto draw_as = [&](Wordings wordings, Color color, Weight weight) {
         const int pixels = canvas.plan.density.name_pixels > 18 ? 16 : 14;
-        draw_fitting(canvas.scene, {line.x, line.center().y + 1}, wordings, {color, pixels, weight}, line.width);
+        draw_fitting(canvas.scene,
+                     {line.x, line.center().y + 1},
+                     wordings,
+                     {color, pixels, weight},
+                     line.width);
         return *wordings.begin();
     };
     if (!broker.node.is_up()) {
         const std::string state = canvas.state_of(broker.node);
-        if (line.width >= 22) draw_icon(canvas.scene, Icon::cross, {line.x + 7, line.center().y + 1}, Color::harm, 17);
+        if (line.width >= 22)
+            draw_icon(canvas.scene,
+                      Icon::cross,
+                      {line.x + 7, line.center().y + 1},
+                      Color::harm,
+                      17);
         line = line.adjusted(18, 0, 0, 0);
         const bool is_noticed = broker.is_fenced && canvas.view.layer != Layer::records;
-        return draw_as({is_noticed ? state + " · " + tr("the controller has noticed") : state, state},
-                       Color::harm,
-                       Weight::semibold);
+        return draw_as(
+            {is_noticed ? state + " · " + tr("the controller has noticed") : state, state},
+            Color::harm,
+            Weight::semibold);
     }
     if (broker.is_fenced)
-        return draw_as({tr("out of touch with the controller"), tr("out of touch")}, Color::warning, Weight::semibold);
+        return draw_as({tr("out of touch with the controller"), tr("out of touch")},
+                       Color::warning,
+                       Weight::semibold);
     if (broker.is_controller && canvas.view.layer != Layer::records) {
         const std::string news = news_of_controller(canvas);
         const std::string role = tr("controller");
-        if (news.empty()) return draw_as({tr("also the controller"), role}, Color::text_soft, Weight::regular);
+        if (news.empty())
+            return draw_as({tr("also the controller"), role}, Color::text_soft, Weight::regular);
         return draw_as({role + ": " + news, role}, Color::accent, Weight::semibold);
     }
     const std::optional<Moment>& moment = canvas.model.moment;
     if (moment && moment->node == broker.node.name) {
         if (moment->kind == MomentKind::first_record)
-            return draw_as({tr("takes records as the new leader")}, Color::accent, Weight::semibold);
+            return draw_as({tr("takes records as the new leader")},
+                           Color::accent,
+                           Weight::semibold);
         if (moment->kind == MomentKind::switched_on)
             return draw_as({tr("is back")}, Color::good, Weight::semibold);
     }
@@ -66,14 +81,19 @@ void draw_broker_header(const Canvas& canvas, const BrokerPlan& card) {
     const Color color = node.is_up() ? Color::text : Color::text_soft;
     const double icon = density.name_pixels + 4.5;
     const Point at(line.x + icon / 2 + (is_shelf ? -2 : 1), line.center().y);
-    draw_icon(canvas.scene, canvas.model.cast.icon_of(node.name).value_or(Icon::server), at, color, icon);
+    draw_icon(canvas.scene,
+              canvas.model.cast.icon_of(node.name).value_or(Icon::server),
+              at,
+              color,
+              icon);
     const double x = at.x + icon / 2 + 7;
     const Box name = draw_name(canvas.scene,
                                {x, at.y},
                                canvas.name_of(node.name),
                                {color, density.name_pixels, Weight::bold},
                                line.right() - x - (node.is_up() ? 2 : 34));
-    const std::string state = draw_broker_state(canvas, card, line.adjusted(name.right() + 10 - line.x, 0, -2, 0));
+    const std::string state =
+        draw_broker_state(canvas, card, line.adjusted(name.right() + 10 - line.x, 0, -2, 0));
     canvas.add_node(node, {line.x - 6, at.y - 14, name.right() + 8 - line.x, 28}, state);
     canvas.reverse_controls(first_tool);
 }
@@ -100,7 +120,8 @@ void draw_banner_header(const Canvas& canvas, const BrokerPlan& card) {
     draw_name(scene, below + Point(22, 0), role.text, role.letters, room);
     canvas.add_node(node, {at.x - 18, at.y - 17, room + 36, 33}, role.text);
     if (row != nullptr)
-        canvas.surface.add(replica_control(canvas, card, *row, {at.x - 18, below.y - 16, room + 36, 33}));
+        canvas.surface.add(
+            replica_control(canvas, card, *row, {at.x - 18, below.y - 16, room + 36, 33}));
 }
 
 void draw_square(const Canvas& canvas, const BrokerPlan& card, const RowPlan& square) {
@@ -117,8 +138,13 @@ void draw_square(const Canvas& canvas, const BrokerPlan& card, const RowPlan& sq
     if (control.is_on || has_record) look = Look::framed(Color::accent, 2.5, Color::accent_pale, 5);
     canvas.scene.rectangle(square.box, look);
     const std::string number = std::to_string(square.partition->name.partition.value());
-    const std::string initial = canvas.model.topics.size() > 1 ? square.topic->name.substr(0, 1) : "";
-    draw_fitting(canvas.scene, square.box.center(), {initial + number, number}, letters, square.box.width);
+    const std::string initial =
+        canvas.model.topics.size() > 1 ? square.topic->name.substr(0, 1) : "";
+    draw_fitting(canvas.scene,
+                 square.box.center(),
+                 {initial + number, number},
+                 letters,
+                 square.box.width);
     control.corner = 5;
     control.is_tab_stop = &square == &card.squares.front();
     canvas.surface.add(std::move(control));
@@ -127,13 +153,24 @@ void draw_square(const Canvas& canvas, const BrokerPlan& card, const RowPlan& sq
 void draw_squares(const Canvas& canvas, const BrokerPlan& card) {
     if (card.squares_label.empty()) return;
     const Box label = card.squares_label;
-    draw_fitting(canvas.scene, {label.right(), label.center().y}, {canvas.tr("follows")}, type::note.right_aligned(), label.width);
+    draw_fitting(canvas.scene,
+                 {label.right(), label.center().y},
+                 {canvas.tr("follows")},
+                 type::note.right_aligned(),
+                 label.width);
     for (const RowPlan& square : card.squares)
         draw_square(canvas, card, square);
     const Fold& more = card.more_squares;
     if (more.box.empty()) return;
-    draw_fitting(canvas.scene, more.box.center(), {"+" + std::to_string(more.hidden_count)}, type::label.centred(), more.box.width);
-    describe(canvas.surface, "followers/" + card.broker->node.name, more.box, canvas.tr("+ %1 more", more.hidden_count));
+    draw_fitting(canvas.scene,
+                 more.box.center(),
+                 {"+" + std::to_string(more.hidden_count)},
+                 type::label.centred(),
+                 more.box.width);
+    describe(canvas.surface,
+             "followers/" + card.broker->node.name,
+             more.box,
+             canvas.tr("+ %1 more", more.hidden_count));
 }
 
 void draw_broker(const Canvas& canvas, const BrokerPlan& card) {
@@ -141,7 +178,12 @@ void draw_broker(const Canvas& canvas, const BrokerPlan& card) {
     const StageNode& node = card.broker->node;
     const bool is_banner = canvas.plan.density.style == RowStyle::banner;
     const bool is_elected = is_banner && !card.rows.empty() && card.rows.front().log->is_new_leader;
-    canvas.draw_node_card(node, card.box, is_elected, is_banner ? 16 : canvas.plan.density.header < 36 ? 11 : 14);
+    canvas.draw_node_card(node,
+                          card.box,
+                          is_elected,
+                          is_banner                         ? 16
+                          : canvas.plan.density.header < 36 ? 11
+                                                            : 14);
     if (is_banner) {
         draw_banner_header(canvas, card);
     } else {
@@ -164,16 +206,19 @@ void draw_broker(const Canvas& canvas, const BrokerPlan& card) {
 void draw_brokers(const Canvas& canvas) {
     const Translator& tr = canvas.tr;
     const bool is_alone = canvas.model.brokers.size() == 1;
-    canvas.add_heading("brokers", canvas.plan.brokers_heading, is_alone ? tr("BROKER") : tr("BROKERS"));
+    canvas.add_heading("brokers",
+                       canvas.plan.brokers_heading,
+                       is_alone ? tr("BROKER") : tr("BROKERS"));
     for (const BrokerPlan& card : canvas.plan.brokers)
         draw_broker(canvas, card);
-    canvas.add_ghost({"add-broker",
-                      canvas.plan.add_broker,
-                      tr("Add a broker"),
-                      tr("broker"),
-                      Icon::server,
-                      tr("More brokers share the partitions, and can keep copies of each other's records.")},
-                     gestures::AddBroker{});
+    canvas.add_ghost(
+        {"add-broker",
+         canvas.plan.add_broker,
+         tr("Add a broker"),
+         tr("broker"),
+         Icon::server,
+         tr("More brokers share the partitions, and can keep copies of each other's records.")},
+        gestures::AddBroker{});
 }
 
 }  // namespace glasslog::gui::staging

@@ -108,7 +108,8 @@ void Canvas::draw_node_card(const StageNode& node, Box box, bool is_accented, do
     const bool is_selected = view.selected == Subject{Subject::Kind::node, {}, node.name};
     const bool is_news = model.moment && model.moment->node == node.name;
     if (!node.is_up()) {
-        const Color edge = node.state == trace::NodeState::paused ? Color::edge_strong : Color::harm;
+        const Color edge =
+            node.state == trace::NodeState::paused ? Color::edge_strong : Color::harm;
         scene.rectangle(box, {edge, 2, Dash::dashed, Fill::solid, Color::track, corner});
         if (is_selected) draw_frame(scene, box.grown(3), Color::accent, 2.5, corner + 3);
     } else if (is_accented || is_selected || is_news) {
@@ -124,7 +125,8 @@ void Canvas::add_node(const StageNode& node, Box box, const std::string& state) 
     Control control{.id = "node/" + node.name, .box = box, .name = name_of(node.name)};
     control.value = state;
     control = selecting(std::move(control), {Subject::Kind::node, {}, node.name});
-    if (view.is_cutting) control.press = [&chosen = view.cut_node, name = node.name] { chosen = name; };
+    if (view.is_cutting)
+        control.press = [&chosen = view.cut_node, name = node.name] { chosen = name; };
     surface.add(std::move(control));
 }
 
@@ -133,24 +135,26 @@ Box Canvas::add_node_switch(const StageNode& node, Anchor::Kind kind, Box line) 
     if (view.tools == Tools::none || (!is_server && !is_workshop())) return line;
     const Size size = plan.is_upright && line.height >= 36 ? Size{48, 28} : switch_size;
     line.width -= size.width;
-    add_switch(surface,
-               doing({.id = "switch/" + node.name,
-                      .box = {line.right(), line.center().y - size.height / 2, size.width, size.height},
-                      .name = tr("Power of %1", name_of(node.name)),
-                      .is_on = node.is_up()},
-                     gestures::Switch{node.name, !node.is_up()}));
+    add_switch(
+        surface,
+        doing({.id = "switch/" + node.name,
+               .box = {line.right(), line.center().y - size.height / 2, size.width, size.height},
+               .name = tr("Power of %1", name_of(node.name)),
+               .is_on = node.is_up()},
+              gestures::Switch{node.name, !node.is_up()}));
     return line.adjusted(0, 0, -3, 0);
 }
 
 Box Canvas::add_settings(const Part& part, Box line) const {
     if (!is_workshop() || !actions.open_settings) return line;
     const bool is_cluster = part.kind == Part::Kind::cluster;
-    const Control& control = surface.add(
-        {.id = "settings/" + id_of(part),
-         .box = take_square(line, touch_size()),
-         .name = is_cluster ? tr("Settings of the cluster") : tr("Settings of %1", name_of(part.name)),
-         .corner = 8,
-         .press = [open = actions.open_settings, part] { open(part); }});
+    const Control& control =
+        surface.add({.id = "settings/" + id_of(part),
+                     .box = take_square(line, touch_size()),
+                     .name = is_cluster ? tr("Settings of the cluster")
+                                        : tr("Settings of %1", name_of(part.name)),
+                     .corner = 8,
+                     .press = [open = actions.open_settings, part] { open(part); }});
     const bool is_hovered = surface.hovered == control.id;
     if (is_hovered) scene.rectangle(control.box, Look::solid(Color::accent_pale, control.corner));
     draw_icon(scene,
@@ -162,7 +166,8 @@ Box Canvas::add_settings(const Part& part, Box line) const {
 }
 
 Box Canvas::add_node_tool(const StageNode& node, Part::Kind kind, Box line) const {
-    if (!view.is_cutting || chosen_for_cutting.empty()) return add_settings({kind, node.name}, line);
+    if (!view.is_cutting || chosen_for_cutting.empty())
+        return add_settings({kind, node.name}, line);
     add_button(surface,
                {.id = "links/" + node.name,
                 .role = Role::option,
@@ -184,17 +189,24 @@ void Canvas::add_ghost(const Ghost& ghost, const Gesture& gesture) const {
     Control control = doing({.id = ghost.id, .box = ghost.box, .name = ghost.name}, gesture);
     control.corner = ghost.box.height < inviting_height ? 12 : 16;
     if (ghost.box.height < inviting_height)
-        return add_button(surface, std::move(control), {ButtonStyle::ghost, Icon::plus, ghost.text});
+        return add_button(surface,
+                          std::move(control),
+                          {ButtonStyle::ghost, Icon::plus, ghost.text});
     const bool is_refused = !control.refusal.empty();
     control.value = ghost.hint;
     add_button(surface, std::move(control), {ButtonStyle::ghost, {}, ""});
     const std::size_t first = drawn_count();
-    draw_invitation(
-        ghost.box, ghost.icon, {"+  " + ghost.text, {Color::accent, 17, Weight::semibold}}, ghost.hint);
+    draw_invitation(ghost.box,
+                    ghost.icon,
+                    {"+  " + ghost.text, {Color::accent, 17, Weight::semibold}},
+                    ghost.hint);
     if (is_refused) scene.fade(first, 0.4);
 }
 
-void Canvas::draw_invitation(Box box, Icon icon, const TextRun& title, const std::string& hint) const {
+void Canvas::draw_invitation(Box box,
+                             Icon icon,
+                             const TextRun& title,
+                             const std::string& hint) const {
     const Letters letters = type::soft.centred();
     const double room = std::min(box.width - 32, 420.0);
     std::vector<std::string> lines = letters.wrap(hint, room);
@@ -218,13 +230,14 @@ void Canvas::add_fold(const std::string& id, const Fold& fold) const {
     const Letters letters{Color::accent, 14, Weight::semibold};
     const std::string name = is_open ? tr("Show fewer") : tr("+ %1 more", fold.hidden_count);
     const std::string brief = is_open ? "−" : "+ " + std::to_string(fold.hidden_count);
-    add_button(surface,
-               {.id = "more/" + id,
-                .box = fold.box,
-                .name = name,
-                .corner = 8,
-                .press = [&is_unfolded = view.is_unfolded] { is_unfolded = !is_unfolded; }},
-               {ButtonStyle::link, {}, first_fitting({name, brief}, letters, fold.box.width - 6), 14});
+    add_button(
+        surface,
+        {.id = "more/" + id,
+         .box = fold.box,
+         .name = name,
+         .corner = 8,
+         .press = [&is_unfolded = view.is_unfolded] { is_unfolded = !is_unfolded; }},
+        {ButtonStyle::link, {}, first_fitting({name, brief}, letters, fold.box.width - 6), 14});
 }
 
 void Canvas::add_heading(const std::string& id, Box box, const std::string& text) const {
@@ -244,14 +257,19 @@ void draw_record(Scene& scene, Box box, const Content& content, const TileFace& 
         if (face.style == TileStyle::outlined) look.fill = Fill::none;
         look.corner = std::min(8.0, box.height * 0.3);
         scene.rectangle(box, look);
-        draw_icon(scene, *face.icon, box.center(), Color::accent, std::min(box.width, box.height) * 0.72);
+        draw_icon(scene,
+                  *face.icon,
+                  box.center(),
+                  Color::accent,
+                  std::min(box.width, box.height) * 0.72);
         return;
     }
     const Color color = content.is_known ? color_of_key(content.key) : Color::keyless;
     Letters letters = draw_tile(scene, box, color, face.style, face.pixels);
     const std::string text = excerpt_of(content.key.empty() ? content.value : content.key);
     if (!content.is_known || text.empty() || box.height < 17) return;
-    if (box.width >= 34 && !draw_name(scene, box.center(), text, letters, box.width - 3).empty()) return;
+    if (box.width >= 34 && !draw_name(scene, box.center(), text, letters, box.width - 3).empty())
+        return;
     letters.pixels = type::pixels_min;
     draw_fitting(scene, box.center(), {first_character(text)}, letters, box.width - 2);
 }

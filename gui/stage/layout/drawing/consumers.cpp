@@ -27,7 +27,8 @@ private:
     bool is_reading() const { return node_.is_up() && !consumer_.partitions.empty(); }
 
     bool is_idle() const {
-        return node_.is_up() && consumer_.is_member && consumer_.partitions.empty() && !group_.is_rebalancing;
+        return node_.is_up() && consumer_.is_member && consumer_.partitions.empty() &&
+               !group_.is_rebalancing;
     }
 
     Color lag_color() const { return consumer_.lag > 1 ? Color::warning : Color::good; }
@@ -64,7 +65,11 @@ Icon ConsumerCard::icon() const {
 
 Box ConsumerCard::draw_own_name(Box line, int pixels) const {
     const Color color = node_.is_up() && !is_idle() ? Color::text : Color::text_soft;
-    return draw_name(scene_, {line.x, line.center().y}, canvas_.name_of(node_.name), {color, pixels, Weight::bold}, line.width);
+    return draw_name(scene_,
+                     {line.x, line.center().y},
+                     canvas_.name_of(node_.name),
+                     {color, pixels, Weight::bold},
+                     line.width);
 }
 
 std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
@@ -74,15 +79,19 @@ std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
     };
     const std::vector<PartitionName>& partitions = consumer_.partitions;
     if (!node_.is_up()) return draw_as({canvas_.state_of(node_)}, Color::harm, Weight::semibold);
-    if (is_idle()) return draw_as({tr_("idle: no partition is left"), tr_("idle: no partition"), tr_("idle")}, Color::text_soft);
+    if (is_idle())
+        return draw_as({tr_("idle: no partition is left"), tr_("idle: no partition"), tr_("idle")},
+                       Color::text_soft);
     if (partitions.empty() && consumer_.is_member)
         return draw_as({tr_("waits for partitions"), tr_("waits")}, Color::text_soft);
-    if (partitions.empty()) return draw_as({tr_("joins the group"), tr_("joins")}, Color::text_soft);
+    if (partitions.empty())
+        return draw_as({tr_("joins the group"), tr_("joins")}, Color::text_soft);
     std::vector<std::string> numbers;
     for (const PartitionName& partition : partitions)
         numbers.push_back(std::to_string(partition.partition.value()));
     const std::string list = join(numbers, ", ");
-    return draw_as({partitions.size() == 1 ? tr_("reads partition %1", list) : tr_("reads partitions %1", list),
+    return draw_as({partitions.size() == 1 ? tr_("reads partition %1", list)
+                                           : tr_("reads partitions %1", list),
                     tr_("reads %1", list),
                     tr_(plural("%1 partition", "%1 partitions", partitions.size()))},
                    Color::text_soft);
@@ -108,7 +117,8 @@ std::string ConsumerCard::draw_progress(Point at, int pixels, double room) const
     }
     const std::int64_t count = consumer_.processed_count;
     if (has_losses && count < confirmed)
-        return draw_as({tr_("read %1 of %2 records", count, confirmed), tr_("read %1 of %2", count, confirmed)},
+        return draw_as({tr_("read %1 of %2 records", count, confirmed),
+                        tr_("read %1 of %2", count, confirmed)},
                        Color::text_soft,
                        Weight::regular);
     if (consumer_.lag == 0) return draw_as({tr_("up to date"), tr_("lag %1", 0)}, Color::good);
@@ -118,7 +128,11 @@ std::string ConsumerCard::draw_progress(Point at, int pixels, double room) const
 Box ConsumerCard::draw_lag(Point right, int pixels) const {
     if (consumer_.partitions.empty()) return Box::around(right, {});
     const Letters letters{lag_color(), pixels, Weight::bold, Align::right};
-    return draw_fitting(scene_, right, {tr_("lag %1", consumer_.lag), std::to_string(consumer_.lag)}, letters, 70);
+    return draw_fitting(scene_,
+                        right,
+                        {tr_("lag %1", consumer_.lag), std::to_string(consumer_.lag)},
+                        letters,
+                        70);
 }
 
 // Adds the button at the left end of the line, and returns the rest of the line.
@@ -129,20 +143,32 @@ Box ConsumerCard::add_speed(Box line, bool has_text) const {
     const Letters letters{color, 14, is_slow ? Weight::semibold : Weight::medium};
     const double text = std::max(letters.width(tr_("slow")), letters.width(tr_("fast")));
     const Box box{line.x, line.y, has_text ? text + 32 : line.height, line.height};
-    const Control& control = canvas_.surface.add(canvas_.doing(
-        {.id = "slow/" + node_.name,
-         .role = Role::toggle,
-         .box = box,
-         .name = tr_("Make %1 slow", canvas_.name_of(node_.name)),
-         .corner = 8,
-         .is_on = is_slow},
-        gestures::SetWork{node_.name, is_slow ? fast_work : slow_work}));
+    const Control& control = canvas_.surface.add(
+        canvas_.doing({.id = "slow/" + node_.name,
+                       .role = Role::toggle,
+                       .box = box,
+                       .name = tr_("Make %1 slow", canvas_.name_of(node_.name)),
+                       .corner = 8,
+                       .is_on = is_slow},
+                      gestures::SetWork{node_.name, is_slow ? fast_work : slow_work}));
     const Box chip = Box::around(box.center(), {box.width, std::min(box.height, 24.0)});
     const bool is_hovered = canvas_.surface.hovered == control.id;
     if (has_text || is_slow || is_hovered)
-        scene_.rectangle(chip, Look::framed(is_slow ? Color::warning_bar : Color::none, 1.3, is_hovered ? Color::accent_pale : Color::well, 8));
-    draw_icon(scene_, Icon::clock, has_text ? Point(chip.x + 13, chip.center().y) : chip.center(), color, 16);
-    if (has_text) draw_text(scene_, {chip.x + 24, chip.center().y}, is_slow ? tr_("slow") : tr_("fast"), letters);
+        scene_.rectangle(chip,
+                         Look::framed(is_slow ? Color::warning_bar : Color::none,
+                                      1.3,
+                                      is_hovered ? Color::accent_pale : Color::well,
+                                      8));
+    draw_icon(scene_,
+              Icon::clock,
+              has_text ? Point(chip.x + 13, chip.center().y) : chip.center(),
+              color,
+              16);
+    if (has_text)
+        draw_text(scene_,
+                  {chip.x + 24, chip.center().y},
+                  is_slow ? tr_("slow") : tr_("fast"),
+                  letters);
     return line.adjusted(box.width + 8, 0, 0, 0);
 }
 
@@ -153,10 +179,12 @@ void ConsumerCard::draw_last_line(Box line) const {
         const ButtonFace face{.style = ButtonStyle::link, .pixels = 14};
         const std::string text = tr_("Add a partition");
         line = {line.x - 2, line.y, std::min(button_width(text, face), line.width), line.height};
-        return add_button(canvas_.surface,
-                          canvas_.doing({.id = "add-partition/" + node_.name, .box = line, .name = text, .corner = 8},
-                                        gestures::SetPartitions{topic->name, int(topic->partitions.size()) + 1}),
-                          face);
+        return add_button(
+            canvas_.surface,
+            canvas_.doing(
+                {.id = "add-partition/" + node_.name, .box = line, .name = text, .corner = 8},
+                gestures::SetPartitions{topic->name, int(topic->partitions.size()) + 1}),
+            face);
     }
     line = add_speed(line, true);
     const Box lag = draw_lag({line.right(), line.center().y}, 15);
@@ -164,7 +192,8 @@ void ConsumerCard::draw_last_line(Box line) const {
     const Box rail{line.x + 2, line.center().y - 3, right - line.x - 2, 6};
     // The bar never fills, so that a growing lag always moves it.
     const auto count = double(consumer_.lag);
-    const double part = canvas_.surface.easing.of("lag/" + node_.name, count <= 5 ? count / 7 : 1 - 10 / (7 * count));
+    const double part = canvas_.surface.easing.of("lag/" + node_.name,
+                                                  count <= 5 ? count / 7 : 1 - 10 / (7 * count));
     if (rail.width < 12) return;
     scene_.rectangle(rail, Look::solid(Color::edge, 3));
     if (part > 0.01)
@@ -202,7 +231,8 @@ void ConsumerCard::draw_full() const {
     }
     draw_own_name(upper, 16);
     const std::string task = draw_task({x, box_.y + 42}, 14, middle.width);
-    canvas_.add_node(node_, {box_.x, box_.y, std::min(upper.right(), middle.right()) - box_.x, 53},
+    canvas_.add_node(node_,
+                     {box_.x, box_.y, std::min(upper.right(), middle.right()) - box_.x, 53},
                      task + ", " + tr_("lag %1", consumer_.lag));
     canvas_.reverse_controls(first_tool);
     draw_last_line(lower);
@@ -221,7 +251,9 @@ void ConsumerCard::draw_compact() const {
     const double y = box_.y + 35;
     const Box lag = draw_lag({box_.right() - 9, y}, 14);
     const std::string task = draw_task({upper.x, y}, 14, lag.x - 4 - upper.x);
-    canvas_.add_node(node_, {box_.x, box_.y, upper.right() - box_.x, 45}, task + ", " + tr_("lag %1", consumer_.lag));
+    canvas_.add_node(node_,
+                     {box_.x, box_.y, upper.right() - box_.x, 45},
+                     task + ", " + tr_("lag %1", consumer_.lag));
     canvas_.reverse_controls(first_tool);
 }
 
@@ -236,7 +268,11 @@ void ConsumerCard::draw_line() const {
     std::string state = lag;
     if (is_reading()) {
         const Letters letters{lag_color(), 14, Weight::bold, Align::right};
-        draw_fitting(scene_, {line.right() - 2, line.center().y}, {lag, std::to_string(consumer_.lag)}, letters, room);
+        draw_fitting(scene_,
+                     {line.right() - 2, line.center().y},
+                     {lag, std::to_string(consumer_.lag)},
+                     letters,
+                     room);
     } else {
         state = draw_task({name.right() + 6, line.center().y}, 14, room);
     }
@@ -254,7 +290,8 @@ void ConsumerCard::draw() const {
     } else {
         canvas_.draw_node_card(node_, box_, false, corner);
     }
-    if (style == ConsumerStyle::story || style == ConsumerStyle::card) draw_plain(style == ConsumerStyle::story);
+    if (style == ConsumerStyle::story || style == ConsumerStyle::card)
+        draw_plain(style == ConsumerStyle::story);
     if (style == ConsumerStyle::full) draw_full();
     if (style == ConsumerStyle::compact) draw_compact();
     if (style == ConsumerStyle::line) draw_line();

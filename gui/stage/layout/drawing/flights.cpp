@@ -16,10 +16,13 @@ struct Berth {
 };
 
 std::optional<Berth> berth_of(const Plan& plan, NodeId broker, const RecordId& record) {
-    const auto card = std::ranges::find_if(plan.brokers, [&](const BrokerPlan& one) { return one.broker->node.id == broker; });
+    const auto card = std::ranges::find_if(plan.brokers, [&](const BrokerPlan& one) {
+        return one.broker->node.id == broker;
+    });
     if (card == plan.brokers.end()) return std::nullopt;
     for (const RowPlan& row : card->rows) {
-        if (row.partition->name == record.partition) return Berth{&*card, &row, row.place_near(record.offset)};
+        if (row.partition->name == record.partition)
+            return Berth{&*card, &row, row.place_near(record.offset)};
     }
     for (const RowPlan& square : card->squares) {
         if (square.partition->name == record.partition) return Berth{&*card, &square, square.box};
@@ -29,7 +32,9 @@ std::optional<Berth> berth_of(const Plan& plan, NodeId broker, const RecordId& r
 
 void draw_flying_tile(const Canvas& canvas, Scene& sky, const Flight& flight, Box box) {
     const int pixels = box.height < 34 ? type::pixels_min : canvas.plan.density.tile_pixels;
-    const TileFace face{canvas.model.cast.icon_of(flight.record.partition.topic), TileStyle::solid, pixels};
+    const TileFace face{canvas.model.cast.icon_of(flight.record.partition.topic),
+                        TileStyle::solid,
+                        pixels};
     box.x = std::clamp(box.x, canvas.plan.room.x + 3, canvas.plan.room.right() - box.width - 3);
     draw_record(sky, box, flight.content, face);
     if (face.icon && flight.kind == FlightKind::produce) draw_frame(sky, box, Color::accent, 2, 8);
@@ -44,8 +49,12 @@ void fly_copy(const Canvas& canvas, Scene& sky, const Flight& flight) {
     if (!from || !to) return;
     const double part = ease_in_out(flight.progress);
     const Point swing(std::clamp(from->card->box.right() - from->box.right(), 30.0, 80.0), 0);
-    const Curve curve{from->box.center(), from->box.center() + swing, to->box.center() + swing, to->box.center()};
-    const Size size{std::lerp(from->box.width, to->box.width, part), std::lerp(from->box.height, to->box.height, part)};
+    const Curve curve{from->box.center(),
+                      from->box.center() + swing,
+                      to->box.center() + swing,
+                      to->box.center()};
+    const Size size{std::lerp(from->box.width, to->box.width, part),
+                    std::lerp(from->box.height, to->box.height, part)};
     draw_flying_tile(canvas, sky, flight, Box::around(curve.at(part), size));
 }
 
@@ -56,7 +65,8 @@ double fly_record(const Canvas& canvas, Scene& sky, const Flight& flight) {
     if (!berth) return 0;
     const Point place = berth->box.center();
     Route route;
-    if (const Anchor* const client = find_anchor(canvas.anchors, is_read ? flight.to : flight.from)) {
+    if (const Anchor* const client =
+            find_anchor(canvas.anchors, is_read ? flight.to : flight.from)) {
         route = route_to_log(canvas.plan, *client, *berth->card, *berth->row);
         route.extend_to(place);
     } else {
@@ -75,14 +85,17 @@ double fly_record(const Canvas& canvas, Scene& sky, const Flight& flight) {
 double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
     const Anchor* const from = find_anchor(canvas.anchors, flight.from);
     const Anchor* const to = find_anchor(canvas.anchors, flight.to);
-    if (canvas.view.layer != Layer::protocol || from == nullptr || to == nullptr || from == to) return 0;
+    if (canvas.view.layer != Layer::protocol || from == nullptr || to == nullptr || from == to)
+        return 0;
     const double part = ease_in_out(flight.progress) * (flight.is_dropped ? 0.5 : 1);
     const bool is_request = flight.kind == FlightKind::request;
     const Color color = flight.is_dropped ? Color::harm : Color::text_soft;
     const Letters letters{is_request ? Color::card : color, 14, Weight::semibold, Align::centre};
     const std::string text = api_name(flight.api_key);
-    Box box = Box::around(route_between(canvas.plan, *from, *to).at(part), {letters.width(text) + 16, 22});
-    box.x = std::max(std::min(box.x, canvas.plan.room.right() - box.width - 2), canvas.plan.room.x + 2);
+    Box box = Box::around(route_between(canvas.plan, *from, *to).at(part),
+                          {letters.width(text) + 16, 22});
+    box.x =
+        std::max(std::min(box.x, canvas.plan.room.right() - box.width - 2), canvas.plan.room.x + 2);
     Look look = Look::framed(color, 1.3, is_request ? color : Color::card, 11);
     if (flight.is_dropped) look.dash = Dash::dashed;
     sky.rectangle(box, look);

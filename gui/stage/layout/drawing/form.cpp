@@ -71,7 +71,8 @@ void ProducerForm::add_key(Box box) const {
                .box = box,
                .name = tr_("Key"),
                .press = sending(),
-               .edit = [&drafts = canvas_.view.drafts, name = name_](const std::string& text) { drafts[name].key = text; },
+               .edit = [&drafts = canvas_.view.drafts,
+                        name = name_](const std::string& text) { drafts[name].key = text; },
                .typing = {type::name, draft_.key.empty() ? tr_("key") : std::string(), 24}});
     canvas_.surface.controls.back().value = draft_.key;
     if (draft_.key.empty()) return;
@@ -86,14 +87,16 @@ void ProducerForm::add_key(Box box) const {
 }
 
 void ProducerForm::add_value(Box box) const {
-    const std::string hint = first_fitting({tr_("type a value"), tr_("value")}, type::body, box.width - 20);
+    const std::string hint =
+        first_fitting({tr_("type a value"), tr_("value")}, type::body, box.width - 20);
     add_field(canvas_.surface,
               {.id = "value/" + name_,
                .box = box,
                .name = tr_("Value"),
                .value = draft_.value,
                .press = sending(),
-               .edit = [&drafts = canvas_.view.drafts, name = name_](const std::string& text) { drafts[name].value = text; },
+               .edit = [&drafts = canvas_.view.drafts,
+                        name = name_](const std::string& text) { drafts[name].value = text; },
                .typing = {type::body, hint}});
 }
 
@@ -114,7 +117,8 @@ void ProducerForm::draw_choice(Box box) const {
     Letters letters{Color::accent, 15};
     scene.rectangle(box, Look::solid(Color::accent_pale, 9));
     if (topic == nullptr || draft_.key.empty()) {
-        const std::string text = topic == nullptr ? tr_("no topic yet") : tr_("no key: any partition");
+        const std::string text =
+            topic == nullptr ? tr_("no topic yet") : tr_("no key: any partition");
         draw_name(scene, box.center(), text, letters.centred(), room);
         return describe(canvas_.surface, "choice/" + name_, box, text);
     }
@@ -125,7 +129,8 @@ void ProducerForm::draw_choice(Box box) const {
     TextRun left{formula(draft_.key), letters};
     TextRun right{tr_("partition %1", index), {Color::accent, 15, Weight::bold}};
     describe(canvas_.surface, "choice/" + name_, box, left.text + right.text);
-    if (width_of({left, right}) > room) left.letters.pixels = right.letters.pixels = type::pixels_min;
+    if (width_of({left, right}) > room)
+        left.letters.pixels = right.letters.pixels = type::pixels_min;
     if (width_of({left, right}) > room) right.text = std::to_string(index);
     if (width_of({left, right}) > room) {
         const double rest = room - width_of({{formula(""), left.letters}, right});
@@ -146,7 +151,8 @@ void ProducerForm::add_acks(Box box) const {
                  }});
     std::vector<Control>& controls = canvas_.surface.controls;
     for (std::size_t i = 0; i < 3; ++i)
-        controls[controls.size() - 3 + i].refusal = canvas_.refusal_of(gestures::SetAcks{name_, Acks(i)});
+        controls[controls.size() - 3 + i].refusal =
+            canvas_.refusal_of(gestures::SetAcks{name_, Acks(i)});
 }
 
 void ProducerForm::add_rate(Box box, Point value_at) const {
@@ -163,11 +169,13 @@ void ProducerForm::add_rate(Box box, Point value_at) const {
                 .position = std::min(int(position), count - 1),
                 .count = count,
                 .preview = [&dragged](int to) { dragged = to; },
-                .set = [&dragged, apply = canvas_.actions.apply, name = name_](int to) {
-                    dragged.reset();
-                    apply(gestures::SetRate{name, automatic_rates[to]});
-                }});
-    canvas_.surface.controls.back().refusal = canvas_.refusal_of(gestures::SetRate{name_, rate == 1 ? 0 : 1});
+                .set =
+                    [&dragged, apply = canvas_.actions.apply, name = name_](int to) {
+                        dragged.reset();
+                        apply(gestures::SetRate{name, automatic_rates[to]});
+                    }});
+    canvas_.surface.controls.back().refusal =
+        canvas_.refusal_of(gestures::SetRate{name_, rate == 1 ? 0 : 1});
     draw_fitting(canvas_.scene, value_at, {value, "0/s"}, type::action.right_aligned(), 44);
 }
 

@@ -9,7 +9,10 @@ void draw_group_title(const Canvas& canvas, const GroupPlan& frame) {
     const Translator& tr = canvas.tr;
     const StageGroup& group = *frame.group;
     const bool is_tight = frame.title_height < 36;
-    Box line{frame.box.x + (is_tight ? 12 : 16), frame.box.y + (is_tight ? 1 : 4), frame.box.width - (is_tight ? 18 : 26), 0};
+    Box line{frame.box.x + (is_tight ? 12 : 16),
+             frame.box.y + (is_tight ? 1 : 4),
+             frame.box.width - (is_tight ? 18 : 26),
+             0};
     line.height = frame.box.y + frame.title_height - line.y - 1;
     const double y = line.center().y;
     if (group.name.empty()) {
@@ -32,14 +35,19 @@ void draw_group_title(const Canvas& canvas, const GroupPlan& frame) {
     std::string state;
     if (group.is_rebalancing) state = tr("rebalancing");
     if (group.consumers.empty()) state = tr("no consumer");
-    const Letters letters{group.is_rebalancing ? Color::warning : Color::text_soft, 14, Weight::semibold};
+    const Letters letters{group.is_rebalancing ? Color::warning : Color::text_soft,
+                          14,
+                          Weight::semibold};
     const double taken = state.empty() ? 0 : std::min(letters.width(state) + 8, line.width - 56);
     const TextRun name{canvas.name_of(group.name), {Color::text, is_tight ? 15 : 17, Weight::bold}};
-    const double end = draw_kind_and_name(canvas.scene, {line.x, y}, tr("group"), name, line.width - taken - 2);
+    const double end =
+        draw_kind_and_name(canvas.scene, {line.x, y}, tr("group"), name, line.width - taken - 2);
     draw_fitting(canvas.scene, {end + 7, y + 1}, {state}, letters, line.right() - end - 7);
-    canvas.surface.add(canvas.selecting(
-        {.id = "group/" + group.name, .box = line.adjusted(-6, 0, 0, 0), .name = tr("Group %1", name.text), .value = state},
-        {Subject::Kind::group, {}, group.name}));
+    canvas.surface.add(canvas.selecting({.id = "group/" + group.name,
+                                         .box = line.adjusted(-6, 0, 0, 0),
+                                         .name = tr("Group %1", name.text),
+                                         .value = state},
+                                        {Subject::Kind::group, {}, group.name}));
     canvas.reverse_controls(first_tool);
 }
 
@@ -49,7 +57,8 @@ void draw_group(const Canvas& canvas, const GroupPlan& frame) {
     if (frame.title_height > 0) {
         const std::size_t first = canvas.drawn_count();
         Look look = Look::solid(Color::area, corner);
-        if (group.is_rebalancing) look = {Color::warning_bar, 1.5, Dash::dashed, Fill::solid, Color::area, corner};
+        if (group.is_rebalancing)
+            look = {Color::warning_bar, 1.5, Dash::dashed, Fill::solid, Color::area, corner};
         if (canvas.view.selected == Subject{Subject::Kind::group, {}, group.name})
             look = Look::framed(Color::accent, 2.5, Color::area, corner);
         canvas.scene.rectangle(frame.box, look);
@@ -86,11 +95,12 @@ void draw_groups(const Canvas& canvas) {
                                       tr("A program that reads from this cluster appears here."));
     }
     const StageTopic* const topic = chosen_topic(canvas.model, canvas.view);
-    const std::string hint = plan.groups.empty()
-                                 ? tr("Nobody reads yet. The consumers of a group share the partitions.")
-                                 : tr("Another group reads all records again, at its own pace.");
-    canvas.add_ghost({"add-group", plan.add_group, tr("Add a group"), tr("group"), Icon::reader, hint},
-                     gestures::AddGroup{topic != nullptr ? topic->name : std::string()});
+    const std::string hint =
+        plan.groups.empty() ? tr("Nobody reads yet. The consumers of a group share the partitions.")
+                            : tr("Another group reads all records again, at its own pace.");
+    canvas.add_ghost(
+        {"add-group", plan.add_group, tr("Add a group"), tr("group"), Icon::reader, hint},
+        gestures::AddGroup{topic != nullptr ? topic->name : std::string()});
 }
 
 }  // namespace glasslog::gui::staging

@@ -38,7 +38,8 @@ Box draw_note(Scene& scene, Box box, Wordings wordings, const Letters& letters) 
     const Point at(box.x, box.center().y);
     for (const std::string& text : wordings) {
         if (letters.width(text) <= box.width) return draw_text(scene, at, text, letters);
-        const auto lines = box.height < 2 * line ? std::nullopt : two_lines(text, letters, box.width);
+        const auto lines =
+            box.height < 2 * line ? std::nullopt : two_lines(text, letters, box.width);
         if (!lines) continue;
         const Box first = draw_text(scene, at - Point(0, line / 2), lines->first, letters);
         return first.united(draw_text(scene, at + Point(0, line / 2), lines->second, letters));
@@ -65,7 +66,8 @@ double draw_kind_and_name(
 
 std::string excerpt_of(std::string_view text) {
     std::size_t size = std::min<std::size_t>(text.size(), 64);
-    while (size > 0 && size < text.size() && (static_cast<unsigned char>(text[size]) & 0xC0) == 0x80)
+    while (size > 0 && size < text.size() &&
+           (static_cast<unsigned char>(text[size]) & 0xC0) == 0x80)
         --size;
     std::string line(text.substr(0, size));
     std::ranges::replace_if(line, [](unsigned char byte) { return byte < ' '; }, ' ');

@@ -44,7 +44,8 @@ private:
 };
 
 void LogLabel::draw_sign(Point center, double size) const {
-    if (row_.log->role == ReplicaRole::leader) return draw_icon(scene_, Icon::crown, center, Color::text, size);
+    if (row_.log->role == ReplicaRole::leader)
+        return draw_icon(scene_, Icon::crown, center, Color::text, size);
     draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
 }
 
@@ -60,8 +61,8 @@ Box LogLabel::draw_above() const {
     const Letters strong{color_, pixels, Weight::semibold};
     const double room = row_.box.width * 0.58;
     const Point start(row_.box.x + 6, row_.box.y + 16);
-    const bool is_plain = canvas_.view.layer == Layer::records && row_.topic->partitions.size() == 1 &&
-                          row_.topic->replica_count == 1;
+    const bool is_plain = canvas_.view.layer == Layer::records &&
+                          row_.topic->partitions.size() == 1 && row_.topic->replica_count == 1;
     const std::string topic = canvas_.name_of(row_.topic->name);
     double end = 0;
     if (is_plain) {
@@ -69,14 +70,17 @@ Box LogLabel::draw_above() const {
     } else {
         draw_sign(start + Point(11, -1), 23);
         const Point at = start + Point(29, 0);
-        const std::string partition = has_topics_ ? tr_("partition %1", number_) : tr_("Partition %1", number_);
+        const std::string partition =
+            has_topics_ ? tr_("partition %1", number_) : tr_("Partition %1", number_);
         end = at.x;
         if (has_topics_) end = draw_name(scene_, at, topic, strong, room / 2).right() + 4;
         const Letters letters = has_topics_ ? Letters{Color::text_soft, pixels} : strong;
-        end = draw_fitting(scene_, {end, at.y}, {partition, number_}, letters, start.x + room - end).right();
+        end = draw_fitting(scene_, {end, at.y}, {partition, number_}, letters, start.x + room - end)
+                  .right();
         Letters role = role_.letters;
         role.pixels = pixels - 2;
-        const Box drawn = draw_fitting(scene_, {end + 8, at.y + 1}, {role_.text}, role, start.x + room - end - 8);
+        const Box drawn =
+            draw_fitting(scene_, {end + 8, at.y + 1}, {role_.text}, role, start.x + room - end - 8);
         if (!drawn.empty()) end = drawn.right();
     }
     return {row_.box.x, row_.box.y + 2, end + 4 - row_.box.x, 27};
@@ -117,7 +121,11 @@ Box LogLabel::draw_follower() const {
     if (has_topics_) {
         draw_topic_and_number(at, letters, room);
     } else {
-        draw_fitting(scene_, at, {tr_("follower of %1", number_), tr_("follows %1", number_), number_}, letters, room);
+        draw_fitting(scene_,
+                     at,
+                     {tr_("follower of %1", number_), tr_("follows %1", number_), number_},
+                     letters,
+                     room);
     }
     return left_of_tiles();
 }
@@ -160,13 +168,15 @@ TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row
 Control replica_control(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, Box box) {
     const PartitionName& partition = row.partition->name;
     const std::string& broker = card.broker->node.name;
-    return canvas.selecting(
-        {.id = "replica/" + broker + "/" + partition.text(),
-         .box = box,
-         .name = canvas.tr("Partition %1 of %2 on %3", partition.partition, canvas.name_of(partition.topic), canvas.name_of(broker)),
-         .value = role_of(canvas, card, row).text,
-         .corner = 8},
-        {Subject::Kind::replica, {partition, {}, {}}, broker});
+    return canvas.selecting({.id = "replica/" + broker + "/" + partition.text(),
+                             .box = box,
+                             .name = canvas.tr("Partition %1 of %2 on %3",
+                                               partition.partition,
+                                               canvas.name_of(partition.topic),
+                                               canvas.name_of(broker)),
+                             .value = role_of(canvas, card, row).text,
+                             .corner = 8},
+                            {Subject::Kind::replica, {partition, {}, {}}, broker});
 }
 
 void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) {
@@ -183,10 +193,12 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) 
         const bool is_aimed = row.is_main && row.topic->partitions.size() > 1 &&
                               aimed_partition(canvas) == row.partition->name;
         const std::size_t first = canvas.drawn_count();
-        canvas.scene.rectangle(well, Look::solid(is_aimed ? Color::accent_pale : Color::well, corner));
+        canvas.scene.rectangle(well,
+                               Look::solid(is_aimed ? Color::accent_pale : Color::well, corner));
         if (!card.broker->node.is_up()) canvas.scene.fade(first, 0.6);
     }
-    if (is_row_highlighted(canvas, row)) draw_highlight_ring(canvas.scene, well.grown(-3), corner - 3);
+    if (is_row_highlighted(canvas, row))
+        draw_highlight_ring(canvas.scene, well.grown(-3), corner - 3);
 
     const LogLabel label(canvas, card, row);
     const Box box = style == RowStyle::shelf  ? label.draw_above()

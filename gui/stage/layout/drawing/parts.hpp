@@ -23,7 +23,10 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row);
 
 // Draws the tiles of a log with their offsets, bookmarks and notes. Bookmarks keep their labels to
 // the right of `labels_left`.
-void draw_tiles(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, double labels_left);
+void draw_tiles(const Canvas& canvas,
+                const BrokerPlan& card,
+                const RowPlan& row,
+                double labels_left);
 
 // Returns "leader", "follower" or what is special about this replica, with its colour.
 TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row);
@@ -34,10 +37,10 @@ Control replica_control(const Canvas& canvas, const BrokerPlan& card, const RowP
 // A bookmark in a row.
 struct Marker {
     const Bookmark* bookmark = nullptr;
-    Offset offset;      // differs from that of the bookmark while it is dragged
-    double x = 0;       // of its pole
-    Box grip = {};      // on the pole
-    Box flag = {};      // empty in a thin row
+    Offset offset;           // differs from that of the bookmark while it is dragged
+    double x = 0;            // of its pole
+    Box grip = {};           // on the pole
+    Box flag = {};           // empty in a thin row
     std::string label = {};  // empty for a small pennant
 };
 

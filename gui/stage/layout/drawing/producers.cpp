@@ -59,7 +59,8 @@ std::string ProducerCard::draw_status(Point at, int pixels, double room) const {
         return *wordings.begin();
     };
     const StageProducer& one = producer_;
-    if (!one.node.is_up()) return draw_as({canvas_.state_of(one.node)}, Color::harm, Weight::semibold);
+    if (!one.node.is_up())
+        return draw_as({canvas_.state_of(one.node)}, Color::harm, Weight::semibold);
     const std::string waiting = tr_("%1 waiting", one.waiting_count);
     if (is_story() && (card_.confirmed_height > 0 || one.confirmed_count == 0)) {
         constexpr const char* levels[] = {"acks=0", "acks=1", "acks=all"};
@@ -119,8 +120,11 @@ void ProducerCard::draw_head(Box head) const {
 
     const Color color = producer_.node.is_up() ? Color::text : Color::text_soft;
     const Letters letters{color, is_story() ? 22 : is_line ? 15 : 18, Weight::bold};
-    const Box name =
-        draw_name(canvas_.scene, {x, name_y}, canvas_.name_of(producer_.node.name), letters, line.width);
+    const Box name = draw_name(canvas_.scene,
+                               {x, name_y},
+                               canvas_.name_of(producer_.node.name),
+                               letters,
+                               line.width);
     const int pixels = is_story() ? 17 : is_for_building(canvas_.view.tools) ? 14 : 15;
     const std::string status =
         is_line ? draw_status({name.right() + 8, name_y}, 14, line.right() - name.right() - 10)
@@ -132,14 +136,16 @@ void ProducerCard::draw_head(Box head) const {
 
 void ProducerCard::draw_confirmed(Box part) const {
     constexpr double pitch = 43;
-    const std::string count = tr_(plural("%1 record confirmed", "%1 records confirmed", producer_.confirmed_count));
+    const std::string count =
+        tr_(plural("%1 record confirmed", "%1 records confirmed", producer_.confirmed_count));
     draw_fitting(canvas_.scene,
                  {part.x, part.y + 14},
                  {count, tr_("%1 confirmed", producer_.confirmed_count)},
                  {Color::text, 18, Weight::semibold},
                  part.width);
     describe(canvas_.surface, "confirmed/" + producer_.node.name, part, count);
-    const std::size_t shown = std::min(producer_.confirmed.size(), std::size_t((part.width + 4) / pitch));
+    const std::size_t shown =
+        std::min(producer_.confirmed.size(), std::size_t((part.width + 4) / pitch));
     Box tile{part.x, part.y + 36, pitch - 4, 36};
     for (const Content& content : std::span(producer_.confirmed).last(shown)) {
         draw_record(canvas_.scene, tile, content, {icon_, TileStyle::outlined, 15});
@@ -157,20 +163,28 @@ void ProducerCard::draw_lost(Box part) const {
     const double inset = is_story() ? 8 : 5;
     const double gap = is_story() ? 10 : 4;
     const double room = part.width - 2 * inset + gap - (is_story() ? -6 : 78);
-    const std::size_t shown = std::min(records.size(), std::size_t(std::max(room, 0.0) / (size.width + gap)));
-    Box frame{part.x, part.y + 2, double(shown) * (size.width + gap) - gap + 2 * inset, size.height + 2 * inset};
-    if (is_story()) frame = {part.center().x - frame.width / 2, part.y + 4, frame.width, frame.height + 6};
+    const std::size_t shown =
+        std::min(records.size(), std::size_t(std::max(room, 0.0) / (size.width + gap)));
+    Box frame{part.x,
+              part.y + 2,
+              double(shown) * (size.width + gap) - gap + 2 * inset,
+              size.height + 2 * inset};
+    if (is_story())
+        frame = {part.center().x - frame.width / 2, part.y + 4, frame.width, frame.height + 6};
     Box tile{frame.x + inset, frame.center().y - size.height / 2, size.width, size.height};
     for (const LostRecord* lost : std::span(records).last(shown)) {
         draw_record(scene, tile, lost->content, {icon_, TileStyle::solid, is_story() ? 19 : 14});
         if (is_story()) draw_check_mark(scene, tile);
-        const Control& control = canvas_.surface.add(canvas_.selecting(
-            {.id = fmt::format("lost/{}/{}/{}", lost->id.partition.text(), lost->id.offset, lost->id.epoch),
-             .box = tile,
-             .name = tr_("Lost record: %1", words_of(lost->content, tr_)),
-             .corner = 8,
-             .is_tab_stop = lost == records.back()},
-            {Subject::Kind::record, lost->id}));
+        const Control& control = canvas_.surface.add(
+            canvas_.selecting({.id = fmt::format("lost/{}/{}/{}",
+                                                 lost->id.partition.text(),
+                                                 lost->id.offset,
+                                                 lost->id.epoch),
+                               .box = tile,
+                               .name = tr_("Lost record: %1", words_of(lost->content, tr_)),
+                               .corner = 8,
+                               .is_tab_stop = lost == records.back()},
+                              {Subject::Kind::record, lost->id}));
         if (control.is_on) draw_selection_ring(scene, tile);
         tile.x += size.width + gap;
     }
@@ -178,7 +192,11 @@ void ProducerCard::draw_lost(Box part) const {
     const Letters letters{Color::harm, is_story() ? 19 : 14, Weight::bold};
     const Point at(shown > 0 ? frame.right() + 8 : part.x, frame.center().y);
     if (is_story()) {
-        draw_fitting(scene, {part.center().x, frame.bottom() + 20}, {text, brief}, letters.centred(), part.width);
+        draw_fitting(scene,
+                     {part.center().x, frame.bottom() + 20},
+                     {text, brief},
+                     letters.centred(),
+                     part.width);
     } else {
         draw_fitting(scene, at, {text, brief}, letters, part.right() + 8 - at.x);
     }
@@ -193,25 +211,30 @@ void ProducerCard::draw_queue(Box part) const {
     scene.rectangle(box, Look::solid(Color::well, 9));
     const double room = part.width + 3 - 22;
     const bool is_full = double(queued.size()) * pitch > room;
-    const std::size_t shown = is_full ? std::size_t(std::max(room - 32, 0.0) / pitch) : queued.size();
+    const std::size_t shown =
+        is_full ? std::size_t(std::max(room - 32, 0.0) / pitch) : queued.size();
     draw_icon(scene, Icon::clock, {part.x + 9, box.center().y}, Color::warning, 19);
     Box tile{part.x + 22, part.y, size.width, size.height};
     for (const Content& content : std::span(queued).first(shown)) {
         draw_record(scene, tile, content, {icon_});
         tile.x += pitch;
     }
-    const std::int64_t count = std::max(std::int64_t(queued.size()), queued.size() == tiles_max ? producer_.waiting_count : 0);
+    const std::int64_t count = std::max(std::int64_t(queued.size()),
+                                        queued.size() == tiles_max ? producer_.waiting_count : 0);
     if (is_full)
         draw_fitting(scene,
                      {tile.x + 2, box.center().y},
                      {"+" + std::to_string(count - std::int64_t(shown)), "…"},
                      {Color::warning, 14, Weight::bold},
                      box.right() - tile.x - 2);
-    const Control& control = canvas_.surface.add(canvas_.selecting(
-        {.id = "queue/" + producer_.node.name,
-         .box = box,
-         .name = tr_(plural("%1 record waits at %2", "%1 records wait at %2", count, canvas_.name_of(producer_.node.name)))},
-        {Subject::Kind::queued, {}, producer_.node.name}));
+    const Control& control = canvas_.surface.add(
+        canvas_.selecting({.id = "queue/" + producer_.node.name,
+                           .box = box,
+                           .name = tr_(plural("%1 record waits at %2",
+                                              "%1 records wait at %2",
+                                              count,
+                                              canvas_.name_of(producer_.node.name)))},
+                          {Subject::Kind::queued, {}, producer_.node.name}));
     if (control.is_on) draw_selection_ring(scene, box);
 }
 
@@ -225,8 +248,12 @@ void ProducerCard::draw() const {
     const std::string& hovered = canvas_.surface.hovered;
     const bool is_hovered = hovered == "send/" + name || hovered == "open/" + name;
     const bool is_line = card_.style == ProducerStyle::line;
-    canvas_.draw_node_card(
-        producer_.node, box, card_.has_form() || is_sending || is_hovered, is_line ? 10 : is_story() ? 16 : 14);
+    canvas_.draw_node_card(producer_.node,
+                           box,
+                           card_.has_form() || is_sending || is_hovered,
+                           is_line      ? 10
+                           : is_story() ? 16
+                                        : 14);
     draw_head({box.x, box.y, box.width, is_line ? 36.0 : card_.has_form() ? 58.0 : 66.0});
     if (card_.has_form()) draw_form(canvas_, card_);
 
@@ -265,9 +292,10 @@ void draw_producers(const Canvas& canvas) {
         const ButtonFace face{ButtonStyle::link, Icon::plus, tr("producer")};
         Box box = plan.producers_heading.adjusted(0, 0, 0, -2);
         box = box.adjusted(box.width - button_width(*face.text, face), 0, 0, 0);
-        add_button(canvas.surface,
-                   canvas.doing({.id = "add-producer", .box = box, .name = tr("Add a producer")}, add),
-                   face);
+        add_button(
+            canvas.surface,
+            canvas.doing({.id = "add-producer", .box = box, .name = tr("Add a producer")}, add),
+            face);
     } else {
         canvas.add_ghost({"add-producer",
                           plan.add_producer,

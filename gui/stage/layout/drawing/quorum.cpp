@@ -18,7 +18,8 @@ bool is_leading(const StageVoter& voter) {
 const BrokerPlan* elected_broker(const Canvas& canvas) {
     const std::optional<Moment>& moment = canvas.model.moment;
     for (const BrokerPlan& card : canvas.plan.brokers) {
-        const bool is_named = moment && moment->kind == MomentKind::elected && moment->node == card.broker->node.name;
+        const bool is_named =
+            moment && moment->kind == MomentKind::elected && moment->node == card.broker->node.name;
         // A lesson waits at its stops, so there the news stays for as long as the leader is new.
         const bool is_new = canvas.view.tools == Tools::none && card.broker->node.is_up() &&
                             std::ranges::any_of(card.broker->logs, &StageLog::is_new_leader);
@@ -32,12 +33,15 @@ std::string draw_voter_role(const Canvas& canvas, const StageVoter& voter, Point
     const Translator& tr = canvas.tr;
     const trace::QuorumPicture& quorum = voter.quorum;
     const bool is_up = voter.node.is_up();
-    const std::string role = !is_up ? canvas.state_of(voter.node) : quorum.role.empty() ? tr("starting") : tr(quorum.role);
+    const std::string role = !is_up                ? canvas.state_of(voter.node)
+                             : quorum.role.empty() ? tr("starting")
+                                                   : tr(quorum.role);
     std::string detail = tr("epoch %1", quorum.epoch);
     const std::string plain = is_up ? role + " · " + detail : role;
     if (is_up && quorum.role.value() == trace::QuorumRole::candidate) {
         const auto votes = std::ranges::count_if(canvas.model.voters, [&](const StageVoter& other) {
-            return other.quorum.epoch == quorum.epoch && (&other == &voter || other.quorum.voted == voter.node.id);
+            return other.quorum.epoch == quorum.epoch &&
+                   (&other == &voter || other.quorum.voted == voter.node.id);
         });
         detail = tr("%1 of %2 votes", votes, canvas.model.voters.size());
     } else if (is_up && quorum.role.value() == trace::QuorumRole::voted) {
@@ -47,7 +51,11 @@ std::string draw_voter_role(const Canvas& canvas, const StageVoter& voter, Point
     }
     const Color color = !is_up ? Color::harm : is_leading(voter) ? Color::accent : Color::text_soft;
     const std::string full = detail.empty() ? plain : plain + " · " + detail;
-    draw_fitting(canvas.scene, at, {full, detail.empty() ? plain : role + " · " + detail, plain, role}, type::note.in(color), room);
+    draw_fitting(canvas.scene,
+                 at,
+                 {full, detail.empty() ? plain : role + " · " + detail, plain, role},
+                 type::note.in(color),
+                 room);
     return full;
 }
 
@@ -58,10 +66,21 @@ void draw_voter_card(const Canvas& canvas, const VoterPlan& card) {
     Box line{card.box.x + 10, card.box.y + 2, card.box.width - 18, 25};
     line = canvas.add_node_switch(node, Anchor::Kind::voter, line);
     const Point sign(line.x + 9, line.center().y);
-    draw_icon(canvas.scene, is_leading(*card.voter) ? Icon::crown : Icon::controller, sign, Color::text_soft, 18);
-    draw_name(canvas.scene, sign + Point(15, 0), canvas.name_of(node.name), {Color::text, 15, Weight::bold}, line.width - 26);
-    const std::string role = draw_voter_role(canvas, *card.voter, {line.x, card.box.y + 35}, card.box.width - 14);
-    canvas.add_node(node, {card.box.x, card.box.y, line.right() - card.box.x, card.box.height}, role);
+    draw_icon(canvas.scene,
+              is_leading(*card.voter) ? Icon::crown : Icon::controller,
+              sign,
+              Color::text_soft,
+              18);
+    draw_name(canvas.scene,
+              sign + Point(15, 0),
+              canvas.name_of(node.name),
+              {Color::text, 15, Weight::bold},
+              line.width - 26);
+    const std::string role =
+        draw_voter_role(canvas, *card.voter, {line.x, card.box.y + 35}, card.box.width - 14);
+    canvas.add_node(node,
+                    {card.box.x, card.box.y, line.right() - card.box.x, card.box.height},
+                    role);
     canvas.reverse_controls(first_tool);
 }
 
@@ -74,17 +93,29 @@ void draw_voter_chip(const Canvas& canvas, const VoterPlan& card) {
     if (!is_alone) line.width = std::min(line.width, canvas.plan.is_upright ? 86.0 : 75.0);
     line = canvas.add_node_switch(node, Anchor::Kind::voter, line);
     const Point center(line.x + 15, line.center().y);
-    const bool is_marked = canvas.chosen_for_cutting == node.name || canvas.view.selected == Subject{Subject::Kind::node, {}, node.name};
-    if (is_marked) canvas.scene.rectangle(line, Look::framed(Color::accent, 1.5, Color::accent_pale, 8));
+    const bool is_marked = canvas.chosen_for_cutting == node.name ||
+                           canvas.view.selected == Subject{Subject::Kind::node, {}, node.name};
+    if (is_marked)
+        canvas.scene.rectangle(line, Look::framed(Color::accent, 1.5, Color::accent_pale, 8));
     const Color color = node.is_up() ? Color::text_soft : Color::harm;
     draw_icon(canvas.scene, Icon::controller, center, color, is_alone ? 22 : 27);
-    const std::string state = !node.is_up() ? canvas.state_of(node) : is_leading(*card.voter) ? canvas.tr("leader") : "";
+    const std::string state = !node.is_up()             ? canvas.state_of(node)
+                              : is_leading(*card.voter) ? canvas.tr("leader")
+                                                        : "";
     if (is_alone) {
-        draw_name(canvas.scene, center + Point(17, 0), canvas.name_of(node.name), {color, 15, Weight::semibold}, line.width - 34);
+        draw_name(canvas.scene,
+                  center + Point(17, 0),
+                  canvas.name_of(node.name),
+                  {color, 15, Weight::semibold},
+                  line.width - 34);
     } else {
         const auto number = card.voter - canvas.model.voters.data() + 1;
-        draw_text(canvas.scene, center, std::to_string(number), {color, 14, Weight::bold, Align::centre});
-        if (is_leading(*card.voter)) draw_icon(canvas.scene, Icon::crown, center + Point(9, -11), color, 15);
+        draw_text(canvas.scene,
+                  center,
+                  std::to_string(number),
+                  {color, 14, Weight::bold, Align::centre});
+        if (is_leading(*card.voter))
+            draw_icon(canvas.scene, Icon::crown, center + Point(9, -11), color, 15);
     }
     canvas.add_node(node, line, state);
     canvas.reverse_controls(first_tool);
@@ -93,21 +124,30 @@ void draw_voter_chip(const Canvas& canvas, const VoterPlan& card) {
 void add_quorum_options(const Canvas& canvas, Box box) {
     const bool is_zookeeper = has_zookeeper(canvas.model);
     const int count = std::max(int(canvas.model.voters.size()), 1);
-    const auto add = [&](Box at, Options options, gestures::SetQuorum one, gestures::SetQuorum other) {
-        options.choose = [apply = canvas.actions.apply, one, other, chosen = options.chosen](std::size_t index) {
-            if (index != chosen) apply(index == 0 ? one : other);
+    const auto add =
+        [&](Box at, Options options, gestures::SetQuorum one, gestures::SetQuorum other) {
+            options.choose = [apply = canvas.actions.apply, one, other, chosen = options.chosen](
+                                 std::size_t index) {
+                if (index != chosen) apply(index == 0 ? one : other);
+            };
+            add_options(canvas.surface, at, options);
+            std::vector<Control>& controls = canvas.surface.controls;
+            controls[controls.size() - 1 - options.chosen].refusal =
+                canvas.refusal_of(options.chosen == 0 ? other : one);
         };
-        add_options(canvas.surface, at, options);
-        std::vector<Control>& controls = canvas.surface.controls;
-        controls[controls.size() - 1 - options.chosen].refusal = canvas.refusal_of(options.chosen == 0 ? other : one);
-    };
     const double counts = std::clamp(box.width * 0.28, 56.0, 96.0);
     add(box.adjusted(0, 0, -counts - 6, 0),
-        {.id = "quorum", .name = canvas.tr("Who keeps the metadata"), .texts = {"KRaft", "ZooKeeper"}, .chosen = is_zookeeper ? 1U : 0U},
+        {.id = "quorum",
+         .name = canvas.tr("Who keeps the metadata"),
+         .texts = {"KRaft", "ZooKeeper"},
+         .chosen = is_zookeeper ? 1U : 0U},
         {false, count},
         {true, count});
     add(box.adjusted(box.width - counts, 0, 0, 0),
-        {.id = "voters", .name = canvas.tr("Number of voters"), .texts = {"1", "3"}, .chosen = count > 1 ? 1U : 0U},
+        {.id = "voters",
+         .name = canvas.tr("Number of voters"),
+         .texts = {"1", "3"},
+         .chosen = count > 1 ? 1U : 0U},
         {is_zookeeper, 1},
         {is_zookeeper, 3});
 }
@@ -117,19 +157,32 @@ void draw_quorum_title(const Canvas& canvas, const std::string& news) {
     const Translator& tr = canvas.tr;
     const Box box = canvas.plan.quorum.box;
     const bool is_zookeeper = has_zookeeper(canvas.model);
-    const bool is_up = std::ranges::any_of(canvas.model.voters, [](const StageVoter& one) { return one.node.is_up(); });
+    const bool is_up = std::ranges::any_of(canvas.model.voters,
+                                           [](const StageVoter& one) { return one.node.is_up(); });
     const std::string title = is_zookeeper ? "ZooKeeper" : tr("Controller");
     const std::string task = !is_up          ? canvas.state_of(canvas.model.voters.front().node)
                              : !news.empty() ? news
                              : is_zookeeper  ? tr("keeps the metadata")
                                              : tr("chooses the leaders");
     draw_icon(canvas.scene, Icon::controller, box.top_left() + Point(28, 26), Color::text_soft);
-    draw_name(canvas.scene, box.top_left() + Point(48, 26), title, {Color::text_soft, 19, Weight::bold}, box.width - 54);
-    draw_name(canvas.scene, box.top_left() + Point(16, 55), task, {is_up ? Color::text_soft : Color::harm, 16}, box.width - 22);
-    if (canvas.plan.quorum.is_detailed) return describe(canvas.surface, "quorum-news", box, title + ": " + task);
+    draw_name(canvas.scene,
+              box.top_left() + Point(48, 26),
+              title,
+              {Color::text_soft, 19, Weight::bold},
+              box.width - 54);
+    draw_name(canvas.scene,
+              box.top_left() + Point(16, 55),
+              task,
+              {is_up ? Color::text_soft : Color::harm, 16},
+              box.width - 22);
+    if (canvas.plan.quorum.is_detailed)
+        return describe(canvas.surface, "quorum-news", box, title + ": " + task);
     canvas.add_node(canvas.model.voters.front().node, box, task);
-    const auto is_ringed = [&](const StageVoter& one) { return canvas.is_highlighted(node_id(one.node.id)); };
-    if (std::ranges::any_of(canvas.model.voters, is_ringed)) draw_highlight_ring(canvas.scene, box, 16);
+    const auto is_ringed = [&](const StageVoter& one) {
+        return canvas.is_highlighted(node_id(one.node.id));
+    };
+    if (std::ranges::any_of(canvas.model.voters, is_ringed))
+        draw_highlight_ring(canvas.scene, box, 16);
 }
 
 void draw_election_arrow(const Canvas& canvas, const BrokerPlan& elected) {
@@ -138,7 +191,9 @@ void draw_election_arrow(const Canvas& canvas, const BrokerPlan& elected) {
     const bool is_from_right = from.x > to.x;
     const Point end(is_from_right ? to.right() + 3 : to.x - 3, to.y + 18);
     Curve curve = Curve::across({is_from_right ? from.x : from.right(), from.center().y}, end);
-    const bool is_way_free = std::ranges::all_of(canvas.plan.groups, [&](const GroupPlan& frame) { return frame.box.y > end.y - 16; });
+    const bool is_way_free = std::ranges::all_of(canvas.plan.groups, [&](const GroupPlan& frame) {
+        return frame.box.y > end.y - 16;
+    });
     if (is_from_right && is_way_free && end.y > from.bottom() + 30) {
         const Point start(from.x + 44, from.bottom() + 3);
         curve = {start, {start.x - 10, (start.y + end.y) / 2}, {end.x + 52, end.y - 5}, end};
@@ -155,7 +210,9 @@ std::string news_of_controller(const Canvas& canvas) {
         return canvas.tr("chose %1", canvas.name_of(elected->broker->node.name));
     const std::optional<Moment>& moment = canvas.model.moment;
     if (!moment || moment->kind != MomentKind::detected) return {};
-    const auto is_gone = [&](const StageBroker& broker) { return broker.node.name == moment->node; };
+    const auto is_gone = [&](const StageBroker& broker) {
+        return broker.node.name == moment->node;
+    };
     if (std::ranges::none_of(canvas.model.brokers, is_gone)) return {};
     return canvas.tr("misses %1", canvas.name_of(moment->node));
 }
@@ -174,7 +231,11 @@ void draw_quorum(const Canvas& canvas) {
         canvas.add_heading("controller", quorum.heading, title);
         Box line = canvas.add_settings({}, quorum.heading);
         line = line.adjusted(type::section.width(title) + 6, 0, 0, 0);
-        draw_fitting(canvas.scene, {line.x, line.center().y}, {news}, {Color::accent, 14, Weight::semibold}, line.width);
+        draw_fitting(canvas.scene,
+                     {line.x, line.center().y},
+                     {news},
+                     {Color::accent, 14, Weight::semibold},
+                     line.width);
     }
     if (!quorum.options.empty()) add_quorum_options(canvas, quorum.options);
     for (const VoterPlan& card : quorum.voters) {
@@ -182,7 +243,8 @@ void draw_quorum(const Canvas& canvas) {
         (quorum.is_detailed ? draw_voter_card : draw_voter_chip)(canvas, card);
     }
     const BrokerPlan* const elected = elected_broker(canvas);
-    if (elected != nullptr && !is_zookeeper && !canvas.plan.is_upright) draw_election_arrow(canvas, *elected);
+    if (elected != nullptr && !is_zookeeper && !canvas.plan.is_upright)
+        draw_election_arrow(canvas, *elected);
 }
 
 }  // namespace glasslog::gui::staging

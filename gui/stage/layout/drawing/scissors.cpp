@@ -29,7 +29,8 @@ std::vector<StageLink> visible_links(const Canvas& canvas) {
     for (auto one = canvas.anchors.begin(); one != canvas.anchors.end(); ++one) {
         for (auto other = one + 1; other != canvas.anchors.end(); ++other) {
             StageLink link{&*one, &*other, is_cut(canvas.model, one->node->id, other->node->id)};
-            link.is_highlighted = !canvas.view.highlights.empty() && canvas.is_highlighted(link_id(one->node->id, other->node->id));
+            link.is_highlighted = !canvas.view.highlights.empty() &&
+                                  canvas.is_highlighted(link_id(one->node->id, other->node->id));
             if (other->node->name == chosen) std::swap(link.one, link.other);
             const bool is_offered = canvas.view.is_cutting && can_talk(*one, *other) &&
                                     (chosen.empty() || link.one->node->name == chosen);
@@ -48,16 +49,26 @@ std::optional<Box> free_place(const Canvas& canvas, const Route& route, std::siz
     const bool is_bracket = route.curves.size() > 1;
     const bool is_fanned = !canvas.chosen_for_cutting.empty();
     const std::vector<Control>& controls = canvas.surface.controls;
-    const Point wish = is_bracket && (is_fanned || canvas.plan.is_upright) ? route.curves[3].at(0.2) : route.at(is_fanned ? 0.72 : 0.5);
+    const Point wish = is_bracket && (is_fanned || canvas.plan.is_upright)
+                           ? route.curves[3].at(0.2)
+                           : route.at(is_fanned ? 0.72 : 0.5);
     std::optional<Box> best;
     for (int step = 0; step <= steps; ++step) {
-        const Box box = Box::around(step == 0 ? wish : route.at(double(step) / steps), {size, size});
-        if (best && Line{wish, box.center()}.length() >= Line{wish, best->center()}.length()) continue;
-        const auto is_in_the_way = [&](const Control& control) { return control.takes_focus() && control.box.intersects(box.grown(1)); };
-        const auto is_under = [&](const Anchor& anchor) { return anchor.box.intersects(box.grown(-4)); };
+        const Box box =
+            Box::around(step == 0 ? wish : route.at(double(step) / steps), {size, size});
+        if (best && Line{wish, box.center()}.length() >= Line{wish, best->center()}.length())
+            continue;
+        const auto is_in_the_way = [&](const Control& control) {
+            return control.takes_focus() && control.box.intersects(box.grown(1));
+        };
+        const auto is_under = [&](const Anchor& anchor) {
+            return anchor.box.intersects(box.grown(-4));
+        };
         if (box.x >= canvas.plan.room.x && box.right() <= canvas.plan.room.right() &&
             std::ranges::none_of(canvas.anchors, is_under) &&
-            std::none_of(controls.begin() + std::ptrdiff_t(first_control), controls.end(), is_in_the_way))
+            std::none_of(controls.begin() + std::ptrdiff_t(first_control),
+                         controls.end(),
+                         is_in_the_way))
             best = box;
     }
     return best;
@@ -81,7 +92,11 @@ void add_link_handle(const Canvas& canvas, const StageLink& link, Box box) {
     const Color color = link.is_cut ? Color::harm : Color::accent;
     const bool is_filled = link.is_cut != (canvas.surface.hovered == control.id);
     canvas.scene.ellipse(box, Look::framed(color, 1.8, is_filled ? color : Color::card));
-    draw_icon(canvas.scene, link.is_cut ? Icon::cross : Icon::scissors, box.center(), is_filled ? Color::on_accent : color, box.width * 0.68);
+    draw_icon(canvas.scene,
+              link.is_cut ? Icon::cross : Icon::scissors,
+              box.center(),
+              is_filled ? Color::on_accent : color,
+              box.width * 0.68);
     canvas.surface.add(std::move(control));
 }
 
@@ -91,9 +106,13 @@ std::string node_for_cutting(const Canvas& canvas) {
     if (!canvas.view.is_cutting || canvas.plan.brokers.empty()) return {};
     std::size_t ends = 0;
     for (const Anchor& one : canvas.anchors)
-        ends += std::size_t(std::ranges::count_if(canvas.anchors, [&](const Anchor& other) { return can_talk(one, other); }));
+        ends += std::size_t(std::ranges::count_if(canvas.anchors, [&](const Anchor& other) {
+            return can_talk(one, other);
+        }));
     // The links of an upright stage share their lanes, so only those of one node are distinct.
-    if (ends / 2 <= links_at_once_max && (!canvas.plan.is_upright || canvas.plan.brokers.size() == 1)) return {};
+    if (ends / 2 <= links_at_once_max &&
+        (!canvas.plan.is_upright || canvas.plan.brokers.size() == 1))
+        return {};
     for (const Anchor& anchor : canvas.anchors) {
         if (anchor.node->name == canvas.view.cut_node) return anchor.node->name;
     }
@@ -101,16 +120,23 @@ std::string node_for_cutting(const Canvas& canvas) {
 }
 
 void draw_links(const Canvas& canvas, std::size_t first_control) {
-    if (!canvas.view.is_cutting && canvas.model.cuts.empty() && canvas.view.highlights.empty()) return;
+    if (!canvas.view.is_cutting && canvas.model.cuts.empty() && canvas.view.highlights.empty())
+        return;
     const std::vector<StageLink> links = visible_links(canvas);
     for (auto link = links.rbegin(); link != links.rend(); ++link) {
         const Route route = route_between(canvas.plan, *link->one, *link->other);
-        if (link->is_highlighted) draw_route(canvas.scene, route, Look::stroke(Color::halo, 9), false);
-        draw_route(canvas.scene, route, link->is_cut ? Look::stroke(Color::harm, 2, Dash::dashed) : Look::stroke(Color::accent, 2), false);
+        if (link->is_highlighted)
+            draw_route(canvas.scene, route, Look::stroke(Color::halo, 9), false);
+        draw_route(canvas.scene,
+                   route,
+                   link->is_cut ? Look::stroke(Color::harm, 2, Dash::dashed)
+                                : Look::stroke(Color::accent, 2),
+                   false);
     }
     for (const StageLink& link : links) {
         if (!link.is_cut && !canvas.view.is_cutting) continue;
-        const auto place = free_place(canvas, route_between(canvas.plan, *link.one, *link.other), first_control);
+        const auto place =
+            free_place(canvas, route_between(canvas.plan, *link.one, *link.other), first_control);
         if (place) add_link_handle(canvas, link, *place);
     }
 }

@@ -83,14 +83,17 @@ Box TileRow::clipped_place(Offset offset, double part) const {
 }
 
 void TileRow::draw_offset(Offset offset, Box place, bool is_arriving) const {
-    if (density_.style == RowStyle::thin || (density_.style == RowStyle::beside && !row_.is_large())) return;
+    if (density_.style == RowStyle::thin ||
+        (density_.style == RowStyle::beside && !row_.is_large()))
+        return;
     const int pixels = density_.tile_pixels > 17 ? 16 : 14;
     Letters letters{Color::text_soft, pixels, Weight::medium, Align::centre};
     if (is_arriving) letters = {Color::accent, pixels, Weight::bold, Align::centre};
     Point at(place.center().x, place.y - (density_.style == RowStyle::banner ? 19 : pixels - 4));
     if (density_.style == RowStyle::shelf) at.y = place.bottom() + 12;
     std::string text = std::to_string(offset.value());
-    if (text.size() > 3 && letters.width(text) > row_.pitch - 8) text = "…" + text.substr(text.size() - 2);
+    if (text.size() > 3 && letters.width(text) > row_.pitch - 8)
+        text = "…" + text.substr(text.size() - 2);
     const Box box = Box::around(at, {letters.width(text), 14});
     const auto covers = [&](const Marker& marker) { return marker.flag.intersects(box); };
     if (std::ranges::none_of(markers_, covers)) draw_text(scene_, at, text, letters);
@@ -108,9 +111,12 @@ void TileRow::add_tile_control(Control control, const RecordId& record) {
     control.corner = 8;
     control.is_tab_stop = false;
     std::vector<Control>& controls = canvas_.surface.controls;
-    if (canvas_.surface.add(canvas_.selecting(std::move(control), {Subject::Kind::record, record})).is_on)
+    if (canvas_.surface.add(canvas_.selecting(std::move(control), {Subject::Kind::record, record}))
+            .is_on)
         selected_ = place;
-    const auto is_held = [&](const Control& one) { return one.is_on || one.id == canvas_.surface.focused; };
+    const auto is_held = [&](const Control& one) {
+        return one.is_on || one.id == canvas_.surface.focused;
+    };
     if (!tab_stop_ || !is_held(controls[*tab_stop_])) tab_stop_ = controls.size() - 1;
 }
 
@@ -123,12 +129,16 @@ void TileRow::draw_one(const Tile& tile) {
     const bool is_arriving = tile.state == TileState::arriving;
     if (is_arriving) {
         const Color color = face_.icon ? Color::edge_strong : Color::accent;
-        scene_.rectangle(place.grown(-0.5), {color, 1.5, Dash::dashed, face_.icon ? Fill::none : Fill::solid, Color::card, corner});
+        scene_.rectangle(
+            place.grown(-0.5),
+            {color, 1.5, Dash::dashed, face_.icon ? Fill::none : Fill::solid, Color::card, corner});
     } else {
         draw_record(scene_, place, tile.content, face_);
     }
     if (tile.state == TileState::unreadable && row_.is_large()) {
-        scene_.rectangle(place, {.line = Color::text, .width = 1.6, .dash = Dash::dashed, .corner = corner});
+        scene_.rectangle(
+            place,
+            {.line = Color::text, .width = 1.6, .dash = Dash::dashed, .corner = corner});
         has_unreadable_ = true;
     }
     if (tile.state == TileState::doomed) doomed_ = joined(doomed_, place);
@@ -152,8 +162,13 @@ void TileRow::draw_missing(const LostRecord& lost) {
     if (visible_part(lost.id.offset) < 1) return;
     const Box place = row_.place_of(double(lost.id.offset.value()));
     const double corner = std::min(8.0, place.height * 0.3);
-    scene_.rectangle(place, {Color::harm, 1.6, Dash::dashed, Fill::solid, Color::harm_pale, corner});
-    draw_text(scene_, place.center(), "?", {Color::harm, face_.pixels + (face_.pixels > 14 ? 3 : 0), Weight::semibold, Align::centre});
+    scene_.rectangle(place,
+                     {Color::harm, 1.6, Dash::dashed, Fill::solid, Color::harm_pale, corner});
+    draw_text(
+        scene_,
+        place.center(),
+        "?",
+        {Color::harm, face_.pixels + (face_.pixels > 14 ? 3 : 0), Weight::semibold, Align::centre});
     missing_ = joined(missing_, place);
     end_x_ = std::max(end_x_, place.right());
     add_tile_control({.id = "missing/" + path_ + std::to_string(lost.id.offset.value()),
@@ -187,8 +202,9 @@ void TileRow::draw_losses() const {
         draw_note(scene_, note_box(), {text, brief}, {Color::harm, 14, Weight::bold});
         return;
     }
-    const Letters letters = doomed_.empty() ? Letters{Color::harm, 17, Weight::semibold, Align::centre}
-                                            : Letters{Color::harm, 19, Weight::bold, Align::centre};
+    const Letters letters = doomed_.empty()
+                                ? Letters{Color::harm, 17, Weight::semibold, Align::centre}
+                                : Letters{Color::harm, 19, Weight::bold, Align::centre};
     const double x = std::min(places.center().x, row_.strip.right() - letters.width(text) / 2);
     draw_text(scene_, {x, places.bottom() + (doomed_.empty() ? 19 : 24)}, text, letters);
 }
@@ -199,7 +215,10 @@ void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
         reason = tr_("not readable yet: %1 has no copy", canvas_.name_of(log_.lacking.front()));
     if (canvas_.view.layer != Layer::records && log_.lacking.size() > 1)
         reason = tr_("not readable yet: %1 copies are missing", log_.lacking.size());
-    draw_note(scene_, box, {reason, tr_("not readable yet"), tr_("not yet readable"), tr_("not yet")}, letters);
+    draw_note(scene_,
+              box,
+              {reason, tr_("not readable yet"), tr_("not yet readable"), tr_("not yet")},
+              letters);
 }
 
 void TileRow::draw_empty_hint() const {
@@ -214,7 +233,10 @@ void TileRow::draw_empty_hint() const {
     scene_.rectangle(place, {Color::accent, 1.5, Dash::dashed, Fill::solid, Color::card, 8});
     draw_offset(log_.end, place, true);
     box = row_.strip.adjusted(place.width + 14, 0, 0, 0);
-    draw_note(scene_, box, {tr_("Press Send, and your record lands here."), tr_("lands here")}, letters);
+    draw_note(scene_,
+              box,
+              {tr_("Press Send, and your record lands here."), tr_("lands here")},
+              letters);
 }
 
 // A row has room for one remark, so the most important one wins.
@@ -232,13 +254,19 @@ void TileRow::draw_remark() const {
     } else if (has_unreadable_ && broker_.is_up()) {
         draw_unreadable_remark(box, letters);
     } else if (lost > 0) {
-        const Box text = draw_note(scene_, box.adjusted(6, 0, -6, 0), {tr_("%1 lost", lost)}, {Color::harm, letters.pixels, Weight::bold});
+        const Box text = draw_note(scene_,
+                                   box.adjusted(6, 0, -6, 0),
+                                   {tr_("%1 lost", lost)},
+                                   {Color::harm, letters.pixels, Weight::bold});
         if (text.empty()) return;
-        const Box frame = Box::around(text.center(), {text.width + 10, std::min(text.height + 6, box.height)});
+        const Box frame =
+            Box::around(text.center(), {text.width + 10, std::min(text.height + 6, box.height)});
         draw_frame(scene_, frame, Color::harm, 2, 7);
-        canvas_.surface.add(canvas_.selecting(
-            {.id = "losses/" + log_.partition.text(), .box = frame.adjusted(10, 0, 0, 0), .name = tr_("%1 lost", lost)},
-            {Subject::Kind::record, row_.partition->lost.back().id}));
+        canvas_.surface.add(
+            canvas_.selecting({.id = "losses/" + log_.partition.text(),
+                               .box = frame.adjusted(10, 0, 0, 0),
+                               .name = tr_("%1 lost", lost)},
+                              {Subject::Kind::record, row_.partition->lost.back().id}));
     } else if (!log_.is_in_sync && density_.style == RowStyle::beside) {
         draw_note(scene_, box, {tr_("out of sync")}, letters.in(Color::warning));
     } else if (copy != canvas_.model.flights.end()) {
@@ -253,7 +281,8 @@ void TileRow::draw() {
         draw_one(tile);
     if (row_.is_main) {
         // An offset that the new leader has used again shows its new record.
-        const Offset free = log_.tiles.empty() ? log_.end : std::max(log_.end, log_.tiles.back().offset + 1);
+        const Offset free =
+            log_.tiles.empty() ? log_.end : std::max(log_.end, log_.tiles.back().offset + 1);
         std::set<Offset> drawn;
         for (const LostRecord& lost : row_.partition->lost) {
             if (lost.id.offset >= free && drawn.insert(lost.id.offset).second) draw_missing(lost);
@@ -271,7 +300,10 @@ void TileRow::draw() {
 
 }  // namespace
 
-void draw_tiles(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, double labels_left) {
+void draw_tiles(const Canvas& canvas,
+                const BrokerPlan& card,
+                const RowPlan& row,
+                double labels_left) {
     TileRow(canvas, card, row, labels_left).draw();
 }
 

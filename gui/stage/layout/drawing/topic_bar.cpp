@@ -30,12 +30,13 @@ void add_topic_name(const Canvas& canvas, const StageTopic& topic, Box line) {
                                           {x, line.center().y},
                                           tr("topic"),
                                           {canvas.name_of(topic.name), type::title},
-                                          line.right() - tool - arrow - gap - x - 4) + 2;
-    const Control& control = canvas.surface.add(canvas.selecting(
-        {.id = "topic/" + topic.name,
-         .box = {x - 4, line.y, end - x + 6, line.height},
-         .name = tr("Topic %1", canvas.name_of(topic.name))},
-        {Subject::Kind::topic, {}, topic.name}));
+                                          line.right() - tool - arrow - gap - x - 4) +
+                       2;
+    const Control& control =
+        canvas.surface.add(canvas.selecting({.id = "topic/" + topic.name,
+                                             .box = {x - 4, line.y, end - x + 6, line.height},
+                                             .name = tr("Topic %1", canvas.name_of(topic.name))},
+                                            {Subject::Kind::topic, {}, topic.name}));
     if (control.is_on) draw_frame(canvas.scene, control.box, Color::accent, 2, 9);
     if (arrow > 0) add_arrow(end + gap, true);
     canvas.add_settings({Part::Kind::topic, topic.name},
@@ -73,7 +74,8 @@ double add_steppers(const Canvas& canvas, const StageTopic& topic, Box line, boo
         if (has_labels_above) {
             draw_fitting(canvas.scene, {x, line.y + 10}, {stepper.name}, type::note, box.width);
         } else {
-            box.x = draw_text(canvas.scene, {x, box.center().y}, stepper.name, type::soft).right() + 7;
+            box.x =
+                draw_text(canvas.scene, {x, box.center().y}, stepper.name, type::soft).right() + 7;
             box.width = size.width;
         }
         add_stepper(canvas.surface, box, stepper);
@@ -101,16 +103,22 @@ void draw_topic_bar(const Canvas& canvas) {
         if (has_two_lines) {
             add_steppers(canvas, *topic, bar.adjusted(0, height + 2, 0, 0), true);
         } else {
-            line.width = add_steppers(canvas, *topic, line.adjusted(0, 0, -6, 0), false) - 8 - line.x;
+            line.width =
+                add_steppers(canvas, *topic, line.adjusted(0, 0, -6, 0), false) - 8 - line.x;
         }
         const auto name = std::ptrdiff_t(controls.size());
         add_topic_name(canvas, *topic, line);
         std::rotate(controls.begin() + first, controls.begin() + name, controls.end());
     } else {
-        draw_fitting(canvas.scene, {line.x, line.center().y}, {tr("There is no topic yet.")}, type::soft, line.width);
+        draw_fitting(canvas.scene,
+                     {line.x, line.center().y},
+                     {tr("There is no topic yet.")},
+                     type::soft,
+                     line.width);
     }
     add_button(canvas.surface,
-               canvas.doing({.id = "add-topic", .box = add, .name = tr("Add a topic")}, gestures::AddTopic{}),
+               canvas.doing({.id = "add-topic", .box = add, .name = tr("Add a topic")},
+                            gestures::AddTopic{}),
                face);
 }
 

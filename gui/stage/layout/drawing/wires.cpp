@@ -45,7 +45,8 @@ bool WireList::is_accented(const ProducerPlan& producer, const RowPlan& row) con
                std::ranges::count(model.producers, partition.topic, &StageProducer::topic) == 1;
     if (is_for_building(canvas_.view.tools)) return producer.has_form() && aimed_ == partition;
     return row.log->is_new_leader || std::ranges::any_of(model.flights, [&](const Flight& flight) {
-               return flight.kind == FlightKind::produce && flight.from == producer.producer->node.id &&
+               return flight.kind == FlightKind::produce &&
+                      flight.from == producer.producer->node.id &&
                       flight.record.partition == partition;
            });
 }
@@ -54,7 +55,8 @@ void WireList::add(NodeId client, StageWire wire) {
     wire.client = find_anchor(canvas_.anchors, client);
     if (wire.client == nullptr || is_cut(canvas_.model, client, wire.card->broker->node.id)) return;
     const auto twin = std::ranges::find_if(wires, [&](const StageWire& other) {
-        return canvas_.plan.density.style == RowStyle::thin && other.client == wire.client && other.card == wire.card;
+        return canvas_.plan.density.style == RowStyle::thin && other.client == wire.client &&
+               other.card == wire.card;
     });
     if (twin == wires.end()) return wires.push_back(wire);
     twin->is_accented = twin->is_accented || wire.is_accented;
@@ -92,14 +94,21 @@ void draw_wires(const Canvas& canvas) {
     const double width = wires.size() > 16 ? 1.5 : canvas.plan.is_upright ? 2 : 2.5;
     for (const StageWire& wire : wires) {
         const StageNode& broker = wire.card->broker->node;
-        const bool is_working = wire.client->node->is_up() && broker.is_up() && wire.row->log->role == ReplicaRole::leader;
-        Look look = wire.is_accented ? Look::stroke(Color::accent, width + 0.8) : Look::stroke(Color::wire, width);
+        const bool is_working = wire.client->node->is_up() && broker.is_up() &&
+                                wire.row->log->role == ReplicaRole::leader;
+        Look look = wire.is_accented ? Look::stroke(Color::accent, width + 0.8)
+                                     : Look::stroke(Color::wire, width);
         if (!is_working) look = Look::stroke(Color::wire, std::min(width, 2.0), Dash::dashed);
         const Route route = route_to_log(canvas.plan, *wire.client, *wire.card, *wire.row);
         const std::size_t first = canvas.drawn_count();
-        draw_route(canvas.scene, wire.client->kind == Anchor::Kind::consumer ? route.reversed() : route, look, true);
+        draw_route(canvas.scene,
+                   wire.client->kind == Anchor::Kind::consumer ? route.reversed() : route,
+                   look,
+                   true);
         const bool is_shared = canvas.plan.density.style == RowStyle::thin;
-        canvas.fade_in(first, "wire/" + wire.client->node->name + "/" + broker.name + (is_shared ? "" : "/" + wire.row->partition->name.text()));
+        canvas.fade_in(first,
+                       "wire/" + wire.client->node->name + "/" + broker.name +
+                           (is_shared ? "" : "/" + wire.row->partition->name.text()));
     }
 }
 

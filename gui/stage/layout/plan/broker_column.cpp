@@ -33,7 +33,8 @@ constexpr Density densities[] = {
 
 const StageLog* log_on(const StageBroker& broker, const PartitionName& partition) {
     for (const StageLog& log : broker.logs) {
-        if (log.partition.partition == partition.partition && log.partition.topic == partition.topic)
+        if (log.partition.partition == partition.partition &&
+            log.partition.topic == partition.topic)
             return &log;
     }
     return nullptr;

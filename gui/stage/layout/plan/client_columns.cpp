@@ -25,9 +25,7 @@ const StageProducer* open_producer(const StageModel& model, const StageView& vie
     return is_real || model.producers.empty() ? nullptr : &model.producers.front();
 }
 
-ProducerPlan sized_producer(const StageProducer& producer,
-                            ProducerStyle style,
-Tools tools) {
+ProducerPlan sized_producer(const StageProducer& producer, ProducerStyle style, Tools tools) {
     ProducerPlan card{&producer, style};
     const bool is_story = style == ProducerStyle::story;
     if (style != ProducerStyle::line) {
@@ -117,7 +115,9 @@ double place_groups(Plan& plan,
     double end = column.y - measures.group_gap;
     for (GroupPlan& frame : plan.groups) {
         const std::vector<StageConsumer>& consumers = frame.group->consumers;
-        frame = {frame.group, {column.x, end + measures.group_gap, column.width, 0}, measures.title};
+        frame = {frame.group,
+                 {column.x, end + measures.group_gap, column.width, 0},
+                 measures.title};
         double y = frame.box.y + measures.title;
         const auto take = [&](double height) {
             const Box box{column.x + measures.inset, y, column.width - 2 * measures.inset, height};
@@ -125,7 +125,8 @@ double place_groups(Plan& plan,
             return box;
         };
         const bool is_folding = consumers.size() > shown_max;
-        const std::size_t shown = is_folding && !view.is_unfolded ? shown_max - 1 : consumers.size();
+        const std::size_t shown =
+            is_folding && !view.is_unfolded ? shown_max - 1 : consumers.size();
         for (std::size_t i = 0; i < shown; ++i)
             frame.consumers.push_back({&consumers[i], take(measures.card)});
         if (is_folding) frame.more = {take(fold_height), consumers.size() - shown};
@@ -142,10 +143,12 @@ double fold_groups(Plan& plan, const StageView& view, Box column) {
     const GroupMeasures& measures = *std::prev(std::end(group_measures));
     const StageView folded{.tools = view.tools};
     std::size_t shown_max = 16;
-    while (place_groups(plan, folded, measures, column, shown_max) > column.bottom() && shown_max > 2)
+    while (place_groups(plan, folded, measures, column, shown_max) > column.bottom() &&
+           shown_max > 2)
         --shown_max;
     std::size_t hidden_count = 0;
-    const bool is_folding = plan.groups.size() > 1 && plan.groups.back().box.bottom() > column.bottom();
+    const bool is_folding =
+        plan.groups.size() > 1 && plan.groups.back().box.bottom() > column.bottom();
     while (is_folding && !view.is_unfolded && plan.groups.size() > 1 &&
            plan.groups.back().box.bottom() + fold_height + 4 > column.bottom()) {
         plan.groups.pop_back();
@@ -218,7 +221,8 @@ double level_of(const Plan& plan, const std::string& topic, double otherwise) {
     std::vector<double> ports;
     for (const BrokerPlan& card : plan.brokers) {
         for (const RowPlan& row : card.rows) {
-            if (row.is_main && row.topic->name == topic) ports.push_back(port_of(row, plan.density));
+            if (row.is_main && row.topic->name == topic)
+                ports.push_back(port_of(row, plan.density));
         }
     }
     if (ports.empty()) return otherwise;

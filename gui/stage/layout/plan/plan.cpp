@@ -111,7 +111,11 @@ Widths widths_for_watching(double width,
                            const Translator& tr) {
     const double part = std::clamp((width - 950) / 416, 0.0, 1.2);
     const double lack = std::max(950 - width, 0.0) / 4;
-    Widths widths{21 + 7 * part, 152 + 100 * part, 90 - lack, 86 - 22 * part - lack, 168 + 22 * part};
+    Widths widths{21 + 7 * part,
+                  152 + 100 * part,
+                  90 - lack,
+                  86 - 22 * part - lack,
+                  168 + 22 * part};
     for (const StageProducer& producer : model.producers)
         widths.producers = std::max(widths.producers, plain_width(model, producer.node, tr));
     if (!has_plain_consumers(model, view) || view.layer == Layer::protocol) {
@@ -157,7 +161,8 @@ void plan_upright(Plan& plan, const StageModel& model, const StageView& view) {
                double(count) * least_width_abreast <= std::min(plan.room.width, 720.0) - 34;
     };
     plan.has_producers_abreast = is_abreast(model.producers.size());
-    plan.has_consumers_abreast = has_plain_consumers(model, view) && is_abreast(model.groups.size());
+    plan.has_consumers_abreast =
+        has_plain_consumers(model, view) && is_abreast(model.groups.size());
     const bool has_lanes = !plan.has_producers_abreast || !plan.has_consumers_abreast;
     const double gutter = has_handles ? 36 : has_lanes ? 24 : 12;
     const double width = std::min(plan.room.width - 2 * gutter, upright_width_max);

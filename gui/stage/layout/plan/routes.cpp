@@ -141,8 +141,10 @@ Route route_between(const Plan& plan, const Anchor& from, const Anchor& to) {
     if (plan.is_upright) {
         const bool is_right =
             from.kind == Anchor::Kind::consumer || to.kind == Anchor::Kind::consumer;
-        return along_lane(
-            side_of(from, is_right), side_of(to, is_right), upright_lane(plan, is_right), 7);
+        return along_lane(side_of(from, is_right),
+                          side_of(to, is_right),
+                          upright_lane(plan, is_right),
+                          7);
     }
     const bool is_rightwards = from.box.right() < to.box.x;
     if (is_rightwards || to.box.right() < from.box.x)
@@ -150,7 +152,8 @@ Route route_between(const Plan& plan, const Anchor& from, const Anchor& to) {
     // Two nodes of one column are joined by a bracket, which is wider for a longer link.
     const bool is_right = !plan.brokers.empty() && from.box.right() < plan.brokers.front().box.x;
     const double width = 18 + std::min(std::abs(to.y - from.y) / 24, 14.0);
-    const double lane = is_right ? from.box.right() + width : std::min(from.box.x, to.box.x) - width;
+    const double lane =
+        is_right ? from.box.right() + width : std::min(from.box.x, to.box.x) - width;
     return along_lane(side_of(from, is_right), side_of(to, is_right), lane, 14);
 }
 
