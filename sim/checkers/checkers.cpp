@@ -38,11 +38,15 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         transactions = make<TransactionChecks>(cluster.world(), history, conditions, report);
     if (expectations.names_any(storage_subject))
         make<StorageChecks>(scenario, cluster.world(), history, report);
-    if (!conditions.group_history().groups().empty())
-        groups = make<GroupChecks>(conditions, report);
+    watch_groups();
     if (on_operation || expectations.names_any(anomaly_subject))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
     add(*owned_.emplace_back(make_basic_client_checks(history, report)));
+}
+
+void Checkers::watch_groups() {
+    if (groups != nullptr || context_.conditions.group_history().groups().empty()) return;
+    groups = make<GroupChecks>(context_.conditions, context_.expectations.reporter());
 }
 
 void Checkers::start_timers() {

@@ -31,6 +31,9 @@ public:
     // Starts the checks that look at the cluster periodically. Called once, before the first event.
     void start_timers();
 
+    // Begins to check the groups, if there are any. Called again when a step adds a member.
+    void watch_groups();
+
     // Adds the checker of an extension, which must exist until the end of the run.
     void add(Checker& checker) { all_.push_back(&checker); }
 

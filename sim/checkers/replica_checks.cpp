@@ -87,6 +87,7 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             if (e.log_end > opened.end)
                 add_untraced_batches(opened, cluster_.world().disk(node), e);
             opened.cut_to(e.log_end);
+            partition(e.topic, e.partition).complete_ends.erase(node);
             opened.start_at(e.log_start);
             // It may have started from the store just before its crash.
             opened.start_at(first_local_offset(cluster_.world().disk(node),
@@ -95,7 +96,10 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             opened.is_open = true;
         },
         [&](const kinds::BatchAppended& e) { log(node, e).append(e); },
-        [&](const kinds::LogTruncated& e) { log(node, e).cut_to(e.to); },
+        [&](const kinds::LogTruncated& e) {
+            log(node, e).cut_to(e.to);
+            partition(e.topic, e.partition).complete_ends.erase(node);
+        },
         [&](const kinds::LogStartMoved& e) { log(node, e).start_at(e.to); },
         [&](const kinds::StartedFromStore& e) { log(node, e).start_at(e.local_start); },
         [&](const kinds::SegmentsCompacted& e) {
@@ -170,12 +174,14 @@ void ReplicaChecks::check_candidates(Partition& partition, Offset from) {
         if (!is_candidate ||
             !has_role(cluster_.zookeeper_mode(node), partition.topic, partition.index))
             continue;
-        note(property::leader_candidate_complete,
-             partition,
-             leader_candidate_complete(cluster_.world().name_of(node),
-                                       log->second,
-                                       partition.committed,
-                                       std::max(from, partition.compacted_end)));
+        Offset& complete_end = partition.complete_ends.try_emplace(node, 0).first->second;
+        const auto lack =
+            leader_candidate_complete(cluster_.world().name_of(node),
+                                      log->second,
+                                      partition.committed,
+                                      std::max({from, partition.compacted_end, complete_end}));
+        note(property::leader_candidate_complete, partition, lack);
+        if (!lack && from <= complete_end) complete_end = partition.committed.end();
     }
 }
 

@@ -34,6 +34,7 @@ private:
         CommittedRecords committed;
         OneLeaderPerEpoch leaders;
         Offset compacted_end{0};  // below it, a replica can have copied cleaned batches
+        std::map<NodeId, Offset> complete_ends;  // below these, the logs have all committed batches
     };
 
     Partition& partition(const std::string& topic, PartitionIndex index);

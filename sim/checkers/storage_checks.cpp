@@ -47,6 +47,8 @@ std::int64_t lowest(const Scenario& scenario, const std::string& topic, const Li
     if (spec != scenario.topics.end())
         value = value_of(spec->configs, limit.topic_key).value_or(value);
     const auto see = [&](const Step& step) {
+        if (const auto* const all = std::get_if<SetBrokerStep>(&step))
+            value = std::min(value, value_of(all->configs, limit.broker_key).value_or(value));
         const auto* const set = std::get_if<SetTopicStep>(&step);
         if (set == nullptr || set->topic != topic) return;
         value = std::min(value, value_of(set->configs, limit.topic_key).value_or(value));

@@ -8,6 +8,7 @@
 #include "sim/workloads/ecosystem/source_program.hpp"
 #include "sim/workloads/member_program.hpp"
 #include "sim/workloads/pipeline_program.hpp"
+#include "sim/workloads/producer_program.hpp"
 #include "sim/workloads/reassign_program.hpp"
 #include "sim/workloads/streams_program.hpp"
 #include "sim/workloads/transactional_program.hpp"
@@ -85,7 +86,11 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                                 load,
                                                                 scenario_,
                                                                 history_);
-                return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
+                return std::make_unique<ProducerProgram>(runtime,
+                                                         cluster,
+                                                         load,
+                                                         history_,
+                                                         scenario_.stage.has_value());
             },
             [&](const ConsumeLoad&) -> Made {
                 return std::make_unique<ConsumerProgram>(runtime,

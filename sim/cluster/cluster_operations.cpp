@@ -3,8 +3,7 @@
 #include "core/broker/reactor.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/language/parser/security_parser.hpp"
-
-#include <algorithm>
+#include "sim/language/setup.hpp"
 
 namespace glasslog::sim {
 
@@ -13,7 +12,8 @@ OperatorProgram& ScenarioCluster::operator_client() {
         const auto program = [this](std::vector<runtime::Runtime> reactors) {
             return std::make_unique<OperatorProgram>(
                 security_.secured("operator", reactors.front()),
-                client_config_);
+                client_config_,
+                static_cast<Machines&>(*this));
         };
         NodeConfig config;
         config.name = "operator";
@@ -45,31 +45,9 @@ void ScenarioCluster::change_acl(const AclStep& step) {
     operator_client().change_acl(step);
 }
 
-void ScenarioCluster::grow(const GrowStep& step) {
-    TopicSpec& topic = *std::ranges::find(scenario_.topics, step.topic, &TopicSpec::name);
-    operator_client().grow(step, [&topic, step] { topic.partitions = step.partitions; });
-}
-
-void ScenarioCluster::configure(const SetTopicStep& step) {
-    if (!are_topics_created()) {
-        const Instant later = world_.now() + Duration::milliseconds(10);
-        return world_.at(later, [this, step] { configure(step); });
-    }
-    if (has_retention(step.configs)) history_.topic_deletes(step.topic);
-    if (has_compaction(step.configs)) history_.topic_compacts(step.topic);
-    operator_client().configure(step);
-}
-
-void ScenarioCluster::configure(const SetProducerStep& step) {
-    LoadSpec& load = *std::ranges::find(scenario_.loads, step.producer, &LoadSpec::client);
-    ProduceLoad& work = std::get<ProduceLoad>(load.work);
-    if (!step.acks.empty()) work.acks = step.acks;
-    if (step.rate_per_second) {
-        work.rate_per_second = *step.rate_per_second;
-        work.every.reset();
-    }
-    if (auto* const producer = dynamic_cast<ProducerProgram*>(running_load(load)))
-        producer->change(work);
+// Outside a workshop, the request is sent only once, so that a scenario can show it failing.
+void ScenarioCluster::grow_at_once(const GrowStep& step) {
+    operator_client().grow(step, [this, step] { extend_setup(scenario_, step); });
 }
 
 }  // namespace glasslog::sim

@@ -8,7 +8,9 @@
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
 #include "core/trace/log.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/mistakes/mistakes.hpp"
+#include "sim/workloads/member_program.hpp"
 #include "sim/world/sim_store.hpp"
 
 #include <fmt/format.h>
@@ -18,8 +20,6 @@
 
 namespace glasslog::sim {
 namespace {
-
-constexpr const char* copy_suffix = "-copy";
 
 WorldConfig world_config(const Scenario& scenario, std::uint64_t seed, Chooser choose) {
     WorldConfig config;
@@ -66,9 +66,11 @@ ScenarioCluster::ScenarioCluster(const Scenario& scenario,
                                  History& history,
                                  EnsembleHistory& sessions,
                                  Chooser choose)
-    : scenario_(scenario),
+    : first_(scenario),
+      scenario_(scenario),
       history_(history),
-      ensemble_(scenario_, world_, sessions),
+      is_workshop_(scenario.stage && !scenario.brokers.empty()),
+      ensemble_(first_, world_, sessions),
       security_(scenario_, world_),
       world_(world_config(scenario, seed, std::move(choose))) {
     for (const std::string& name : scenario_.brokers) {
@@ -86,11 +88,27 @@ ScenarioCluster::ScenarioCluster(const Scenario& scenario,
     for (const LoadSpec& load : scenario_.loads)
         add_load(load);
     if (!scenario_.brokers.empty()) add_auditor();
+    if (is_workshop_) update_bootstrap();
 }
 
 void ScenarioCluster::add_server(const std::string& name) {
     names_.push_back(name);
-    add_broker_node(name, server_properties(scenario_, name));
+    add_broker_node(name, properties_of(name));
+}
+
+// A server that is about to be added gets the next number.
+broker::Properties ScenarioCluster::properties_of(const std::string& name) const {
+    broker::Properties properties = server_properties(scenario_, name);
+    const NodeId node = world_.find_node(name).value_or(NodeId(world_.node_count() + 1));
+    properties[settings::node_id.key] = std::to_string(node.value());
+    return properties;
+}
+
+void ScenarioCluster::read_config(const std::string& name, const broker::Properties& properties) {
+    auto parsed = broker::config_from(properties, name);
+    CHECK(parsed.has_value(), "the parser has checked it");
+    security_.configure(*parsed);
+    configs_.insert_or_assign(name, *std::move(parsed));
 }
 
 void ScenarioCluster::add_zookeeper_server(const std::string& name) {
@@ -118,25 +136,25 @@ void ScenarioCluster::add_broker_node(const std::string& name,
         node_config(name, is_broker ? trace::NodeRole::broker : trace::NodeRole::controller);
     config.reactors = is_broker ? scenario_.reactors : 1;
     config.disk = scenario_.disk;
-    auto parsed = broker::config_from(properties, name);
-    CHECK(parsed.has_value(), "the parser has checked it");
-    security_.configure(*parsed);
-    world_.add_node(
-        config,
-        [this, name, settings = *std::move(parsed)](std::vector<runtime::Runtime> reactors) {
-            const auto ended = [this, name](BrokerEnd end, const IoError& error) {
-                end_broker(name, end, error);
-            };
-            stopping_.erase(*world_.find_node(name));
-            broker::BrokerRules rules = rules_of(name);
-            check_machines(rules, name, broken_rule_);
-            std::vector<runtime::Runtime> observed;
-            for (runtime::Runtime& reactor : reactors) {
-                if (has_store(scenario_)) reactor.store = &world_.store().attach(reactor);
-                observed.push_back(security_.secured(name, ensemble_.observed(reactor)));
-            }
-            return std::make_unique<BrokerProgram>(std::move(observed), settings, rules, ended);
-        });
+    read_config(name, properties);
+    world_.add_node(config, [this, name](std::vector<runtime::Runtime> reactors) {
+        const auto ended = [this, name](BrokerEnd end, const IoError& error) {
+            end_broker(name, end, error);
+        };
+        stopping_.erase(*world_.find_node(name));
+        outdated_.erase(*world_.find_node(name));
+        broker::BrokerRules rules = rules_of(name);
+        check_machines(rules, name, broken_rule_);
+        std::vector<runtime::Runtime> observed;
+        for (runtime::Runtime& reactor : reactors) {
+            if (has_store(scenario_)) reactor.store = &world_.store().attach(reactor);
+            observed.push_back(security_.secured(name, ensemble_.observed(reactor)));
+        }
+        return std::make_unique<BrokerProgram>(std::move(observed),
+                                               configs_.at(name),
+                                               rules,
+                                               ended);
+    });
 }
 
 Uuid ScenarioCluster::draw_id(const std::string& entity) {
@@ -197,7 +215,7 @@ bool ScenarioCluster::clone(const std::string& name) {
 }
 
 void ScenarioCluster::add_copy(const std::string& name, const std::string& copy) {
-    broker::Properties properties = server_properties(scenario_, name);
+    broker::Properties properties = properties_of(name);
     for (const char* const key : {"listeners", "advertised.listeners"}) {
         std::string& value = properties[key];
         const std::string host = "//" + name + ":";
@@ -329,7 +347,7 @@ void ScenarioCluster::add_admin() {
                         return std::make_unique<AdminProgram>(
                             security_.secured("admin", reactors.front()),
                             client_config_,
-                            scenario_.topics,
+                            first_.topics,
                             [this](std::optional<std::string> problem) {
                                 if (problem)
                                     problems_.push_back({"the topics cannot be created", *problem});
@@ -354,13 +372,17 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
                               [](const auto&) { return NodeRole::admin; }},
                    load.work);
     world_.add_node(node_config(load.client, role),
-                    [this, &load](std::vector<runtime::Runtime> reactors) {
-                        stopping_.erase(*world_.find_node(load.client));
+                    [this, name = load.client](std::vector<runtime::Runtime> reactors) {
+                        stopping_.erase(*world_.find_node(name));
+                        const LoadSpec& present = *find_load(scenario_, name);
                         auto program =
-                            load_program(load, security_.secured(load.client, reactors.front()));
-                        program->on_failure([this, &load](const std::string& reason) {
-                            end_process(load.client, "client", reason);
+                            load_program(present, security_.secured(name, reactors.front()));
+                        program->on_failure([this, name](const std::string& reason) {
+                            end_process(name, "client", reason);
                         });
+                        const TopicSpec* const topic = find_topic(scenario_, present.topic);
+                        if (is_workshop_ && topic != nullptr)
+                            program->expect_partitions(topic->partitions);
                         if (are_loads_finished_) program->finish();  // a restart after the end
                         return program;
                     });
@@ -395,12 +417,11 @@ void ScenarioCluster::start_loads() {
     if (const auto admin = world_.find_node("admin")) world_.stop(*admin);
     if (are_loads_finished_) return;
     for (const LoadSpec& load : scenario_.loads) {
-        const auto starts_later = [](const auto& work) {
-            if constexpr (requires { work.starts_later; }) return work.starts_later;
-            return false;
-        };
-        if (!std::visit(starts_later, load.work)) world_.restart(*world_.find_node(load.client));
+        if (waits_for_topics(load.client)) world_.restart(*world_.find_node(load.client));
     }
+    have_loads_started_ = true;
+    for (const SendStep& step : std::exchange(early_sends_, {}))
+        send(step);
 }
 
 bool ScenarioCluster::is_stopping(NodeId node) {
@@ -424,7 +445,7 @@ void ScenarioCluster::stop(NodeId node) {
             world_.stop(node);
             // At the end every server is started again; this one may still have been stopping.
             world_.at(world_.now(), [this, node] {
-                if (are_loads_finished_) world_.restart(node);
+                if (are_loads_finished_ && !is_removed(node)) world_.restart(node);
             });
         });
     });
@@ -434,8 +455,14 @@ void ScenarioCluster::stop(NodeId node) {
 
 void ScenarioCluster::finish_loads() {
     are_loads_finished_ = true;
-    for (const LoadSpec& load : scenario_.loads) {
+    for (LoadSpec& load : scenario_.loads) {
         if (LoadProgram* const program = running_load(load)) program->finish();
+        // A slow member is a fault that is healed, because it may be hours behind.
+        auto* const member = std::get_if<MemberLoad>(&load.work);
+        if (!is_workshop_ || member == nullptr) continue;
+        member->work = Duration();
+        if (auto* const program = dynamic_cast<MemberProgram*>(running_load(load)))
+            program->change(*member);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "core/broker/config/config.hpp"
 #include "core/metadata/driver/service.hpp"
 #include "core/protocol/messages/quorum/control_records.hpp"
+#include "core/trace/kinds.hpp"
 #include "sim/cluster/machine_checks.hpp"
 #include "sim/cluster/scenario_ensemble.hpp"
 #include "sim/cluster/scenario_security.hpp"
@@ -17,6 +18,7 @@
 #include "sim/workloads/workload.hpp"
 #include "sim/world/world.hpp"
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -39,7 +41,7 @@ PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string&
 // The partition of __transaction_state whose leader coordinates the transactional id.
 PartitionIndex transaction_partition_of(const Scenario& scenario, const std::string& id);
 
-class ScenarioCluster {
+class ScenarioCluster final : private Machines {
 public:
     ScenarioCluster(const Scenario& scenario,
                     std::uint64_t seed,
@@ -99,12 +101,39 @@ public:
     // Moves each replica of the broker to its next log directory.
     void move_replicas(NodeId node);
 
-    // Adds partitions to a topic. The audit also reads these.
-    void grow(const GrowStep& step);
+    // --- changes of the set-up (sim/language/setup.hpp)
 
-    // Execute `set` steps.
-    void configure(const SetTopicStep& step);
-    void configure(const SetProducerStep& step);
+    // Returns the set-up that the steps so far have asked for.
+    const Scenario& setup() const { return scenario_; }
+
+    // True in a staged scenario, and after the first step that needs the ChangeQueue. From then on
+    // `grow` and `set` take their turn in it, and new clients refresh their metadata often.
+    bool is_workshop() const { return is_workshop_; }
+
+    // Executes `add`, `remove`, `grow`, `spread`, `seek` or `set`. The step must have no conflict.
+    void change(const Step& step);
+
+    // `changed` is called when the set-up has changed, before an added node starts. For a `seek`,
+    // it is called whenever a member or the operator tries it.
+    void on_change(std::function<void(const Step&)> changed) { changed_ = std::move(changed); }
+
+    // Must be called with the events of the run, so that removals and restarts complete.
+    void see(NodeId node, const trace::AnyKind& kind);
+
+    // True from the `remove` step on, although a broker runs until it is drained.
+    bool is_removed(NodeId node) const;
+
+    // The changes that the cluster has not completed yet.
+    std::size_t open_change_count();
+    std::string oldest_change_text();
+
+    // The producer must be running, or wait for the topics.
+    void send(const SendStep& step);
+
+    // True if the load starts by itself, as soon as the topics of the scenario exist.
+    bool waits_for_topics(const std::string& load) const;
+
+    // --- other steps
 
     void change_acl(const AclStep& step);
 
@@ -146,7 +175,7 @@ public:
     bool are_brokers_ready();
 
     // False while the admin client is still trying to create the topics of the scenario.
-    bool are_topics_created();
+    bool are_topics_created() override;
 
     // The latest image of all controllers; nullptr while no controller is running.
     metadata::ImagePtr latest_image();
@@ -173,6 +202,8 @@ private:
     void add_copy(const std::string& name, const std::string& copy);
     bool has_running_copy(const std::string& name);
     void add_broker_node(const std::string& name, const broker::Properties& properties);
+    broker::Properties properties_of(const std::string& name) const;
+    void read_config(const std::string& name, const broker::Properties& properties);
     void format(const std::string& name);
     void format_as(const std::string& name, const Uuid& directory_id, bool is_voter);
     Uuid draw_id(const std::string& entity);
@@ -194,7 +225,32 @@ private:
     LoadProgram* running_load(const LoadSpec& load);  // nullptr: not running
     void add_auditor();
     void start_loads();
+    void grow_at_once(const GrowStep& step);
 
+    // These are in cluster_changes.cpp.
+    std::vector<Broker> brokers() override;
+    void wake(NodeId broker) override;
+    bool retire(NodeId broker) override;
+    Seeker seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) override;
+    ChangeQueue& queue();
+    void update_bootstrap();
+    void start_added_broker(const std::string& name);
+    void start_added_load(const LoadSpec& load);
+    void create_offsets_topic();
+    void grow(const GrowStep& step);
+    void spread(const SpreadStep& step);
+    void remove(const RemoveStep& step);
+    void remove_load(NodeId node);
+    void see_end(NodeId node, bool has_stopped);
+    void configure(const SetTopicStep& step);
+    void configure(const SetLoadStep& step);
+    void configure(const SetBrokerStep& step);
+    void plan_restarts(const std::vector<std::string>& servers);
+    void roll(Instant restarted_at);
+    void restart_cleanly(NodeId node);
+    void stop_soon(NodeId node);
+
+    const Scenario first_;  // as the run began; the numbers of its nodes follow from it
     Scenario scenario_;
     History& history_;
     client::ClusterConfig client_config_;
@@ -206,7 +262,19 @@ private:
     std::set<NodeId> stopping_;
     std::map<std::string, DiskImage> backups_;
     std::map<std::string, std::string> upgraded_;  // the release of each upgraded server
+    std::map<std::string, broker::Config>
+        configs_;  // for the next start of each broker or controller
+    bool is_workshop_ = false;
+    bool have_loads_started_ = false;
     bool are_loads_finished_ = false;
+    std::vector<SendStep> early_sends_;  // they wait for the start of their producers
+    std::set<NodeId> leaving_;           // they are removed when their process ends
+    std::set<NodeId> retired_;           // the brokers that are gone
+    std::set<NodeId> restarting_;        // they start again when they have stopped
+    std::set<NodeId> outdated_;          // their files have changed since their start
+    std::deque<NodeId> restarts_;        // the servers of a rolling restart, the current one first
+    bool is_rolling_ = false;
+    std::function<void(const Step&)> changed_ = [](const Step&) {};
     AuditProgram::Done audited_;
     std::function<void(const BrokenRule&)> broken_rule_;
     ScenarioEnsemble ensemble_;

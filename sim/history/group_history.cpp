@@ -49,9 +49,31 @@ void GroupHistory::add_application(NodeId node,
     added.is_static = work.is_static;
     added.starts_at_latest = work.from == "latest";
     added.commits = work.commit != "never";
+    for (const client::TopicPartition& partition : opened_)
+        add_partition(partition);
     if (work.protocol != "streams") return;
     group.is_streams = true;
     added.process = work.process.empty() ? load.client : work.process;
+}
+
+void GroupHistory::seek(const SeekStep& step) {
+    const Offset target(step.offset);
+    GroupPartition& partition =
+        groups_.at(step.group).partitions[fmt::format("{}-{}", step.topic, step.partition)];
+    if (partition.commits.back() != target) partition.commits.push_back(target);
+    partition.rewound.insert(partition.processed.lower_bound(target), partition.processed.end());
+    for (Offset offset = partition.processed_end(); offset < target; ++offset)
+        partition.hidden.insert(offset);
+}
+
+void GroupHistory::remove(const RemoveStep& step) {
+    for (auto& [id, group] : groups_) {
+        for (auto& [name, partition] : group.partitions) {
+            if (step.what == RemoveStep::What::node) continue;
+            if (step.name == (step.what == RemoveStep::What::group ? id : partition.topic))
+                partition.is_deleted = true;
+        }
+    }
 }
 
 void GroupHistory::set_standby_count(std::int64_t count) {
@@ -60,8 +82,9 @@ void GroupHistory::set_standby_count(std::int64_t count) {
 }
 
 bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
+    if (see_cluster(node, kind)) return !groups_.empty();
     if (groups_.empty() || is_of_other_group(kind)) return false;
-    return see_cluster(node, kind) || see_coordinator(node, kind) || see_application(node, kind);
+    return see_coordinator(node, kind) || see_application(node, kind);
 }
 
 bool GroupHistory::is_of_other_group(const trace::AnyKind& kind) const {
@@ -79,7 +102,9 @@ bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LeaderChanged& e) {
             if (e.leader == node) led_[{node, partition_text(e)}] = e.leader_epoch;
         },
-        [&](const kinds::LogOpened& e) { add_partition(e); },
+        [&](const kinds::LogOpened& e) {
+            add_partition(*opened_.insert({e.topic, e.partition}).first);
+        },
         [&](const kinds::NodeStarted&) { see_process(node, true); },
         [&](const kinds::NodeCrashed&) { see_process(node, false); },
         [&](const kinds::NodeStopped&) { see_process(node, false); });
@@ -119,8 +144,9 @@ bool GroupHistory::see_application(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::RecordProcessed& e) {
             GroupRecord& group = groups_.at(e.group);
             ++group.applications.at(node).processed;
-            if (!group.partitions[partition_text(e)].processed.insert(e.offset).second)
-                ++group.repeated;
+            GroupPartition& partition = group.partitions[partition_text(e)];
+            if (!partition.processed.insert(e.offset).second) ++group.repeated;
+            partition.rewound.erase(e.offset);
         },
         [&](const kinds::CommitAnswered& e) {
             if (e.error == 0)
@@ -135,7 +161,7 @@ void GroupHistory::hide(const client::TopicPartition& partition, Offset offset) 
     }
 }
 
-void GroupHistory::add_partition(const kinds::LogOpened& log) {
+void GroupHistory::add_partition(const client::TopicPartition& log) {
     const auto subscribes = [&](const auto& entry) { return entry.second.topic == log.topic; };
     for (auto& [id, group] : groups_) {
         const bool is_repartition = group.is_streams && log.topic == repartition_topic(id);
@@ -181,7 +207,8 @@ const ApplicationView& GroupHistory::application(const std::string& name) const 
             if (one.name == name) return one;
         }
     }
-    UNREACHABLE();
+    static const ApplicationView undeclared;
+    return undeclared;
 }
 
 }  // namespace glasslog::sim

@@ -9,6 +9,7 @@
 #include "sim/language/scenario.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -17,8 +18,15 @@ namespace glasslog::sim {
 class GroupHistory {
 public:
     // Declares the application on `node`, and its group. The load must be a MemberLoad.
-    // offsets_partition: the group's partition of __consumer_offsets.
+    // offsets_partition: the group's partition of __consumer_offsets. A second call updates its
+    // options.
     void add_application(NodeId node, const LoadSpec& load, PartitionIndex offsets_partition);
+
+    // An operator moves the position of a group. It may skip or repeat the records in between.
+    void seek(const SeekStep& step);
+
+    // An operator deletes a group or a topic, so its offsets may vanish.
+    void remove(const RemoveStep& step);
 
     // Sets group.streams.num.standby.replicas for the groups that are declared.
     void set_standby_count(std::int64_t count);
@@ -37,20 +45,21 @@ public:
     // The group at the broker `node`, in the last epoch in which that broker was its coordinator.
     const CoordinatorView& view_at(NodeId node, const std::string& group) const;
 
-    // The application must have been declared.
+    // The view is empty for an application that is not declared yet.
     const ApplicationView& application(const std::string& name) const;
 
 private:
     bool see_cluster(NodeId node, const trace::AnyKind& kind);
     bool see_coordinator(NodeId node, const trace::AnyKind& kind);
     bool see_application(NodeId node, const trace::AnyKind& kind);
-    void add_partition(const trace::kinds::LogOpened& log);
+    void add_partition(const client::TopicPartition& partition);
     void see_process(NodeId node, bool is_running);
     LeaderEpoch epoch_at(NodeId node, const GroupRecord& group) const;
     CoordinatorView& edit_view(NodeId node, const std::string& group);
 
     std::map<std::string, GroupRecord> groups_;
     std::map<std::pair<NodeId, std::string>, LeaderEpoch> led_;  // by broker and partition
+    std::set<client::TopicPartition> opened_;  // all partitions so far, for groups that come later
 };
 
 }  // namespace glasslog::sim

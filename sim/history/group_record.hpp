@@ -78,7 +78,9 @@ struct GroupPartition {
     std::vector<Offset> commits{no_offset};  // as appended by any coordinator, after "no commit"
     std::size_t acknowledged = 0;            // the index of the last one that a client saw succeed
     std::set<Offset> processed;
-    std::set<Offset> hidden;  // markers and aborted records
+    std::set<Offset> hidden;   // markers, aborted records, and what a `seek` step has skipped
+    std::set<Offset> rewound;  // processed, and then requested again by a `seek` step
+    bool is_deleted = false;   // by a `remove` step for its topic or its group
 
     // The first offset from `offset` on that a read_committed consumer can receive.
     Offset next_visible(Offset offset) const {
@@ -89,7 +91,8 @@ struct GroupPartition {
 
     // A commit without a response may or may not count, so a read can return any later one.
     bool is_commit_since(std::size_t index, Offset offset) const {
-        return std::count(commits.begin() + std::ptrdiff_t(index), commits.end(), offset) > 0;
+        const auto end = commits.rend() - std::ptrdiff_t(index);
+        return std::find(commits.rbegin(), end, offset) != end;
     }
 
     Offset processed_end() const { return processed.empty() ? Offset(0) : *processed.rbegin() + 1; }

@@ -18,22 +18,25 @@ std::uint64_t hash_of(const std::optional<Bytes>& bytes) {
 
 namespace {
 
-// Reads what record_value() has written. It is in a header if the value is something else.
+// The name is in a header if the value is something else.
 AuditedRecord identify(const client::ConsumedRecord& record) {
-    AuditedRecord found{record.offset, hash_of(record.value), {}, -1};
-    const auto& name = record.headers.empty() ? record.value : record.headers.front().value;
-    if (!name) return found;
-    const std::string_view text = as_text(name->view());
-    const std::size_t slash = text.find('/');
-    const std::size_t blank = text.find(' ');
-    if (slash != std::string_view::npos && blank != std::string_view::npos && slash < blank) {
-        found.producer = text.substr(0, slash);
-        std::from_chars(text.data() + slash + 1, text.data() + blank, found.number);
-    }
-    return found;
+    const auto& text = record.headers.empty() ? record.value : record.headers.front().value;
+    RecordName name = text ? record_name_in(as_text(text->view())) : RecordName();
+    return {record.offset, hash_of(record.value), std::move(name.producer), name.number};
 }
 
 }  // namespace
+
+RecordName record_name_in(std::string_view text) {
+    RecordName name;
+    const std::size_t slash = text.find('/');
+    const std::size_t blank = text.find(' ');
+    if (slash != std::string_view::npos && blank != std::string_view::npos && slash < blank) {
+        name.producer = text.substr(0, slash);
+        std::from_chars(text.data() + slash + 1, text.data() + blank, name.number);
+    }
+    return name;
+}
 
 Bytes record_value(const std::string& producer, std::int64_t number, std::size_t size) {
     std::string text = fmt::format("{}/{} ", producer, number);

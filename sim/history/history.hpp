@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::sim {
@@ -242,6 +243,15 @@ private:
 
 // "p1/17 ", followed by letters up to `size`. Never shorter than the name.
 Bytes record_value(const std::string& producer, std::int64_t number, std::size_t size);
+
+// Identifies a record of a load. It is empty, with the number -1, for any other record.
+struct RecordName {
+    std::string producer;
+    std::int64_t number = -1;
+};
+
+// Reads what record_value() has written.
+RecordName record_name_in(std::string_view text);
 
 // The records of one producer that are in the logs.
 struct ProducerAudit {

@@ -8,6 +8,7 @@ namespace glasslog::sim {
 namespace {
 
 constexpr std::size_t traced_bytes_max = 32;
+constexpr std::size_t staged_bytes_max = 64;
 
 std::string traced_text(const std::optional<Bytes>& bytes) {
     return bytes ? std::string(as_text(bytes->view()).substr(0, traced_bytes_max)) : std::string();
@@ -24,6 +25,16 @@ std::string traced_value(const LoadSpec& load, const auto& record) {
 }
 
 }  // namespace
+
+std::string staged_text(std::string_view text) {
+    const auto continues = [&](std::size_t at) {
+        return at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0) == 0x80;
+    };
+    std::size_t size = std::min(text.size(), staged_bytes_max);
+    while (size > 0 && continues(size))
+        --size;
+    return std::string(text.substr(0, size));
+}
 
 std::optional<trace::kinds::ValueWritten> value_to_write(const LoadSpec& load,
                                                          const client::NewRecord& record) {

@@ -8,8 +8,14 @@
 #include "sim/language/scenario.hpp"
 
 #include <optional>
+#include <string>
+#include <string_view>
 
 namespace glasslog::sim {
+
+// Cuts a key or a value to the size that the events of the stage have, between two UTF-8
+// characters.
+std::string staged_text(std::string_view text);
 
 // The event for a record that is not yet acknowledged; empty if the load reports no values.
 std::optional<trace::kinds::ValueWritten> value_to_write(const LoadSpec& load,

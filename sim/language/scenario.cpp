@@ -10,6 +10,7 @@
 #include "sim/language/parser/token_reader.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/parser/worker_parser.hpp"
+#include "sim/language/parser/workshop_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
 
 #include <fmt/format.h>
@@ -21,11 +22,8 @@
 namespace glasslog::sim {
 namespace {
 
-std::string print_settings(const Settings& settings) {
-    std::string out;
-    for (const auto& [key, value] : settings)
-        out += fmt::format(" {}={}", key, value);
-    return out;
+std::string print_list(const char* word, const std::vector<std::string>& texts) {
+    return texts.empty() ? "" : fmt::format(" {} \"{}\"", word, fmt::join(texts, "\", \""));
 }
 
 std::string print_range(const Latency& latency) {
@@ -67,18 +65,21 @@ std::string print_producer(const std::string& topic, const ProduceLoad& p) {
     if (p.is_keyed) out += " keyed";
     if (!p.key.empty()) out += " key " + p.key;
     if (p.key_count > 0) out += fmt::format(" keys {}", p.key_count);
+    out += print_list("keys", p.keys) + print_list("values", p.values);
     if (p.delete_every > 0) out += fmt::format(" delete-every {}", p.delete_every);
     if (p.in_flight_count > 0) out += fmt::format(" in-flight {}", p.in_flight_count);
     if (p.starts_later) out += " later";
     if (p.count) out += fmt::format(" count {}", *p.count);
     if (p.request_timeout != ProduceLoad().request_timeout)
         out += " request-timeout " + duration_text(p.request_timeout);
+    if (p.delivery_timeout != ProduceLoad().delivery_timeout)
+        out += " delivery-timeout " + duration_text(p.delivery_timeout);
     if (p.transaction_records > 0) out += fmt::format(" transaction {}", p.transaction_records);
     return out + print_transaction_options(p.transactions) + print_schema_use("fields", p.schema);
 }
 
-std::string print_load(const LoadSpec& load) {
-    const std::string work = std::visit(
+std::string print_work(const LoadSpec& load) {
+    return std::visit(
         overloaded{
             [&](const ProduceLoad& p) { return print_producer(load.topic, p); },
             [&](const ConsumeLoad& c) {
@@ -121,7 +122,6 @@ std::string print_load(const LoadSpec& load) {
                 return std::string(r.is_fenced ? "resource" : "resource unfenced");
             }},
         load.work);
-    return fmt::format("load     {} {}\n", load.client, work);
 }
 
 std::string print_cluster(const Scenario& s) {
@@ -198,6 +198,27 @@ std::string print(const Change& change) {
     return change.name + " " + change.words;
 }
 
+std::string print(const TopicSpec& topic) {
+    return fmt::format("{} partitions {} replicas {}{}",
+                       topic.name,
+                       topic.partitions,
+                       topic.replicas,
+                       print_settings(topic.configs));
+}
+
+std::string print(const LoadSpec& load) {
+    return load.client + " " + print_work(load);
+}
+
+std::string print_settings(const Settings& settings) {
+    std::string out;
+    for (const auto& [key, value] : settings) {
+        const char* const quote = std::ranges::any_of(value, ends_word) ? "\"" : "";
+        out += fmt::format(" {0}={1}{2}{1}", key, quote, value);
+    }
+    return out;
+}
+
 std::string print(const Use& use) {
     std::string text = "use " + use.name;
     for (const std::string& word : use.words)
@@ -213,15 +234,10 @@ std::string print_setup(const Scenario& s) {
                        print_range(s.disk.append),
                        print_range(s.disk.read),
                        text(s.crash_model));
-    for (const TopicSpec& topic : s.topics) {
-        out += fmt::format("topic    {} partitions {} replicas {}{}\n",
-                           topic.name,
-                           topic.partitions,
-                           topic.replicas,
-                           print_settings(topic.configs));
-    }
+    for (const TopicSpec& topic : s.topics)
+        out += fmt::format("topic    {}\n", print(topic));
     for (const LoadSpec& load : s.loads)
-        out += print_load(load);
+        out += fmt::format("load     {}\n", print(load));
     return out + print_security(s);
 }
 
@@ -229,7 +245,7 @@ std::string print(const Scenario& s) {
     std::string out = print_header(s) + (s.changes.empty() ? print_setup(s) : s.unchanged_setup);
     for (const Change& change : s.changes)
         out += fmt::format("change   {}\n", print(change));
-    out += "\n";
+    out += print_staging(s) + "\n";
     for (const Chaos& chaos : s.chaos)
         out += print(chaos) + "\n";
     for (const TimedFault& fault : s.timed_faults)

@@ -9,10 +9,8 @@
 #include "sim/language/chaos_lines.hpp"
 #include "sim/language/claims.hpp"
 #include "sim/language/condition_function.hpp"
-#include "sim/language/ecosystem_loads.hpp"
 #include "sim/language/extension.hpp"
 #include "sim/language/steps.hpp"
-#include "sim/language/worker_load.hpp"
 #include "sim/world/config.hpp"
 
 #include <cstdint>
@@ -58,126 +56,6 @@ struct Branch {
     Step step;
 };
 
-// --- the cluster and its clients
-
-struct TopicSpec {
-    std::string name;
-    std::int32_t partitions = 1;
-    std::int32_t replicas = 1;
-    Settings configs;
-};
-
-// The options of a load that writes in transactions.
-struct TransactionOptions {
-    std::string id;                // empty: the name of the load
-    std::int64_t abort_every = 0;  // each such transaction is aborted; 0: none
-    Duration hold;                 // between the last record and the end
-    Duration timeout = Duration::seconds(60);
-    bool keeps_epoch = false;  // client::EpochRenewal::never
-};
-
-struct ProduceLoad {
-    std::int64_t rate_per_second = 100;
-    std::optional<Duration> every;  // the time between two records, in place of the rate
-    std::int64_t size_bytes = 100;
-    std::string acks = "all";
-    bool is_idempotent = false;
-    bool is_keyed = false;              // each record has its number as key
-    std::string key;                    // one key for all records; empty: see is_keyed
-    std::int64_t key_count = 0;         // the keys k0, k1, … are used in turn; 0: see key
-    std::int64_t delete_every = 0;      // each such record is a tombstone; 0: none
-    std::optional<std::int64_t> count;  // none: until the end
-    std::int64_t in_flight_count = 0;   // batches of a partition; 0: the default of the client
-    Duration linger = Duration::milliseconds(5);
-    Duration request_timeout = Duration::seconds(30);
-    bool starts_later = false;             // by a `restart` step
-    std::int64_t transaction_records = 0;  // in each transaction; 0: no transactions
-    TransactionOptions transactions;
-    SchemaUse schema;
-
-    // The time between two records.
-    Duration gap() const {
-        return every.value_or(Duration::nanoseconds(1'000'000'000 / rate_per_second));
-    }
-};
-
-// is_repeating: starts at the earliest record again after a restart, like an application that does
-// not store its position with its results.
-struct ConsumeLoad {
-    bool is_repeating = false;
-    bool is_read_committed = false;
-    Duration request_timeout = Duration::seconds(30);
-    SchemaUse schema;
-};
-
-// An application in a consumer group: it polls, processes the records one by one, and commits.
-struct MemberLoad {
-    std::string group;
-    std::string protocol = "classic";  // or "consumer", "streams"
-    std::string assignor;              // empty: the default of the protocol
-    std::string commit = "after";      // or "before" the processing, "auto", "never"
-    std::string from = "earliest";     // or "latest": auto.offset.reset
-    std::int64_t poll_records_max = 10;
-    Duration work;                                       // for each record
-    Duration session_timeout = Duration::seconds(45);    // classic only
-    Duration heartbeat_interval = Duration::seconds(3);  // classic only
-    Duration poll_interval_max = Duration::seconds(300);
-    Duration request_timeout = Duration::seconds(30);
-    Duration fetch_wait_max = Duration::milliseconds(500);
-    bool is_static = false;     // its name is its group.instance.id
-    bool starts_later = false;  // by a `restart` step
-    bool is_read_committed = false;
-    std::string output;  // the topic that it writes to, exactly once; may be empty
-    TransactionOptions transactions;
-    std::string process = {};  // streams only: its process id; empty: its name
-};
-
-// Creates topics during the run: a1-0, a1-1, …, each requested once.
-struct TopicsLoad {
-    std::int64_t rate_per_second = 5;
-    std::int64_t partitions = 1;
-    std::optional<std::int64_t> count;  // none: until the end
-};
-
-// Changes the voters of the quorum: removes a random voter, and adds it again.
-struct VotersLoad {
-    Duration every = Duration::seconds(1);
-};
-
-// Sends a read right behind each write, on the same connection.
-struct PipelineLoad {
-    Duration every = Duration::seconds(1);
-};
-
-// Gives partitions of a topic other replicas, cancels such changes, and elects preferred leaders.
-struct ReassignLoad {
-    Duration every = Duration::seconds(1);
-};
-
-// How the trace shows the value of a record (sim/history/values.hpp): never, as "7", or as "p1/7".
-enum class TracedValues : std::uint8_t { none, numbers, names };
-
-struct LoadSpec {
-    std::string client;
-    std::string topic;  // empty for `topics` and `voters`
-    std::variant<ProduceLoad,
-                 ConsumeLoad,
-                 MemberLoad,
-                 WorkerLoad,
-                 TopicsLoad,
-                 VotersLoad,
-                 ReassignLoad,
-                 PipelineLoad,
-                 SourceLoad,
-                 JobLoad,
-                 RegistryLoad,
-                 SessionLoad,
-                 ResourceLoad>
-        work;
-    TextPlace place;
-    TracedValues values = TracedValues::none;
-};
-
 // --- the whole scenario
 
 // The place of a lesson in the course. Both count from 1; 0: not in the course.
@@ -192,6 +70,17 @@ struct Change {
     std::string words;  // separated by one space
 
     bool operator==(const Change&) const = default;
+};
+
+// What the stage shows at first. Each layer adds to the one before it.
+enum class StageLayer : std::uint8_t { records, replicas, protocol };
+
+// What the stage calls a node, a topic or a group. `pt` and `icon` may be empty.
+struct Actor {
+    std::string name;
+    std::string en;
+    std::string pt = {};
+    std::string icon = {};
 };
 
 struct Scenario {
@@ -210,6 +99,8 @@ struct Scenario {
     std::string twin_of;  // the title of the correct scenario, in one that must fail
     std::string mistake;  // a name from sim/mistakes, or ""
     std::string focus;    // what the GUI shows first: a partition, "orders-0", or "quorum"
+    std::optional<StageLayer> stage;  // with it, the trace has the keys and values of all records
+    std::vector<Actor> actors;
 
     std::vector<std::string> brokers;
     std::vector<std::string> late_brokers;  // those `brokers` that a `restart` step starts
@@ -239,6 +130,11 @@ struct Scenario {
     std::vector<Change> changes;
     std::string unchanged_setup;
 
+    // Only steps set these (setup.hpp), so they are not printed.
+    std::map<std::string, Settings> own_configs;  // by broker; they override broker_configs
+    std::vector<std::string> removed_names;       // nodes and topics; no name is used twice
+    std::vector<std::string> removed_groups;
+
     std::vector<Block> blocks;
     std::vector<Branch> branches;  // by time, then in the order of the text
     std::vector<Always> always;
@@ -267,6 +163,13 @@ std::string print(const Term& term);
 std::string print(const Condition& condition);
 std::string print(const Step& step);
 std::string print(const Use& use);
+
+// These print what follows the words `topic` and `load`.
+std::string print(const TopicSpec& topic);
+std::string print(const LoadSpec& load);
+
+// Prints each setting as " key=value", with the value in quotes if it is not one word.
+std::string print_settings(const Settings& settings);
 
 // Prints a change, such as "p1 acks=all".
 std::string print(const Change& change);

@@ -113,6 +113,10 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     add_security_properties(scenario.security, properties);
     for (const auto& [key, value] : scenario.broker_configs)
         properties[key] = value;
+    if (const auto own = scenario.own_configs.find(name); own != scenario.own_configs.end()) {
+        for (const auto& [key, value] : own->second)
+            properties[key] = value;
+    }
     if (scenario.is_zookeeper_mode) use_zookeeper(scenario, properties);
     return properties;
 }

@@ -19,6 +19,12 @@ inline constexpr std::uint16_t ensemble_port = 2181;
 // The port of the listener for the loads of `plaintext` lines.
 inline constexpr std::uint16_t plaintext_port = 9094;
 
+// A host name that leads to each present broker in turn, like a DNS name with several addresses.
+inline constexpr const char* any_broker_host = "kafka.cluster";
+
+// The name of a server's clone ends with this.
+inline constexpr const char* copy_suffix = "-copy";
+
 // "SASL_SSL": the protocol of all other listeners, and the name of that for clients.
 std::string security_protocol(const SecuritySpec& spec);
 
@@ -26,7 +32,8 @@ std::string security_protocol(const SecuritySpec& spec);
 std::string connection_string(const std::vector<std::string>& servers);
 
 // The configuration of a broker or controller: defaults of the simulator, overridden by the
-// settings of the scenario. Its node.id is its number in the world.
+// settings of the scenario. Its node.id is its number in the world, unless a step has added or
+// removed a broker.
 broker::Properties server_properties(const Scenario& scenario, const std::string& name);
 
 // Returns the number of a ZooKeeper server in the world. These follow the brokers and controllers.

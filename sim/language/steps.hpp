@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/language/loads.hpp"
 #include "sim/language/security.hpp"
 #include "sim/language/zookeeper_loads.hpp"
 
@@ -15,15 +16,6 @@
 #include <vector>
 
 namespace glasslog::sim {
-
-// A position in the text, counted from 1.
-struct TextPlace {
-    std::int32_t line = 0;
-    std::int32_t column = 0;
-};
-
-// In the order of the text.
-using Settings = std::vector<std::pair<std::string, std::string>>;
 
 // --- conditions
 
@@ -63,6 +55,12 @@ using Condition = std::vector<Comparison>;
 
 // Narration; pt may be empty.
 struct SayStep {
+    std::string en;
+    std::string pt;
+};
+
+// A short title for the stop of a lesson; pt may be empty.
+struct BeatStep {
     std::string en;
     std::string pt;
 };
@@ -156,11 +154,59 @@ struct SetTopicStep {
     Settings configs;
 };
 
-// Changes a producer, also after its restarts. An empty value is not changed.
-struct SetProducerStep {
+// Changes a producer or a member, also after its restarts. load_options.hpp has the options.
+struct SetLoadStep {
+    std::string load;
+    Settings options;
+};
+
+// Changes settings of one broker or, if `broker` is empty, of all servers.
+struct SetBrokerStep {
+    std::string broker;
+    Settings configs;
+};
+
+struct AddBrokerStep {
+    std::string name;
+};
+
+struct AddTopicStep {
+    TopicSpec topic;
+};
+
+struct AddLoadStep {
+    LoadSpec load;
+};
+
+// Removes a broker or a load, a topic with its loads, or a group with its members.
+struct RemoveStep {
+    enum class What : std::uint8_t { node, topic, group };
+
+    What what = What::node;
+    std::string name;
+};
+
+// Gives one record to a producer. Without both fields, it is the next record of its load line.
+// Otherwise it has a key only if `key` is not empty, and by default the next value of that line.
+struct SendStep {
     std::string producer;
-    std::string acks;
-    std::optional<std::int64_t> rate_per_second;
+    std::optional<std::string> key = {};
+    std::optional<std::string> value = {};
+};
+
+// Gives each partition this many replicas, and spreads replicas and leaders over the running
+// brokers.
+struct SpreadStep {
+    std::string topic;
+    std::int32_t replicas = 1;
+};
+
+// Sets the offset that a group reads next.
+struct SeekStep {
+    std::string group;
+    std::string topic;
+    std::int32_t partition = 0;
+    std::int64_t offset = 0;
 };
 
 // Moves a partition. brokers: its new replicas, the preferred leader first; nodes as in FaultStep.
@@ -171,6 +217,7 @@ struct ReassignStep {
 };
 
 using Step = std::variant<SayStep,
+                          BeatStep,
                           AskStep,
                           RevealStep,
                           HighlightStep,
@@ -181,7 +228,15 @@ using Step = std::variant<SayStep,
                           RecreateStep,
                           GrowStep,
                           SetTopicStep,
-                          SetProducerStep,
+                          SetLoadStep,
+                          SetBrokerStep,
+                          AddBrokerStep,
+                          AddTopicStep,
+                          AddLoadStep,
+                          RemoveStep,
+                          SendStep,
+                          SpreadStep,
+                          SeekStep,
                           ReassignStep,
                           ZnodeStep,
                           AclStep,

@@ -77,7 +77,8 @@ std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
 std::optional<Evidence> offsets_survive_failover(const GroupRecord& group) {
     for (const auto& [name, partition] : group.partitions) {
         const Offset offset = group.newest().committed(name);
-        if (partition.is_commit_since(partition.acknowledged, offset)) continue;
+        if (partition.is_deleted || partition.is_commit_since(partition.acknowledged, offset))
+            continue;
         return Evidence{
             fmt::format("the commit of {} offset {} was acknowledged, but broker {} has {}",
                         name,
@@ -176,7 +177,9 @@ std::optional<Evidence> at_least_once(const GroupRecord& group) {
 std::optional<Evidence> at_most_once(const GroupRecord& group,
                                      const trace::kinds::RecordProcessed& record) {
     const std::string name = partition_text(record);
-    if (!group.partitions.at(name).processed.contains(record.offset)) return std::nullopt;
+    const GroupPartition& partition = group.partitions.at(name);
+    if (!partition.processed.contains(record.offset) || partition.rewound.contains(record.offset))
+        return std::nullopt;
     return Evidence{fmt::format("{} offset {} is processed twice", name, record.offset),
                     {.partition = name, .offset = record.offset}};
 }

@@ -24,15 +24,15 @@ FaultStep random_fault(const FaultKind& kind, const std::string& target, Duratio
 }
 
 void ChaosPlay::begin(const Scenario& scenario) {
-    const Instant end = Instant() + scenario.end;
+    // The end of a staged run can move, so nothing before it may depend on it.
+    const Instant end = scenario.stage ? Instant::never() : Instant() + scenario.end;
     for (const Chaos& chaos : scenario.chaos) {
-        lines_.push_back(
-            {.chaos = chaos,
-             .key = fmt::format("line {}", lines_.size() + 1),
-             .nodes = targets_of(chaos, scenario),
-             .end = Instant() + (chaos.to == Duration::max() ? scenario.end : chaos.to),
-             .budget = budget_of(chaos),
-             .event = find_event_word(chaos.event)});
+        lines_.push_back({.chaos = chaos,
+                          .key = fmt::format("line {}", lines_.size() + 1),
+                          .nodes = targets_of(chaos, scenario),
+                          .end = chaos.to == Duration::max() ? end : Instant() + chaos.to,
+                          .budget = budget_of(chaos),
+                          .event = find_event_word(chaos.event)});
         if (chaos.event.empty() && !lines_.back().nodes.empty()) choose_kinds(lines_.back());
     }
     for (const TimedFault& fault : scenario.timed_faults) {

@@ -29,6 +29,10 @@ public:
     void define(const LetStep& let, std::int64_t value);
 
     void perform(const SayStep& step);
+
+    // The window reads beats from the scenario.
+    void perform(const BeatStep& /*step*/) {}
+
     void perform(const AskStep& step);
     void perform(const RevealStep& step);
     void perform(const HighlightStep& step);

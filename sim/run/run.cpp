@@ -1,6 +1,7 @@
 #include "sim/run/run.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/overloaded.hpp"
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/writer.hpp"
 #include "sim/checkers/checkers.hpp"
@@ -8,7 +9,9 @@
 #include "sim/checkers/expectations.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/language/head.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/run/marks.hpp"
 #include "sim/run/step_runner.hpp"
 #include "sim/run/testbed.hpp"
@@ -25,6 +28,8 @@ namespace glasslog::sim {
 struct Run::Parts {
     Parts(const Scenario& given, std::uint64_t seed_given, RunOptions options_given)
         : scenario(given),
+          first(given),
+          declared(with_additions(given)),
           seed(seed_given),
           options(std::move(options_given)),
           conditions(history),
@@ -32,7 +37,8 @@ struct Run::Parts {
           expectations(scenario),
           steps(scenario, cluster, conditions, expectations) {
         conditions.measure_in(cluster);
-        add_applications();
+        for (const LoadSpec& load : scenario.loads)
+            add_application(load);
         watch_workers(scenario, conditions.share_history(), expectations.reporter());
         checkers.emplace(Checkers::Context{scenario,
                                            cluster,
@@ -49,13 +55,16 @@ struct Run::Parts {
                                          checkers->replicas});
         }
         checkers->start_timers();
+        if (scenario.stage) stored_records.emplace(cluster.world());
     }
 
     // The checkers refer to the cluster, whose programs can emit events while they are destroyed.
     ~Parts() { checkers.reset(); }
 
     // Destroyed after the world, because callbacks of stopped programs refer to them.
-    Scenario scenario;
+    Scenario scenario;  // with all that steps have added so far, also if it is removed again
+    Scenario first;
+    Scenario declared;  // has the names that a further branch may use
     std::uint64_t seed;
     RunOptions options;
     History history;
@@ -66,7 +75,8 @@ struct Run::Parts {
     ScenarioCluster cluster;
     Expectations expectations;
     StepRunner steps;
-    std::optional<Marks> marks;  // only if the scenario has some
+    std::optional<Marks> marks;                          // only if the scenario has some
+    std::optional<StoredRecordReporter> stored_records;  // only if it is staged
 
     void poke() {
         steps.poke();
@@ -86,6 +96,8 @@ struct Run::Parts {
         if (kind.empty()) return;
         checkers->see(event.node, kind);
         if (conditions.see(event.node, kind)) poke();
+        cluster.see(event.node, kind);
+        if (stored_records) stored_records->see(event.node, kind);
     }
 
     // True when a state machine broke one of its rules, or after RunOptions::last_event: no further
@@ -94,7 +106,12 @@ struct Run::Parts {
     bool has_ended = false;  // the time of `end at` has passed
     std::size_t next_branch = 0;
 
-    void add_applications();
+    void add_application(const LoadSpec& load);
+    void add_partitions(const LoadSpec& load, std::int32_t from);
+    void note_removal_settings();
+    void see_change(const Step& step);
+    void wait_for_changes();
+    Duration idle_time_max() const;
     void wait_for_queues();
     void attach_extensions();
     void abort_run(const BrokenRule& rule);
@@ -116,7 +133,8 @@ namespace {
 
 // Limits, in virtual time, for what happens after the end of the scenario.
 constexpr Duration ready_limit = Duration::seconds(60);
-constexpr Duration idle_limit = Duration::seconds(180);
+constexpr Duration changes_limit = Duration::seconds(180);
+constexpr Duration idle_margin = Duration::seconds(60);  // beyond the delivery timeout
 constexpr Duration quiet_limit = Duration::seconds(60);
 constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
 constexpr Duration in_sync_limit = Duration::seconds(60);
@@ -126,9 +144,9 @@ constexpr Duration converge_step = Duration::milliseconds(50);
 constexpr Duration audit_limit = Duration::seconds(30);
 
 // The settings of a topic, with the defaults of the cluster for the removal of records.
-Settings removal_settings(const Scenario& scenario, const TopicSpec& topic) {
+Settings removal_settings(const Settings& broker_configs, const TopicSpec& topic) {
     std::map<std::string, std::string> all;
-    for (const auto& [key, value] : scenario.broker_configs) {
+    for (const auto& [key, value] : broker_configs) {
         const bool is_coarse = key == "log.retention.minutes" || key == "log.retention.hours";
         if (key.starts_with("log.")) all[is_coarse ? "retention.ms" : key.substr(4)] = value;
     }
@@ -150,17 +168,10 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
         header.scenario = head_of(scenario);
         parts.writer.emplace(*parts.options.sink, header);
     }
-    for (const TopicSpec& topic : scenario.topics) {
-        const Settings settings = removal_settings(scenario, topic);
-        if (has_retention(settings)) parts.history.topic_deletes(topic.name);
-        if (has_compaction(settings)) parts.history.topic_compacts(topic.name);
-    }
-    for (const LoadSpec& load : scenario.loads) {
-        if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
-        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
-        for (std::int32_t i = 0; i < topic->partitions; ++i)
-            parts.conditions.reads(load.client, {load.topic, PartitionIndex(i)});
-    }
+    parts.note_removal_settings();
+    for (const LoadSpec& load : scenario.loads)
+        parts.add_partitions(load, 0);
+    parts.cluster.on_change([&parts](const Step& step) { parts.see_change(step); });
     parts.cluster.world().observe([&parts](const trace::Event& event) { parts.see(event); });
     parts.history.on_change([&parts] {
         if (!parts.checkers) return;
@@ -187,25 +198,68 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.steps.begin();
 }
 
-void Run::Parts::add_applications() {
-    for (const LoadSpec& load : scenario.loads) {
-        const auto* const member = std::get_if<MemberLoad>(&load.work);
-        if (transactions_of(load) != nullptr) {
-            TransactionalClient& client = history.transactions().client(load.client);
-            client.transactional_id = transactional_id_of(load);
-            if (member != nullptr) client.group = member->group;
-            conditions.coordinates(load.client,
-                                   transaction_partition_of(scenario, client.transactional_id));
-        }
-        if (member == nullptr) continue;
-        conditions.group_history().add_application(*cluster.world().find_node(load.client),
-                                                   load,
-                                                   offsets_partition_of(scenario, member->group));
-        if (member->protocol != "streams") continue;
-        const std::string& name = scenario.brokers.front();
-        const auto config = broker::config_from(server_properties(scenario, name), name);
-        conditions.group_history().set_standby_count(config->groups.streams.standby_count);
+void Run::Parts::add_application(const LoadSpec& load) {
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (transactions_of(load) != nullptr) {
+        TransactionalClient& client = history.transactions().client(load.client);
+        client.transactional_id = transactional_id_of(load);
+        if (member != nullptr) client.group = member->group;
+        conditions.coordinates(load.client,
+                               transaction_partition_of(scenario, client.transactional_id));
     }
+    if (member == nullptr) return;
+    conditions.group_history().add_application(*cluster.world().find_node(load.client),
+                                               load,
+                                               offsets_partition_of(scenario, member->group));
+    if (member->protocol != "streams") return;
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    conditions.group_history().set_standby_count(config->groups.streams.standby_count);
+}
+
+// A consumer without a group reads all partitions of its topic, from the index `from` on.
+void Run::Parts::add_partitions(const LoadSpec& load, std::int32_t from) {
+    if (!std::holds_alternative<ConsumeLoad>(load.work)) return;
+    for (std::int32_t i = from; i < find_topic(cluster.setup(), load.topic)->partitions; ++i)
+        conditions.reads(load.client, {load.topic, PartitionIndex(i)});
+}
+
+// A topic that has once had a limit may have lost records, even if the limit is raised again.
+void Run::Parts::note_removal_settings() {
+    const Scenario& setup = cluster.setup();
+    const auto note = [&](const Settings& broker_configs) {
+        for (const TopicSpec& topic : setup.topics) {
+            const Settings settings = removal_settings(broker_configs, topic);
+            if (has_retention(settings)) history.topic_deletes(topic.name);
+            if (has_compaction(settings)) history.topic_compacts(topic.name);
+        }
+    };
+    note(setup.broker_configs);
+    for (const auto& [broker, own] : setup.own_configs)
+        note(own);
+}
+
+// Keeps the history and the checkers informed of the set-up.
+void Run::Parts::see_change(const Step& step) {
+    std::visit(overloaded{[&](const AddLoadStep& s) {
+                              add_application(s.load);
+                              add_partitions(s.load, 0);
+                              checkers->watch_groups();
+                          },
+                          [&](const SetLoadStep& s) {
+                              add_application(*find_load(cluster.setup(), s.load));
+                          },
+                          [&](const GrowStep& s) {
+                              const std::int32_t before = find_topic(scenario, s.topic)->partitions;
+                              for (const LoadSpec& load : cluster.setup().loads) {
+                                  if (load.topic == s.topic) add_partitions(load, before);
+                              }
+                          },
+                          [&](const SeekStep& s) { conditions.group_history().seek(s); },
+                          [&](const RemoveStep& s) { conditions.group_history().remove(s); },
+                          [&](const auto&) { note_removal_settings(); }},
+               step);
+    extend_setup(scenario, step);
 }
 
 void Run::Parts::wait_for_queues() {
@@ -245,8 +299,25 @@ World& Run::world() {
 }
 
 void Run::run_until(Instant when) {
+    run_slice(when, UINT64_MAX);
+}
+
+bool Run::run_slice(Instant when,
+                    std::uint64_t event_count_max,
+                    UniqueFunction<bool()> should_stop) {
+    World& target = world();
     const Instant end = std::min(when, Instant() + parts_->scenario.end);
-    if (end > world().now()) parts_->run_until([] { return false; }, end - world().now());
+    if (end < target.now()) return true;
+    const std::uint64_t count_before = target.event_count();
+    const auto is_over = [&] {
+        return target.event_count() - count_before >= event_count_max ||
+               (should_stop && should_stop());
+    };
+    return !parts_->run_until(is_over, end - target.now());
+}
+
+void Run::set_end(Duration end) {
+    parts_->scenario.end = std::max(end, world().now() - Instant());
 }
 
 bool Run::Parts::run_until(UniqueFunction<bool()> finished, Duration limit) {
@@ -295,7 +366,45 @@ void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
 
 void Run::set_branches(std::vector<Branch> branches) {
     CHECK(branches.size() >= parts_->next_branch);
+    parts_->first.branches = branches;
+    parts_->declared = with_additions(parts_->first);
     parts_->scenario.branches = std::move(branches);
+}
+
+void Run::add_branch(Step step) {
+    const Duration now = world().now() - Instant();
+    std::vector<Branch>& all = parts_->scenario.branches;
+    extend_setup(parts_->declared, step);
+    all.insert(std::ranges::upper_bound(all, now, {}, &Branch::time), {now, std::move(step)});
+    run_until(world().now());
+}
+
+const std::vector<Branch>& Run::branches() const {
+    return parts_->scenario.branches;
+}
+
+std::size_t Run::blocks_done() const {
+    return parts_->steps.blocks_done();
+}
+
+Expected<Step, InputError> Run::parse_step(std::string_view text) const {
+    return sim::parse_step(text, parts_->declared);
+}
+
+const Scenario& Run::setup() const {
+    return parts_->cluster.setup();
+}
+
+bool Run::is_aborted() const {
+    return parts_->is_aborted;
+}
+
+const std::vector<Violation>& Run::violations() const {
+    return parts_->expectations.violations();
+}
+
+std::vector<StoredRecord> Run::log_of(NodeId broker, const std::string& partition) {
+    return read_records(world().disk(broker), partition);
 }
 
 std::optional<std::string> Run::refusal_of(const Step& step) {
@@ -304,6 +413,32 @@ std::optional<std::string> Run::refusal_of(const Step& step) {
 
 void Run::flush() {
     if (parts_->writer) parts_->writer->flush();
+}
+
+// A group cannot be changed while the coordinator counts a member that has crashed.
+void Run::Parts::wait_for_changes() {
+    if (cluster.open_change_count() == 0) return;
+    Duration limit = changes_limit;
+    for (const LoadSpec& load : scenario.loads) {
+        if (const auto* const member = std::get_if<MemberLoad>(&load.work))
+            limit = std::max(limit, member->session_timeout + changes_limit);
+    }
+    if (run_until([this] { return cluster.open_change_count() == 0; }, limit)) return;
+    expectations.problem({.text = fmt::format("a change is unfinished {} after the end: {}",
+                                              limit,
+                                              cluster.oldest_change_text()),
+                          .name = "a change is unfinished"});
+}
+
+Duration Run::Parts::idle_time_max() const {
+    Duration timeout = ProduceLoad().delivery_timeout;
+    for (const Scenario* const setup : {&scenario, &cluster.setup()}) {
+        for (const LoadSpec& load : setup->loads) {
+            if (const auto* const producer = std::get_if<ProduceLoad>(&load.work))
+                timeout = std::max(timeout, producer->delivery_timeout);
+        }
+    }
+    return timeout + idle_margin;
 }
 
 // Heals all faults, starts all servers, and waits until clients and servers are idle.
@@ -317,6 +452,8 @@ void Run::Parts::wait_for_quiet() {
     cluster.finish_loads();
     run_until([this] { return cluster.are_brokers_ready() && cluster.are_topics_created(); },
               ready_limit);
+    wait_for_changes();
+    const Duration idle_limit = idle_time_max();
     if (!run_until([this] { return cluster.are_loads_idle(); }, idle_limit)) {
         expectations.problem({fmt::format("{} still wait for responses {} after the end",
                                           scenario.ensemble.empty() ? "producers" : "clients",
@@ -377,7 +514,7 @@ void Run::Parts::wait_for_transactions() {
 void Run::Parts::wait_for_consumers() {
     run_until(
         [this] {
-            return std::ranges::all_of(scenario.loads, [this](const LoadSpec& load) {
+            return std::ranges::all_of(cluster.setup().loads, [this](const LoadSpec& load) {
                 return conditions.behind(load.client) == 0 ||
                        (checkers->access && !checkers->access->may_read(load));
             });

@@ -3,16 +3,20 @@
 // Runs a scenario: run_scenario() from the beginning to the verdict, or a Run that is driven step
 // by step (serve.hpp).
 
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
 #include "core/trace/file/sink.hpp"
 #include "sim/checkers/violation.hpp"
 #include "sim/history/operation.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/run/stored_records.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::sim {
@@ -93,6 +97,15 @@ public:
     // state machine (machine_checks.hpp), which ends the run.
     void run_until(Instant when);
 
+    // Works like run_until(), but returns false after `event_count_max` events of the world, or as
+    // soon as `should_stop` is true between two of them. Slices do not change the trace.
+    bool run_slice(Instant when,
+                   std::uint64_t event_count_max,
+                   UniqueFunction<bool()> should_stop = {});
+
+    // Moves the end of the scenario in either direction, but not into the past.
+    void set_end(Duration end);
+
     // Plans commands for the time `when`, or for now if that is in the past. A command that is not
     // possible then (an unknown label, the crash of a stopped process) is reported in a log line,
     // and the run continues.
@@ -102,8 +115,32 @@ public:
     // the same as before.
     void set_branches(std::vector<Branch> branches);
 
+    // Adds a branch at the present time, and runs it, together with all other events of this time.
+    void add_branch(Step step);
+
+    const std::vector<Branch>& branches() const;
+
+    // The number of blocks that have run, or that were given up.
+    std::size_t blocks_done() const;
+
+    // Parses the step of one more `branch` line, such as "add broker b2".
+    Expected<Step, InputError> parse_step(std::string_view text) const;
+
     // The reason why a command is not possible now; empty if it is possible.
     std::optional<std::string> refusal_of(const Step& step);
+
+    // The brokers, topics, loads and settings that the steps so far have asked for. The cluster
+    // follows as fast as it can.
+    const Scenario& setup() const;
+
+    // True once a state machine has broken one of its rules. No further event runs.
+    bool is_aborted() const;
+
+    // The violations of the scenario's properties so far.
+    const std::vector<Violation>& violations() const;
+
+    // Reads the records of a replica, such as "orders-0", from the files of a node.
+    std::vector<StoredRecord> log_of(NodeId broker, const std::string& partition);
 
     // Runs to the end, heals all faults, starts stopped servers, reads the logs, and evaluates all
     // `always` and `expect` lines. Called once.

@@ -2,6 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
+#include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +20,7 @@ RunOptions to_sink(trace::Sink& sink) {
 }  // namespace
 
 Serve::Serve(const Scenario& scenario, std::uint64_t seed, trace::Sink& sink)
-    : scenario_(scenario), run_(scenario, seed, to_sink(sink)) {
+    : scenario_(with_additions(scenario)), run_(scenario, seed, to_sink(sink)) {
     run_.flush();
 }
 
@@ -48,6 +49,8 @@ Expected<void, InputError> Serve::line(std::string_view text) {
                           [&](DoAt& c) {
                               std::optional<Instant> when;
                               if (c.time) when = Instant() + *c.time;
+                              for (const Step& step : c.steps)
+                                  extend_setup(scenario_, step);
                               run_.plan(when, std::move(c.steps));
                               is_waiting_ = true;
                           },

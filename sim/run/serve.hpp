@@ -34,7 +34,7 @@ public:
     bool is_ended() const { return report_.has_value(); }
 
 private:
-    Scenario scenario_;
+    Scenario scenario_;  // has the names that a command may use
     Run run_;
     std::int32_t line_ = 0;    // the number of the newest line
     bool is_waiting_ = false;  // a planned command may not have run yet

@@ -4,6 +4,7 @@
 #include "core/trace/log.hpp"
 #include "sim/checkers/conditions/condition_table.hpp"
 #include "sim/language/parser/step_parser.hpp"
+#include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 
@@ -13,6 +14,9 @@
 namespace glasslog::sim {
 
 namespace {
+
+// Each round of the operator visits all open changes.
+constexpr std::size_t open_changes_max = 1'000;
 
 constexpr Duration look_again = Duration::milliseconds(5);  // while a node stops in order
 
@@ -34,6 +38,11 @@ std::string missing_node(const std::string& name) {
     if (name == "controller") return "there is no active controller at this time";
     if (name == "follower") return "no controller except the active one is running at this time";
     return "no such node at this time";
+}
+
+const char* removal_name(const RemoveStep& step) {
+    if (step.what == RemoveStep::What::node) return "remove";
+    return step.what == RemoveStep::What::topic ? "remove-topic" : "remove-group";
 }
 
 }  // namespace
@@ -119,6 +128,7 @@ void StepRunner::give_up(std::size_t block) {
 }
 
 void StepRunner::end() {
+    has_ended_ = true;
     if (next_ < scenario_.blocks.size()) {
         expectations_.problem(
             {"the scenario ended before this block began", scenario_.blocks[next_].place.line});
@@ -155,14 +165,7 @@ void StepRunner::skip(const Step& step, const std::string& reason) {
 }
 
 void StepRunner::perform(const Step& step) {
-    const auto configure = [&](const auto& change, const std::string& target) {
-        cluster_.world().emit(no_node,
-                              trace::kinds::FaultInjected{.text = print(step),
-                                                          .name = "set",
-                                                          .targets = std::vector{target},
-                                                          .sort = FaultSort::adjustment});
-        cluster_.configure(change);
-    };
+    if (const auto refusal = change_refusal(step)) return report_refusal(step, *refusal);
     std::visit(
         overloaded{
             [&](const FaultStep& s) { inject(s); },
@@ -171,9 +174,22 @@ void StepRunner::perform(const Step& step) {
                 const auto topic = std::ranges::find(scenario_.topics, s.topic, &TopicSpec::name);
                 cluster_.operator_client().recreate(*topic);
             },
-            [&](const GrowStep& s) { cluster_.grow(s); },
-            [&](const SetTopicStep& s) { configure(s, s.topic); },
-            [&](const SetProducerStep& s) { configure(s, s.producer); },
+            [&](const GrowStep& s) {
+                if (!cluster_.is_workshop()) return cluster_.change(step);
+                change(step, "grow", s.topic);
+            },
+            [&](const SetTopicStep& s) { change(step, "set", s.topic); },
+            [&](const SetLoadStep& s) { change(step, "set", s.load); },
+            [&](const SetBrokerStep& s) {
+                change(step, "set", s.broker.empty() ? "cluster" : s.broker);
+            },
+            [&](const AddBrokerStep& s) { change(step, "add-broker", s.name); },
+            [&](const AddTopicStep& s) { change(step, "add-topic", s.topic.name); },
+            [&](const AddLoadStep& s) { change(step, "add-load", s.load.client); },
+            [&](const RemoveStep& s) { change(step, removal_name(s), s.name); },
+            [&](const SpreadStep& s) { change(step, "spread", s.topic); },
+            [&](const SeekStep& s) { change(step, "seek", s.group); },
+            [&](const SendStep& s) { cluster_.send(s); },
             [&](const ReassignStep& s) { reassign(s); },
             [&](const ZnodeStep& s) { request(s); },
             [&](const AclStep& s) { cluster_.change_acl(s); },
@@ -194,6 +210,71 @@ void StepRunner::perform(const Step& step) {
             },
             [&](const auto& s) { narrator_.perform(s); }},
         step);
+}
+
+void StepRunner::report_refusal(const Step& step, const std::string& reason) {
+    Problem problem{fmt::format("{}: {}", print(step), reason)};
+    if (next_ < scenario_.blocks.size()) problem.line = scenario_.blocks[next_].place.line;
+    expectations_.problem(std::move(problem));
+}
+
+void StepRunner::change(const Step& step, const char* name, const std::string& target) {
+    cluster_.world().emit(no_node,
+                          trace::kinds::FaultInjected{.text = print(step),
+                                                      .name = name,
+                                                      .targets = std::vector{target},
+                                                      .sort = FaultSort::adjustment});
+    cluster_.change(step);
+}
+
+// Says why the step does not fit the present brokers, topics and loads. Such a step never runs.
+std::optional<std::string> StepRunner::change_refusal(const Step& step) {
+    const Scenario& setup = cluster_.setup();
+    if (auto conflict = setup_conflict(setup, step)) return conflict;
+    using Refusal = std::optional<std::string>;
+    const auto queue_refusal = [this]() -> Refusal {
+        if (cluster_.open_change_count() < open_changes_max) return std::nullopt;
+        return "too many changes wait for the cluster";
+    };
+    return std::visit(
+        overloaded{[&](const SendStep& s) -> Refusal {
+                       if (cluster_.waits_for_topics(s.producer)) return std::nullopt;
+                       const auto state =
+                           unmet_need(NodeNeed::running_not_paused, *node_of(s.producer));
+                       return state ? Refusal(s.producer + " " + *state) : std::nullopt;
+                   },
+                   [&](const GrowStep& s) -> Refusal {
+                       const std::int32_t count = find_topic(setup, s.topic)->partitions;
+                       if (!cluster_.is_workshop() || s.partitions > count) return std::nullopt;
+                       return fmt::format("{} already has {} partitions", s.topic, count);
+                   },
+                   [&](const RemoveStep& s) -> Refusal {
+                       const bool is_broker = std::ranges::count(setup.brokers, s.name) > 0;
+                       const bool is_needed =
+                           std::ranges::any_of(scenario_.topics, [&](const auto& topic) {
+                               return topic.replicas >= std::ssize(setup.brokers);
+                           });
+                       if (!is_broker || !is_needed || cluster_.are_topics_created())
+                           return std::nullopt;
+                       return "the topics of the scenario are still being created";
+                   },
+                   [&](const SeekStep& s) { return seek_refusal(s); },
+                   [&](const SetTopicStep&) { return queue_refusal(); },
+                   [&](const SetBrokerStep&) { return queue_refusal(); },
+                   [&](const SpreadStep&) { return queue_refusal(); },
+                   [](const auto&) { return Refusal(); }},
+        step);
+}
+
+std::optional<std::string> StepRunner::seek_refusal(const SeekStep& step) {
+    if (!conditions_.group_history().groups().contains(step.group))
+        return fmt::format("the group {} is not added yet", step.group);
+    const std::string name = fmt::format("{}-{}", step.topic, step.partition);
+    const PartitionValues log = conditions_.partition(name);
+    const std::int64_t start = std::max<std::int64_t>(log.log_start, 0);
+    const std::int64_t end = std::max(log.log_end, start);
+    if (step.offset >= start && step.offset <= end) return std::nullopt;
+    return fmt::format("a position in {} must be from {} to {}", name, start, end);
 }
 
 void StepRunner::define(const LetStep& step) {
@@ -236,6 +317,7 @@ void StepRunner::request(const ZnodeStep& step) {
 }
 
 std::optional<std::string> StepRunner::refusal_of(const Step& step) {
+    if (auto refusal = change_refusal(step)) return refusal;
     const auto* const request = std::get_if<ZnodeStep>(&step);
     if (request != nullptr && !cluster_.world().is_running(*node_of(request->client)))
         return request->client + " is not running";
@@ -254,7 +336,10 @@ std::optional<std::string> StepRunner::refusal_of(const Step& step) {
 
 std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
     for (const std::string& name : step.nodes) {
-        if (nodes_of(name).empty()) return "no such node at this time";
+        const std::vector<NodeId> nodes = nodes_of(name);
+        if (nodes.empty()) return "no such node at this time";
+        if (nodes.front() != no_node && cluster_.is_removed(nodes.front()))
+            return name + " has been removed";
     }
     if (step.kind->needs == NodeNeed::nothing) return std::nullopt;
     const std::string& name = step.nodes.front();
@@ -329,6 +414,8 @@ void StepRunner::inject(const FaultStep& step) {
     for (const std::string& name : step.nodes) {
         const std::optional<NodeId> node = node_of(name);
         if (!node) return report_problem(step, missing_node(name));
+        if (*node != no_node && cluster_.is_removed(*node))
+            return report_problem(step, name + " has been removed");
         nodes.push_back(*node);
     }
     const Injected injected = carry_out(step, nodes);
@@ -390,7 +477,7 @@ void StepRunner::operate(const FaultStep& step, NodeId server) {
     if (operation == FaultOperation::restore && !cluster_.restore(name))
         report_problem(step, "there is no backup of " + name);
     if (operation == FaultOperation::clone && !cluster_.clone(name))
-        report_problem(step, name + "-copy is still running");
+        report_problem(step, name + copy_suffix + " is still running");
     if (operation == FaultOperation::upgrade) {
         const auto* const release = std::get_if<std::string>(&step.values.front());
         cluster_.upgrade(name, release == nullptr ? "" : *release);
@@ -425,6 +512,7 @@ void StepRunner::end_fault(const Injected& fault) {
 
 void StepRunner::start_again(FaultId after, NodeId node) {
     World& world = cluster_.world();
+    if (cluster_.is_removed(node)) return;
     if (cluster_.is_stopping(node)) {
         world.at(world.now() + look_again, [this, after, node] { start_again(after, node); });
     } else if (!world.is_running(node)) {  // no other step has started it
@@ -435,6 +523,7 @@ void StepRunner::start_again(FaultId after, NodeId node) {
 
 // Injects a random fault, unless the node is down or paused.
 void StepRunner::happen(FaultStep step) {
+    if (has_ended_ && scenario_.stage) return;  // its chaos is planned without an end
     // Members, transactional producers and ZooKeeper clients have no connections to each other.
     const Vocabulary words = vocabulary_of(scenario_);
     const auto is_client = [&words](const std::string& name) {
@@ -462,7 +551,7 @@ void StepRunner::happen(FaultStep step) {
 // Returns true if a random fault may strike the node now, and then charges it to the budget.
 bool StepRunner::admit_by_chance(const FaultKind& kind, NodeId node) {
     World& world = cluster_.world();
-    if (!world.is_running(node) || world.is_paused(node)) return false;
+    if (!world.is_running(node) || world.is_paused(node) || cluster_.is_removed(node)) return false;
     if (is_replicated_broker(world.name_of(node)) && !spend_budget(kind.harm)) return false;
     return kind.operation != FaultOperation::upgrade || cluster_.metadata(node) != nullptr;
 }

@@ -46,6 +46,9 @@ public:
     // and reported as a problem.
     std::optional<std::string> refusal_of(const Step& step);
 
+    // The number of blocks that have run, or that were given up.
+    std::size_t blocks_done() const { return next_; }
+
     // Reports blocks that never ran as problems.
     void end();
 
@@ -79,6 +82,10 @@ private:
     void evaluate();
     void give_up(std::size_t block);
     void perform(const Step& step);
+    void report_refusal(const Step& step, const std::string& reason);
+    void change(const Step& step, const char* name, const std::string& target);
+    std::optional<std::string> change_refusal(const Step& step);
+    std::optional<std::string> seek_refusal(const SeekStep& step);
     void define(const LetStep& step);
     void reassign(const ReassignStep& step);
     void request(const ZnodeStep& step);
@@ -109,6 +116,7 @@ private:
     bool has_lost_data_ = false;  // a broker, by a random fault, since all were in sync
     bool is_poke_planned_ = false;
     bool has_commands_ = false;
+    bool has_ended_ = false;
     std::map<std::string, std::int64_t> bound_;
     std::map<std::string, std::vector<Injected>> labels_;
     std::set<FaultId> by_chance_;

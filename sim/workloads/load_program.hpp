@@ -4,6 +4,7 @@
 
 #include "sim/world/world.hpp"
 
+#include <cstdint>
 #include <string>
 #include <utility>
 
@@ -27,6 +28,9 @@ public:
     // Completes the current poll and its records, leaves its group, and calls `done`. Returns false
     // if it has nothing to leave.
     virtual bool leave(UniqueFunction<void()> /*done*/) { return false; }
+
+    // The topic of the load has this many partitions, or will have them soon.
+    virtual void expect_partitions(std::int32_t /*count*/) {}
 
     // True when every request has its response.
     virtual bool is_idle() const { return true; }

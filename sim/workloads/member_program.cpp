@@ -2,6 +2,7 @@
 
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "sim/language/parser/member_parser.hpp"
 
 #include <utility>
 
@@ -43,9 +44,7 @@ client::GroupConfig member_config(const std::string& name, const MemberLoad& loa
 }
 
 std::int16_t commit_error(const Expected<void, client::ClientError>& result) {
-    if (result) return 0;
-    if (result.error().cause != client::Cause::refused) return -1;
-    return static_cast<std::int16_t>(result.error().code);
+    return result ? std::int16_t{0} : traced_error(result.error());
 }
 
 trace::PartitionList partition_names(const client::PartitionSet& partitions) {
@@ -136,12 +135,60 @@ void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) 
     });
 }
 
+bool MemberProgram::change(const MemberLoad& load) {
+    MemberLoad before = load_;
+    load_.work = before.work = load.work;
+    load_.poll_records_max = before.poll_records_max = load.poll_records_max;
+    if (processing_since_) plan_processing();
+    return print_member_load(before) == print_member_load(load);
+}
+
+// Records that were committed before their processing would be lost, so these are completed.
+void MemberProgram::hurry() {
+    is_hurried_ = load_.commit != "before";
+    if (is_hurried_ && processing_since_) process_next();
+}
+
+bool MemberProgram::seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) {
+    const TopicPartition partition{step.topic, PartitionIndex(step.partition)};
+    const Offset offset(step.offset);
+    if (stopped_ || !consumer_.assignment().contains(partition) || !seeks_.insert(id).second)
+        return false;
+    consumer_.seek(partition, offset);
+    consumer_.commit({{partition, offset}},
+                     gate_.wrap([this, partition, offset, id, done = std::move(done)](
+                                    const Expected<void, client::ClientError>& result) {
+                         report_commit(partition, offset, result);
+                         seeks_.erase(id);
+                         if (result) done();
+                     }));
+    unread_.erase(partition);
+    uncommitted_.erase(partition);
+    const bool is_interrupted = processing_since_ && unprocessed_.front().partition == partition;
+    std::erase_if(unprocessed_, [&](const auto& record) { return record.partition == partition; });
+    if (is_interrupted) process_next();
+    return true;
+}
+
 void MemberProgram::process_next() {
+    if (std::exchange(processing_since_, std::nullopt)) timer_ = {};
+    // The next owner of the partition continues at the first record that is given back.
+    for (; is_hurried_ && !unprocessed_.empty(); unprocessed_.pop_back()) {
+        const client::ConsumedRecord& record = unprocessed_.back();
+        uncommitted_[record.partition] = record.offset;
+        consumer_.seek(record.partition, record.offset);
+    }
     if (unprocessed_.empty()) {
         if (load_.commit != "after") return poll();
         return commit([this](bool /*is_committed*/) { poll(); });
     }
-    timer_ = runtime_.executor.at(runtime_.clock.now() + load_.work, [this] {
+    processing_since_ = runtime_.clock.now();
+    plan_processing();
+}
+
+void MemberProgram::plan_processing() {
+    timer_ = runtime_.executor.at(*processing_since_ + load_.work, [this] {
+        processing_since_.reset();
         const client::ConsumedRecord& record = unprocessed_.front();
         const auto& [topic, index] = record.partition;
         trace::emit(runtime_.trace,
@@ -151,19 +198,24 @@ void MemberProgram::process_next() {
     });
 }
 
+void MemberProgram::report_commit(const TopicPartition& partition,
+                                  Offset offset,
+                                  const Expected<void, client::ClientError>& result) {
+    trace::emit(runtime_.trace,
+                trace::kinds::CommitAnswered{load_.group,
+                                             partition.topic,
+                                             partition.partition,
+                                             offset,
+                                             commit_error(result)});
+}
+
 // After a failure, the offsets are committed again after the next poll, unless it revokes them.
 void MemberProgram::commit(UniqueFunction<void(bool is_committed)> then) {
     if (uncommitted_.empty()) return then(true);
     auto answered =
         [this, then = std::move(then)](const Expected<void, client::ClientError>& result) mutable {
-            for (const auto& [partition, offset] : uncommitted_) {
-                const trace::kinds::CommitAnswered event{load_.group,
-                                                         partition.topic,
-                                                         partition.partition,
-                                                         offset,
-                                                         commit_error(result)};
-                trace::emit(runtime_.trace, event);
-            }
+            for (const auto& [partition, offset] : uncommitted_)
+                report_commit(partition, offset, result);
             if (result) uncommitted_.clear();
             then(result.has_value());
         };

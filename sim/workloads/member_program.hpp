@@ -8,6 +8,9 @@
 #include "sim/workloads/workload.hpp"
 
 #include <deque>
+#include <functional>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,6 +36,17 @@ public:
 
     bool is_idle() const override { return unprocessed_.empty(); }
 
+    // Applies `work` and `batch` at once. Returns false if other options differ, which need a
+    // restart.
+    bool change(const MemberLoad& load);
+
+    // After leave(): gives back the records that it has not processed, instead of completing them.
+    void hurry();
+
+    // Continues at the offset, commits it, and calls `done` if that succeeds. Returns false without
+    // effect if it does not own the partition, or is still committing the seek with this id.
+    bool seek(const SeekStep& step, std::uint64_t id, std::function<void()> done);
+
 private:
     client::RebalanceListener listener();
     void report_change(trace::AssignmentChange change, const client::PartitionSet& partitions);
@@ -40,6 +54,10 @@ private:
     void poll();
     void receive(const std::vector<client::ConsumedRecord>& records);
     void process_next();
+    void plan_processing();
+    void report_commit(const TopicPartition& partition,
+                       Offset offset,
+                       const Expected<void, client::ClientError>& result);
     void commit(UniqueFunction<void(bool is_committed)> then);
 
     runtime::Runtime runtime_;
@@ -50,7 +68,11 @@ private:
     client::GroupConsumer consumer_;
     client::PartitionSet unread_;  // unread since they were assigned
     std::deque<client::ConsumedRecord> unprocessed_;
+    std::optional<Instant>
+        processing_since_;  // of the first unprocessed record, while it has a timer
     client::GroupOffsets uncommitted_;
+    std::set<std::uint64_t> seeks_;  // those whose commit has no response yet
+    bool is_hurried_ = false;
     UniqueFunction<void()> stopped_;
     runtime::Timer timer_;
     runtime::Gate gate_;

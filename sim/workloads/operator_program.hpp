@@ -1,12 +1,14 @@
 #pragma once
 
 // OperatorProgram: the admin client that executes the steps `finalize`, `grow`, `recreate`,
-// `reassign`, `set` for a topic, and the changes of ACLs.
+// `reassign`, `set` for a topic, and the changes of ACLs. Its ChangeQueue builds a cluster
+// while it runs.
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
 #include "core/runtime/gate.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/workloads/changes/change_queue.hpp"
 #include "sim/world/world.hpp"
 
 #include <deque>
@@ -17,10 +19,17 @@ namespace glasslog::sim {
 // The result of each step is a log line in the trace.
 class OperatorProgram final : public Program {
 public:
-    OperatorProgram(const runtime::Runtime& runtime, const client::ClusterConfig& cluster)
-        : runtime_(runtime), admin_(runtime, cluster), replicas_(runtime, cluster) {}
+    OperatorProgram(const runtime::Runtime& runtime,
+                    const client::ClusterConfig& cluster,
+                    Machines& machines)
+        : runtime_(runtime),
+          admin_(runtime, cluster),
+          replicas_(runtime, cluster),
+          changes_(runtime, machines) {}
 
     void start() override {}
+
+    ChangeQueue& changes() { return changes_; }
 
     // Requests the feature levels of the newest release, like `kafka-features upgrade`.
     void finalize();
@@ -50,6 +59,7 @@ private:
     runtime::Runtime runtime_;
     client::Admin admin_;
     client::ReplicaAdmin replicas_;
+    ChangeQueue changes_;
     std::deque<AclStep> acl_changes_;
     runtime::Timer retry_;
     runtime::Gate gate_;

@@ -1,8 +1,6 @@
 #include "sim/workloads/workload.hpp"
 
-#include "core/base/clear_in_order.hpp"
 #include "core/broker/reactor.hpp"
-#include "sim/history/numbered_record.hpp"
 #include "sim/history/values.hpp"
 
 #include <fmt/format.h>
@@ -12,6 +10,11 @@
 #include <utility>
 
 namespace glasslog::sim {
+
+std::int16_t traced_error(const client::ClientError& error) {
+    return error.cause == client::Cause::refused ? static_cast<std::int16_t>(error.code)
+                                                 : std::int16_t{-1};
+}
 
 // --- broker -------------------------------------------------------------------------------------
 
@@ -184,111 +187,6 @@ void VotersProgram::end(bool is_changed) {
     later();
 }
 
-// --- producer -----------------------------------------------------------------------------------
-
-namespace {
-
-client::ProducerConfig producer_config(const ProduceLoad& work) {
-    client::ProducerConfig config;
-    config.acks = client::Acks::all;
-    if (work.acks == "0") config.acks = client::Acks::none;
-    if (work.acks == "1") config.acks = client::Acks::leader;
-    const bool is_idempotent = work.is_idempotent && work.acks == "all";
-    config.idempotence = is_idempotent ? client::Idempotence::on : client::Idempotence::off;
-    config.linger = work.linger;
-    if (work.in_flight_count > 0)
-        config.in_flight_count_max = static_cast<std::size_t>(work.in_flight_count);
-    return config;
-}
-
-}  // namespace
-
-ProducerProgram::ProducerProgram(const runtime::Runtime& runtime,
-                                 const client::ClusterConfig& cluster,
-                                 const LoadSpec& load,
-                                 History& history)
-    : runtime_(runtime),
-      cluster_(cluster),
-      load_(load),
-      work_(std::get<ProduceLoad>(load.work)),
-      history_(history),
-      serializer_(runtime, work_.schema) {
-    open_producer();
-}
-
-ProducerProgram::~ProducerProgram() {
-    clear_in_order(producers_);
-}
-
-// The records of a load have only the guarantees of its weakest settings.
-void ProducerProgram::open_producer() {
-    const client::ProducerConfig config = producer_config(work_);
-    producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
-    ProducerHistory& mine = history_.producer(load_.client);
-    const bool was_idempotent = mine.starts.empty() || mine.is_idempotent;
-    mine.starts.push_back(std::ssize(mine.records));
-    mine.is_idempotent = was_idempotent && config.idempotence == client::Idempotence::on;
-    mine.is_acked_by_offset = mine.is_acked_by_offset && work_.acks != "0";
-}
-
-void ProducerProgram::change(const ProduceLoad& work) {
-    const bool has_other_acks = work.acks != work_.acks;
-    work_ = work;
-    if (has_other_acks) open_producer();
-    next_ = std::min(next_, runtime_.clock.now() + work_.gap());
-    timer_ = runtime_.executor.at(next_, [this] { tick(); });
-}
-
-void ProducerProgram::start() {
-    serializer_.register_schema(load_.topic, [this](std::optional<std::string> problem) {
-        if (problem) return fail(*std::move(problem));
-        next_ = runtime_.clock.now();
-        tick();
-    });
-}
-
-void ProducerProgram::tick() {
-    if (!serializer_.can_encode()) return;
-    const Instant now = runtime_.clock.now();
-    while (!is_finished_ && next_ <= now) {
-        const auto so_far = std::ssize(history_.producer(load_.client).records);
-        if (work_.count && so_far >= *work_.count) return;
-        produce_one();
-        next_ = next_ + work_.gap();
-    }
-    if (is_finished_) return;
-    // At most once in a millisecond: a high rate produces several records at a time.
-    const Instant wake = std::max(next_, now + Duration::milliseconds(1));
-    timer_ = runtime_.executor.at(wake, [this] { tick(); });
-}
-
-void ProducerProgram::produce_one() {
-    const std::int64_t number = history_.produced(load_.client);
-    client::NewRecord record = numbered_record(load_, work_, number);
-    if (record.value && !work_.schema.fields.empty()) {
-        record.value = serializer_.encode(number);
-        record.headers.push_back(name_header(load_, number));
-    }
-    history_.set_key(load_.client, number, record);
-    ++outstanding_;
-    auto written = value_to_write(load_, record);
-    const auto taken = producers_.back()->produce(
-        std::move(record),
-        gate_.wrap([this, number, written = std::move(written)](
-                       Expected<client::RecordPlace, client::ClientError> place) {
-            --outstanding_;
-            if (place) {
-                trace_written(runtime_.trace, written, *place);
-                history_.acked(load_.client, number, *place);
-            } else {
-                history_.failed(load_.client, number);
-            }
-        }));
-    if (taken) return;
-    --outstanding_;
-    history_.failed(load_.client, number);
-}
-
 // --- consumer -----------------------------------------------------------------------------------
 
 namespace {
@@ -338,6 +236,11 @@ void ConsumerProgram::start() {
     }
     consumer_.assign(std::move(assignments));
     poll();
+}
+
+void ConsumerProgram::expect_partitions(std::int32_t count) {
+    for (; partitions_ < count; ++partitions_)
+        consumer_.add({{load_.topic, PartitionIndex(partitions_)}, client::Earliest{}});
 }
 
 void ConsumerProgram::poll() {

@@ -22,6 +22,9 @@
 
 namespace glasslog::sim {
 
+// Returns Kafka's code of the error, or -1 if no broker has responded, as trace events have it.
+std::int16_t traced_error(const client::ClientError& error);
+
 // How a broker failed: before it was ready, or later.
 enum class BrokerEnd : std::uint8_t { never_ready, failed_later };
 
@@ -155,45 +158,6 @@ private:
     runtime::Gate gate_;
 };
 
-// Produces numbered records at a steady rate. After a restart it continues with the next number.
-// It fails if a registry refuses its fields.
-class ProducerProgram final : public LoadProgram {
-public:
-    ProducerProgram(const runtime::Runtime& runtime,
-                    const client::ClusterConfig& cluster,
-                    const LoadSpec& load,
-                    History& history);
-    ~ProducerProgram() override;
-
-    void start() override;
-
-    // Continues with these settings. For other acks it opens a second client; the first one
-    // completes the records that it has accepted.
-    void change(const ProduceLoad& work);
-
-    void finish() override { is_finished_ = true; }
-
-    bool is_idle() const override { return outstanding_ == 0; }
-
-private:
-    void open_producer();
-    void tick();
-    void produce_one();
-
-    runtime::Runtime runtime_;
-    client::ClusterConfig cluster_;
-    LoadSpec load_;
-    ProduceLoad work_;
-    History& history_;
-    std::vector<std::unique_ptr<client::Producer>> producers_;  // the last one gets new records
-    RegistryClient serializer_;
-    Instant next_;
-    std::int64_t outstanding_ = 0;
-    bool is_finished_ = false;
-    runtime::Timer timer_;
-    runtime::Gate gate_;
-};
-
 // Consumes every partition of a topic. It keeps its positions in the History, as an application
 // does that stores its positions with its results. It fails at a record that lacks a needed field.
 class ConsumerProgram final : public LoadProgram {
@@ -205,6 +169,8 @@ public:
                     History& history);
 
     void start() override;
+
+    void expect_partitions(std::int32_t count) override;
 
 private:
     void poll();

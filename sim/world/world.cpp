@@ -74,6 +74,10 @@ std::int32_t World::node_count() const {
     return static_cast<std::int32_t>(parts_->nodes.size());
 }
 
+void World::set_alias(const std::string& host, std::vector<NodeId> nodes) {
+    parts_->network.set_alias(host, std::move(nodes));
+}
+
 void World::start(NodeId node) {
     parts_->at(node).begin();
 }

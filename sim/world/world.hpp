@@ -63,6 +63,9 @@ public:
     const std::string& name_of(NodeId node) const;
     std::int32_t node_count() const;
 
+    // From now on, connections to `host` lead to these nodes in turn, even if a node has that name.
+    void set_alias(const std::string& host, std::vector<NodeId> nodes);
+
     // Creates and starts the program. The node must not be running.
     void start(NodeId node);
 

@@ -74,7 +74,8 @@ private:
             []<typename S>(const S&) {
                 return std::is_same_v<S, sim::AskStep> || std::is_same_v<S, sim::RevealStep> ||
                        std::is_same_v<S, sim::HighlightStep> || std::is_same_v<S, sim::ShowStep> ||
-                       std::is_same_v<S, sim::TryStep> || std::is_same_v<S, sim::CheckStep>;
+                       std::is_same_v<S, sim::TryStep> || std::is_same_v<S, sim::BeatStep> ||
+                       std::is_same_v<S, sim::CheckStep>;
             },
             step);
         if (is_for_a_lesson) return {};

@@ -109,7 +109,7 @@ ConnectionCounts connections_of(Asked c) {
 // --- groups
 
 const GroupRecord& group_of(Asked c) {
-    return c.run.group_history().groups().at(c.argument);
+    return entry_or_initial(c.run.group_history().groups(), c.argument);
 }
 
 Answer idle_member_count(Asked c) {

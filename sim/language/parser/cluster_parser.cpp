@@ -5,6 +5,7 @@
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 
@@ -27,14 +28,7 @@ public:
         : line_(line), loads_(loads), names_(names), scenario_(into) {}
 
     Taken parse() {
-        names_.insert({"controller",
-                       "follower",
-                       "others",
-                       "leader",
-                       "followers",
-                       "operator",
-                       "ensemble-leader",
-                       "ensemble-follower"});
+        names_.insert(role_words().begin(), role_words().end());
         const bool has_brokers = TRY(line_.take_one_of({"brokers", "ensemble"})) == "brokers";
         place_ = line_.place();
         TRY(has_brokers ? take_members("b", scenario_.brokers)

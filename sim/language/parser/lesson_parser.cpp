@@ -76,6 +76,12 @@ Expected<void, InputError> take_ask_translation(TokenReader& line, AskStep& ask)
     return {};
 }
 
+Expected<Step, InputError> take_beat(TokenReader& line) {
+    BeatStep step{TRY(line.take_text()), {}};
+    if (!line.is_at_end()) step.pt = TRY(line.take_text());
+    return Step(std::move(step));
+}
+
 Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabulary& words) {
     if (line.peek().kind == TokenKind::text && line.peek().text.starts_with('/') &&
         line.peek().text.find(' ') == std::string::npos)
@@ -132,8 +138,16 @@ std::string with_translation(const char* word, const std::string& en, const std:
 }  // namespace
 
 const std::vector<std::string>& lesson_words() {
-    static const std::vector<std::string>
-        words{"say", "say.pt", "ask", "ask.pt", "reveal", "highlight", "show", "try", "try.pt"};
+    static const std::vector<std::string> words{"say",
+                                                "say.pt",
+                                                "beat",
+                                                "ask",
+                                                "ask.pt",
+                                                "reveal",
+                                                "highlight",
+                                                "show",
+                                                "try",
+                                                "try.pt"};
     return words;
 }
 
@@ -144,6 +158,7 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
     if (word == "say") return Step(SayStep{TRY(line.take_text()), {}});
     if (word == "try") return Step(TryStep{TRY(line.take_text()), {}});
     if (word == "ask") return take_ask(line);
+    if (word == "beat") return take_beat(line);
     if (word == "reveal") return Step(RevealStep{});
     if (word == "highlight") {
         HighlightStep step;
@@ -223,6 +238,11 @@ Expected<void, InputError> check_lesson_order(const TokenReader& line,
 
 std::string print_lesson_step(const SayStep& step) {
     return with_translation("say", step.en, step.pt);
+}
+
+std::string print_lesson_step(const BeatStep& step) {
+    const std::string out = fmt::format("beat \"{}\"", step.en);
+    return step.pt.empty() ? out : fmt::format("{} \"{}\"", out, step.pt);
 }
 
 std::string print_lesson_step(const AskStep& step) {

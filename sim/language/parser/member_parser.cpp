@@ -1,6 +1,7 @@
 #include "sim/language/parser/member_parser.hpp"
 
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 
 #include <fmt/format.h>
@@ -26,11 +27,7 @@ Expected<void, InputError> take_member_option(TokenReader& line,
                                    "read-committed",
                                    "writes",
                                    "later"};
-    std::vector<std::string> assignors{"uniform", "range"};
-    if (load.protocol == "classic") {
-        words.insert(words.end(), {"session", "heartbeat"});
-        assignors = {"range", "roundrobin", "sticky", "cooperative-sticky"};
-    }
+    if (load.protocol == "classic") words.insert(words.end(), {"session", "heartbeat"});
     if (load.protocol == "streams")
         words =
             {"process", "batch", "work", "poll-interval", "request-timeout", "fetch-wait", "later"};
@@ -40,10 +37,10 @@ Expected<void, InputError> take_member_option(TokenReader& line,
     const std::string word = TRY(line.take_one_of(words));
     if (word == "read-committed") load.is_read_committed = true;
     if (word == "writes") load.output = TRY(line.take_name("a topic defined above", topics));
-    if (word == "assignor") load.assignor = TRY(line.take_one_of(assignors));
+    if (word == "assignor") load.assignor = TRY(line.take_one_of(assignors_of(load)));
     if (word == "commit") load.commit = TRY(line.take_one_of({"after", "before", "auto", "never"}));
     if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
-    if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
+    if (word == "batch") load.poll_records_max = TRY(line.take_count(1, poll_records_limit));
     if (word == "work") load.work = TRY(line.take_duration());
     if (word == "session") load.session_timeout = TRY(line.take_timeout());
     if (word == "heartbeat") load.heartbeat_interval = TRY(line.take_timeout());

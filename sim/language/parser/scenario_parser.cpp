@@ -4,7 +4,6 @@
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/base/text/phrase.hpp"
-#include "sim/faults/duration_text.hpp"
 #include "sim/language/changes.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/cluster_parser.hpp"
@@ -18,8 +17,9 @@
 #include "sim/language/parser/token_reader.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/parser/worker_parser.hpp"
+#include "sim/language/parser/workshop_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
-#include "sim/language/server_properties.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/mistakes/mistakes.hpp"
 
 #include <fmt/format.h>
@@ -66,8 +66,6 @@ void choose_traced_values(Scenario& scenario) {
 template <typename T>
 using Read = Expected<T, InputError>;
 
-constexpr std::int64_t partitions_max = 1'000;
-
 const std::vector<std::string>& header_words() {
     static const std::vector<std::string> words{"scenario",
                                                 "scenario.pt",
@@ -82,32 +80,18 @@ const std::vector<std::string>& header_words() {
                                                 "seed",
                                                 "twin-of",
                                                 "mistake",
-                                                "focus"};
+                                                "focus",
+                                                "stage"};
     return words;
 }
 
 const std::vector<std::string>& openers() {
     static const std::vector<std::string> words = [] {
         std::vector<std::string> all = header_words();
-        for (const char* word : {"cluster",
-                                 "net",
-                                 "disk",
-                                 "topic",
-                                 "load",
-                                 "security",
-                                 "user",
-                                 "login",
-                                 "plaintext",
-                                 "acl",
-                                 "chaos",
-                                 "use",
-                                 "at",
-                                 "when",
-                                 "after",
-                                 "branch",
-                                 "change",
-                                 "offer",
-                                 "end"})
+        for (const char* word :
+             {"cluster", "net",   "disk",      "topic",  "load",  "actor", "security",
+              "user",    "login", "plaintext", "acl",    "chaos", "use",   "at",
+              "when",    "after", "branch",    "change", "offer", "end"})
             all.emplace_back(word);
         all.insert(all.end() - 1, property_words().begin(), property_words().end());
         return all;
@@ -161,9 +145,12 @@ public:
                                          1}};
         }
         TRY(check_focus());
-        TRY(check_goals());
         choose_traced_values(scenario_);
         TRY(read_branches());
+        for (TokenReader& line : late_lines_)
+            TRY(read_property(line));
+        TRY(check_goals());
+        TRY(check_actors());
         return std::move(scenario_);
     }
 
@@ -185,8 +172,16 @@ private:
                                             "from only as the first statement of a file",
                                             "the scenario that it names cannot have a from line")};
         }
+        if (line.peek().kind == TokenKind::word &&
+            std::ranges::count(property_words(), line.peek().text) > 0) {
+            if (branch_lines_.empty()) return read_property(line);
+            late_lines_.push_back(line);
+            return {};
+        }
         const std::string word = TRY(line.take_one_of(openers()));
         if (word == "at" || word == "when" || word == "after") return read_block(line, word, place);
+        setups_.reset();
+        if (word == "actor") return read_actor(line);
         if (word == "cluster") return take_cluster(line, load_names_, names_, scenario_);
         if (word == "net") return read_net(line);
         if (word == "disk") return read_disk(line);
@@ -195,10 +190,13 @@ private:
         if (is_security_line(word)) return take_security_line(line, word, scenario_);
         if (word == "chaos") return take_chaos(line, scenario_);
         if (word == "use") return read_use(line);
-        if (std::ranges::count(property_words(), word) > 0)
-            return take_property(line, word, vocabulary(), scenario_);
         if (word == "end") return read_end(line);
         return read_header(line, word);
+    }
+
+    Read<void> read_property(TokenReader& line) {
+        const std::string word = TRY(line.take_one_of(property_words()));
+        return take_property(line, word, vocabulary(), scenario_);
     }
 
     InputError step_without_block(const TokenReader& line) const {
@@ -239,6 +237,7 @@ private:
                 focus_place_ = line.place();
                 scenario_.focus = TRY(line.take_word("a partition, or quorum"));
             }
+            if (word == "stage") scenario_.stage = TRY(take_stage_layer(line));
             if (word == "mistake") scenario_.mistake = TRY(take_mistake(line));
             if (line.is_at_end()) return {};
             word = TRY(line.take_one_of(header_words()));
@@ -261,6 +260,28 @@ private:
                                      meant.empty() ? "" : fmt::format("did you mean {}?", meant),
                                      focus_place_.line,
                                      focus_place_.column}};
+    }
+
+    Read<void> read_actor(TokenReader& line) {
+        actor_lines_.push_back(line);
+        scenario_.actors.push_back(TRY(take_actor(line)));
+        return {};
+    }
+
+    // Called at the end, because a step may add the actor.
+    Read<void> check_actors() {
+        if (actor_lines_.empty()) return {};
+        const Scenario& all = setups().declared;
+        const Vocabulary words = vocabulary();
+        std::vector<std::string> names = all_server_names(all);
+        for (const LoadSpec& load : all.loads)
+            names.push_back(load.client);
+        for (const auto* more : {&words.topics, &words.groups, &words.queues})
+            names.insert(names.end(), more->begin(), more->end());
+        for (TokenReader& line : actor_lines_)
+            std::erase(names,
+                       TRY(line.take_name("a node, topic or group without an actor", names)));
+        return {};
     }
 
     // The run goes on until its last goal is due.
@@ -305,26 +326,10 @@ private:
     }
 
     Read<void> read_topic(TokenReader& line) {
-        TopicSpec topic;
         if (scenario_.brokers.empty() && !scenario_.ensemble.empty())
             return Unexpected{lacks(line, line.place(), "a topic", "brokers")};
-        topic.name = TRY(take_new_name(line, names_));
-        while (!line.is_at_end()) {
-            if (line.skip("partitions")) {
-                topic.partitions =
-                    static_cast<std::int32_t>(TRY(line.take_count(1, partitions_max)));
-            } else if (line.skip("replicas")) {
-                const auto broker_count = static_cast<std::int64_t>(scenario_.brokers.size());
-                topic.replicas = static_cast<std::int32_t>(
-                    TRY(line.take_count(1, std::max<std::int64_t>(broker_count, 1))));
-            } else if (line.peek().text.find('=') != std::string::npos) {
-                TRY(take_topic_setting(line, topic.configs));
-            } else {
-                return Unexpected{
-                    line.error("partitions, replicas or key=value", {"partitions", "replicas"})};
-            }
-        }
-        scenario_.topics.push_back(std::move(topic));
+        std::string name = TRY(take_new_name(line, names_));
+        scenario_.topics.push_back(TRY(take_topic_options(line, std::move(name), scenario_)));
         return {};
     }
 
@@ -392,7 +397,6 @@ private:
         return {};
     }
 
-    // The coordinator would refuse the member, and every property about its group would hold.
     Read<void> check_session(const TokenReader& line, const LoadSpec& load) const {
         const auto& member = std::get<MemberLoad>(load.work);
         if (member.protocol == "streams" && scenario_.is_zookeeper_mode)
@@ -400,16 +404,12 @@ private:
                                             "a streams group in ZooKeeper mode",
                                             "protocol classic",
                                             "only KRaft has streams groups")};
-        if (member.protocol != "classic" || scenario_.brokers.empty()) return {};
-        const std::string& broker = scenario_.brokers.front();
-        const auto config = broker::config_from(server_properties(scenario_, broker), broker);
-        const auto& [low, high] = std::tie(config->groups.classic.session_timeout_min,
-                                           config->groups.classic.session_timeout_max);
-        if (low <= member.session_timeout && member.session_timeout <= high) return {};
+        const std::optional<std::string> conflict = session_conflict(scenario_, load);
+        if (!conflict) return {};
         return Unexpected{
             line.error_at(load.place,
-                          "the brokers refuse the session timeout of this member",
-                          fmt::format("from {} to {}", duration_text(low), duration_text(high)),
+                          *conflict,
+                          {},
                           "or set group.min.session.timeout.ms or group.max.session.timeout.ms in "
                           "the cluster line")};
     }
@@ -473,7 +473,7 @@ private:
         std::vector<Step>& steps = scenario_.blocks.back().steps;
         if (TRY(take_translation(line, steps))) return line.take_end();
         const TextPlace place = line.place();
-        Step step = TRY(take_step(line, vocabulary()));
+        Step step = TRY(take_fitting_step(line, vocabulary()));
         TRY(check_lesson_order(line, place, step, scenario_.blocks));
         if (const auto* let = std::get_if<LetStep>(&step)) {
             if (!names_.insert(let->name).second) {
@@ -489,27 +489,62 @@ private:
             labels_.push_back(fault->label);
         }
         steps.push_back(std::move(step));
-        return line.take_end();
-    }
-
-    // Called at the end, because a branch may use names that are defined below it.
-    Read<void> read_branches() {
-        Vocabulary words = vocabulary();
-        words.has_commands = true;
-        std::multimap<Duration, Step> by_time;
-        for (TokenReader& line : branch_lines_) {
-            TRY(line.take_one_of({"at"}));
-            const Duration time = TRY(line.take_duration());
-            by_time.emplace(time, TRY(take_step(line, words)));
-            TRY(line.take_end());
-        }
-        for (auto& [time, step] : by_time)
-            scenario_.branches.push_back({time, std::move(step)});
         return {};
     }
 
-    Vocabulary vocabulary() const {
-        Vocabulary words = vocabulary_of(scenario_);
+    // Takes the rest of the line, and applies the step to the set-ups.
+    Read<Step> take_fitting_step(TokenReader& line, const Vocabulary& words) {
+        const TextPlace place = line.place();
+        Step step = TRY(take_step(line, words));
+        TRY(line.take_end());
+        if (const auto conflict = setup_conflict(setups().present, step))
+            return Unexpected{line.error_at(place, *conflict, {}, {})};
+        change_setup(setups().present, step);
+        extend_setup(setups().declared, step);
+        if (const auto* const add = std::get_if<AddBrokerStep>(&step)) names_.insert(add->name);
+        if (const auto* const add = std::get_if<AddTopicStep>(&step))
+            names_.insert(add->topic.name);
+        if (const auto* const add = std::get_if<AddLoadStep>(&step))
+            names_.insert(add->load.client);
+        return step;
+    }
+
+    // Called at the end, because a branch may use names that are defined below it. A branch may run
+    // before or after a block, so it can name all that the blocks add or remove.
+    Read<void> read_branches() {
+        if (branch_lines_.empty()) return {};
+        std::multimap<Duration, TokenReader*> by_time;
+        for (TokenReader& line : branch_lines_) {
+            TRY(line.take_one_of({"at"}));
+            by_time.emplace(TRY(line.take_duration()), &line);
+        }
+        setups().present = setups().declared;
+        for (const auto& [time, line] : by_time) {
+            Vocabulary words = vocabulary();
+            words.has_commands = true;
+            scenario_.branches.push_back({time, TRY(take_fitting_step(*line, words))});
+        }
+        return {};
+    }
+
+    // `present` is the set-up after the steps so far, and `declared` also has what they removed.
+    struct Setups {
+        Scenario declared;
+        Scenario present;
+    };
+
+    Setups& setups() {
+        if (setups_) return *setups_;
+        setups_ = Setups{with_additions(scenario_), scenario_};
+        for (const Block& block : scenario_.blocks) {
+            for (const Step& step : block.steps)
+                change_setup(setups_->present, step);
+        }
+        return *setups_;
+    }
+
+    Vocabulary vocabulary() {
+        Vocabulary words = vocabulary_of(setups().declared);
         words.lets = lets_;
         words.labels = labels_;
         return words;
@@ -528,7 +563,10 @@ private:
     std::set<std::string> load_names_;
     std::vector<std::string> lets_;
     std::vector<std::string> labels_;
+    std::optional<Setups> setups_;  // computed again after each statement
     std::vector<TokenReader> branch_lines_;
+    std::vector<TokenReader> late_lines_;  // properties below a branch, which may name what it adds
+    std::vector<TokenReader> actor_lines_;
 };
 
 }  // namespace
@@ -539,6 +577,23 @@ Expected<Scenario, InputError> parse_scenario(std::string_view text,
     return parse_with_changes(text, where, [&](std::vector<TokenReader> lines, std::int32_t count) {
         return Parser(where, functions).parse(std::move(lines), count);
     });
+}
+
+Expected<Step, InputError> parse_step(std::string_view text, const Scenario& declared) {
+    if (text.find('\n') != std::string_view::npos)
+        return Unexpected{InputError{"step", "a line break", "a single line", {}}};
+    TokenReader line = TRY(TokenReader::split(text, "step", 1));
+    Vocabulary words = vocabulary_of(declared);
+    words.has_commands = true;
+    for (const Block& block : declared.blocks) {
+        for (const Step& step : block.steps) {
+            if (const auto* const let = std::get_if<LetStep>(&step))
+                words.lets.push_back(let->name);
+        }
+    }
+    Step step = TRY(take_step(line, words));
+    TRY(line.take_end());
+    return step;
 }
 
 Expected<Command, InputError> parse_command(std::string_view text,

@@ -20,6 +20,10 @@ Expected<Scenario, InputError> parse_scenario(std::string_view text,
                                               const std::string& where,
                                               std::span<const ConditionFunction> functions);
 
+// Parses the step of a `branch` line. `declared` has the names that it may use; see
+// with_additions() in setup.hpp.
+Expected<Step, InputError> parse_step(std::string_view text, const Scenario& declared);
+
 // The commands of `glasslog sim serve`.
 struct RunUntil {
     Duration time;

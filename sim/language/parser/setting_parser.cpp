@@ -1,12 +1,13 @@
 #include "sim/language/parser/setting_parser.hpp"
 
 #include "core/base/text/nearest_word.hpp"
-#include "core/base/text/parse.hpp"
 #include "core/config/advice.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 
@@ -17,17 +18,14 @@ namespace glasslog::sim {
 namespace {
 
 constexpr Duration every_min = Duration::milliseconds(1);
-constexpr std::int64_t size_max = 10'000'000;  // bytes of a record
+constexpr std::int64_t partitions_max = 1'000;
 constexpr std::int64_t key_count_max = 1'000'000;
 
-// "200/s", after `prefix`.
-Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::string_view prefix = {}) {
-    const std::string expected = fmt::format("a rate such as {}200/s, at most 100000/s", prefix);
-    const std::string text = line.peek().text.substr(prefix.size());
-    const auto rate = text.ends_with("/s")
-                          ? parse_number<std::int64_t>(text.substr(0, text.size() - 2))
-                          : std::nullopt;
-    if (!rate || *rate < 1 || *rate > 100'000) return Unexpected{line.error(expected)};
+// Takes a rate such as "200/s".
+Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::int64_t low) {
+    const std::string expected = fmt::format("a rate such as 200/s, at most {}/s", rate_max);
+    const std::optional<std::int64_t> rate = to_rate(line.peek().text);
+    if (!rate || *rate < low) return Unexpected{line.error(expected)};
     TRY(line.take_word(expected));
     return *rate;
 }
@@ -41,16 +39,108 @@ Expected<Duration, InputError> take_interval(TokenReader& line) {
                                     "each change waits for the previous one")};
 }
 
-Expected<void, InputError> take_producer_setting(TokenReader& line, SetProducerStep& step) {
-    if (line.peek().text.starts_with("rate=")) {
-        step.rate_per_second = TRY(take_rate(line, "rate="));
+Expected<std::vector<std::string>, InputError> take_list(TokenReader& line) {
+    std::vector<std::string> texts;
+    do {
+        texts.push_back(TRY(take_word_or_text(line)));
+    } while (line.skip(","));
+    return texts;
+}
+
+// Takes the rest of `keyed`, `key ana`, `keys 5` or `keys ana, bia`. The last of them wins.
+Expected<void, InputError> take_keys(TokenReader& line,
+                                     const std::string& word,
+                                     ProduceLoad& load) {
+    load.keys.clear();
+    load.key_count = 0;
+    if (word == "keyed") {
+        load.is_keyed = true;
+        load.key.clear();
         return {};
     }
-    step.acks = TRY(line.take_one_of({"acks=0", "acks=1", "acks=all", "rate=50/s"})).substr(5);
+    if (word == "key") {
+        load.key = TRY(line.take_word("the key of all records"));
+        return {};
+    }
+    TokenReader ahead = line;
+    const bool is_number = ahead.take_count(INT64_MIN) && !ahead.skip(",");
+    if (is_number) load.key_count = TRY(line.take_count(1, key_count_max));
+    if (!is_number) load.keys = TRY(take_list(line));
     return {};
 }
 
+Expected<void, InputError> check_producer(const TokenReader& line, const ProduceLoad& load) {
+    const bool has_transactions = load.transaction_records > 0;
+    if ((load.is_idempotent || has_transactions) && load.acks != "all") {
+        return Unexpected{line.error_at(line.place(),
+                                        "an idempotent producer with acks=" + load.acks,
+                                        "acks=all",
+                                        "Kafka rejects this combination, too")};
+    }
+    if (!load.schema.fields.empty() && has_transactions) {
+        return Unexpected{line.error_at(line.place(),
+                                        "fields in a producer with transactions",
+                                        "only one of fields and transaction",
+                                        "the simulator does not combine them")};
+    }
+    if (load.is_automatic() || !has_transactions) return {};
+    return Unexpected{line.error_at(line.place(),
+                                    "rate 0/s in a producer with transactions",
+                                    "a higher rate",
+                                    "a send step cannot give it records")};
+}
+
+Expected<Step, InputError> take_load_options(TokenReader& line, LoadSpec load) {
+    std::vector<std::string> keys;
+    for (const auto& option : options_of(load))
+        keys.push_back(option.first);
+    if (keys.empty()) {
+        return Unexpected{line.error_at(line.place(),
+                                        fmt::format("set for {}", load.client),
+                                        "a producer or a member of a group, without transactions",
+                                        "its settings are fixed")};
+    }
+    SetLoadStep step{load.client, {}};
+    do {
+        const TokenReader before = line;
+        TRY(take_setting(line, step.options));
+        const auto& [key, value] = step.options.back();
+        const auto set = set_option(load, key, value);
+        if (set) continue;
+        const std::string meant = std::ranges::count(keys, key) > 0 ? "" : nearest_word(key, keys);
+        InputError error = before.error(set.error());
+        if (!meant.empty()) error.hint = fmt::format("did you mean '{}'?", meant);
+        return Unexpected{error};
+    } while (!line.is_at_end());
+    return Step(std::move(step));
+}
+
+// Whether the settings fit together is a matter of setup_conflict().
+Expected<Step, InputError> take_broker_settings(TokenReader& line, std::string broker) {
+    SetBrokerStep step{std::move(broker), {}};
+    do {
+        const TextPlace place = line.place();
+        TRY(take_setting(line, step.configs));
+        const auto& [key, value] = step.configs.back();
+        const config::Definition* setting = config::find_in_file(key);
+        if (setting == nullptr) setting = config::find_alterable(config::Resource::broker, key);
+        const std::optional<std::string> complaint = setting == nullptr
+                                                         ? "unknown broker setting " + key
+                                                         : config::complaint(*setting, value);
+        if (!complaint) continue;
+        const std::string hint =
+            setting == nullptr ? similar_setting(config::Resource::broker, key) : "";
+        return Unexpected{line.error_at(place, *complaint, {}, hint)};
+    } while (!line.is_at_end());
+    return Step(std::move(step));
+}
+
 }  // namespace
+
+Expected<std::string, InputError> take_word_or_text(TokenReader& line) {
+    if (line.peek().kind == TokenKind::text) return line.take_text();
+    return line.take_word("a word, or a text in \"quotes\"");
+}
 
 Expected<void, InputError> take_setting(TokenReader& line, Settings& into) {
     const TextPlace place = line.place();
@@ -63,6 +153,8 @@ Expected<void, InputError> take_setting(TokenReader& line, Settings& into) {
     const std::string key = text.substr(0, equals);
     std::erase_if(into, [&](const auto& setting) { return setting.first == key; });
     into.emplace_back(key, text.substr(equals + 1));
+    if (into.back().second.empty() && line.peek().kind == TokenKind::text)
+        into.back().second = TRY(line.take_text());
     return {};
 }
 
@@ -81,6 +173,31 @@ Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into)
     return Unexpected{line.error_at(place, *complaint, {}, hint)};
 }
 
+Expected<std::int32_t, InputError> take_replica_count(TokenReader& line, const Scenario& above) {
+    const std::int64_t high = std::max<std::int64_t>(std::ssize(above.brokers), 1);
+    return static_cast<std::int32_t>(TRY(line.take_count(1, high)));
+}
+
+Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
+                                                   std::string name,
+                                                   const Scenario& above) {
+    TopicSpec topic;
+    topic.name = std::move(name);
+    while (!line.is_at_end()) {
+        if (line.skip("partitions")) {
+            topic.partitions = static_cast<std::int32_t>(TRY(line.take_count(1, partitions_max)));
+        } else if (line.skip("replicas")) {
+            topic.replicas = TRY(take_replica_count(line, above));
+        } else if (line.peek().text.find('=') != std::string::npos) {
+            TRY(take_topic_setting(line, topic.configs));
+        } else {
+            return Unexpected{
+                line.error("partitions, replicas or key=value", {"partitions", "replicas"})};
+        }
+    }
+    return topic;
+}
+
 Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above) {
     std::vector<std::string> words{"rate",
                                    "every",
@@ -94,9 +211,11 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
                                    "keyed",
                                    "key",
                                    "keys",
+                                   "values",
                                    "delete-every",
                                    "in-flight",
                                    "request-timeout",
+                                   "delivery-timeout",
                                    "transaction",
                                    "fields",
                                    "later"};
@@ -104,23 +223,21 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
     while (!line.is_at_end()) {
         if (load.transaction_records == 0) TRY(reject_transaction_option(line, "transaction N"));
         const std::string word = TRY(line.take_one_of(words));
-        if (word == "rate") load.rate_per_second = TRY(take_rate(line));
+        if (word == "rate") load.rate_per_second = TRY(take_rate(line, 0));
         if (word == "rate") load.every.reset();
         if (word == "every") load.every = TRY(take_interval(line));
-        if (word == "size") load.size_bytes = TRY(line.take_count(1, size_max));
+        if (word == "size") load.size_bytes = TRY(line.take_count(1, record_bytes_max));
         if (word == "count") load.count = TRY(line.take_count(0));
         if (word == "linger") load.linger = TRY(line.take_duration());
         if (word == "idempotent") load.is_idempotent = true;
-        if (word == "keyed") load.is_keyed = true;
-        if (word == "keyed") load.key.clear();
-        if (word == "key") load.key = TRY(line.take_word("the key of all records"));
-        if (word == "keyed" || word == "key") load.key_count = 0;
-        if (word == "keys") load.key_count = TRY(line.take_count(1, key_count_max));
+        if (word == "keyed" || word == "key" || word == "keys") TRY(take_keys(line, word, load));
+        if (word == "values") load.values = TRY(take_list(line));
         if (word == "delete-every") load.delete_every = TRY(line.take_count(1));
         if (word == "in-flight") load.in_flight_count = TRY(line.take_count(1, 5));
         if (word == "later") load.starts_later = true;
         if (word == "fields") load.schema = TRY(take_schema_use(line, above));
         if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+        if (word == "delivery-timeout") load.delivery_timeout = TRY(line.take_timeout());
         if (word == "transaction") {
             if (load.transaction_records == 0)
                 words.insert(words.end(), transaction_words().begin(), transaction_words().end());
@@ -129,18 +246,7 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
         TRY(take_transaction_option(line, word, load.transactions));
         if (word.starts_with("acks=")) load.acks = word.substr(5);
     }
-    if ((load.is_idempotent || load.transaction_records > 0) && load.acks != "all") {
-        return Unexpected{line.error_at(line.place(),
-                                        "an idempotent producer with acks=" + load.acks,
-                                        "acks=all",
-                                        "Kafka rejects this combination, too")};
-    }
-    if (!load.schema.fields.empty() && load.transaction_records > 0) {
-        return Unexpected{line.error_at(line.place(),
-                                        "fields in a producer with transactions",
-                                        "only one of fields and transaction",
-                                        "the simulator does not combine them")};
-    }
+    TRY(check_producer(line, load));
     return load;
 }
 
@@ -168,7 +274,7 @@ Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line) {
     TopicsLoad load;
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of({"rate", "partitions", "count"}));
-        if (word == "rate") load.rate_per_second = TRY(take_rate(line));
+        if (word == "rate") load.rate_per_second = TRY(take_rate(line, 1));
         if (word == "partitions") load.partitions = TRY(line.take_count(1, 100));
         if (word == "count") load.count = TRY(line.take_count(0));
     }
@@ -185,26 +291,19 @@ Expected<Duration, InputError> take_every(TokenReader& line) {
 }
 
 Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& words) {
+    const Scenario& setup = *words.setup;
     std::vector<std::string> names = words.topics;
-    names.insert(names.end(), words.producers.begin(), words.producers.end());
-    const std::string name = TRY(line.take_name("a topic or producer", names));
-    if (std::ranges::count(words.topics, name) > 0) {
-        SetTopicStep step{name, {}};
-        do {
-            TRY(take_topic_setting(line, step.configs));
-        } while (!line.is_at_end());
-        return Step(std::move(step));
-    }
-    if (std::ranges::count(words.writers, name) > 0) {
-        return Unexpected{line.error_at(line.place(),
-                                        "set for a producer with transactions",
-                                        "a topic or a producer without transactions",
-                                        "its settings are fixed")};
-    }
-    SetProducerStep step;
-    step.producer = name;
+    for (const auto* more : {&words.producers, &words.members, &setup.brokers})
+        names.insert(names.end(), more->begin(), more->end());
+    names.emplace_back("cluster");
+    const std::string name =
+        TRY(line.take_name("a topic, a producer, a member of a group, a broker or cluster", names));
+    if (const LoadSpec* const load = find_load(setup, name)) return take_load_options(line, *load);
+    if (find_topic(setup, name) == nullptr)
+        return take_broker_settings(line, std::ranges::count(setup.brokers, name) > 0 ? name : "");
+    SetTopicStep step{name, {}};
     do {
-        TRY(take_producer_setting(line, step));
+        TRY(take_topic_setting(line, step.configs));
     } while (!line.is_at_end());
     return Step(std::move(step));
 }

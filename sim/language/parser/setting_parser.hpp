@@ -9,7 +9,10 @@
 
 namespace glasslog::sim {
 
-// Appends one key=value, and removes an earlier value of the key.
+// Takes a word, or a text in quotes.
+Expected<std::string, InputError> take_word_or_text(TokenReader& line);
+
+// Appends one key=value or key="a, b", and removes an earlier value of the key.
 Expected<void, InputError> take_setting(TokenReader& line, Settings& into);
 
 // Also rejects an unknown key and an invalid value.
@@ -17,6 +20,14 @@ Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into)
 
 // A hint with the most similar key of the resource; empty if no key is similar.
 std::string similar_setting(config::Resource resource, const std::string& key);
+
+// Takes a number of replicas that the brokers of the set-up can hold.
+Expected<std::int32_t, InputError> take_replica_count(TokenReader& line, const Scenario& above);
+
+// Takes what follows the name of a topic, up to the end of the line.
+Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
+                                                   std::string name,
+                                                   const Scenario& above);
 
 // The options of a load, up to the end of the line.
 Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above);

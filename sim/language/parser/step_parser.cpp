@@ -9,6 +9,7 @@
 #include "sim/language/parser/security_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/parser/workshop_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
 
 #include <fmt/format.h>
@@ -65,6 +66,7 @@ const std::vector<std::string>& step_words() {
             words.end(),
             {"let", "heal", "check", "finalize", "recreate", "grow", "set", "reassign", "zk"});
         words.insert(words.end(), {"add-acl", "remove-acl"});
+        words.insert(words.end(), workshop_words().begin(), workshop_words().end());
         for (std::string& word : fault_words())
             words.push_back(std::move(word));
         return words;
@@ -96,6 +98,8 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
     const std::string word = TRY(line.take_one_of(step_words()));
     if (std::ranges::count(lesson_words(), word) > 0)
         return take_lesson_step(line, words, word, place);
+    if (std::ranges::count(workshop_words(), word) > 0)
+        return take_workshop_step(line, words, word);
     if (find_fault_kind(word) != nullptr) return Step(TRY(take_fault(line, words, word)));
     TRY(require_security(line, word, words.security));
     if (word == "add-acl" || word == "remove-acl")
@@ -182,24 +186,6 @@ Expected<CrashModel, InputError> take_crash_model(TokenReader& line) {
 
 // --- text ---------------------------------------------------------------------------------------
 
-namespace {
-
-std::string print_set(const SetTopicStep& step) {
-    std::string out = "set " + step.topic;
-    for (const auto& [key, value] : step.configs)
-        out += fmt::format(" {}={}", key, value);
-    return out;
-}
-
-std::string print_set(const SetProducerStep& step) {
-    std::string out = "set " + step.producer;
-    if (!step.acks.empty()) out += " acks=" + step.acks;
-    if (step.rate_per_second) out += fmt::format(" rate={}/s", *step.rate_per_second);
-    return out;
-}
-
-}  // namespace
-
 std::string print(const Step& step) {
     return std::visit(
         overloaded{
@@ -207,8 +193,23 @@ std::string print(const Step& step) {
             [](const FinalizeStep&) { return std::string("finalize"); },
             [](const RecreateStep& s) { return "recreate " + s.topic; },
             [](const GrowStep& s) { return fmt::format("grow {} to {}", s.topic, s.partitions); },
-            [](const SetTopicStep& s) { return print_set(s); },
-            [](const SetProducerStep& s) { return print_set(s); },
+            [](const SetTopicStep& s) { return "set " + s.topic + print_settings(s.configs); },
+            [](const SetLoadStep& s) { return "set " + s.load + print_settings(s.options); },
+            [](const SetBrokerStep& s) {
+                return "set " + (s.broker.empty() ? "cluster" : s.broker) +
+                       print_settings(s.configs);
+            },
+            [](const AddBrokerStep& s) { return "add broker " + s.name; },
+            [](const AddTopicStep& s) { return "add topic " + print(s.topic); },
+            [](const AddLoadStep& s) { return "add load " + print(s.load); },
+            [](const RemoveStep& s) { return print_workshop_step(s); },
+            [](const SendStep& s) { return print_workshop_step(s); },
+            [](const SpreadStep& s) {
+                return fmt::format("spread {} replicas {}", s.topic, s.replicas);
+            },
+            [](const SeekStep& s) {
+                return fmt::format("seek {} {}-{} to {}", s.group, s.topic, s.partition, s.offset);
+            },
             [](const ReassignStep& s) {
                 return fmt::format("reassign {} to {}", s.partition, fmt::join(s.brokers, " "));
             },

@@ -35,11 +35,13 @@ struct Vocabulary {
     std::vector<std::string> lets;
     std::vector<std::string> labels;
     std::span<const ConditionFunction> functions;
+    const Scenario* setup = nullptr;  // has all these names, also those that a step has removed
     SecuritySpec security;
     bool has_brokers = true;
     bool has_commands = false;  // labels and lets are known only while the scenario runs
 };
 
+// The scenario must outlive the result.
 Vocabulary vocabulary_of(const Scenario& scenario);
 
 // The first words of all steps.

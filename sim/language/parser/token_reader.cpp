@@ -52,12 +52,11 @@ std::string_view sign_at(std::string_view rest) {
     return short_signs.find(rest.front()) == std::string_view::npos ? "" : rest.substr(0, 1);
 }
 
-// Only these characters end a word, so "acks=all" is one word.
+}  // namespace
+
 bool ends_word(char c) {
     return is_blank(c) || std::string_view("(){},<>|\"#").find(c) != std::string_view::npos;
 }
-
-}  // namespace
 
 TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
                                                   const std::string& where,

@@ -99,6 +99,9 @@ private:
     std::size_t at_ = 0;
 };
 
+// Only blanks, quotes and some signs end a word, so "acks=all" is one word.
+bool ends_word(char c);
+
 std::optional<Duration> to_duration(std::string_view text);
 
 // "0.2" is 200: a number with up to three places after the point.

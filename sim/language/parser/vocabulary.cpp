@@ -15,6 +15,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
         words.servers.insert(words.servers.end(), {"controller", "follower"});
     if (!scenario.ensemble.empty())
         words.servers.insert(words.servers.end(), {"ensemble-leader", "ensemble-follower"});
+    words.setup = &scenario;
     words.functions = scenario.functions;
     words.security = scenario.security;
     words.has_brokers = !scenario.brokers.empty();

@@ -231,6 +231,10 @@ void SimNetwork::connect(Owner owner,
     Machine& machine = machines_[static_cast<std::size_t>(owner.node.value()) - 1];
     attempt.local = {machine.name, machine.next_port++};
     std::optional<NodeId> to = find_host(endpoint.host, owner.node);
+    if (const auto alias = aliases_.find(endpoint.host); alias != aliases_.end()) {
+        to = alias->second.front();
+        std::ranges::rotate(alias->second, alias->second.begin() + 1);
+    }
     if (to && *to != owner.node) to = misdirected(*to);
     const std::uint64_t id = attempt.id;
     Attempt& kept = attempts_.emplace(id, std::move(attempt)).first->second;

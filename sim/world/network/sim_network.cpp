@@ -76,6 +76,11 @@ void SimNetwork::add_node(NodeId node, const std::string& name) {
     CHECK(static_cast<std::size_t>(node.value()) == machines_.size());
 }
 
+void SimNetwork::set_alias(const std::string& host, std::vector<NodeId> nodes) {
+    CHECK(!nodes.empty(), "{}", host);
+    aliases_[host] = std::move(nodes);
+}
+
 std::optional<NodeId> SimNetwork::find_host(std::string_view host, NodeId asking) const {
     if (host == "localhost" || host == "127.0.0.1" || host == "::1" || host == "0.0.0.0" ||
         host.empty()) {

@@ -34,6 +34,9 @@ public:
     void add_node(NodeId node, const std::string& name);
     std::optional<NodeId> find_host(std::string_view host, NodeId asking) const;
 
+    // See World::set_alias.
+    void set_alias(const std::string& host, std::vector<NodeId> nodes);
+
     // The number of connections that at least one side has not closed.
     std::size_t connection_count() const;
 
@@ -257,7 +260,8 @@ private:
 
     Engine& engine_;
     NetworkConfig config_;
-    std::vector<Machine> machines_;  // index i is node i + 1
+    std::vector<Machine> machines_;                       // index i is node i + 1
+    std::map<std::string, std::vector<NodeId>> aliases_;  // the first node gets the next connection
     std::vector<LinkFilter*> filters_;
     Tap tap_;
     std::vector<ActiveFault*> faults_;

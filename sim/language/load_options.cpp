@@ -1,0 +1,213 @@
+#include "sim/language/load_options.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/config/values.hpp"
+#include "sim/faults/duration_text.hpp"
+#include "sim/language/parser/token_reader.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+using OptionSet = Expected<void, std::string>;
+
+// Each of these points to a field of a load, and says which values it accepts.
+struct WordField {
+    std::string* word;
+    std::vector<std::string> choices;
+};
+
+struct CountField {
+    std::int64_t* count;
+    std::int64_t low;
+    std::int64_t high;
+};
+
+struct TimeField {
+    Duration* time;
+    Duration low = {};
+    Duration high = Duration::seconds(3600);
+};
+
+// A producer has either a rate or a time between its records.
+struct RateField {
+    ProduceLoad* work;
+};
+
+struct EveryField {
+    ProduceLoad* work;
+};
+
+using ListField = std::vector<std::string>*;
+
+struct LoadOption {
+    const char* key;
+    std::variant<WordField, CountField, TimeField, RateField, EveryField, ListField, bool*> field;
+};
+
+TimeField timeout_field(Duration& time) {
+    return {&time, Duration::milliseconds(10)};
+}
+
+std::vector<LoadOption> options_in(ProduceLoad& work) {
+    return {{"acks", WordField{&work.acks, {"0", "1", "all"}}},
+            {"rate", RateField{&work}},
+            {"every", EveryField{&work}},
+            {"idempotent", &work.is_idempotent},
+            {"linger", TimeField{&work.linger}},
+            {"in-flight", CountField{&work.in_flight_count, 0, 5}},
+            {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
+            {"request-timeout", timeout_field(work.request_timeout)},
+            {"delivery-timeout", timeout_field(work.delivery_timeout)},
+            {"keys", &work.keys},
+            {"values", &work.values}};
+}
+
+std::vector<LoadOption> options_in(MemberLoad& work) {
+    std::vector<LoadOption> options{
+        {"work", TimeField{&work.work}},
+        {"batch", CountField{&work.poll_records_max, 1, poll_records_limit}},
+        {"commit", WordField{&work.commit, {"after", "before", "auto", "never"}}},
+        {"from", WordField{&work.from, {"earliest", "latest"}}},
+        {"assignor", WordField{&work.assignor, assignors_of(work)}},
+        {"poll-interval", timeout_field(work.poll_interval_max)},
+        {"request-timeout", timeout_field(work.request_timeout)},
+        {"fetch-wait", timeout_field(work.fetch_wait_max)},
+        {"static", &work.is_static},
+        {"read-committed", &work.is_read_committed}};
+    if (work.protocol != "classic") return options;
+    options.push_back({"session", timeout_field(work.session_timeout)});
+    options.push_back({"heartbeat", timeout_field(work.heartbeat_interval)});
+    return options;
+}
+
+std::vector<LoadOption> options_in(LoadSpec& load) {
+    auto* const producer = std::get_if<ProduceLoad>(&load.work);
+    auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (producer != nullptr && producer->transaction_records == 0) return options_in(*producer);
+    if (member != nullptr && is_plain(load)) return options_in(*member);
+    return {};
+}
+
+std::string option_text(const LoadOption& option) {
+    return std::visit(
+        overloaded{
+            [](const WordField& f) { return *f.word; },
+            [](const CountField& f) { return std::to_string(*f.count); },
+            [](const TimeField& f) { return duration_text(*f.time); },
+            [](const RateField& f) {
+                return f.work->every ? "" : fmt::format("{}/s", f.work->rate_per_second);
+            },
+            [](const EveryField& f) { return f.work->every ? duration_text(*f.work->every) : ""; },
+            [](ListField list) { return fmt::format("{}", fmt::join(*list, ", ")); },
+            [](bool* flag) { return std::string(*flag ? "true" : "false"); }},
+        option.field);
+}
+
+OptionSet read_field(const WordField& field, const std::string& text) {
+    if (std::ranges::count(field.choices, text) == 0)
+        return Unexpected{fmt::format("one of {}", fmt::join(field.choices, ", "))};
+    *field.word = text;
+    return {};
+}
+
+OptionSet read_field(const CountField& field, const std::string& text) {
+    const auto count = parse_number<std::int64_t>(text);
+    if (!count || *count < field.low || *count > field.high)
+        return Unexpected{fmt::format("a number from {} to {}", field.low, field.high)};
+    *field.count = *count;
+    return {};
+}
+
+OptionSet read_field(const TimeField& field, const std::string& text) {
+    const std::optional<Duration> time = to_duration(text);
+    if (!time || *time < field.low || *time > field.high) {
+        return Unexpected{fmt::format("a time from {} to {}",
+                                      duration_text(field.low),
+                                      duration_text(field.high))};
+    }
+    *field.time = *time;
+    return {};
+}
+
+OptionSet read_field(const RateField& field, const std::string& text) {
+    const std::optional<std::int64_t> rate = to_rate(text);
+    if (!rate) return Unexpected{fmt::format("a rate such as 200/s, at most {}/s", rate_max)};
+    field.work->rate_per_second = *rate;
+    field.work->every.reset();
+    return {};
+}
+
+OptionSet read_field(const EveryField& field, const std::string& text) {
+    Duration every;
+    TRY(read_field(TimeField{&every, Duration::milliseconds(1)}, text));
+    field.work->every = every;
+    return {};
+}
+
+OptionSet read_field(ListField list, const std::string& text) {
+    list->clear();
+    for (const std::string_view word : config::words_of(text)) {
+        if (!word.empty()) list->emplace_back(word);
+    }
+    return {};
+}
+
+OptionSet read_field(bool* flag, const std::string& text) {
+    if (text != "true" && text != "false") return Unexpected{std::string("true or false")};
+    *flag = text == "true";
+    return {};
+}
+
+}  // namespace
+
+std::optional<std::int64_t> to_rate(std::string_view text) {
+    if (!text.ends_with("/s")) return std::nullopt;
+    const auto rate = parse_number<std::int64_t>(text.substr(0, text.size() - 2));
+    return rate && *rate >= 0 && *rate <= rate_max ? rate : std::nullopt;
+}
+
+std::vector<std::string> assignors_of(const MemberLoad& member) {
+    if (member.protocol != "classic") return {"uniform", "range"};
+    return {"range", "roundrobin", "sticky", "cooperative-sticky"};
+}
+
+bool is_plain(const LoadSpec& load) {
+    return std::visit(
+        overloaded{[](const ProduceLoad& p) {
+                       return p.transaction_records == 0 && p.schema.fields.empty();
+                   },
+                   [](const ConsumeLoad& c) { return c.schema.fields.empty(); },
+                   [](const MemberLoad& m) { return m.output.empty() && m.protocol != "streams"; },
+                   [](const auto&) { return false; }},
+        load.work);
+}
+
+Settings options_of(const LoadSpec& load) {
+    LoadSpec copy = load;
+    Settings options;
+    for (const LoadOption& option : options_in(copy))
+        options.emplace_back(option.key, option_text(option));
+    return options;
+}
+
+Expected<void, std::string> set_option(LoadSpec& load,
+                                       const std::string& key,
+                                       const std::string& value) {
+    std::vector<std::string> keys;
+    for (const LoadOption& option : options_in(load)) {
+        keys.emplace_back(option.key);
+        if (key != option.key) continue;
+        return std::visit([&](const auto& field) { return read_field(field, value); },
+                          option.field);
+    }
+    return Unexpected{fmt::format("one of the options {}", fmt::join(keys, ", "))};
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,41 @@
+#pragma once
+
+// The options of producers and members that a `set` step can change, each as key=value.
+
+#include "core/base/expected.hpp"
+#include "sim/language/loads.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::sim {
+
+// These limits apply in load lines, too.
+inline constexpr std::int64_t rate_max = 100'000;
+inline constexpr std::int64_t record_bytes_max = 10'000'000;
+inline constexpr std::int64_t poll_records_limit = 10'000;
+
+// Reads a rate from "0/s" to rate_max, such as "200/s".
+std::optional<std::int64_t> to_rate(std::string_view text);
+
+// Returns the assignors that the protocol of the member has, the default first.
+std::vector<std::string> assignors_of(const MemberLoad& member);
+
+// True for a producer, a consumer or a member that needs nothing but its topic: no transactions,
+// schemas or streams. A step can add only such a load.
+bool is_plain(const LoadSpec& load);
+
+// Returns all options of the load with their present values, such as {"acks", "all"},
+// {"rate", "5/s"} and {"work", "2s"}. It is empty if the load has no options, and so is a
+// value that is not set.
+Settings options_of(const LoadSpec& load);
+
+// Changes one option. The error says what was expected, and the load then stays as it was.
+Expected<void, std::string> set_option(LoadSpec& load,
+                                       const std::string& key,
+                                       const std::string& value);
+
+}  // namespace glasslog::sim

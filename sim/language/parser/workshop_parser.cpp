@@ -1,0 +1,189 @@
+#include "sim/language/parser/workshop_parser.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "core/metadata/controller/topic_name.hpp"
+#include "sim/language/load_options.hpp"
+#include "sim/language/parser/member_parser.hpp"
+#include "sim/language/parser/setting_parser.hpp"
+#include "sim/language/setup.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t added_name_bytes_max = 64;
+
+// These are in the order of StageLayer.
+const std::vector<std::string>& layer_words() {
+    static const std::vector<std::string> words{"records", "replicas", "protocol"};
+    return words;
+}
+
+// The name becomes a host name, a folder or a part of a record, so it has the rules of all three.
+Expected<std::string, InputError> take_added_name(TokenReader& line, const Vocabulary& words) {
+    const TextPlace place = line.place();
+    std::string name = TRY(line.take_word("a name"));
+    const char first = name.front();
+    const bool is_letter = (first >= 'a' && first <= 'z') || (first >= 'A' && first <= 'Z');
+    if (!is_letter || name.size() > added_name_bytes_max || metadata::topic_name_complaint(name)) {
+        return Unexpected{line.error_at(
+            place,
+            fmt::format("'{}' cannot be a name", name),
+            fmt::format("a letter, then letters, digits, '.', '_' or '-', at most {} in all",
+                        added_name_bytes_max),
+            {})};
+    }
+    if (!is_name_used(*words.setup, name) && std::ranges::count(words.lets, name) == 0) return name;
+    return Unexpected{line.error_at(place,
+                                    fmt::format("the name '{}' is already used", name),
+                                    "an unused name",
+                                    "a name stays in use after a remove step")};
+}
+
+Expected<LoadSpec, InputError> take_added_load(TokenReader& line, const Vocabulary& words) {
+    LoadSpec load;
+    load.place = line.place();
+    load.client = TRY(take_added_name(line, words));
+    const bool is_producer = TRY(line.take_one_of({"produce", "consume"})) == "produce";
+    load.topic = TRY(line.take_name("a topic", words.topics));
+    if (is_producer) {
+        load.work = TRY(take_produce_load(line, *words.setup));
+    } else if (line.skip("group")) {
+        load.work = TRY(take_member_load(line, words.topics));
+    } else {
+        load.work = TRY(take_consume_load(line, *words.setup));
+    }
+    return load;
+}
+
+Expected<Step, InputError> take_add(TokenReader& line, const Vocabulary& words) {
+    const std::string what = TRY(line.take_one_of({"broker", "topic", "load"}));
+    if (what == "load") return Step(AddLoadStep{TRY(take_added_load(line, words))});
+    std::string name = TRY(take_added_name(line, words));
+    if (what == "broker") return Step(AddBrokerStep{std::move(name)});
+    return Step(AddTopicStep{TRY(take_topic_options(line, std::move(name), *words.setup))});
+}
+
+Expected<Step, InputError> take_remove(TokenReader& line, const Vocabulary& words) {
+    using enum RemoveStep::What;
+    if (line.skip("topic"))
+        return Step(RemoveStep{topic, TRY(line.take_name("a topic", words.topics))});
+    if (line.skip("group"))
+        return Step(RemoveStep{group, TRY(line.take_name("a group", words.groups))});
+    std::vector<std::string> names = words.setup->brokers;
+    for (const LoadSpec& load : words.setup->loads)
+        names.push_back(load.client);
+    return Step(
+        RemoveStep{node, TRY(line.take_name("topic, group, or a broker or a load", names))});
+}
+
+Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words) {
+    std::vector<std::string> producers = words.producers;
+    std::erase_if(producers, [&](const std::string& name) {
+        return !is_plain(*find_load(*words.setup, name));
+    });
+    SendStep step{TRY(line.take_name("a producer without transactions or fields", producers))};
+    while (!line.is_at_end()) {
+        const bool is_key = TRY(line.take_one_of({"key", "value"})) == "key";
+        (is_key ? step.key : step.value) = TRY(take_word_or_text(line));
+    }
+    return Step(std::move(step));
+}
+
+Expected<Step, InputError> take_spread(TokenReader& line, const Vocabulary& words) {
+    std::vector<std::string> topics = words.topics;
+    topics.emplace_back(offsets_topic);
+    SpreadStep step{TRY(line.take_name("a topic", topics))};
+    TRY(line.take_one_of({"replicas"}));
+    step.replicas = TRY(take_replica_count(line, *words.setup));
+    return Step(std::move(step));
+}
+
+// The members of other groups do more than read, so they cannot simply continue elsewhere.
+Expected<Step, InputError> take_seek(TokenReader& line, const Vocabulary& words) {
+    SeekStep step;
+    step.group = TRY(line.take_name("a group", words.groups));
+    std::vector<std::string> partitions;
+    for (const TopicSpec& topic : words.setup->topics) {
+        const bool is_read = std::ranges::any_of(words.setup->loads, [&](const LoadSpec& load) {
+            const auto* const member = std::get_if<MemberLoad>(&load.work);
+            return member != nullptr && member->group == step.group && load.topic == topic.name &&
+                   is_plain(load);
+        });
+        for (std::int32_t i = 0; is_read && i < topic.partitions; ++i)
+            partitions.push_back(fmt::format("{}-{}", topic.name, i));
+    }
+    const std::string partition = TRY(
+        line.take_name("a partition that the group reads, without writes or streams", partitions));
+    const std::size_t dash = partition.rfind('-');
+    step.topic = partition.substr(0, dash);
+    step.partition = *parse_number<std::int32_t>(partition.substr(dash + 1));
+    TRY(line.take_one_of({"to"}));
+    step.offset = TRY(line.take_count(0));
+    return Step(std::move(step));
+}
+
+}  // namespace
+
+Expected<StageLayer, InputError> take_stage_layer(TokenReader& line) {
+    const std::string word = TRY(line.take_one_of(layer_words()));
+    return static_cast<StageLayer>(std::ranges::find(layer_words(), word) - layer_words().begin());
+}
+
+Expected<Actor, InputError> take_actor(TokenReader& line) {
+    static const std::vector<std::string>
+        icons{"server", "controller", "shop", "reader", "chef", "barn", "milk", "tomato", "cheese"};
+    Actor actor;
+    actor.name = TRY(line.take_word("the name of a node, a topic or a group"));
+    actor.en = TRY(line.take_text());
+    if (line.peek().kind == TokenKind::text) actor.pt = TRY(line.take_text());
+    if (line.is_at_end()) return actor;
+    TRY(line.take_one_of({"icon"}));
+    actor.icon = TRY(line.take_one_of(icons));
+    TRY(line.take_end());
+    return actor;
+}
+
+std::string print_staging(const Scenario& scenario) {
+    std::string out;
+    if (scenario.stage)
+        out += fmt::format("stage    {}\n", layer_words()[std::size_t(*scenario.stage)]);
+    for (const Actor& actor : scenario.actors) {
+        out += fmt::format("actor    {} \"{}\"", actor.name, actor.en);
+        if (!actor.pt.empty()) out += fmt::format(" \"{}\"", actor.pt);
+        out += actor.icon.empty() ? "\n" : fmt::format(" icon {}\n", actor.icon);
+    }
+    return out;
+}
+
+const std::vector<std::string>& workshop_words() {
+    static const std::vector<std::string> words{"add", "remove", "send", "spread", "seek"};
+    return words;
+}
+
+Expected<Step, InputError> take_workshop_step(TokenReader& line,
+                                              const Vocabulary& words,
+                                              const std::string& word) {
+    if (word == "add") return take_add(line, words);
+    if (word == "remove") return take_remove(line, words);
+    if (word == "send") return take_send(line, words);
+    return word == "spread" ? take_spread(line, words) : take_seek(line, words);
+}
+
+std::string print_workshop_step(const RemoveStep& step) {
+    if (step.what == RemoveStep::What::node) return "remove " + step.name;
+    return (step.what == RemoveStep::What::topic ? "remove topic " : "remove group ") + step.name;
+}
+
+std::string print_workshop_step(const SendStep& step) {
+    std::string out = "send " + step.producer;
+    if (step.key) out += fmt::format(" key \"{}\"", *step.key);
+    if (step.value) out += fmt::format(" value \"{}\"", *step.value);
+    return out;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,412 @@
+#include "sim/language/setup.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/config/advice.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/tiered_storage.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/settings/transactions.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
+#include "core/metadata/configs/configs.hpp"
+#include "sim/faults/duration_text.hpp"
+#include "sim/language/load_options.hpp"
+#include "sim/language/server_properties.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+using Conflict = std::optional<std::string>;
+
+constexpr std::size_t brokers_max = 32;
+constexpr std::size_t names_max = 2'000;  // of loads and topics, and of all that was removed
+
+bool lists_name(const std::vector<std::string>& names, const std::string& name) {
+    return std::ranges::find(names, name) != names.end();
+}
+
+void overwrite(Settings& settings, const Settings& changes) {
+    for (const auto& change : changes) {
+        std::erase_if(settings, [&](const auto& one) { return one.first == change.first; });
+        settings.push_back(change);
+    }
+}
+
+// --- conflicts
+
+std::string absence_of(const Scenario& setup, const std::string& name) {
+    return name +
+           (lists_name(setup.removed_names, name) ? " has been removed" : " is not added yet");
+}
+
+Conflict missing_topic(const Scenario& setup, const std::string& name) {
+    return find_topic(setup, name) == nullptr ? Conflict(absence_of(setup, name)) : std::nullopt;
+}
+
+Conflict removed_node(const Scenario& setup, const std::vector<std::string>& names) {
+    for (const std::string& name : names) {
+        if (lists_name(setup.removed_names, name)) return absence_of(setup, name);
+    }
+    return std::nullopt;
+}
+
+Conflict removed_group(const Scenario& setup, const std::string& group) {
+    if (!lists_name(setup.removed_groups, group)) return std::nullopt;
+    return fmt::format("the group {} has been removed", group);
+}
+
+Conflict name_conflict(const Scenario& setup, const std::string& name) {
+    if (is_name_used(setup, name)) return fmt::format("the name '{}' is already used", name);
+    if (setup.loads.size() + setup.topics.size() + setup.removed_names.size() < names_max)
+        return std::nullopt;
+    return fmt::format("a scenario can use at most {} names", names_max);
+}
+
+Conflict replicas_conflict(const Scenario& setup, std::int32_t replicas) {
+    if (replicas <= std::ssize(setup.brokers)) return std::nullopt;
+    return fmt::format("{0} replicas need {0} brokers, but the cluster has {1}",
+                       replicas,
+                       setup.brokers.size());
+}
+
+Conflict configs_conflict(const Scenario& setup, const Settings& configs) {
+    const metadata::ConfigValues values(configs.begin(), configs.end());
+    if (config::value_in(values, settings::remote_storage_enable) && !has_store(setup))
+        return "the cluster has no tiered storage";
+    return metadata::topic_config_complaint(values);
+}
+
+Conflict step_conflict(const Scenario& setup, const AddBrokerStep& step) {
+    if (setup.controllers.empty() && !setup.is_zookeeper_mode)
+        return "a second broker needs controllers in the cluster line";
+    if (setup.brokers.size() >= brokers_max)
+        return fmt::format("a cluster can have at most {} brokers", brokers_max);
+    return name_conflict(setup, step.name);
+}
+
+Conflict step_conflict(const Scenario& setup, const AddTopicStep& step) {
+    const auto is_alike = [](char a, char b) {
+        return (a == '.' ? '_' : a) == (b == '.' ? '_' : b);
+    };
+    if (auto conflict = name_conflict(setup, step.topic.name)) return conflict;
+    for (const TopicSpec& other : setup.topics) {
+        if (std::ranges::equal(other.name, step.topic.name, is_alike))
+            return fmt::format("Kafka cannot tell this name from {}", other.name);
+    }
+    if (auto conflict = replicas_conflict(setup, step.topic.replicas)) return conflict;
+    return configs_conflict(setup, step.topic.configs);
+}
+
+Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
+    const LoadSpec& load = step.load;
+    if (!is_plain(load))
+        return "a load with transactions, schemas or streams needs a load line; it can start later";
+    if (auto conflict = name_conflict(setup, load.client)) return conflict;
+    if (auto conflict = missing_topic(setup, load.topic)) return conflict;
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr) return std::nullopt;
+    if (auto conflict = removed_group(setup, member->group)) return conflict;
+    const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
+        const auto* const worker = std::get_if<WorkerLoad>(&other.work);
+        const auto* const peer = std::get_if<MemberLoad>(&other.work);
+        if (worker != nullptr) return worker->group == member->group;
+        return peer != nullptr && peer->group == member->group && !is_plain(other);
+    });
+    if (is_of_other_kind) return fmt::format("{} is a group of another kind", member->group);
+    return session_conflict(setup, load);
+}
+
+Conflict step_conflict(const Scenario& setup, const RemoveStep& step) {
+    if (step.what == RemoveStep::What::group) return removed_group(setup, step.name);
+    if (step.what == RemoveStep::What::topic) return missing_topic(setup, step.name);
+    if (lists_name(setup.controllers, step.name) || lists_name(setup.ensemble, step.name))
+        return step.name + " belongs to the quorum";
+    if (find_load(setup, step.name) != nullptr) return std::nullopt;
+    if (!lists_name(setup.brokers, step.name)) return absence_of(setup, step.name);
+    return setup.brokers.size() == 1 ? Conflict(step.name + " is the last broker") : std::nullopt;
+}
+
+Conflict step_conflict(const Scenario& setup, const SetTopicStep& step) {
+    const TopicSpec* const topic = find_topic(setup, step.topic);
+    if (topic == nullptr) return absence_of(setup, step.topic);
+    Settings configs = topic->configs;
+    overwrite(configs, step.configs);
+    return configs_conflict(setup, configs);
+}
+
+Conflict step_conflict(const Scenario& setup, const SetLoadStep& step) {
+    const LoadSpec* const found = find_load(setup, step.load);
+    if (found == nullptr) return absence_of(setup, step.load);
+    LoadSpec load = *found;
+    for (const auto& [key, value] : step.options) {
+        if (const auto set = set_option(load, key, value); !set)
+            return fmt::format("{}={}: expected {}", key, value, set.error());
+    }
+    return session_conflict(setup, load);
+}
+
+Conflict step_conflict(const Scenario& setup, const SetBrokerStep& step) {
+    if (setup.brokers.empty()) return "the cluster has no brokers";
+    if (!step.broker.empty() && !lists_name(setup.brokers, step.broker))
+        return absence_of(setup, step.broker);
+    for (const auto& [key, value] : step.configs) {
+        if (is_fixed_setting(key)) return fmt::format("{} cannot change in a simulation", key);
+    }
+    Scenario changed = setup;
+    change_setup(changed, step);
+    for (const std::string& name : servers_of(setup, step)) {
+        const auto config = broker::config_from(server_properties(changed, name), "");
+        if (config) continue;
+        const InputError& error = config.error();
+        return error.where.empty() ? error.what : error.where + ": " + error.what;
+    }
+    return std::nullopt;
+}
+
+Conflict step_conflict(const Scenario& setup, const SendStep& step) {
+    if (find_load(setup, step.producer) != nullptr) return std::nullopt;
+    return absence_of(setup, step.producer);
+}
+
+Conflict step_conflict(const Scenario& setup, const SpreadStep& step) {
+    if (auto conflict = replicas_conflict(setup, step.replicas)) return conflict;
+    return step.topic == offsets_topic ? std::nullopt : missing_topic(setup, step.topic);
+}
+
+Conflict step_conflict(const Scenario& setup, const SeekStep& step) {
+    if (auto conflict = missing_topic(setup, step.topic)) return conflict;
+    if (step.partition >= find_topic(setup, step.topic)->partitions)
+        return fmt::format("{}-{} is not added yet", step.topic, step.partition);
+    return removed_group(setup, step.group);
+}
+
+Conflict step_conflict(const Scenario& setup, const GrowStep& step) {
+    return missing_topic(setup, step.topic);
+}
+
+Conflict step_conflict(const Scenario& setup, const RecreateStep& step) {
+    return missing_topic(setup, step.topic);
+}
+
+Conflict step_conflict(const Scenario& setup, const ReassignStep& step) {
+    if (auto conflict = missing_topic(setup, step.partition.substr(0, step.partition.rfind('-'))))
+        return conflict;
+    return removed_node(setup, step.brokers);
+}
+
+Conflict step_conflict(const Scenario& setup, const ZnodeStep& step) {
+    return removed_node(setup, {step.client});
+}
+
+Conflict step_conflict(const Scenario& setup, const FaultStep& step) {
+    return removed_node(setup, step.nodes);
+}
+
+Conflict step_conflict(const Scenario& /*setup*/, const auto& /*step*/) {
+    return std::nullopt;
+}
+
+// --- changes
+
+// Returns null for an unknown name, and for the internal topics.
+TopicSpec* topic_in(Scenario& setup, const std::string& name) {
+    const auto found = std::ranges::find(setup.topics, name, &TopicSpec::name);
+    return found == setup.topics.end() ? nullptr : &*found;
+}
+
+void remove_from(Scenario& setup, const RemoveStep& step) {
+    for (const std::string& name : loads_removed_by(setup, step)) {
+        std::erase_if(setup.loads, [&](const LoadSpec& load) { return load.client == name; });
+        if (name != step.name || step.what != RemoveStep::What::node)
+            setup.removed_names.push_back(name);
+    }
+    if (step.what == RemoveStep::What::group) return setup.removed_groups.push_back(step.name);
+    setup.removed_names.push_back(step.name);
+    std::erase_if(setup.topics, [&](const TopicSpec& topic) { return topic.name == step.name; });
+    if (std::erase(setup.brokers, step.name) == 0) return;
+    setup.own_configs.erase(step.name);
+    for (TopicSpec& topic : setup.topics)
+        topic.replicas = std::min(topic.replicas, static_cast<std::int32_t>(setup.brokers.size()));
+}
+
+}  // namespace
+
+std::optional<std::string> setup_conflict(const Scenario& setup, const Step& step) {
+    return std::visit([&](const auto& one) { return step_conflict(setup, one); }, step);
+}
+
+void change_setup(Scenario& setup, const Step& step) {
+    std::visit(
+        overloaded{
+            [&](const RemoveStep& s) { remove_from(setup, s); },
+            [&](const SetTopicStep& s) { overwrite(topic_in(setup, s.topic)->configs, s.configs); },
+            [&](const SetBrokerStep& s) {
+                overwrite(s.broker.empty() ? setup.broker_configs : setup.own_configs[s.broker],
+                          s.configs);
+            },
+            [&](const SetLoadStep& s) {
+                LoadSpec& load = *std::ranges::find(setup.loads, s.load, &LoadSpec::client);
+                for (const auto& [key, value] : s.options)
+                    ignore(set_option(load, key, value), "the step has no conflict");
+            },
+            [&](const SpreadStep& s) {
+                if (TopicSpec* const topic = topic_in(setup, s.topic)) topic->replicas = s.replicas;
+            },
+            [&](const auto&) { extend_setup(setup, step); }},
+        step);
+}
+
+void extend_setup(Scenario& setup, const Step& step) {
+    const auto raise = [&](const std::string& name, auto field, std::int32_t count) {
+        if (TopicSpec* const topic = topic_in(setup, name))
+            topic->*field = std::max(topic->*field, count);
+    };
+    std::visit(
+        overloaded{[&](const AddBrokerStep& s) { setup.brokers.push_back(s.name); },
+                   [&](const AddTopicStep& s) { setup.topics.push_back(s.topic); },
+                   [&](const AddLoadStep& s) { setup.loads.push_back(s.load); },
+                   [&](const GrowStep& s) { raise(s.topic, &TopicSpec::partitions, s.partitions); },
+                   [&](const SpreadStep& s) { raise(s.topic, &TopicSpec::replicas, s.replicas); },
+                   [](const auto&) {}},
+        step);
+}
+
+Scenario with_additions(const Scenario& scenario) {
+    Scenario setup = scenario;
+    setup.branches.clear();
+    for (const Block& block : scenario.blocks) {
+        for (const Step& step : block.steps)
+            extend_setup(setup, step);
+    }
+    for (const Branch& branch : scenario.branches)
+        extend_setup(setup, branch.step);
+    return setup;
+}
+
+bool is_name_used(const Scenario& setup, const std::string& name) {
+    static const std::vector<std::string> reserved{"admin",
+                                                   "auditor",
+                                                   "operator",
+                                                   "cluster",
+                                                   "topic",
+                                                   "group",
+                                                   "none",
+                                                   "localhost",
+                                                   any_broker_host};
+    return lists_name(reserved, name) || lists_name(role_words(), name) ||
+           name.ends_with(copy_suffix) || lists_name(all_server_names(setup), name) ||
+           lists_name(setup.removed_names, name) || find_topic(setup, name) != nullptr ||
+           find_load(setup, name) != nullptr;
+}
+
+const std::vector<std::string>& role_words() {
+    static const std::vector<std::string> words{"controller",
+                                                "follower",
+                                                "others",
+                                                "leader",
+                                                "followers",
+                                                "operator",
+                                                "ensemble-leader",
+                                                "ensemble-follower"};
+    return words;
+}
+
+const TopicSpec* find_topic(const Scenario& setup, const std::string& name) {
+    const auto found = std::ranges::find(setup.topics, name, &TopicSpec::name);
+    return found == setup.topics.end() ? nullptr : &*found;
+}
+
+const LoadSpec* find_load(const Scenario& setup, const std::string& name) {
+    const auto found = std::ranges::find(setup.loads, name, &LoadSpec::client);
+    return found == setup.loads.end() ? nullptr : &*found;
+}
+
+bool starts_later(const LoadSpec& load) {
+    const auto is_late = [](const auto& work) {
+        if constexpr (requires { work.starts_later; }) return work.starts_later;
+        return false;
+    };
+    return std::visit(is_late, load.work);
+}
+
+std::vector<std::string> loads_removed_by(const Scenario& setup, const RemoveStep& step) {
+    std::vector<std::string> names;
+    for (const LoadSpec& load : setup.loads) {
+        const auto is_removed = [&](const auto& work) {
+            if (step.what == RemoveStep::What::node) return load.client == step.name;
+            if (step.what == RemoveStep::What::group) {
+                if constexpr (requires { work.group; }) return work.group == step.name;
+                return false;
+            }
+            if constexpr (requires { work.output; }) {
+                if (work.output == step.name) return true;
+            }
+            return load.topic == step.name;
+        };
+        if (std::visit(is_removed, load.work)) names.push_back(load.client);
+    }
+    return names;
+}
+
+std::vector<std::string> servers_of(const Scenario& setup, const SetBrokerStep& step) {
+    return step.broker.empty() ? server_names(setup) : std::vector{step.broker};
+}
+
+bool is_fixed_setting(const std::string& key) {
+    using namespace settings;
+    static const std::vector<std::string> keys{node_id.key,
+                                               broker_id.key,
+                                               process_roles.key,
+                                               log_dirs.key,
+                                               log_dir.key,
+                                               metadata_log_dir.key,
+                                               glasslog_reactors.key,
+                                               listeners.key,
+                                               advertised_listeners.key,
+                                               listener_security_protocol_map.key,
+                                               inter_broker_listener_name.key,
+                                               security_inter_broker_protocol.key,
+                                               controller_listener_names.key,
+                                               controller_quorum_bootstrap_servers.key,
+                                               controller_quorum_voters.key,
+                                               zookeeper_connect.key,
+                                               authorizer_class_name.key,
+                                               remote_log_storage_system_enable.key,
+                                               offsets_topic_num_partitions.key,
+                                               transaction_state_log_num_partitions.key,
+                                               share_coordinator_state_topic_num_partitions.key};
+    return lists_name(keys, key);
+}
+
+bool is_dynamic_setting(const SetBrokerStep& step, const std::string& key) {
+    const config::Definition* const setting = config::find_alterable(config::Resource::broker, key);
+    return setting != nullptr && config::applies_at_run_time(*setting) &&
+           (setting->scope != config::Scope::per_broker || !step.broker.empty());
+}
+
+// The coordinator would refuse the member, and every property about its group would hold.
+std::optional<std::string> session_conflict(const Scenario& setup, const LoadSpec& load) {
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr || member->protocol != "classic" || setup.brokers.empty())
+        return std::nullopt;
+    const broker::Properties file = server_properties(setup, setup.brokers.front());
+    const Duration low = config::value_in(file, settings::group_min_session_timeout);
+    const Duration high = config::value_in(file, settings::group_max_session_timeout);
+    if (low <= member->session_timeout && member->session_timeout <= high) return std::nullopt;
+    return fmt::format(
+        "the brokers refuse the session timeout of this member: they accept {} to {}",
+        duration_text(low),
+        duration_text(high));
+}
+
+}  // namespace glasslog::sim

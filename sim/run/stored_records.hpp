@@ -1,0 +1,54 @@
+#pragma once
+
+// Reads records from the files of simulated brokers, for the stage and for tests.
+
+#include "core/trace/kinds.hpp"
+#include "core/trace/kinds/partition.hpp"
+#include "sim/world/world.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace glasslog::sim {
+
+// A missing key or value is empty. `producer` and `number` name the record of a load, if it is one.
+struct StoredRecord {
+    Offset offset;
+    LeaderEpoch leader_epoch;
+    std::string key;
+    std::string value;
+    std::string producer;
+    std::int64_t number = -1;
+};
+
+// Returns the records in the segments of a partition, such as "orders-0", except the markers.
+std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string& partition);
+
+// Emits a RecordStored for each record that a leader appends to a topic that is not internal.
+class StoredRecordReporter {
+public:
+    explicit StoredRecordReporter(World& world) : world_(world) {}
+
+    // Called as the last thing that an observer does with an event, so that the records directly
+    // follow their BatchAppended.
+    void see(NodeId node, const trace::AnyKind& kind);
+
+private:
+    // The last epoch in which a broker has led a partition, and how far it is reported.
+    struct Leadership {
+        LeaderEpoch epoch = no_leader_epoch;
+        Offset end{0};
+        InodeId file{0};
+        std::uint64_t position = 0;  // where the next batch is expected
+    };
+
+    void see_batch(NodeId node, const trace::kinds::BatchAppended& batch);
+
+    World& world_;
+    std::map<std::tuple<NodeId, std::string, PartitionIndex>, Leadership> leaderships_;
+};
+
+}  // namespace glasslog::sim

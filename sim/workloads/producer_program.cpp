@@ -1,0 +1,186 @@
+#include "sim/workloads/producer_program.hpp"
+
+#include "core/base/clear_in_order.hpp"
+#include "core/trace/kinds/stage.hpp"
+#include "sim/history/numbered_record.hpp"
+#include "sim/history/values.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr Duration hold_time_max = Duration::seconds(2);
+constexpr Duration hold_check_interval = Duration::milliseconds(25);
+
+client::ProducerConfig producer_config(const ProduceLoad& work) {
+    client::ProducerConfig config;
+    config.acks = client::Acks::all;
+    if (work.acks == "0") config.acks = client::Acks::none;
+    if (work.acks == "1") config.acks = client::Acks::leader;
+    const bool is_idempotent = work.is_idempotent && work.acks == "all";
+    config.idempotence = is_idempotent ? client::Idempotence::on : client::Idempotence::off;
+    config.linger = work.linger;
+    config.delivery_timeout = work.delivery_timeout;
+    if (work.in_flight_count > 0)
+        config.in_flight_count_max = static_cast<std::size_t>(work.in_flight_count);
+    return config;
+}
+
+auto client_options(const ProduceLoad& work) {
+    return std::tie(work.acks,
+                    work.is_idempotent,
+                    work.linger,
+                    work.in_flight_count,
+                    work.request_timeout,
+                    work.delivery_timeout);
+}
+
+std::string staged_bytes(const std::optional<Bytes>& bytes) {
+    return bytes ? staged_text(as_text(bytes->view())) : std::string();
+}
+
+}  // namespace
+
+ProducerProgram::ProducerProgram(const runtime::Runtime& runtime,
+                                 const client::ClusterConfig& cluster,
+                                 const LoadSpec& load,
+                                 History& history,
+                                 bool is_staged)
+    : runtime_(runtime),
+      cluster_(cluster),
+      load_(load),
+      work_(std::get<ProduceLoad>(load.work)),
+      history_(history),
+      is_staged_(is_staged),
+      serializer_(runtime, work_.schema) {
+    open_producer();
+}
+
+ProducerProgram::~ProducerProgram() {
+    clear_in_order(producers_);
+}
+
+// The records of a load have only the guarantees of its weakest settings.
+void ProducerProgram::open_producer() {
+    // On the stage, settings change often, and each idle client would ask for metadata forever.
+    for (std::unique_ptr<client::Producer>& old : producers_) {
+        if (is_staged_ && old->buffered_bytes() == 0) old.reset();
+    }
+    std::erase(producers_, nullptr);
+    const client::ProducerConfig config = producer_config(work_);
+    cluster_.request_timeout = work_.request_timeout;
+    producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
+    ProducerHistory& mine = history_.producer(load_.client);
+    const bool was_idempotent = mine.starts.empty() || mine.is_idempotent;
+    mine.starts.push_back(std::ssize(mine.records));
+    mine.is_idempotent = was_idempotent && config.idempotence == client::Idempotence::on;
+    mine.is_acked_by_offset = mine.is_acked_by_offset && work_.acks != "0";
+}
+
+void ProducerProgram::change(const ProduceLoad& work) {
+    const bool needs_client = client_options(work) != client_options(work_);
+    const bool was_automatic = work_.is_automatic();
+    work_ = work;
+    if (needs_client) open_producer();
+    if (!next_ || !work_.is_automatic()) return;
+    const Instant now = runtime_.clock.now();
+    next_ = was_automatic ? std::min(*next_, now + work_.gap()) : now;
+    timer_ = runtime_.executor.at(*next_, [this] { tick(); });
+}
+
+void ProducerProgram::start() {
+    serializer_.register_schema(load_.topic, [this](std::optional<std::string> problem) {
+        if (problem) return fail(*std::move(problem));
+        next_ = runtime_.clock.now();
+        tick();
+    });
+}
+
+void ProducerProgram::tick() {
+    if (!work_.is_automatic()) return;
+    const Instant now = runtime_.clock.now();
+    while (!is_finished_ && *next_ <= now) {
+        const auto so_far = std::ssize(history_.producer(load_.client).records);
+        if (work_.count && so_far >= *work_.count) return;
+        send({load_.client});
+        next_ = *next_ + work_.gap();
+    }
+    if (is_finished_) return;
+    // At most once in a millisecond: a high rate produces several records at a time.
+    const Instant wake = std::max(*next_, now + Duration::milliseconds(1));
+    timer_ = runtime_.executor.at(wake, [this] { tick(); });
+}
+
+void ProducerProgram::send(const SendStep& step) {
+    const std::int64_t number = history_.produced(load_.client);
+    client::NewRecord record = numbered_record(load_, work_, number);
+    if (record.value && !work_.schema.fields.empty()) {
+        record.value = serializer_.encode(number);
+        record.headers.push_back(name_header(load_, number));
+    }
+    if (step.key || step.value) apply_send(step, name_header(load_, number), record);
+    history_.set_key(load_.client, number, record);
+    ++outstanding_;
+    if (is_staged_) {
+        trace::emit(runtime_.trace,
+                    trace::kinds::RecordOffered{load_.topic,
+                                                number,
+                                                staged_bytes(record.key),
+                                                staged_bytes(record.value)});
+    }
+    if (!is_holding_) return hand_over(number, std::move(record));
+    held_.emplace_back(number, std::move(record));
+}
+
+void ProducerProgram::expect_partitions(std::int32_t count) {
+    is_holding_ = true;
+    look_for_partitions(count, runtime_.clock.now() + hold_time_max);
+}
+
+void ProducerProgram::look_for_partitions(std::int32_t count, Instant deadline) {
+    const Instant now = runtime_.clock.now();
+    client::Cluster& cluster = producers_.back()->cluster();
+    const client::TopicView* const topic = cluster.view().find_topic(load_.topic);
+    if (now < deadline && (topic == nullptr || std::ssize(topic->partitions) < count)) {
+        cluster.watch(load_.topic);
+        cluster.refresh({});
+        hold_timer_ = runtime_.executor.at(now + hold_check_interval, [this, count, deadline] {
+            look_for_partitions(count, deadline);
+        });
+        return;
+    }
+    is_holding_ = false;
+    for (auto& [number, record] : std::exchange(held_, {}))
+        hand_over(number, std::move(record));
+}
+
+void ProducerProgram::hand_over(std::int64_t number, client::NewRecord record) {
+    auto written = value_to_write(load_, record);
+    const auto taken = producers_.back()->produce(
+        std::move(record),
+        gate_.wrap([this, number, written = std::move(written)](
+                       Expected<client::RecordPlace, client::ClientError> place) {
+            if (place) trace_written(runtime_.trace, written, *place);
+            settle(number, place);
+        }));
+    if (!taken) settle(number, Unexpected{taken.error()});
+}
+
+void ProducerProgram::settle(std::int64_t number,
+                             const Expected<client::RecordPlace, client::ClientError>& place) {
+    --outstanding_;
+    trace::kinds::RecordSettled settled{load_.topic, PartitionIndex(-1), number, no_offset};
+    if (place) {
+        settled.partition = place->partition.partition;
+        settled.offset = place->offset;
+        history_.acked(load_.client, number, *place);
+    } else {
+        settled.error = traced_error(place.error());
+        history_.failed(load_.client, number);
+    }
+    if (is_staged_) trace::emit(runtime_.trace, settled);
+}
+
+}  // namespace glasslog::sim
