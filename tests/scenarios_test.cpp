@@ -104,7 +104,7 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/slow-member.scenario", "orders-0 goes back from 110 to 10"},
         {"lessons/twins/commit-order.scenario", "expected skipped(billing) == 0"},
         {"lessons/twins/replay.scenario", "c2 received no old record"},
-        {"lessons/twins/restaurant.scenario", "expected processed-by(salad-chef) == 8"},
+        {"lessons/twins/restaurant.scenario", "expected processed-by(salad-chef) == 6"},
         {"lessons/twins/what-is-a-log.scenario", "expected processed(billing) == 7"},
         {"lessons/twins/consumer-away.scenario", "expected skipped(billing) == 0"},
         {"lessons/twins/batch-or-stream.scenario", "expected offsets(stream) == 6"},

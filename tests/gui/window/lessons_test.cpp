@@ -353,7 +353,9 @@ TEST_F(LessonTest, TheTimelineNamesAFirstStartAndTheEndOfAPause) {
     for (const Mark& mark : session().run().marks())
         texts.push_back(mark.text.en);
 
-    EXPECT_EQ(join(texts, "; "), "pause pizza-chef; pizza-chef continues; salad-chef starts");
+    EXPECT_EQ(join(texts, "; "),
+              "pizza-chef starts; pasta-chef starts; pause pizza-chef; pizza-chef continues; "
+              "salad-chef starts");
 }
 
 TEST_F(LessonTest, ShowsATableThatIsLostAndRebuiltFromACompactedLog) {
@@ -481,7 +483,7 @@ TEST_F(CrashedPantryTest, ARetryDoesNotCountAsSent) {
 }
 
 TEST_F(CrashedPantryTest, TheTaskAndAllChefsStay) {
-    EXPECT_THAT(words("lesson"), HasSubstr("Try: Go back"));
+    EXPECT_THAT(words("lesson"), HasSubstr("Try: Switch"));
     EXPECT_THAT(words("map"), HasSubstr("salad-chef"));
 }
 
