@@ -10,6 +10,10 @@
 
 #include <memory>
 
+namespace glasslog::sim {
+class Run;
+}
+
 namespace glasslog::gui {
 
 enum class Speed : std::uint8_t { slow, normal, fast };
@@ -33,7 +37,8 @@ std::string first_workshop_scenario();
 // exactly. Going back runs it again from the start, a part in each call of advance().
 class Workshop final : public StagedCluster {
 public:
-    // A scenario with `branch` lines opens at its last one, and others open at their start.
+    // A scenario with `branch` lines opens at its last one, and others open once their cluster is
+    // ready. It catches up to there first.
     static Expected<std::unique_ptr<Workshop>, InputError> open(const std::string& scenario);
     ~Workshop() override;
 
@@ -61,11 +66,19 @@ public:
     // it, whereas a new gesture begins a branch.
     void rewind(Instant time);
 
-    // While it runs again from the start, returns how much is done, from 0 to 1.
+    // While it runs again from the start, returns how much is done, from 0 to 1. Meanwhile
+    // the old picture stays, and gestures are refused.
     std::optional<double> catching_up() const;
 
     // Why the run cannot go on, or what a checker of the simulator has found.
     std::optional<Phrase> problem() const;
+
+    // Limits the work of advance() by counting instead of by the computer's clock, so that equal
+    // calls give equal pictures. It is for exports and tests.
+    void ignore_real_time();
+
+    // For checks that compare the stage with the simulator. It is valid until the next change.
+    sim::Run& run();
 
     // --- gestures
 
@@ -84,7 +97,8 @@ public:
 
     // --- the scenario
 
-    // Returns a scenario for `glasslog sim run`, which ends at edge().
+    // Returns a scenario for `glasslog sim run`, which ends at edge(), or later if the text
+    // that was opened says so.
     std::string text() const;
 
     // Changes whenever text() gets or loses a line.
@@ -107,11 +121,14 @@ public:
     const Narration* narration() const;
     bool is_at_stop() const;
 
-    // Plays to the next stop. On the way there, it hurries.
+    // Plays to the next stop. If it is called on the way there, it hurries.
     void go_on();
 
     // Shows this stop, counted from 0.
     void go_to_stop(std::size_t index);
+
+    // From now on, the run does not wait at stops. A gesture has this effect too.
+    void pass_stops();
 
     // Drops the steps of the lesson that have not run, so that the user can go on with its cluster.
     void leave_lesson();

@@ -197,6 +197,16 @@ Settings options_of(const LoadSpec& load) {
     return options;
 }
 
+std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key) {
+    LoadSpec copy = load;
+    for (const LoadOption& option : options_in(copy)) {
+        if (key != option.key) continue;
+        if (const auto* words = std::get_if<WordField>(&option.field)) return words->choices;
+        if (std::holds_alternative<bool*>(option.field)) return {"true", "false"};
+    }
+    return {};
+}
+
 Expected<void, std::string> set_option(LoadSpec& load,
                                        const std::string& key,
                                        const std::string& value) {

@@ -33,6 +33,9 @@ bool is_plain(const LoadSpec& load);
 // value that is not set.
 Settings options_of(const LoadSpec& load);
 
+// Returns the values that an option of the load accepts, if these are a few words.
+std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key);
+
 // Changes one option. The error says what was expected, and the load then stays as it was.
 Expected<void, std::string> set_option(LoadSpec& load,
                                        const std::string& key,

@@ -50,6 +50,7 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
     if (!workshop_) last_visit_ = navigator_.platform().load(stored_scenario_key);
     if (workshop_ && workshop_->can_undo()) last_visit_ = workshop_->text();
     workshop_ = std::move(workshop);
+    workshop_->pass_stops();
     stored_revision_ = workshop_->revision();
     stage_.show(workshop_.get(), workshop_->first_layer());
     settings_.close();

@@ -1,0 +1,151 @@
+#include "gui/workshop/text/script.hpp"
+
+#include "gui/workshop/limits.hpp"
+#include "gui/workshop/text/pieces.hpp"
+#include "gui/workshop/text/whole_time.hpp"
+#include "sim/checkers/parse.hpp"
+#include "sim/language/parser/token_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+
+namespace glasslog::gui::workshop {
+namespace {
+
+constexpr const char* script_name = "scenario";
+
+std::string script_time(Instant time) {
+    return sim::thousandths_text((tick_at_or_after(time) - Instant()).milliseconds()) + "s";
+}
+
+// Returns the index of the first line that begins with this word, or 0.
+std::size_t find_statement(std::span<const SplitLine> lines, std::string_view keyword) {
+    const auto found =
+        std::ranges::find_if(lines, [&](const SplitLine& line) { return line.word(0) == keyword; });
+    return found == lines.end() ? 0 : std::size_t(found - lines.begin());
+}
+
+std::optional<InputError> obstacle_to_staging(const sim::Scenario& scenario,
+                                              std::span<const SplitLine> lines) {
+    const auto at = [&](std::string_view keyword, const char* what, const char* hint) {
+        const auto number = std::int32_t(find_statement(lines, keyword) + 1);
+        return InputError{script_name, what, {}, hint, number, 1};
+    };
+    if (scenario.brokers.empty()) {
+        return at("cluster",
+                  "the stage shows brokers, but this cluster has only ZooKeeper",
+                  "open the scenario in the layout Debug");
+    }
+    if (!scenario.uses.empty())
+        return at("use", "the workshop has no extensions", "remove this line");
+    if (!scenario.branches.empty() && scenario.branches.back().time > run_max)
+        return at("branch", "a branch is later than a run in the workshop can last", "");
+    return std::nullopt;
+}
+
+// Separates the lines of the moves from the others. A comment belongs to the line below it.
+class ScriptDivider {
+public:
+    explicit ScriptDivider(std::span<const SplitLine> lines) {
+        const SplitLine* last_end = nullptr;
+        for (const SplitLine& line : lines) {
+            if (line.word(0) == "end") last_end = &line;
+        }
+        for (const SplitLine& line : lines)
+            &line == last_end ? take_end(line) : take(line);
+        rest() += std::exchange(comments_, {});
+        if (last_end == nullptr) take_end(SplitLine("end      at 0s"));
+        outline.above.erase(outline.above.find_last_not_of(" \t\r\n") + 1);
+        outline.above += "\n\n";
+    }
+
+    Outline outline;
+    std::map<Duration, Move> moves;
+
+private:
+    std::string& rest() { return outline.before_end.empty() ? outline.above : outline.after_end; }
+
+    void take(const SplitLine& line) {
+        comments_.append(line.text) += '\n';
+        if (line.is_comment()) return;
+        const auto time = line.word(0) == "branch" ? sim::to_duration(line.word(2)) : std::nullopt;
+        (time ? moves[*time].lines : rest()) += comments_;
+        comments_.clear();
+    }
+
+    void take_end(const SplitLine& line) {
+        const Piece& time = line.pieces[line.word(1) == "at" ? 2 : 1];
+        outline.before_end = std::exchange(comments_, {});
+        outline.before_end += line.text.substr(0, time.begin);
+        outline.after_end = std::string(line.text.substr(time.end())) + '\n';
+    }
+
+    std::string comments_;
+};
+
+}  // namespace
+
+std::string branch_line(Instant time, const std::string& step) {
+    return fmt::format("branch   at {} {}\n", script_time(time), step);
+}
+
+Expected<Script, InputError> Script::read(const std::string& text) {
+    if (text.size() > scenario_bytes_max) {
+        const std::string expected = fmt::format("at most {} bytes", scenario_bytes_max);
+        return Unexpected{InputError{script_name, "the text is too long", expected, {}, 1, 1}};
+    }
+    sim::Scenario scenario = TRY(sim::parse_scenario(text, script_name));
+    const std::vector<SplitLine> lines = split_lines(text);
+    if (auto obstacle = obstacle_to_staging(scenario, lines)) return Unexpected{*obstacle};
+    if (!scenario.stage) {
+        const auto at = lines[find_statement(lines, "cluster")].text.data() - text.data();
+        return read(std::string(text).insert(std::size_t(at), "stage    replicas\n"));
+    }
+
+    ScriptDivider divided(lines);
+    for (sim::Branch& branch : scenario.branches)
+        divided.moves[branch.time].steps.push_back(std::move(branch.step));
+    scenario.branches.clear();
+    Script script;
+    for (auto& [time, move] : divided.moves) {
+        move.time = Instant() + time;
+        script.moves.push_back(std::make_shared<const Move>(std::move(move)));
+    }
+    script.end = Instant() + scenario.end;
+    divided.outline.scenario = std::move(scenario);
+    script.outline = std::make_shared<const Outline>(std::move(divided.outline));
+    return script;
+}
+
+Instant Script::last_move_time() const {
+    return moves.empty() ? Instant() : tick_at_or_after(moves.back()->time);
+}
+
+// A run plans a `chaos at` line only if it lies before the end, and planning changes the trace.
+Instant Script::steps_end() const {
+    const bool has_steps = !scenario().blocks.empty() || !scenario().chaos.empty();
+    Instant time = has_steps ? end : Instant();
+    for (const sim::TimedFault& fault : scenario().timed_faults)
+        time = std::max(time, Instant() + fault.time);
+    return time;
+}
+
+void Script::cut_after(Instant time) {
+    while (!moves.empty() && moves.back()->time > time)
+        moves.pop_back();
+}
+
+std::string Script::text(Instant edge) const {
+    std::string out = outline->above;
+    for (const MovePtr& move : moves)
+        out += move->lines;
+    const Instant time = std::max({edge, end, steps_end()});
+    return out + outline->before_end + script_time(time) + outline->after_end;
+}
+
+}  // namespace glasslog::gui::workshop

@@ -1,0 +1,61 @@
+#pragma once
+
+// The text of a scenario in the workshop, divided into what the user has written and the `branch`
+// lines of the gestures. The parts are immutable and shared, so a copy is cheap.
+
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+#include "sim/language/scenario.hpp"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace glasslog::gui::workshop {
+
+// The `branch` lines of one gesture. No two gestures have the same time, which is how a saved text
+// tells them apart.
+struct Move {
+    Instant time;
+    std::string lines;  // with their line breaks, and with the comments directly above them
+    std::vector<sim::Step> steps;
+};
+
+using MovePtr = std::shared_ptr<const Move>;
+
+// Returns "branch   at 2.5s crash b1", with a line break.
+std::string branch_line(Instant time, const std::string& step);
+
+// Everything in a scenario except its moves and the time of its end.
+struct Outline {
+    sim::Scenario scenario;  // without branches
+    std::string above;       // the lines above the moves
+    std::string before_end;  // up to the time of the `end` line
+    std::string after_end;
+};
+
+struct Script {
+    // Adds a `stage` line if the text has none. It is an error if the stage cannot show the
+    // scenario.
+    static Expected<Script, InputError> read(const std::string& text);
+
+    const sim::Scenario& scenario() const { return outline->scenario; }
+
+    // Returns the first whole millisecond at which all moves have been made.
+    Instant last_move_time() const;
+
+    // Returns the time up to which blocks and chaos lines may act, or 0 without any.
+    Instant steps_end() const;
+
+    // Drops the moves after this time.
+    void cut_after(Instant time);
+
+    // Returns the scenario. It ends at `edge`, unless `end` is later.
+    std::string text(Instant edge) const;
+
+    std::shared_ptr<const Outline> outline;
+    std::vector<MovePtr> moves;  // by time
+    Instant end;                 // as the user has written it
+};
+
+}  // namespace glasslog::gui::workshop
