@@ -1,5 +1,7 @@
 #include "gui/model/flights.hpp"
 
+#include "core/protocol/api_list.hpp"
+
 #include <algorithm>
 #include <set>
 #include <tuple>
@@ -19,14 +21,54 @@ bool can_travel(const trace::Snapshot& now, NodeId from, const kinds::MessageSen
            std::ranges::none_of(*now.links, is_its_link);
 }
 
+bool is_fetch(std::int16_t api_key) {
+    const auto api = protocol::ApiKey(api_key);
+    return api == protocol::FetchRequest::key || api == protocol::ShareFetchRequest::key;
+}
+
+// The metadata log grows even in an idle cluster, so internal topics do not count.
+bool is_news_of_log(const trace::Event& event) {
+    if (const auto batch = trace::decode<kinds::BatchAppended>(event))
+        return !batch->topic.starts_with("__");
+    const auto moved = trace::decode<kinds::HighWatermarkMoved>(event);
+    return moved && !moved->topic.starts_with("__");
+}
+
+bool follows_news(const std::vector<trace::Event>& events, std::size_t index) {
+    constexpr Duration delay_max = Duration::milliseconds(5);
+    constexpr std::size_t distance_max = 64;
+    const trace::Event& event = events[index];
+    for (std::size_t i = index; i > index - std::min(index, distance_max); --i) {
+        const trace::Event& before = events[i - 1];
+        if (event.time - before.time > delay_max) break;
+        if (before.node == event.node && is_news_of_log(before)) return true;
+    }
+    return false;
+}
+
 }  // namespace
+
+bool is_routine(std::int16_t api_key) {
+    constexpr protocol::ApiKey keys[] = {protocol::MetadataRequest::key,
+                                         protocol::DescribeQuorumRequest::key,
+                                         protocol::OffsetCommitRequest::key,
+                                         protocol::HeartbeatRequest::key,
+                                         protocol::BrokerHeartbeatRequest::key,
+                                         protocol::ConsumerGroupHeartbeatRequest::key,
+                                         protocol::ShareGroupHeartbeatRequest::key,
+                                         protocol::StreamsGroupHeartbeatRequest::key};
+    return is_fetch(api_key) || std::ranges::count(keys, protocol::ApiKey(api_key)) > 0;
+}
 
 std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
                                            const trace::Snapshot& now,
                                            Instant time,
                                            Duration length) {
     std::vector<trace::MessagePicture> out;
-    const auto add = [&](const trace::Event& event, const auto& k, bool is_response) {
+    const auto& events = timeline.events();
+    const auto add = [&](std::size_t index, const auto& k, bool is_response) {
+        if (is_routine(k.api_key) && !(is_fetch(k.api_key) && follows_news(events, index))) return;
+        const trace::Event& event = events[index];
         const auto connection = now.connections->find(k.connection);
         if (connection == now.connections->end()) return;
         const auto& [id, from, to] = connection->second;
@@ -41,7 +83,6 @@ std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
                        .is_response = is_response,
                        .event = event.id});
     };
-    const auto& events = timeline.events();
     const std::size_t end = timeline.count_at(time + length);
     const std::size_t most = end - std::min(end, events_max);
     for (std::size_t i = end; i > most && out.size() < flights_max; --i) {
@@ -49,9 +90,9 @@ std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
         if (event.time + length < time) break;
         const std::uint16_t kind = event.kind.value();
         if (kind == kinds::RequestReceived::kind.number && event.time > time) {
-            if (const auto k = trace::decode<kinds::RequestReceived>(event)) add(event, *k, false);
+            if (const auto k = trace::decode<kinds::RequestReceived>(event)) add(i - 1, *k, false);
         } else if (kind == kinds::RequestAnswered::kind.number && event.time <= time) {
-            if (const auto k = trace::decode<kinds::RequestAnswered>(event)) add(event, *k, true);
+            if (const auto k = trace::decode<kinds::RequestAnswered>(event)) add(i - 1, *k, true);
         }
     }
     return out;

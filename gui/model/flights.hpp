@@ -10,9 +10,13 @@
 
 namespace glasslog::gui {
 
+// True for what clients and nodes repeat even if nothing happens: heartbeats, commits and polls.
+bool is_routine(std::int16_t api_key);
+
 // The requests that arrive within `length` after `time`, and the responses that left within
 // `length` before it. Each is shown as if it travelled for `length`; the true time is usually
-// shorter than a frame. At most flights_max, the newest.
+// shorter than a frame. At most flights_max, the newest. An idle cluster must stand still, so
+// routine messages are left out, except a Fetch right after a log of its node has changed.
 std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
                                            const trace::Snapshot& now,
                                            Instant time,

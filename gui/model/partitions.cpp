@@ -4,6 +4,7 @@
 #include "gui/model/text/language.hpp"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 namespace glasslog::gui {
@@ -29,14 +30,19 @@ std::vector<NodeId> in_sync_replicas(const Replicas& replicas) {
 
 Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus) {
     Replicas logs;
-    for (const auto& [key, log] : *snapshot.replicas)
+    std::set<std::string> used_topics;
+    for (const auto& [key, log] : *snapshot.replicas) {
         logs.push_back(&*log);
+        if (log->log_end > Offset(0)) used_topics.insert(key.name.topic);
+    }
     const auto first = partition_in("log:" + focus);
     std::ranges::stable_sort(logs, {}, [&](const trace::ReplicaPicture* log) {
-        return std::tuple(log->name != first,
-                          log->name.topic.starts_with("__"),
-                          log->log_end == Offset(0),
-                          log->name.topic == "__cluster_metadata");
+        const bool is_internal = log->name.topic.starts_with("__");
+        return std::tuple(
+            log->name != first,
+            is_internal,
+            is_internal ? log->log_end == Offset(0) : !used_topics.contains(log->name.topic),
+            log->name.topic == "__cluster_metadata");
     });
     return logs;
 }

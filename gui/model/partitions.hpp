@@ -17,8 +17,8 @@ Replicas replicas_of(const trace::Snapshot& now, const trace::PartitionName& par
 // As the latest leader has reported them; empty before its first report.
 std::vector<NodeId> in_sync_replicas(const Replicas& replicas);
 
-// Returns the partition `focus` first, and then the others by name. Empty logs follow the others,
-// and Kafka's internal topics come last.
+// Returns the partition `focus` first, and then the others by name. Topics without records follow
+// the others. Kafka's internal topics come last, and among them the empty logs.
 Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus = {});
 
 // The records that consumers can read after the offset `committed`.

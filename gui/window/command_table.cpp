@@ -211,6 +211,33 @@ Menu class_menu() {
                needs_class}}}};
 }
 
+// Returns the order of `glasslog up` that does the same to a real node.
+std::optional<NodeSwitches::Order> order_for(const Fault& fault) {
+    using Order = NodeSwitches::Order;
+    if (&fault.kind == &sim::kind_of(sim::Crash{})) return Order::kill;
+    if (&fault.kind == &sim::kind_of(sim::Restart{})) return Order::restart;
+    if (&fault.kind == &sim::kind_of(sim::Pause{})) return Order::pause;
+    if (&fault.kind == &sim::kind_of(sim::FaultOperation::resume)) return Order::resume;
+    return std::nullopt;
+}
+
+// A paused process reports nothing, so the picture cannot know whether it can be resumed.
+std::string switch_refusal(const Fault& fault, MainWindow& w) {
+    const Session& s = w.session();
+    const auto node = node_in(s.selected);
+    if (!order_for(fault)) return needs_simulation(w);
+    if (!w.switches().is_found())
+        return s.tr("glasslog up does not run this cluster on this computer");
+    if (node.value_or(no_node) <= no_node) return s.tr("select a broker or a controller");
+    if (w.switches().refusal(*node)) return s.tr("the previous fault has not been applied yet");
+    const auto step = step_of(fault, s.run().all(), s.selected, s.tr);
+    return step || order_for(fault) == NodeSwitches::Order::resume ? "" : step.error();
+}
+
+bool is_live(MainWindow& w) {
+    return w.session().branch().is_live();
+}
+
 Command fault_command(const Fault& fault) {
     static const std::map<std::string_view, const char*> keys{{"crash", "K"},
                                                               {"power-loss", "Shift+K"},
@@ -219,7 +246,12 @@ Command fault_command(const Fault& fault) {
     const auto step = [&fault](MainWindow& w) {
         return step_of(fault, w.session().now(), w.session().selected, w.session().tr);
     };
-    const auto refusal = [step](MainWindow& w) {
+    const auto run = [step, &fault](MainWindow& w) {
+        if (is_live(w)) return w.switches().give(*order_for(fault), *node_in(w.session().selected));
+        w.session().act({*step(w)});
+    };
+    const auto refusal = [step, &fault](MainWindow& w) {
+        if (is_live(w)) return switch_refusal(fault, w);
         const std::string reason = w.session().act_refusal();
         const auto found = step(w);
         return !reason.empty() || found ? reason : found.error();
@@ -227,8 +259,10 @@ Command fault_command(const Fault& fault) {
     return {fault.name,
             fault.label,
             keys.contains(fault.name) ? keys.at(fault.name) : "",
-            [step](MainWindow& w) { w.session().act({*step(w)}); },
-            refusal};
+            run,
+            refusal,
+            {},
+            [&fault](MainWindow& w) { return !is_live(w) || order_for(fault); }};
 }
 
 Menu fault_menu() {
@@ -245,16 +279,17 @@ Menu fault_menu() {
         const Session& s = w.session();
         return s.heal_steps().empty() ? s.tr("none of your faults lasts") : s.act_refusal();
     };
-    return {tr_later("F&aults"),
-            {of_nodes,
-             of_links,
-             {{"setting", tr_later("Change a setting…"), "Shift+S", ask_for_setting, needs_setting},
-              {"step", tr_later("Type a step of a scenario…"), ":", ask_for_step, needs_acting},
-              {"heal",
-               tr_later("Heal my faults"),
-               "H",
-               [](MainWindow& w) { w.session().act(w.session().heal_steps()); },
-               needs_fault}}}};
+    Section of_scenario{
+        {"setting", tr_later("Change a setting…"), "Shift+S", ask_for_setting, needs_setting},
+        {"step", tr_later("Type a step of a scenario…"), ":", ask_for_step, needs_acting},
+        {"heal",
+         tr_later("Heal my faults"),
+         "H",
+         [](MainWindow& w) { w.session().act(w.session().heal_steps()); },
+         needs_fault}};
+    for (Command& command : of_scenario)
+        command.is_offered = std::not_fn(is_live);
+    return {tr_later("F&aults"), {of_nodes, of_links, of_scenario}};
 }
 
 Menu branch_menu() {

@@ -13,7 +13,8 @@ namespace glasslog::gui {
 class MainWindow;
 
 // `keys` are separated by spaces, and spelled as QKeySequence reads them. `refusal` returns why the
-// command is not possible now, or nothing. Both functions are optional.
+// command is not possible now, or nothing. A command that is not offered is left out of its menu.
+// Only `run` is required.
 struct Command {
     std::string name;
     const char* text;
@@ -21,6 +22,7 @@ struct Command {
     std::function<void(MainWindow&)> run;
     std::function<std::string(MainWindow&)> refusal = {};
     std::function<bool(MainWindow&)> is_checked = {};
+    std::function<bool(MainWindow&)> is_offered = {};
 };
 
 // A menu of the menu bar. Its sections are separated by lines.

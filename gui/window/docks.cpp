@@ -58,6 +58,18 @@ bool lists(const char* names, std::string_view name) {
     return std::ranges::count(split(names, ' '), name) > 0;
 }
 
+using PaneColumns = std::array<std::vector<std::string>, 3>;
+
+// Beside a running cluster, the logs get the whole height of the middle column.
+PaneColumns panes_in_columns(Layout layout, bool is_live) {
+    PaneColumns columns;
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        columns[i] = split(arrangements[std::size_t(layout)].columns[i].panes, ' ');
+    if (is_live && std::erase(columns[1], "groups") > 0) columns[0].emplace_back("groups");
+    if (is_live && std::erase(columns[1], "metrics") > 0) columns[2].emplace_back("metrics");
+    return columns;
+}
+
 bool has_log_highlight(const Session& session) {
     const Stop* const stop = session.lesson().stop;
     return stop != nullptr && std::ranges::any_of(stop->highlights, [](const std::string& id) {
@@ -133,13 +145,10 @@ void Docks::arrange(Layout layout) {
         one->setTitleBarWidget(has_title ? nullptr : new QWidget);
     }
     window_.addDockWidget(Qt::BottomDockWidgetArea, dock("timeline"));
-    const auto& columns = arrangements[std::size_t(layout)].columns;
-    for (const Column& column : columns)
-        window_.addDockWidget(Qt::TopDockWidgetArea,
-                              dock(split(column.panes, ' ').front()),
-                              Qt::Horizontal);
-    for (const Column& column : columns) {
-        const std::vector<std::string> names = split(column.panes, ' ');
+    const PaneColumns columns = panes_in_columns(layout, host_.session().branch().is_live());
+    for (const std::vector<std::string>& names : columns)
+        window_.addDockWidget(Qt::TopDockWidgetArea, dock(names.front()), Qt::Horizontal);
+    for (const std::vector<std::string>& names : columns) {
         for (std::size_t i = 1; i < names.size(); ++i)
             window_.splitDockWidget(dock(names[i - 1]), dock(names[i]), Qt::Vertical);
     }
@@ -151,6 +160,7 @@ bool Docks::is_wanted(const PaneSpec& spec, const std::string& alone) const {
     const std::string_view name = spec.name;
     const bool is_beside_alone =
         name == "lesson" || name == "timeline" ||
+        (name == "map" && alone == "browser") ||  // so that a message that is sent can be seen
         (lists("groups transactions", name) && alone == "logs" && alone_.empty());
     if (name == alone) return true;
     if (!alone_.empty() && !is_beside_alone &&
@@ -159,12 +169,15 @@ bool Docks::is_wanted(const PaneSpec& spec, const std::string& alone) const {
     if (const auto chosen = chosen_.find(spec.name); chosen != chosen_.end()) return chosen->second;
     if ((!alone.empty() && !is_beside_alone) || lists(arrangement.hidden, name)) return false;
     if (name == "map" && layout_ == Layout::debug && is_diagram_wanted()) return false;
+    if (name == "space-time" && !is_diagram_wanted()) return false;
     return lists(arrangement.shown, name) || spec.is_wanted(host_.session());
 }
 
+// The diagram of a running cluster never stands still, so it is shown only on request.
 bool Docks::is_diagram_wanted() const {
     const auto chosen = chosen_.find("space-time");
-    return chosen == chosen_.end() ? host_.session().has_diagram() : chosen->second;
+    if (chosen != chosen_.end()) return chosen->second;
+    return host_.session().has_diagram() && !host_.session().branch().is_live();
 }
 
 void Docks::refresh() {
@@ -196,13 +209,14 @@ void Docks::apply_sizes() {
     for (const auto& [name, one] : docks_)
         one->setFont(window_.font());
     window_.layout()->activate();
-    const auto& columns = arrangements[std::size_t(layout_)].columns;
+    const PaneColumns columns = panes_in_columns(layout_, host_.session().branch().is_live());
     QList<QDockWidget*> firsts;
     QList<int> widths;
-    for (const Column& column : columns) {
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        const Column& column = arrangements[std::size_t(layout_)].columns[i];
         QList<QDockWidget*> shown;
         QList<int> heights;
-        for (const std::string& name : split(column.panes, ' ')) {
+        for (const std::string& name : columns[i]) {
             if (!is_shown(name) || dock(name)->isFloating()) continue;
             const bool is_fixed = std::ranges::find(pane_specs(), name, &PaneSpec::name)->height;
             shown << dock(name);
@@ -217,8 +231,7 @@ void Docks::apply_sizes() {
         window_.resizeDocks(shown, heights, Qt::Vertical);
         firsts << shown.front();
         widths << window_.width() *
-                      (&column == &columns.front() && is_large_ && is_shown("map") ? large_map_share
-                                                                                   : column.share) /
+                      (i == 0 && is_large_ && is_shown("map") ? large_map_share : column.share) /
                       100;
     }
     if (firsts.size() == 2 && firsts.back() == dock("lesson"))

@@ -60,11 +60,15 @@ QString Input::name() const {
 Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
                                                       const Simulator& simulator) {
     if (!input.text.empty()) return simulator.run_text(input.text);
-    if (input.paths.isEmpty()) {
-        auto source =
-            input.is_zookeeper() ? attach_to_ensemble(input.address) : attach(input.address);
+    if (input.paths.isEmpty() && input.is_zookeeper()) {
+        auto source = attach_to_ensemble(input.address);
         if (!source) return Unexpected{shown(source.error().text())};
         return std::move(*source);
+    }
+    if (input.paths.isEmpty()) {
+        const auto access = read_cluster_access(input.address, input.command_config);
+        if (!access) return Unexpected{shown(access.error().text())};
+        return std::unique_ptr<Source>(attach(*access));
     }
     std::vector<std::string> paths;
     for (const QString& path : input.paths) {

@@ -22,6 +22,7 @@ struct Input {
     std::string schema_registry;  // a URL, for the records of the cluster
     std::string text;             // a scenario, or a link to the page
     bool has_zookeeper_option = false;
+    std::string command_config = {};  // a file with the client settings for TLS and a login
 
     bool is_scenario() const { return !paths.isEmpty() && paths.front().endsWith(".scenario"); }
 

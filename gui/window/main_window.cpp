@@ -152,6 +152,7 @@ void MainWindow::make_tool_bar() {
 void MainWindow::begin_session(std::unique_ptr<Source> source) {
     docks_.delete_panes();
     session_ = std::make_unique<Session>(std::move(source), simulator_);
+    switches_.emplace();
     session_->has_stops = preferences_.has_stops;
     is_failure_wanted_ = true;
     is_finished_ = false;
@@ -201,6 +202,8 @@ void MainWindow::tick() {
     const bool has_more = session_->receive(receive_budget_ms);
     const bool has_moved = session_->advance(elapsed);
     const bool was_quiet = std::exchange(is_quiet_, session_->branch().is_quiet());
+    switches_->find(session_->branch().brokers());
+    if (const auto failure = switches_->take_failure()) report(shown(session_->tr(*failure)));
     resume_stop();
     show_failure_once();
     const bool has_news = classroom_.poll(*session_);
@@ -348,6 +351,8 @@ void MainWindow::deselect() {
 }
 
 void MainWindow::show_fault_menu() {
+    if (session_->branch().is_live() && !switches_->is_found())
+        return report(shown(session_->tr(*switches_->refusal(no_node))));
     QMenu* const menu = std::ranges::find(menus_, fault_menu_title, [](const auto& entry) {
                             return entry.first;
                         })->second;
@@ -390,6 +395,7 @@ void MainWindow::refresh_actions() {
     for (const auto& [command, made] : commands_) {
         const std::string reason = command.refusal ? command.refusal(*this) : "";
         const QString key = made->shortcut().toString(QKeySequence::NativeText);
+        if (command.is_offered) made->setVisible(command.is_offered(*this));
         made->setEnabled(reason.empty());
         made->setToolTip(!reason.empty() ? tr("Not available: %1.").arg(shown(reason))
                          : key.isEmpty() ? made->text()

@@ -6,6 +6,7 @@
 #include "gui/window/commands.hpp"
 #include "gui/window/docks.hpp"
 #include "gui/window/input.hpp"
+#include "gui/window/sources/node_switches.hpp"
 
 #include <QElapsedTimer>
 #include <QMainWindow>
@@ -101,9 +102,14 @@ public:
         return input_.is_zookeeper() ? "" : input_.address;
     }
 
+    const std::string& command_config() const override { return input_.command_config; }
+
     const std::string& schema_registry() const override { return input_.schema_registry; }
 
     Docks& docks() { return docks_; }
+
+    // They are for the running cluster that is shown, if there is one.
+    NodeSwitches& switches() { return *switches_; }
 
     Classroom& classroom() { return classroom_; }
 
@@ -136,6 +142,7 @@ private:
     Preferences preferences_;
     Surroundings surroundings_;
     std::unique_ptr<Session> session_;
+    std::optional<NodeSwitches> switches_;
     Classroom classroom_;
     Docks docks_;
     std::vector<std::pair<Command, QAction*>> commands_;

@@ -36,7 +36,10 @@ void Step::close_connection(std::int64_t id) const {
     const bool is_last = std::ranges::none_of(*snapshot.connections, [from](const auto& entry) {
         return entry.second.from == from;
     });
-    if (is_last) snapshot.nodes.edit()[from].edit().state = NodeState::stopped;
+    if (!is_last) return;
+    NodePicture& client = snapshot.nodes.edit()[from].edit();
+    client.state = NodeState::stopped;
+    client.since = event.time;
 }
 
 }  // namespace glasslog::trace

@@ -44,7 +44,7 @@ public:
             if (key.name == log.name && !is_hidden(view.now, key.node))
                 clients_.push_back(&*client);
         }
-        consumed_upto_ = consumed_end(view, clients_);
+        consumed_upto_ = consumed_end(view, log.name, clients_);
         choose_cells();
     }
 

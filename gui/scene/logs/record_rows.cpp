@@ -179,12 +179,20 @@ bool has_transactions(const View& view, const trace::PartitionName& partition) {
            std::ranges::any_of(replicas_of(view.now, partition), has_some);
 }
 
-Offset consumed_end(const View& view, const std::vector<const trace::ClientPicture*>& clients) {
+Offset consumed_end(const View& view,
+                    const trace::PartitionName& partition,
+                    const std::vector<const trace::ClientPicture*>& clients) {
     std::vector<Offset> positions;
     const bool needs_all = !clients.empty() && has_transactions(view, clients.front()->name);
     for (const trace::ClientPicture* client : clients) {
         if (!needs_all || (client->produced == 0 && !is_former_owner(view.now, *client)))
             positions.push_back(client->consumed_upto);
+    }
+    // The clients of a real cluster report nothing, so only their commits show what was read.
+    for (const auto& [id, group] : *view.now.groups) {
+        const auto committed = group->committed.find(partition.text());
+        if (view.all.clients->empty() && committed != group->committed.end())
+            positions.push_back(committed->second);
     }
     if (positions.empty()) return Offset(0);
     return needs_all ? std::ranges::min(positions) : std::ranges::max(positions);

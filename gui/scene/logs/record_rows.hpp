@@ -31,7 +31,9 @@ bool has_transactions(const View& view, const trace::PartitionName& partition);
 
 // Records below it are drawn as consumed: by any of the clients, or in a log with transactions by
 // all consumers, because their isolation levels can differ.
-Offset consumed_end(const View& view, const std::vector<const trace::ClientPicture*>& clients);
+Offset consumed_end(const View& view,
+                    const trace::PartitionName& partition,
+                    const std::vector<const trace::ClientPicture*>& clients);
 
 // True if the partition has records with keys or values, and the view shows them.
 bool has_values(const View& view, const trace::PartitionName& partition);

@@ -55,7 +55,7 @@ public:
             if (key.name != newest_->name || is_hidden(view.now, key.node)) continue;
             clients_.push_back(&*client);
         }
-        consumed_ = consumed_end(view, clients_);
+        consumed_ = consumed_end(view, newest_->name, clients_);
         choose_columns();
     }
 

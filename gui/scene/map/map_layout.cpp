@@ -68,6 +68,14 @@ struct LinkLabel {
     bool is_cut = false;
 };
 
+// An external client leaves the map soon after its last connection, since most are short commands.
+bool has_left(const View& view, NodeId id) {
+    constexpr Duration farewell = Duration::seconds(5);
+    const auto found = id < no_node ? view.now.nodes->find(id) : view.now.nodes->end();
+    return found != view.now.nodes->end() && found->second->state == NodeState::stopped &&
+           view.time - found->second->since > farewell;
+}
+
 class MapLayout {
 public:
     explicit MapLayout(const View& view)
@@ -211,7 +219,7 @@ void MapLayout::place() {
     std::vector<NodeId> brokers;
     std::vector<NodeId> clients;
     for (const auto& [id, node] : *view_.all.nodes) {
-        if (id == no_node || is_hidden(*node)) continue;
+        if (id == no_node || is_hidden(*node) || has_left(view_, id)) continue;
         const bool is_above = is_controller(id) || node->role == trace::NodeRole::zookeeper;
         (is_above ? controllers : is_server(id) ? brokers : clients).push_back(id);
     }
@@ -602,7 +610,7 @@ Size map_size_min(const View& view) {
     double voters = 0;
     double clients = 0;
     for (const auto& [id, node] : *view.all.nodes) {
-        if (is_hidden(*node) || node->role.empty()) continue;
+        if (is_hidden(*node) || node->role.empty() || has_left(view, id)) continue;
         if (node->role == NodeRole::broker) ++brokers;
         if (node->role.is_one_of(NodeRole::controller, NodeRole::zookeeper)) ++voters;
         if (!trace::is_server(node->role)) ++clients;

@@ -8,14 +8,14 @@
 
 namespace glasslog::gui {
 
-ClusterBrowser::ClusterBrowser(const browser::Bootstrap& bootstrap, const std::string& registry) {
+ClusterBrowser::ClusterBrowser(const ClusterAccess& access, const std::string& registry) {
     setAccessibleName(QObject::tr("Cluster browser"));
     auto* const tabs = new QTabWidget;
     tabs->setDocumentMode(true);
     tabs->tabBar()->setAccessibleName(QObject::tr("Cluster browser"));
     browser::Page* const messages =
-        browser::make_messages_page(bootstrap, QString::fromStdString(registry));
-    browser::Page* const send = browser::make_send_page(bootstrap);
+        browser::make_messages_page(access, QString::fromStdString(registry));
+    browser::Page* const send = browser::make_send_page(access);
     const browser::TopicLinks links{
         .select =
             [messages, send](const QString& topic) {
@@ -23,12 +23,12 @@ ClusterBrowser::ClusterBrowser(const browser::Bootstrap& bootstrap, const std::s
                 send->select_topic(topic);
             },
         .show_messages = [tabs, messages] { tabs->setCurrentWidget(messages); }};
-    tabs->addTab(browser::make_topics_page(bootstrap, links), QObject::tr("Topics"));
+    tabs->addTab(browser::make_topics_page(access, links), QObject::tr("Topics"));
     tabs->addTab(messages, QObject::tr("Messages"));
     tabs->addTab(send, QObject::tr("Send a message"));
-    tabs->addTab(browser::make_groups_page(bootstrap), QObject::tr("Consumer groups"));
-    tabs->addTab(browser::make_brokers_page(bootstrap), QObject::tr("Brokers"));
-    tabs->addTab(browser::make_acls_page(bootstrap), QObject::tr("ACLs"));
+    tabs->addTab(browser::make_groups_page(access), QObject::tr("Consumer groups"));
+    tabs->addTab(browser::make_brokers_page(access), QObject::tr("Brokers"));
+    tabs->addTab(browser::make_acls_page(access), QObject::tr("ACLs"));
     if (!registry.empty()) tabs->setCurrentWidget(messages);
     auto* const layout = new QVBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);

@@ -14,7 +14,7 @@ namespace glasslog::gui {
 class ClusterBrowser final : public QWidget {
 public:
     // `registry` is the URL of a schema registry. With it, the first tab is that of the messages.
-    explicit ClusterBrowser(const browser::Bootstrap& bootstrap, const std::string& registry = {});
+    explicit ClusterBrowser(const ClusterAccess& access, const std::string& registry = {});
 
 protected:
     bool event(QEvent* event) override;

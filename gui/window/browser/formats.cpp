@@ -1,5 +1,7 @@
 #include "gui/window/browser/formats.hpp"
 
+#include "gui/window/sources/cluster_access.hpp"
+
 #include <QJsonDocument>
 #include <QObject>
 #include <QStringDecoder>
@@ -85,43 +87,6 @@ QString hex_dump(ByteView bytes) {
     return lines.join(u'\n');
 }
 
-QString advice_for(const client::ClientError& error) {
-    using protocol::WireError;
-    const auto is_any = [&error](std::initializer_list<WireError> codes) {
-        return std::ranges::count(codes, error.code) > 0;
-    };
-    if (error.cause == client::Cause::unreachable)
-        return QObject::tr("Check that the broker runs, and that its advertised address is right.");
-    if (error.cause == client::Cause::timed_out)
-        return QObject::tr("Check the brokers and the network; a change may still take effect.");
-    if (error.cause == client::Cause::unsupported) return QObject::tr("This needs a newer broker.");
-    if (error.cause == client::Cause::too_large || is_any({WireError::message_too_large}))
-        return QObject::tr("Send a smaller message.");
-    if (is_any({WireError::topic_already_exists})) return QObject::tr("Choose another name.");
-    if (is_any({WireError::invalid_topic_exception}))
-        return QObject::tr(
-            "A name has letters, digits, '.', '_' and '-'. Internal topics accept no messages.");
-    if (is_any({WireError::invalid_replication_factor}))
-        return QObject::tr("Each replica needs its own broker: choose fewer replicas.");
-    if (is_any({WireError::invalid_config,
-                WireError::invalid_request,
-                WireError::invalid_record,
-                WireError::invalid_partitions,
-                WireError::policy_violation}))
-        return QObject::tr("Correct the input, and try again.");
-    if (is_any({WireError::unknown_topic_or_partition, WireError::unknown_topic_id}))
-        return QObject::tr("The topic may have been deleted: choose another one.");
-    if (is_any({WireError::leader_not_available,
-                WireError::not_enough_replicas,
-                WireError::coordinator_not_available}))
-        return QObject::tr("Start the brokers that are down.");
-    if (is_any({WireError::topic_authorization_failed,
-                WireError::group_authorization_failed,
-                WireError::cluster_authorization_failed}))
-        return QObject::tr("Ask an administrator of the cluster for this permission.");
-    return QObject::tr("Try again; if the error stays, read the log of the broker.");
-}
-
 }  // namespace
 
 QString line_of(std::string_view text) {
@@ -147,10 +112,12 @@ QString document_of(ByteView bytes, Format format) {
     return visible(is_json ? indented(text) : text);
 }
 
-QString translated(const Phrase& counted) {
-    const int count = QString::fromStdString(counted.arguments.at(0)).toInt();
-    const QString pattern = QObject::tr(counted.pattern.c_str(), nullptr, count);
-    return QString::fromStdString(fill_pattern(pattern.toStdString(), counted.arguments));
+QString translated(const Phrase& text) {
+    // The count of a plural is its first argument. Other texts ignore it.
+    const int count =
+        text.arguments.empty() ? -1 : QString::fromStdString(text.arguments.front()).toInt();
+    const QString pattern = QObject::tr(text.pattern.c_str(), nullptr, count);
+    return QString::fromStdString(fill_pattern(pattern.toStdString(), text.arguments));
 }
 
 QString list_of(const std::vector<NodeId>& nodes) {
@@ -162,9 +129,7 @@ QString list_of(const std::vector<NodeId>& nodes) {
 
 QString explain(const QString& failure, const client::ClientError& error) {
     if (error.cause == client::Cause::closed) return {};
-    QString cause = line_of(error.text());
-    if (cause.endsWith(u'.')) cause.chop(1);
-    return QStringLiteral("%1: %2. %3").arg(failure, cause, advice_for(error));
+    return failure + QStringLiteral(": ") + translated(cause_and_advice(error));
 }
 
 }  // namespace glasslog::gui::browser

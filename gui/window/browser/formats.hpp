@@ -28,8 +28,8 @@ QString preview_of(ByteView bytes, Format format);
 // invalid JSON is shown as text.
 QString document_of(ByteView bytes, Format format);
 
-// Translates the result of plural() into the language of the widgets.
-QString translated(const Phrase& counted);
+// Translates a phrase or a plural into the language of the widgets.
+QString translated(const Phrase& text);
 
 // Returns a list such as "1, 2, 3".
 QString list_of(const std::vector<NodeId>& nodes);

@@ -25,11 +25,11 @@ PartitionCounts partition_counts(const client::ClusterView& view) {
 
 }  // namespace
 
-Page::Page(const Bootstrap& bootstrap)
+Page::Page(const ClusterAccess& access)
     : body_(new QVBoxLayout),
       outcome_(make_sentence(QObject::tr("Outcome"))),
       problem_(make_sentence(QObject::tr("Problem"))),
-      worker_(bootstrap) {
+      worker_(access) {
     auto* const all = new QVBoxLayout(this);
     all->setContentsMargins(6, 6, 6, 6);
     all->addLayout(body_, 1);

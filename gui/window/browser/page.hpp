@@ -28,7 +28,7 @@ class TopicChoice;
 // user in between. The outcome of an action and the problem of a reading are at its bottom.
 class Page : public QWidget {
 public:
-    explicit Page(const Bootstrap& bootstrap);
+    explicit Page(const ClusterAccess& access);
 
     // The user has selected this topic in another tab.
     virtual void select_topic(const QString&) {}

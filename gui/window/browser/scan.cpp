@@ -61,13 +61,13 @@ bool has_text(const Message& message, const QString& text) {
 // contribute, and the windows grow. So compacted logs and rare matches need no special case.
 class Scan {
 public:
-    Scan(Link& link, const ScanQuery& query, const std::function<void(ScanProgress)>& on_progress)
+    Scan(Link& link, const ScanQuery& query, std::function<void(ScanProgress)> on_progress)
         : link_(link),
           query_(query),
-          on_progress_(on_progress),
+          on_progress_(std::move(on_progress)),
           consumer_(link.cluster().runtime(),
                     link.config(),
-                    {.fetch_wait_max = Duration::milliseconds(10),
+                    {.fetch_wait_max = Duration::milliseconds(query.is_live ? 500 : 10),
                      .fetch_bytes_max = 8 * 1024 * 1024,
                      .partition_fetch_bytes_max = 512 * 1024,
                      .batch_bytes_max = 64 * 1024 * 1024}),
@@ -75,6 +75,7 @@ public:
               {.url = query.registry, .is_cancelled = [&link] { return link.is_cancelled(); }}) {}
 
     ScanResult run();
+    ScanResult follow(const std::function<void(const ScanResult&)>& on_news);
 
 private:
     // Messages are ordered by timestamp (0 for a single partition), offset and partition.
@@ -91,7 +92,9 @@ private:
     Result<void> find_ranges();
     Result<void> read_all();
     Result<void> read_round(std::int64_t window_size);
+    Result<void> read_news(const std::function<void(const ScanResult&)>& on_news);
     void take(client::ConsumedRecord record);
+    Message decoded(client::ConsumedRecord record);
     std::optional<Decoding> decode(const std::optional<Bytes>& bytes);
     bool can_contribute(const Lane& lane) const;
     client::ClientError stall_error() const;
@@ -112,10 +115,11 @@ private:
 
     Link& link_;
     const ScanQuery& query_;
-    const std::function<void(ScanProgress)>& on_progress_;
+    std::function<void(ScanProgress)> on_progress_;
     client::Consumer consumer_;
     schema::Registry registry_;
     std::map<client::TopicPartition, Lane> lanes_;
+    std::vector<client::Assignment> tail_;  // the ends of the logs when the scan began
     std::map<Rank, Message> kept_;
     std::size_t match_count_ = 0;
     std::size_t read_bytes_ = 0;
@@ -137,6 +141,49 @@ ScanResult Scan::run() {
     return std::move(result_);
 }
 
+// The tail begins where the scan of the newest messages has begun, so none is missed or repeated.
+ScanResult Scan::follow(const std::function<void(const ScanResult&)>& on_news) {
+    result_ = run();
+    if (result_.end == ScanEnd::stopped) return std::move(result_);
+    const Result<void> done = read_news(on_news);
+    result_.end = ScanEnd::stopped;
+    result_.error.reset();
+    if (done.error().cause != client::Cause::closed) result_.error = done.error();
+    return std::move(result_);
+}
+
+// It ends only with an error, or when the link is cancelled.
+Result<void> Scan::read_news(const std::function<void(const ScanResult&)>& on_news) {
+    constexpr Duration report_interval = Duration::milliseconds(200);
+    const runtime::Clock& clock = link_.cluster().runtime().clock;
+    std::vector<Message>& messages = result_.messages;
+    consumer_.assign(tail_);
+    Instant next_report;
+    bool has_news = true;
+    while (true) {
+        const auto outage = consumer_.outage();
+        has_news = has_news || outage.has_value() != result_.error.has_value();
+        result_.error = outage ? std::optional(stall_error()) : std::nullopt;
+        if (has_news && clock.now() >= next_report) {
+            on_news(result_);
+            next_report = clock.now() + report_interval;
+            has_news = false;
+        }
+        auto records = TRY(link_.wait<std::vector<client::ConsumedRecord>>(
+            [&](auto done) { consumer_.poll(500, report_interval, std::move(done)); }));
+        std::vector<Message> news;
+        for (client::ConsumedRecord& record : records) {
+            Message message = decoded(std::move(record));
+            if (has_text(message, query_.text)) news.push_back(shortened(std::move(message)));
+        }
+        has_news = has_news || !news.empty();
+        messages.insert(messages.begin(),
+                        std::move_iterator(news.rbegin()),
+                        std::move_iterator(news.rend()));
+        messages.resize(std::min(messages.size(), query_.count_max));
+    }
+}
+
 Result<void> Scan::read_all() {
     constexpr std::int64_t round_records_max = 200'000;
     TRY(find_ranges());
@@ -154,12 +201,8 @@ Result<void> Scan::read_all() {
 
 // A partition without a leader is left out, and reported.
 Result<void> Scan::find_ranges() {
-    const auto topic = TRY(link_.wait<client::TopicView>(
-        [this](auto done) { link_.admin().describe_topic(query_.topic, std::move(done)); }));
-    client::PartitionSet partitions;
-    for (const auto& [index, partition] : topic.partitions) {
-        if (query_.partition.value_or(index) == index) partitions.insert({query_.topic, index});
-    }
+    const client::PartitionSet partitions =
+        TRY(link_.partitions_of(query_.topic, query_.partition));
     client::Survey survey(link_.cluster());
     survey.ask_ends(partitions);
     if (query_.from == From::time) survey.ask_time(partitions, query_.time);
@@ -168,6 +211,7 @@ Result<void> Scan::find_ranges() {
     result_.error = found.error;
     for (const client::TopicPartition& partition : partitions) {
         std::optional<client::LogEnds> range = found.ends_of(partition);
+        tail_.push_back({partition, range ? client::StartAt(range->end) : client::Latest{}});
         if (!range) continue;
         Offset start = query_.from == From::offset ? query_.offset : range->start;
         if (query_.from == From::time) {
@@ -236,9 +280,7 @@ void Scan::take(client::ConsumedRecord record) {
                     record.offset,
                     record.partition.partition);
     if (!lane.frontier || is_before(*lane.frontier, rank)) lane.frontier = rank;
-    Message message{.record = std::move(record)};
-    message.key_decoding = decode(message.record.key);
-    message.value_decoding = decode(message.record.value);
+    Message message = decoded(std::move(record));
     if (!has_text(message, query_.text)) return;
     ++match_count_;
     if (kept_.size() == query_.count_max) {
@@ -248,6 +290,13 @@ void Scan::take(client::ConsumedRecord record) {
     kept_.emplace(rank, shortened(std::move(message)));
 }
 
+Message Scan::decoded(client::ConsumedRecord record) {
+    Message message{.record = std::move(record)};
+    message.key_decoding = decode(message.record.key);
+    message.value_decoding = decode(message.record.value);
+    return message;
+}
+
 // After an outage of the registry the scan continues without it.
 std::optional<Decoding> Scan::decode(const std::optional<Bytes>& bytes) {
     if (!bytes || !schema::may_have_schemas(query_.topic)) return std::nullopt;
@@ -255,13 +304,11 @@ std::optional<Decoding> Scan::decode(const std::optional<Bytes>& bytes) {
     if (!id) return std::nullopt;
     if (query_.registry.empty() || result_.registry_error || link_.is_cancelled())
         return Decoding{*id};
-    auto decoded = registry_.decode(bytes->view());
-    if (decoded)
-        return Decoding{*id,
-                        std::string(schema::type_name(decoded->type)),
-                        std::move(decoded->json)};
-    if (!decoded.error().is_outage) return Decoding{.id = *id, .error = decoded.error().what};
-    if (!link_.is_cancelled()) result_.registry_error = decoded.error();
+    auto found = registry_.decode(bytes->view());
+    if (found)
+        return Decoding{*id, std::string(schema::type_name(found->type)), std::move(found->json)};
+    if (!found.error().is_outage) return Decoding{.id = *id, .error = found.error().what};
+    if (!link_.is_cancelled()) result_.registry_error = found.error();
     return Decoding{*id};
 }
 
@@ -279,6 +326,12 @@ ScanResult scan(Link& link,
                 const ScanQuery& query,
                 const std::function<void(ScanProgress)>& on_progress) {
     return Scan(link, query, on_progress).run();
+}
+
+ScanResult tail(Link& link,
+                const ScanQuery& query,
+                const std::function<void(const ScanResult&)>& on_news) {
+    return Scan(link, query, [](ScanProgress) {}).follow(on_news);
 }
 
 }  // namespace glasslog::gui::browser

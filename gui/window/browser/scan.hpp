@@ -23,6 +23,7 @@ struct ScanQuery {
     QString text;  // in key, value, their JSON or headers, in any case; empty matches all
     std::size_t count_max = 100;
     std::string registry = {};  // the URL of a schema registry; empty: nothing is decoded
+    bool is_live = false;       // for tail(), which needs From::newest
 };
 
 // What is known about a key or a value that begins with a schema id. Without a registry, that is
@@ -72,5 +73,11 @@ inline constexpr std::size_t scanned_bytes_max = std::size_t(2) << 30;
 ScanResult scan(Link& link,
                 const ScanQuery& query,
                 const std::function<void(ScanProgress)>& on_progress);
+
+// Reads the newest messages, and then new ones until the link is cancelled. It keeps `count_max` of
+// them, the last arrival first. It calls `on_news` in the same thread, five times a second at most.
+ScanResult tail(Link& link,
+                const ScanQuery& query,
+                const std::function<void(const ScanResult&)>& on_news);
 
 }  // namespace glasslog::gui::browser

@@ -1,26 +1,9 @@
 #include "gui/window/browser/worker.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
 namespace glasslog::gui::browser {
-
-void Bootstrap::learn(const std::map<NodeId, runtime::Endpoint>& brokers) const {
-    const std::lock_guard lock(known_->mutex);
-    if (!brokers.empty()) known_->brokers = brokers;
-}
-
-client::ClusterConfig Bootstrap::config() const {
-    client::ClusterConfig config{.bootstrap = {},
-                                 .client_id = "glasslog-gui",
-                                 .request_timeout = Duration::seconds(5)};
-    const std::lock_guard lock(known_->mutex);
-    for (const auto& [id, endpoint] : known_->brokers)
-        config.bootstrap.push_back(endpoint);
-    if (std::ranges::count(config.bootstrap, first_) == 0) config.bootstrap.push_back(first_);
-    return config;
-}
 
 Worker::~Worker() {
     {
@@ -65,7 +48,7 @@ void Worker::run() {
         lock.unlock();
         if (job && !link) link.emplace(*this);
         Reply reply = job ? job(*link) : Reply();
-        if (job) bootstrap_.learn(link->view().brokers());
+        if (job) access_.learn(link->view().brokers());
         // A link that has reached no broker has only the addresses that were known at its start.
         if (!job || is_cancelled_ || link->view().brokers().empty()) link.reset();
         lock.lock();
@@ -76,12 +59,21 @@ void Worker::run() {
 }
 
 Link::Link(Worker& worker)
-    : worker_(worker),
-      node_({.reactors = 1, .worker_threads = 1}),
-      admin_(node_.runtimes().front(), config()) {}
+    : worker_(worker), reactor_(worker.access_), admin_(reactor_.runtime(), config()) {}
 
 Result<void> Link::refresh() {
     return wait<void>([this](auto done) { cluster().refresh_all(std::move(done)); });
+}
+
+Result<client::PartitionSet> Link::partitions_of(const std::string& topic,
+                                                 std::optional<PartitionIndex> only) {
+    const auto found = TRY(
+        wait<client::TopicView>([&](auto done) { admin_.describe_topic(topic, std::move(done)); }));
+    client::PartitionSet partitions;
+    for (const auto& [index, partition] : found.partitions) {
+        if (only.value_or(index) == index) partitions.insert({topic, index});
+    }
+    return partitions;
 }
 
 Result<void> Link::finish(client::Survey& survey) {

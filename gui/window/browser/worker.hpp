@@ -5,13 +5,11 @@
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/survey.hpp"
-#include "core/os/os_node.hpp"
+#include "gui/window/sources/cluster_access.hpp"
 
 #include <atomic>
 #include <condition_variable>
 #include <functional>
-#include <map>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <thread>
@@ -27,29 +25,10 @@ using Result = Expected<T, client::ClientError>;
 using Reply = std::function<void()>;
 using Job = std::function<Reply(Link&)>;
 
-// The address that the user gave, and the brokers that the map or any tab has seen since: new
-// connections do not depend on one broker. Copies share the list, also between threads.
-class Bootstrap {
-public:
-    explicit Bootstrap(runtime::Endpoint first) : first_(std::move(first)) {}
-
-    void learn(const std::map<NodeId, runtime::Endpoint>& brokers) const;
-    client::ClusterConfig config() const;
-
-private:
-    struct Known {
-        std::mutex mutex;
-        std::map<NodeId, runtime::Endpoint> brokers;
-    };
-
-    runtime::Endpoint first_;
-    std::shared_ptr<Known> known_ = std::make_shared<Known>();
-};
-
 // One job at a time. The thread begins with the first job.
 class Worker {
 public:
-    explicit Worker(Bootstrap bootstrap) : bootstrap_(std::move(bootstrap)) {}
+    explicit Worker(ClusterAccess access) : access_(std::move(access)) {}
 
     // Cancels the job, and waits for the thread.
     ~Worker();
@@ -71,7 +50,7 @@ private:
 
     void run();
 
-    const Bootstrap bootstrap_;
+    const ClusterAccess access_;
     bool is_busy_ = false;  // used only by the thread of the window
     std::atomic<bool> is_cancelled_ = false;
 
@@ -96,13 +75,18 @@ public:
         if (!is_cancelled()) ask([&answer](Result<T> given) { answer.emplace(std::move(given)); });
         // After a cancellation the node never runs again, so the callback is not called later.
         while (!answer && !is_cancelled())
-            node_.run_until([&answer] { return answer.has_value(); }, Duration::milliseconds(20));
+            reactor_.node().run_until([&answer] { return answer.has_value(); },
+                                      Duration::milliseconds(20));
         if (answer) return std::move(*answer);
         return Unexpected{client::ClientError{.cause = client::Cause::closed, .detail = {}}};
     }
 
     // Requests the brokers and all topics for view().
     Result<void> refresh();
+
+    // Returns all partitions of a topic, or only that one.
+    Result<client::PartitionSet> partitions_of(const std::string& topic,
+                                               std::optional<PartitionIndex> only);
 
     // Waits for the requests of a survey.
     Result<void> finish(client::Survey& survey);
@@ -113,7 +97,9 @@ public:
     bool is_cancelled() const { return worker_.is_cancelled_; }
 
     // Returns the settings for another client of the cluster.
-    client::ClusterConfig config() const { return worker_.bootstrap_.config(); }
+    client::ClusterConfig config(const char* client_id = watching_client_id) const {
+        return worker_.access_.config(client_id);
+    }
 
     client::Admin& admin() { return admin_; }
 
@@ -123,7 +109,7 @@ public:
 
 private:
     Worker& worker_;
-    os::OsNode node_;
+    ClientReactor reactor_;
     client::Admin admin_;
 };
 

@@ -32,6 +32,9 @@ public:
     // The address of the running Kafka cluster; empty for other runs.
     virtual std::string cluster_address() const = 0;
 
+    // The file with the settings for TLS and a login; may be empty.
+    virtual const std::string& command_config() const = 0;
+
     // The URL that the cluster browser begins with; may be empty.
     virtual const std::string& schema_registry() const = 0;
 

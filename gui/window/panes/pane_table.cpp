@@ -26,7 +26,8 @@ namespace {
 // With more room than this, a few logs are drawn larger.
 constexpr double lanes_width = 450;
 constexpr double lane_height = 230;
-constexpr double zoom_step = 1.3;  // for each notch of the wheel
+constexpr double live_lane_height = 195;  // three replicas and one group
+constexpr double zoom_step = 1.3;         // for each notch of the wheel
 
 // A stroke cuts all links that it crosses.
 void cut_links(Session& session, const std::vector<std::string>& links) {
@@ -87,6 +88,11 @@ Pane* make_logs(Host& host) {
         const auto count = std::ranges::count_if(
             partitions_in_order(view),
             [](const Replicas& logs) { return !logs.front()->name.topic.starts_with("__"); });
+        // The logs of a running cluster are all of interest, so they shrink a little to fit.
+        if (host.session().branch().is_live() && count > 1) {
+            const double fitting = size.height / (live_lane_height * double(count) + 60);
+            return std::clamp(fitting, std::min(1.0, 0.85 / host.scale()), 1.0);
+        }
         const double needed = lane_height * double(std::max<std::ptrdiff_t>(count, 1)) + 110;
         return std::clamp(std::min(size.width / lanes_width, size.height / needed), 1.0, 1.5);
     };

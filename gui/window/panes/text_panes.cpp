@@ -5,7 +5,6 @@
 #include "gui/model/inspection.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/window/browser/cluster_browser.hpp"
-#include "gui/window/sources/cluster_source.hpp"
 
 #include <QAction>
 #include <QElapsedTimer>
@@ -267,20 +266,23 @@ public:
     }
 
     void refresh() override {
-        const auto endpoint = parse_address(host_.cluster_address());
-        if (!endpoint) return;
+        if (host_.cluster_address().empty()) return;
+        if (!access_) {
+            auto access = read_cluster_access(host_.cluster_address(), host_.command_config());
+            if (!access) return widget_->setText(shown(access.error().text()));
+            access_ = std::move(*access);
+        }
         // The broker that the user has named may be down by now.
-        if (!bootstrap_) bootstrap_.emplace(*endpoint);
-        bootstrap_->learn(host_.session().branch().brokers());
+        access_->learn(host_.session().branch().brokers());
         if (widget_->isHidden()) return;
         widget_->hide();
-        auto* const browser = new ClusterBrowser(*bootstrap_, host_.schema_registry());
+        auto* const browser = new ClusterBrowser(*access_, host_.schema_registry());
         layout()->addWidget(browser);
         setFocusProxy(browser);
     }
 
 private:
-    std::optional<browser::Bootstrap> bootstrap_;
+    std::optional<ClusterAccess> access_;
 };
 
 }  // namespace

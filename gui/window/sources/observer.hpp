@@ -51,11 +51,13 @@ public:
     // The node was started again: the next see() reports all about it.
     void forget(NodeId node);
 
+    trace::EventId next_id() { return trace::EventId(++last_id_); }
+
     // An event of this observer, with the next id.
     template <typename Kind>
     trace::Event make(Instant time, NodeId node, const Kind& fields) {
         return {.time = time,
-                .id = trace::EventId(++last_id_),
+                .id = next_id(),
                 .cause = trace::no_event,
                 .second_cause = trace::no_event,
                 .node = node,

@@ -32,7 +32,7 @@ protected:
         ASSERT_TRUE(producer_.waitForBytesWritten());
         consumer_.start(GLASSLOG_BINARY, {"consume", "t", "--from-beginning", "-b", address});
         ASSERT_TRUE(consumer_.waitForReadyRead());
-        session_.emplace(std::move(*attach(address.toStdString())));
+        session_.emplace(attach(*read_cluster_access(address.toStdString())));
         ASSERT_TRUE(receive_until([this] { return !name_of("consumer").empty(); }));
     }
 
@@ -95,7 +95,7 @@ protected:
             start_cluster(QString::number(port));
         ASSERT_FALSE(address_.empty());
         ASSERT_EQ(run("topic create orders --replication-factor 3 -b " + shown(address_)), 0);
-        window_ = std::make_unique<MainWindow>(std::move(*attach(address_)),
+        window_ = std::make_unique<MainWindow>(attach(*read_cluster_access(address_)),
                                                Input{.address = address_},
                                                test_simulator());
         window_->show();

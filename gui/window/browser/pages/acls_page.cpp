@@ -62,7 +62,7 @@ Result<AclsReading> read_acls(Link& link, const QString& filter) {
 
 class AclsPage final : public Page {
 public:
-    explicit AclsPage(const Bootstrap& bootstrap) : Page(bootstrap) {
+    explicit AclsPage(const ClusterAccess& access) : Page(access) {
         body().addWidget(filter_);
         body().addWidget(table_);
         connect(filter_, &QLineEdit::textChanged, this, [this] { refresh(); });
@@ -99,8 +99,8 @@ private:
 
 }  // namespace
 
-Page* make_acls_page(const Bootstrap& bootstrap) {
-    return new AclsPage(bootstrap);
+Page* make_acls_page(const ClusterAccess& access) {
+    return new AclsPage(access);
 }
 
 }  // namespace glasslog::gui::browser

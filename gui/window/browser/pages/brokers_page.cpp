@@ -81,7 +81,7 @@ Result<BrokersReading> read_brokers(Link& link, NodeId selected) {
 
 class BrokersPage final : public Page {
 public:
-    explicit BrokersPage(const Bootstrap& bootstrap) : Page(bootstrap) {
+    explicit BrokersPage(const ClusterAccess& access) : Page(access) {
         auto* const halves = new QSplitter(Qt::Vertical);
         body().addWidget(summary_);
         body().addWidget(halves, 1);
@@ -123,8 +123,8 @@ private:
 
 }  // namespace
 
-Page* make_brokers_page(const Bootstrap& bootstrap) {
-    return new BrokersPage(bootstrap);
+Page* make_brokers_page(const ClusterAccess& access) {
+    return new BrokersPage(access);
 }
 
 }  // namespace glasslog::gui::browser

@@ -1,7 +1,10 @@
 // The tab with the consumer groups, and the offsets and members of the selected one.
 
+#include "gui/window/browser/offset_reset.hpp"
 #include "gui/window/browser/pages/pages.hpp"
 
+#include <QDateTimeEdit>
+#include <QRegularExpressionValidator>
 #include <QSplitter>
 #include <QTabBar>
 #include <QTabWidget>
@@ -24,6 +27,7 @@ struct GroupsReading {
     Rows groups;
     Rows offsets;
     Rows members;
+    PartitionCounts topics;  // those of the selected group
     QString note;
     std::optional<client::ClientError> error;
 };
@@ -158,6 +162,10 @@ Result<GroupsReading> read_groups(Link& link, const GroupsQuery& query) {
         if (id != query.selected) continue;
         out.offsets = offset_rows(group, survey);
         out.members = member_rows(group);
+        for (const auto& [partition, owner] : owners_of(group)) {
+            if (const client::TopicView* const topic = link.view().find_topic(partition.topic))
+                out.topics[line_of(partition.topic)] = int(topic->partitions.size());
+        }
     }
     out.note = limit_note(std::max({match_count, out.offsets.size(), out.members.size()}));
     if (out.note.isEmpty() && survey.groups.size() > described_groups_max) {
@@ -169,12 +177,68 @@ Result<GroupsReading> read_groups(Link& link, const GroupsQuery& query) {
     return out;
 }
 
+// The fields of a Form that say where the offsets of a group go.
+class ResetFields {
+public:
+    explicit ResetFields(Form& form) {
+        to_->addItems({QObject::tr("earliest"),
+                       QObject::tr("latest"),
+                       QObject::tr("offset"),
+                       QObject::tr("time")});
+        offset_->setValidator(
+            new QRegularExpressionValidator(QRegularExpression(QStringLiteral("[0-9]{0,18}")),
+                                            offset_));
+        time_->setDisplayFormat(QStringLiteral("yyyy-MM-dd HH:mm:ss"));
+        form.add_field(QObject::tr("Where"), choice_);
+        form.add_field(QObject::tr("Reset to"), to_);
+        form.add_field(QObject::tr("Offset"), offset_);
+        form.add_field(QObject::tr("Timestamp"), time_);
+        QObject::connect(to_, &QComboBox::currentIndexChanged, &form, [this] { enable(); });
+        enable();
+    }
+
+    // There must be a topic. The one that was chosen for another group must not stay selected.
+    void set_topics(const PartitionCounts& topics) {
+        if (!topics.contains(choice_->topic())) choice_->select(topics.begin()->first);
+        choice_->set_topics(topics);
+    }
+
+    OffsetReset reset_of(const QString& group) const {
+        const std::int64_t time_ms =
+            std::max<qint64>(0, time_->dateTime().toSecsSinceEpoch()) * 1000;
+        const client::StartAt targets[] = {client::Earliest{},
+                                           client::Latest{},
+                                           Offset(offset_->text().toLongLong()),
+                                           WallTime::from_milliseconds(time_ms)};
+        return {group.toStdString(),
+                choice_->topic().toStdString(),
+                choice_->partition(),
+                targets[to_->currentIndex()]};
+    }
+
+private:
+    enum class To : std::uint8_t { earliest, latest, offset, time };
+
+    void enable() {
+        offset_->setEnabled(To(to_->currentIndex()) == To::offset);
+        time_->setEnabled(To(to_->currentIndex()) == To::time);
+    }
+
+    TopicChoice* choice_ = new TopicChoice(QObject::tr("all"));
+    QComboBox* to_ = new QComboBox;
+    QLineEdit* offset_ = new QLineEdit(QStringLiteral("0"));
+    QDateTimeEdit* time_ = new QDateTimeEdit(QDateTime::currentDateTime().addSecs(-3600));
+};
+
 class GroupsPage final : public Page {
 public:
-    explicit GroupsPage(const Bootstrap& bootstrap) : Page(bootstrap) {
+    explicit GroupsPage(const ClusterAccess& access) : Page(access) {
         auto* const halves = new QSplitter(Qt::Vertical);
         auto* const details = new QTabWidget;
-        body().addWidget(filter_);
+        auto* const tools = new QHBoxLayout;
+        tools->addWidget(filter_, 1);
+        tools->addWidget(reset_);
+        body().addLayout(tools);
         body().addWidget(halves, 1);
         halves->addWidget(groups_);
         halves->addWidget(details);
@@ -187,8 +251,12 @@ public:
         groups_->on_select = [this] {
             offsets_->set_rows({});
             members_->set_rows({});
+            reset_->setEnabled(false);
             refresh();
         };
+        reset_->setEnabled(false);
+        connect(reset_, &QPushButton::clicked, this, [this] { ask_for_reset(); });
+        reset_form_->add_button(QObject::tr("Reset"), [this] { reset(); });
         connect(filter_, &QLineEdit::textChanged, this, [this] { refresh(); });
     }
 
@@ -203,12 +271,36 @@ protected:
     }
 
 private:
+    void ask_for_reset() {
+        if (has_members_) {
+            return announce(
+                QObject::tr("✕ The group has members, which would overwrite the new offsets. Stop "
+                            "its consumers first."));
+        }
+        reset_group_ = groups_->selected();
+        reset_fields_.set_topics(topics_);
+        reset_form_->ask(
+            QObject::tr("Where should group %1 go on reading? It will repeat or skip messages.")
+                .arg(line_of(reset_group_.toStdString())));
+    }
+
+    void reset() {
+        const Outcomes outcomes{QObject::tr("The offsets were reset."),
+                                QObject::tr("Cannot reset the offsets")};
+        act([this, outcomes, wanted = reset_fields_.reset_of(reset_group_)](Link& link) {
+            return outcome_of(reset_offsets(link, wanted), outcomes);
+        });
+    }
+
     void show_reading(const GroupsQuery& query, const GroupsReading& found) {
         groups_->set_rows(found.groups,
                           query.filter.isEmpty() ? QObject::tr("No groups yet.")
                                                  : QObject::tr("Nothing matches the filter."));
         show_problem(found.error, found.note);
         if (groups_->selected().toStdString() != query.selected) return;
+        topics_ = found.topics;
+        has_members_ = !found.members.empty();
+        reset_->setEnabled(!topics_.empty());
         const bool has_group = !found.groups.empty();
         offsets_->set_rows(found.offsets,
                            has_group ? QObject::tr("No committed offsets were found.") : QString());
@@ -217,6 +309,12 @@ private:
     }
 
     QLineEdit* filter_ = make_filter(QObject::tr("Filter by group or topic"));
+    QPushButton* reset_ = new QPushButton(QObject::tr("Reset offsets…"));
+    Form* reset_form_ = new Form(QObject::tr("Reset offsets"), this);
+    ResetFields reset_fields_{*reset_form_};
+    QString reset_group_;     // the selection can change while the form is open
+    PartitionCounts topics_;  // those of the selected group
+    bool has_members_ = false;
     Table* groups_ = new Table(QObject::tr("Consumer groups"),
                                {QObject::tr("Group"),
                                 QObject::tr("State"),
@@ -242,8 +340,8 @@ private:
 
 }  // namespace
 
-Page* make_groups_page(const Bootstrap& bootstrap) {
-    return new GroupsPage(bootstrap);
+Page* make_groups_page(const ClusterAccess& access) {
+    return new GroupsPage(access);
 }
 
 }  // namespace glasslog::gui::browser

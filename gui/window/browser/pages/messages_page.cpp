@@ -4,6 +4,7 @@
 #include "gui/window/browser/pages/pages.hpp"
 #include "gui/window/browser/scan.hpp"
 
+#include <QCheckBox>
 #include <QDateTimeEdit>
 #include <QProgressBar>
 #include <QRegularExpressionValidator>
@@ -125,9 +126,24 @@ QString summary_of(const ScanQuery& query, const ScanResult& result) {
     return text;
 }
 
+QString tail_summary(const ScanResult& result) {
+    if (result.error)
+        return QStringLiteral("✕ ") +
+               explain(QObject::tr("Cannot read all messages"), *result.error);
+    return result.end == ScanEnd::stopped ? QObject::tr("Stopped.")
+                                          : QObject::tr("Live: new messages appear at the top.");
+}
+
+// It identifies the row of a message, so that the selection stays while new ones arrive.
+QString row_key(const Message& message) {
+    return QStringLiteral("%1 %2")
+        .arg(message.record.partition.partition.value())
+        .arg(message.record.offset.value());
+}
+
 class MessagesPage final : public Page {
 public:
-    MessagesPage(const Bootstrap& bootstrap, const QString& registry);
+    MessagesPage(const ClusterAccess& access, const QString& registry);
 
     void select_topic(const QString& topic) override { choice_->select(topic); }
 
@@ -139,6 +155,14 @@ protected:
         Page::showEvent(event);
         const bool is_plain = from() == From::newest && text_->text().isEmpty();
         if (is_outdated_ || (is_plain && !event->spontaneous())) read();
+    }
+
+    // Only the visible tab sends requests.
+    void hideEvent(QHideEvent* /*event*/) override {
+        if (!live_->isChecked()) return;
+        is_outdated_ = true;
+        ++scan_number_;
+        cancel_actions();
     }
 
     void resizeEvent(QResizeEvent* /*event*/) override {
@@ -167,6 +191,7 @@ private:
     void build_details();
     void show_start();
     void read();
+    void follow(const ScanQuery& query);
     void show_progress(const ScanProgress& progress);
     void set_running(bool is_running);
     void list(const QString& if_empty);
@@ -174,6 +199,7 @@ private:
 
     TopicChoice* choice_ = new TopicChoice(QObject::tr("all"));
     QComboBox* from_ = new QComboBox;
+    QCheckBox* live_ = new QCheckBox(QObject::tr("Live"));
     QLineEdit* offset_ = new QLineEdit(QStringLiteral("0"));
     QDateTimeEdit* time_ = new QDateTimeEdit(QDateTime::currentDateTime().addSecs(-3600));
     QLineEdit* text_ = make_filter(QObject::tr("Search in keys, values and headers"));
@@ -199,7 +225,7 @@ private:
     bool is_outdated_ = true;        // the query has changed while the page was hidden
 };
 
-MessagesPage::MessagesPage(const Bootstrap& bootstrap, const QString& registry) : Page(bootstrap) {
+MessagesPage::MessagesPage(const ClusterAccess& access, const QString& registry) : Page(access) {
     registry_->setText(registry);
     build_tools();
     build_details();
@@ -209,8 +235,13 @@ MessagesPage::MessagesPage(const Bootstrap& bootstrap, const QString& registry) 
     choice_->on_change = [this] { read(); };
     table_->on_select = [this] { show_message(); };
     connect(from_, &QComboBox::currentIndexChanged, this, [this] {
+        live_->setChecked(live_->isChecked() && from() == From::newest);
         show_start();
         read();
+    });
+    connect(live_, &QCheckBox::clicked, this, [this](bool is_live) {
+        if (is_live) return read();
+        stop_->click();
     });
     connect(read_, &QPushButton::clicked, this, [this] { read(); });
     for (QLineEdit* const field : {text_,
@@ -220,6 +251,7 @@ MessagesPage::MessagesPage(const Bootstrap& bootstrap, const QString& registry) 
                                    count_->findChild<QLineEdit*>()})
         connect(field, &QLineEdit::returnPressed, this, [this] { read(); });
     connect(stop_, &QPushButton::clicked, this, [this] {
+        live_->setChecked(false);
         if (!cancel_actions()) return;
         set_running(false);  // the scan has not begun, so there will be no reply
         list(QObject::tr("Stopped."));
@@ -239,6 +271,7 @@ void MessagesPage::build_tools() {
     offset_->setValidator(
         new QRegularExpressionValidator(QRegularExpression(QStringLiteral("[0-9]{0,18}")), this));
     offset_->setMaximumWidth(16 * fontMetrics().horizontalAdvance(u'0'));
+    live_->setToolTip(QObject::tr("Show new messages as they arrive"));
     time_->setAccessibleName(QObject::tr("Timestamp"));
     time_->setDisplayFormat(QStringLiteral("yyyy-MM-dd HH:mm:ss"));
     count_->setRange(1, 1000);
@@ -247,6 +280,7 @@ void MessagesPage::build_tools() {
     progress_->setRange(0, progress_steps);
     where->addWidget(choice_, 1);
     add_labelled(*where, QObject::tr("From"), from_);
+    where->addWidget(live_);
     where->addWidget(offset_);
     where->addWidget(time_);
     what->addWidget(text_, 3);
@@ -278,6 +312,7 @@ void MessagesPage::build_details() {
 }
 
 void MessagesPage::show_start() {
+    live_->setVisible(from() == From::newest);
     offset_->setVisible(from() == From::offset);
     time_->setVisible(from() == From::time);
 }
@@ -293,7 +328,8 @@ void MessagesPage::read() {
                           .time = WallTime::from_milliseconds(time_ms),
                           .text = text_->text(),
                           .count_max = std::size_t(count_->value()),
-                          .registry = registry_->text().trimmed().toStdString()};
+                          .registry = registry_->text().trimmed().toStdString(),
+                          .is_live = live_->isChecked()};
     cancel_actions();
     messages_.clear();
     // A table only widens its columns, so an earlier topic's long keys would hide the values.
@@ -302,6 +338,7 @@ void MessagesPage::read() {
     list(QObject::tr("Loading…"));
     announce({});
     set_running(true);
+    if (query.is_live) return follow(query);
     act([this, query, scan_number = ++scan_number_](Link& link) -> Reply {
         ScanResult result = scan(link, query, [&](const ScanProgress& progress) {
             if (query.text.isEmpty()) return;
@@ -316,6 +353,24 @@ void MessagesPage::read() {
             list(QObject::tr("No messages were found."));
             announce(summary_of(query, found) + registry_note(query, found));
         };
+    });
+}
+
+void MessagesPage::follow(const ScanQuery& query) {
+    const auto showing = [this, query, scan_number = ++scan_number_](const ScanResult& result) {
+        return Reply([this, query, scan_number, result] {
+            if (scan_number != scan_number_) return;
+            messages_ = result.messages;
+            list(QObject::tr("No messages yet."));
+            announce(tail_summary(result) + registry_note(query, result));
+            if (result.end != ScanEnd::stopped) return;
+            live_->setChecked(false);
+            set_running(false);
+        });
+    };
+    act([query, showing](Link& link) {
+        return showing(
+            tail(link, query, [&](const ScanResult& news) { link.report(showing(news)); }));
     });
 }
 
@@ -339,7 +394,7 @@ void MessagesPage::list(const QString& if_empty) {
     Rows rows;
     for (const Message& message : messages_) {
         const client::ConsumedRecord& record = message.record;
-        rows.push_back({QString::number(rows.size()),
+        rows.push_back({row_key(message),
                         {number(record.partition.partition.value()),
                          number(record.offset.value()),
                          time_text(record.timestamp),
@@ -351,8 +406,9 @@ void MessagesPage::list(const QString& if_empty) {
 }
 
 void MessagesPage::show_message() {
-    if (table_->selected().isEmpty()) return details_->clear();
-    const Message& message = messages_.at(table_->selected().toULongLong());
+    const auto selected = std::ranges::find(messages_, table_->selected(), row_key);
+    if (selected == messages_.end()) return details_->clear();
+    const Message& message = *selected;
     const client::ConsumedRecord& record = message.record;
     QStringList lines{section_of(QObject::tr("Key"), key_of(message))};
     for (const client::Header& header : record.headers)
@@ -365,13 +421,14 @@ void MessagesPage::show_message() {
                      .arg(message.header_count - record.headers.size());
     lines << section_of(QObject::tr("Value"), value_of(message));
     details_->setTabStopDistance(3 * fontMetrics().horizontalAdvance(u'0'));
-    details_->setPlainText(lines.join(u'\n'));
+    const QString text = lines.join(u'\n');
+    if (text != details_->toPlainText()) details_->setPlainText(text);  // keeps its scroll position
 }
 
 }  // namespace
 
-Page* make_messages_page(const Bootstrap& bootstrap, const QString& registry) {
-    return new MessagesPage(bootstrap, registry);
+Page* make_messages_page(const ClusterAccess& access, const QString& registry) {
+    return new MessagesPage(access, registry);
 }
 
 }  // namespace glasslog::gui::browser

@@ -12,11 +12,11 @@ struct TopicLinks {
     std::function<void()> show_messages;
 };
 
-Page* make_topics_page(const Bootstrap& bootstrap, const TopicLinks& links);
-Page* make_messages_page(const Bootstrap& bootstrap, const QString& registry);
-Page* make_send_page(const Bootstrap& bootstrap);
-Page* make_groups_page(const Bootstrap& bootstrap);
-Page* make_brokers_page(const Bootstrap& bootstrap);
-Page* make_acls_page(const Bootstrap& bootstrap);
+Page* make_topics_page(const ClusterAccess& access, const TopicLinks& links);
+Page* make_messages_page(const ClusterAccess& access, const QString& registry);
+Page* make_send_page(const ClusterAccess& access);
+Page* make_groups_page(const ClusterAccess& access);
+Page* make_brokers_page(const ClusterAccess& access);
+Page* make_acls_page(const ClusterAccess& access);
 
 }  // namespace glasslog::gui::browser

@@ -14,7 +14,7 @@ Bytes bytes_of(const std::string& text) {
 
 Result<client::RecordPlace> produce_one(Link& link, const client::NewRecord& record) {
     client::Producer producer(link.cluster().runtime(),
-                              link.config(),
+                              link.config(sending_client_id),
                               {.linger = Duration(), .delivery_timeout = Duration::seconds(10)});
     return link.wait<client::RecordPlace>([&](auto done) {
         const Result<void> accepted = producer.produce(record, done);
@@ -24,7 +24,7 @@ Result<client::RecordPlace> produce_one(Link& link, const client::NewRecord& rec
 
 class SendPage final : public Page {
 public:
-    explicit SendPage(const Bootstrap& bootstrap);
+    explicit SendPage(const ClusterAccess& access);
 
     void select_topic(const QString& topic) override { choice_->select(topic); }
 
@@ -43,15 +43,20 @@ private:
     bool is_sending_ = false;
 };
 
-SendPage::SendPage(const Bootstrap& bootstrap) : Page(bootstrap) {
+SendPage::SendPage(const ClusterAccess& access) : Page(access) {
     auto* const fields = new QFormLayout;
     auto* const last_row = new QHBoxLayout;
     body().addWidget(choice_);
     body().addLayout(fields, 1);
     body().addLayout(last_row);
+    QLabel* const note = make_sentence(QObject::tr("Note"));
+    note->setText(QObject::tr(
+        "The key chooses the partition as in Java (murmur2). kcat and other programs with "
+        "librdkafka use another hash, unless they set partitioner=murmur2_random."));
+    body().addWidget(note);
     key_->setAccessibleName(QObject::tr("Key"));
     key_->setPlaceholderText(
-        QObject::tr("Optional. Messages with the same key go to the same partition."));
+        QObject::tr("Optional. From here, the same key always goes to the same partition."));
     value_->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Expanding);
     headers_->setPlaceholderText(QObject::tr("Optional, one in each line: %1").arg(u"source=web"));
     headers_->setFixedHeight(4 * fontMetrics().height());
@@ -97,8 +102,8 @@ void SendPage::send() {
 
 }  // namespace
 
-Page* make_send_page(const Bootstrap& bootstrap) {
-    return new SendPage(bootstrap);
+Page* make_send_page(const ClusterAccess& access) {
+    return new SendPage(access);
 }
 
 }  // namespace glasslog::gui::browser

@@ -117,7 +117,7 @@ Result<TopicsReading> read_topics(Link& link, const TopicsQuery& query) {
 
 class TopicsPage final : public Page {
 public:
-    TopicsPage(const Bootstrap& bootstrap, const TopicLinks& links);
+    TopicsPage(const ClusterAccess& access, const TopicLinks& links);
 
 protected:
     Job reading() override;
@@ -160,7 +160,7 @@ private:
     QString doomed_;  // the topic that deletion_ is about
 };
 
-TopicsPage::TopicsPage(const Bootstrap& bootstrap, const TopicLinks& links) : Page(bootstrap) {
+TopicsPage::TopicsPage(const ClusterAccess& access, const TopicLinks& links) : Page(access) {
     auto* const open = new QPushButton(QObject::tr("Show messages"));
     auto* const add = new QPushButton(QObject::tr("New topic…"));
     auto* const remove = new QPushButton(QObject::tr("Delete…"));
@@ -291,8 +291,8 @@ void TopicsPage::delete_topic() {
 
 }  // namespace
 
-Page* make_topics_page(const Bootstrap& bootstrap, const TopicLinks& links) {
-    return new TopicsPage(bootstrap, links);
+Page* make_topics_page(const ClusterAccess& access, const TopicLinks& links) {
+    return new TopicsPage(access, links);
 }
 
 }  // namespace glasslog::gui::browser

@@ -2,10 +2,11 @@
 
 // A real broker for one test, and the commands that prepare its topics and groups.
 
-#include "core/runtime/transport.hpp"
+#include "gui/window/sources/cluster_access.hpp"
 
 #include <QCoreApplication>
 #include <QDeadlineTimer>
+#include <QFile>
 #include <QProcess>
 #include <QRegularExpression>
 #include <QTemporaryDir>
@@ -30,16 +31,22 @@ inline bool eventually(const std::function<bool()>& condition) {
 
 class BrokerProcess {
 public:
-    BrokerProcess() {
+    // The second listener of a secure broker needs TLS, and the user ana, who has no rights.
+    enum class Listeners : std::uint8_t { plain, also_secure };
+
+    explicit BrokerProcess(Listeners listeners = Listeners::plain) {
+        const bool is_secure = listeners == Listeners::also_secure;
+        QStringList arguments{"broker", "--data", directory_.filePath("data")};
+        arguments << (is_secure ? secure_arguments() : QStringList{"--listen", "127.0.0.1:0"});
         QProcess& broker = processes_.emplace_back();
         broker.setProcessChannelMode(QProcess::MergedChannels);
-        broker.start(GLASSLOG_BINARY,
-                     {"broker", "--data", directory_.path(), "--listen", "127.0.0.1:0"});
-        const QRegularExpression listening("listening on ([0-9.]+:[0-9]+)");
+        broker.start(GLASSLOG_BINARY, arguments);
+        const QRegularExpression listening("listening on ([0-9.]+:[0-9]+)\n");
         QString log;
-        while (!log.contains(listening) && broker.waitForReadyRead())
+        while (log.count(listening) < (is_secure ? 2 : 1) && broker.waitForReadyRead())
             log += broker.readAll();
-        address_ = listening.match(log).captured(1);
+        for (const QRegularExpressionMatch& match : listening.globalMatch(log))
+            (address_.isEmpty() ? address_ : secure_address_) = match.captured(1);
         EXPECT_FALSE(address_.isEmpty()) << log.toStdString();
     }
 
@@ -83,11 +90,47 @@ public:
         return {.host = "127.0.0.1", .port = address_.section(':', 1).toUShort()};
     }
 
+    ClusterAccess access() const { return ClusterAccess({endpoint()}); }
+
+    // `trusted` is a file of tests/golden/security; ca.pem has signed the broker's certificate.
+    ClusterAccess secure_access(const QString& password, const QString& trusted = "ca.pem") const {
+        QFile file(directory_.filePath("client.properties"));
+        EXPECT_TRUE(file.open(QIODevice::WriteOnly));
+        file.write(QString("security.protocol=SASL_SSL\nssl.truststore.location=%1%2\n"
+                           "sasl.mechanism=PLAIN\nsasl.username=ana\nsasl.password=%3\n")
+                       .arg(stores, trusted, password)
+                       .toUtf8());
+        file.close();
+        return *read_cluster_access(secure_address(), file.fileName().toStdString());
+    }
+
+    std::string secure_address() const { return secure_address_.toStdString(); }
+
 private:
+    static constexpr const char* stores = GLASSLOG_SOURCE_DIR "/tests/golden/security/";
+
+    static QStringList secure_arguments() {
+        const QStringList settings{
+            "listeners=PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0",
+            "inter.broker.listener.name=PLAINTEXT",
+            QString("ssl.keystore.location=%1server.p12").arg(stores),
+            "ssl.keystore.password=secret",
+            "sasl.enabled.mechanisms=PLAIN",
+            "listener.name.sasl_ssl.plain.sasl.jaas.config="
+            "org.apache.kafka.common.security.plain.PlainLoginModule required user_ana=\"right\";",
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users=User:ANONYMOUS"};
+        QStringList arguments;
+        for (const QString& setting : settings)
+            arguments << "--set" << setting;
+        return arguments;
+    }
+
     QTemporaryDir directory_;
     std::list<QProcess> processes_;
     QProcess* registry_ = nullptr;
     QString address_;
+    QString secure_address_;
 };
 
 }  // namespace glasslog::gui

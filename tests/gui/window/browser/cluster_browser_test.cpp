@@ -8,6 +8,7 @@
 #include "tests/gui/window/browser/broker_process.hpp"
 
 #include <QApplication>
+#include <QCheckBox>
 #include <QComboBox>
 #include <QDateTimeEdit>
 #include <QDialog>
@@ -52,8 +53,10 @@ QByteArray numbered_lines(int count) {
 // Finds widgets as a screen reader does: the visible one with that name.
 class ClusterBrowserTest : public ::testing::Test {
 protected:
+    explicit ClusterBrowserTest(BrokerProcess::Listeners listeners = {}) : broker_(listeners) {}
+
     void open(const QString& tab) {
-        if (!browser_) browser_.emplace(browser::Bootstrap(broker_.endpoint()));
+        if (!browser_) browser_.emplace(broker_.access());
         browser_->show();
         for (QTabWidget* const tabs : browser_->findChildren<QTabWidget*>()) {
             for (int i = 0; i < tabs->count(); ++i) {
@@ -312,7 +315,7 @@ TEST_F(ClusterBrowserTest, ShowsSchemaIdsAndDecodesWhenARegistryIsEntered) {
 }
 
 TEST_F(ClusterBrowserTest, SearchesInDecodedValues) {
-    browser_.emplace(browser::Bootstrap(broker_.endpoint()), create_avro_orders().toStdString());
+    browser_.emplace(broker_.access(), create_avro_orders().toStdString());
     open("Messages");
 
     named<QLineEdit>("Search in keys, values and headers").setText("4711");
@@ -321,8 +324,7 @@ TEST_F(ClusterBrowserTest, SearchesInDecodedValues) {
 }
 
 TEST_F(ClusterBrowserTest, ListsMessagesWhenTheRegistryFails) {
-    browser_.emplace(browser::Bootstrap(broker_.endpoint()),
-                     create_avro_orders().toStdString() + "/elsewhere");
+    browser_.emplace(broker_.access(), create_avro_orders().toStdString() + "/elsewhere");
 
     open("Messages");
 
@@ -332,8 +334,7 @@ TEST_F(ClusterBrowserTest, ListsMessagesWhenTheRegistryFails) {
 
 // The registry accepts the connection and never responds; its timeout is 5 s.
 TEST_F(ClusterBrowserTest, StopsWhileTheRegistryHangs) {
-    browser_.emplace(browser::Bootstrap(broker_.endpoint()),
-                     create_avro_orders().toStdString() + "/silent");
+    browser_.emplace(broker_.access(), create_avro_orders().toStdString() + "/silent");
     open("Messages");
     ASSERT_TRUE(eventually([&] { return broker_.registry().canReadLine(); }));
 
@@ -422,15 +423,107 @@ TEST_F(ClusterBrowserTest, PlainKeysAreNotShortcutsOfTheWindow) {
 }
 
 TEST_F(ClusterBrowserTest, OneTabTellsTheOthersAboutTheBrokers) {
-    const browser::Bootstrap bootstrap({.host = "localhost", .port = broker_.endpoint().port});
-    browser::Worker worker(bootstrap);
+    const ClusterAccess access({{.host = "localhost", .port = broker_.endpoint().port}});
+    browser::Worker worker(access);
 
     worker.start([](browser::Link& link) {
         EXPECT_TRUE(link.refresh());
         return browser::Reply();
     });
 
-    EXPECT_TRUE(eventually([&] { return bootstrap.config().bootstrap[0] == broker_.endpoint(); }));
+    EXPECT_TRUE(eventually([&] { return access.config().bootstrap[0] == broker_.endpoint(); }));
+}
+
+TEST_F(ClusterBrowserTest, AnAddressThatIsDownIsSkipped) {
+    create_orders(1);
+    browser_.emplace(*read_cluster_access("127.0.0.1:1," + broker_.endpoint().text()));
+
+    open("Topics");
+
+    EXPECT_TRUE(shows("Topics", {0}, "orders;"));
+}
+
+TEST_F(ClusterBrowserTest, TheLiveTailKeepsTheNewestMessagesUntilItIsStopped) {
+    create_orders(2);
+    open("Messages");
+    named<QSpinBox>("Limit").setValue(3);
+    ASSERT_TRUE(shows("Messages", {4}, "m1;m0;"));
+    named<QCheckBox>("Live").click();
+    ASSERT_TRUE(reports("new messages appear at the top"));
+
+    broker_.run("produce orders --partition 1", "x\ny\n");
+    EXPECT_TRUE(shows("Messages", {4}, "y;x;m1;"));
+
+    click("Stop");
+    EXPECT_TRUE(reports("Stopped."));
+    EXPECT_FALSE(named<QCheckBox>("Live").isChecked());
+    EXPECT_TRUE(shows("Messages", {4}, "y;x;m1;"));
+}
+
+TEST_F(ClusterBrowserTest, ResetsTheOffsetsOfAGroupToEachKindOfPlace) {
+    create_orders(5);
+    broker_.run("group reset billing --topic orders --to-latest --execute");
+    open("Consumer groups");
+    ASSERT_TRUE(shows("Offsets and lag", {2}, "5;0;"));
+    const auto reset_to = [this](const QString& place) {
+        click("Reset offsets…");
+        choose("Reset to", place);
+        named<QLineEdit>("Offset").setText("3");
+        click("Reset");
+    };
+
+    reset_to("earliest");
+    EXPECT_TRUE(shows("Offsets and lag", {2}, "0;0;"));
+    reset_to("offset");
+    EXPECT_TRUE(shows("Offsets and lag", {2}, "3;0;"));
+    reset_to("time");  // an hour ago
+    EXPECT_TRUE(shows("Offsets and lag", {2}, "0;0;"));
+    reset_to("latest");
+    EXPECT_TRUE(shows("Offsets and lag", {2}, "5;0;"));
+}
+
+TEST_F(ClusterBrowserTest, RefusesToResetAGroupWithMembers) {
+    create_orders(1);
+    broker_.start("consume orders --group billing --group-protocol consumer --client-id reader");
+    open("Consumer groups");
+    ASSERT_TRUE(shows("Offsets and lag", {5}, "reader;reader;"));
+
+    click("Reset offsets…");
+
+    EXPECT_TRUE(reports("Stop its consumers first."));
+}
+
+class SecureBrowserTest : public ClusterBrowserTest {
+protected:
+    SecureBrowserTest() : ClusterBrowserTest(BrokerProcess::Listeners::also_secure) {}
+};
+
+TEST_F(SecureBrowserTest, ReadsWithALoginWhatTheAclsAllow) {
+    create_orders(1);
+    broker_.run("acl add --user ana --operation Read --topic orders");
+    browser_.emplace(broker_.secure_access("right"));
+
+    open("Messages");
+    EXPECT_TRUE(shows("Messages", {4}, "m0;"));
+
+    open("Send a message");
+    choose("Topic", "orders");
+    click("Send");
+    EXPECT_TRUE(reports("No ACL allows this to your user"));
+}
+
+TEST_F(SecureBrowserTest, SaysWhichSettingIsWrong) {
+    const std::pair<ClusterAccess, std::string> cases[] = {
+        {broker_.secure_access("wrong"), "Check the mechanism, the user and the password"},
+        {broker_.secure_access("right", "stranger.pem"), "ssl.truststore.location"},
+        {*read_cluster_access(broker_.secure_address()), "--command-config"}};
+    for (const auto& [access, advice] : cases) {
+        browser_.emplace(access);
+
+        open("Topics");
+
+        EXPECT_TRUE(reports(advice));
+    }
 }
 
 TEST(BrowserTableTest, SortsNumbersByKeyboardAndKeepsTheSelection) {

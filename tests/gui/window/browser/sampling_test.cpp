@@ -27,7 +27,7 @@ protected:
     }
 
     bool receive_until(const std::function<bool()>& condition) {
-        if (!source_) source_ = std::move(*attach(broker_.endpoint().text()));
+        if (!source_) source_ = attach(broker_.access());
         return eventually([&] {
             const Batch batch = source_->take();
             is_sampled_ = batch.is_sampled;

@@ -1,0 +1,245 @@
+#include "gui/window/sources/client_roster.hpp"
+
+#include "core/protocol/api_list.hpp"
+#include "core/timeline/snapshot/replica_picture.hpp"
+#include "core/trace/kinds/metadata.hpp"
+#include "gui/model/flights.hpp"
+#include "gui/scene/map/marks.hpp"
+#include "gui/window/sources/cluster_access.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+namespace glasslog::gui {
+namespace {
+
+namespace kinds = trace::kinds;
+
+constexpr std::size_t seats_max = 200;
+constexpr std::size_t roster_links_max = 10'000;
+
+// The assignment of a member comes from another node than its Fetch, so it can arrive later.
+constexpr Duration assignment_wait = Duration::milliseconds(900);
+
+// Returns the node whose client has that id: "raft-client-2", "broker-2-to-controller",
+// "broker-2-fetcher-0".
+NodeId node_of_client(std::string_view name) {
+    for (const std::string_view begin : {"raft-client-", "broker-"}) {
+        if (!name.starts_with(begin)) continue;
+        std::int32_t id = 0;
+        const char* const end = name.data() + name.size();
+        const auto read = std::from_chars(name.data() + begin.size(), end, id);
+        if (read.ec == std::errc() && (read.ptr == end || *read.ptr == '-')) return NodeId(id);
+    }
+    return no_node;
+}
+
+// Consumers and nodes send these too, so they say nothing about a client.
+bool is_preparation(std::int16_t api_key) {
+    constexpr protocol::ApiKey keys[] = {protocol::ApiVersionsRequest::key,
+                                         protocol::SaslHandshakeRequest::key,
+                                         protocol::SaslAuthenticateRequest::key,
+                                         protocol::DescribeClusterRequest::key,
+                                         protocol::FindCoordinatorRequest::key,
+                                         protocol::OffsetForLeaderEpochRequest::key};
+    return is_routine(api_key) || std::ranges::count(keys, protocol::ApiKey(api_key)) > 0;
+}
+
+}  // namespace
+
+template <typename Kind>
+void ClientRoster::add(NodeId node, const Kind& fields) {
+    added_.push_back({.time = event_.time,
+                      .id = next_id_(),
+                      .cause = trace::no_event,
+                      .second_cause = trace::no_event,
+                      .node = node,
+                      .kind = trace::EventKind(Kind::kind.number),
+                      .payload = trace::encode(fields)});
+}
+
+void ClientRoster::see(trace::Event event, std::vector<trace::Event>& out) {
+    event_ = std::move(event);
+    trace::AnyKind kind = trace::decode(event_);
+    const auto* const connection = kind.field<std::int64_t>("connection");
+    if (kind.is<kinds::ConnectionClosed>()) links_.erase(*connection);
+    const auto link = connection == nullptr ? links_.end() : links_.find(*connection);
+    if (link != links_.end() && link->second.client_id == watching_client_id) return;
+    if (links_.size() >= roster_links_max) links_.erase(links_.begin());
+
+    if (const auto* const named = kind.as<kinds::ClientNamed>()) see_name(*named);
+    if (const auto* const request = kind.as<kinds::RequestReceived>()) see_request(*request);
+    if (const auto* const joined = kind.as<kinds::MemberJoined>()) see_join(*joined);
+    if (const auto* const led = kind.as<kinds::LeaderChanged>())
+        leaders_[trace::PartitionName{led->topic, led->partition}.text()] = led->leader;
+    if (const auto* const deleted = kind.as<kinds::TopicDeleted>()) {
+        std::erase_if(leaders_, [&](const auto& entry) {
+            return entry.first.substr(0, entry.first.rfind('-')) == deleted->topic;
+        });
+    }
+    if (kind.is<kinds::NodeCrashed>() || kind.is<kinds::NodeStopped>())
+        std::erase_if(links_, [this](const auto& one) { return one.second.node == event_.node; });
+    see_group(kind);
+
+    for (trace::Event& one : std::exchange(added_, {}))
+        out.push_back(std::move(one));
+    if (!kind.is<kinds::ClientNamed>()) out.push_back(std::move(event_));
+}
+
+// The connection may be older than the feed, so its opening is reported here.
+void ClientRoster::see_name(const kinds::ClientNamed& named) {
+    Link& link = links_[named.connection];
+    if (link.client_id) return;
+    link.node = event_.node;
+    link.client_id = named.name;
+    const NodeId from = node_of_client(named.name);
+    link.is_of_node = from != no_node;
+    if (!link.is_of_node) return;
+    add(link.node,
+        kinds::ConnectionOpened{.connection = named.connection, .from = from, .to = link.node});
+}
+
+void ClientRoster::see_request(const kinds::RequestReceived& request) {
+    const auto found = links_.find(request.connection);
+    if (found == links_.end() || found->second.is_of_node) return;
+    Link& link = found->second;
+    const Family family = family_of(request.api_key, true);
+    link.last_request = event_.id;
+    link.is_for_group = link.is_for_group || family == Family::group;
+    if (family == Family::consume && !link.first_fetch) link.first_fetch = event_.time;
+    if (link.seat != nullptr) return;
+    const auto lacks_heartbeats = [&](const Seat& seat) {
+        return seat.is_joined && seat.coordinator == link.node &&
+               !has_link(seat, [](const Link& other) { return other.is_for_group; });
+    };
+    if (family == Family::consume) {
+        give_seat(*found, seat_for_fetch(link));
+    } else if (family == Family::group) {
+        if (is_routine(request.api_key))
+            give_seat(*found, find_seat(*link.client_id, Role::member, lacks_heartbeats));
+    } else if (!is_preparation(request.api_key)) {
+        Seat* const seat =
+            find_seat(*link.client_id, Role::other, [](const Seat&) { return true; });
+        give_seat(*found, seat == nullptr ? add_seat(*link.client_id, Role::other) : seat);
+    }
+}
+
+ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
+    const auto is_free_here = [&](const Seat& seat) {
+        return !has_link(seat, [&](const Link& other) {
+            return other.node == link.node && other.first_fetch;
+        });
+    };
+    const auto is_led_here = [&](const std::string& partition) {
+        const auto leader = leaders_.find(partition);
+        return leader != leaders_.end() && leader->second == link.node;
+    };
+    Seat* const member = find_seat(*link.client_id, Role::member, [&](const Seat& seat) {
+        return std::ranges::any_of(seat.partitions, is_led_here) && is_free_here(seat);
+    });
+    if (member != nullptr || event_.time - *link.first_fetch < assignment_wait) return member;
+    Seat* const reader = find_seat(*link.client_id, Role::reader, is_free_here);
+    return reader == nullptr ? add_seat(*link.client_id, Role::reader) : reader;
+}
+
+void ClientRoster::see_join(kinds::MemberJoined joined) {
+    Seat* seat = find_member(joined.group, joined.member);
+    if (seat == nullptr)
+        seat =
+            find_seat(joined.client, Role::member, std::bind_front(&ClientRoster::is_vacant, this));
+    if (seat == nullptr) seat = add_seat(joined.client, Role::member);
+    if (seat == nullptr) return;
+    seat->group = joined.group;
+    seat->member = joined.member;
+    seat->is_joined = true;
+    seat->coordinator = event_.node;
+    joined.client = seat->name;
+    event_.payload = trace::encode(joined);
+    for (auto& link : links_) {
+        const bool has_asked =
+            event_.cause != trace::no_event && link.second.last_request == event_.cause;
+        if (has_asked && link.second.is_for_group && link.second.seat == nullptr)
+            give_seat(link, seat);
+    }
+}
+
+// A new coordinator reports the members again, which then find their old seats.
+void ClientRoster::see_group(const trace::AnyKind& kind) {
+    if (const auto* const assigned = kind.as<kinds::MemberAssigned>()) {
+        if (Seat* const seat = find_member(assigned->group, assigned->member))
+            seat->partitions = assigned->partitions.items();
+    } else if (const auto* const removed = kind.as<kinds::MemberRemoved>()) {
+        if (Seat* const seat = find_member(removed->group, removed->member)) leave(*seat);
+    } else if (const auto* const loaded = kind.as<kinds::GroupLoaded>()) {
+        for (Seat& seat : seats_)
+            seat.is_joined = seat.is_joined && seat.group != loaded->group;
+    }
+}
+
+// A connection that stays open was that of another member, and gets a seat with its next request.
+void ClientRoster::leave(Seat& seat) {
+    seat = {.name = seat.name, .client_id = seat.client_id, .role = seat.role};
+    for (auto& [connection, link] : links_) {
+        if (link.seat != &seat) continue;
+        link.seat = nullptr;
+        link.first_fetch.reset();
+        add(link.node, kinds::ConnectionClosed{connection, "closed"});
+    }
+}
+
+void ClientRoster::give_seat(Links::value_type& link, Seat* seat) {
+    if (seat == nullptr) return;
+    const NodeId node = link.second.node;
+    link.second.seat = seat;
+    add(node, kinds::ConnectionOpened{.connection = link.first, .from = no_node, .to = node});
+    add(node, kinds::ClientNamed{link.first, seat->name});
+}
+
+ClientRoster::Seat* ClientRoster::find_seat(const std::string& client_id,
+                                            Role role,
+                                            const std::function<bool(const Seat&)>& fits) {
+    const auto found = std::ranges::find_if(seats_, [&](const Seat& seat) {
+        return seat.client_id == client_id && seat.role == role && fits(seat);
+    });
+    return found == seats_.end() ? nullptr : &*found;
+}
+
+ClientRoster::Seat* ClientRoster::find_member(const std::string& group, const std::string& member) {
+    const auto found = std::ranges::find_if(seats_, [&](const Seat& seat) {
+        return seat.group == group && seat.member == member;
+    });
+    return found == seats_.end() || member.empty() ? nullptr : &*found;
+}
+
+// Returns null if all seats are taken.
+ClientRoster::Seat* ClientRoster::add_seat(const std::string& client_id, Role role) {
+    if (seats_.size() == seats_max) {
+        const auto vacant =
+            std::ranges::find_if(seats_, std::bind_front(&ClientRoster::is_vacant, this));
+        if (vacant == seats_.end()) return nullptr;
+        seats_.erase(vacant);
+    }
+    const bool is_user = client_id == sending_client_id;
+    const std::string stem = is_user ? user_name : client_id.empty() ? "client" : client_id;
+    std::string name = stem;
+    const auto is_taken = [&] {
+        return std::ranges::count(seats_, name, &Seat::name) > 0 || (name == user_name && !is_user);
+    };
+    for (int number = 2; is_taken(); ++number)
+        name = fmt::format("{} {}", stem, number);
+    return &seats_.emplace_back(Seat{.name = name, .client_id = client_id, .role = role});
+}
+
+bool ClientRoster::has_link(const Seat& seat, const std::function<bool(const Link&)>& fits) const {
+    return std::ranges::any_of(links_, [&](const auto& entry) {
+        return entry.second.seat == &seat && fits(entry.second);
+    });
+}
+
+bool ClientRoster::is_vacant(const Seat& seat) const {
+    return !seat.is_joined && !has_link(seat, [](const Link&) { return true; });
+}
+
+}  // namespace glasslog::gui

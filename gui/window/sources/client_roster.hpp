@@ -1,0 +1,89 @@
+#pragma once
+
+// Tells the clients of a real cluster apart. A node knows only the client id of each connection,
+// and all programs with librdkafka have the same one. The roster names each member of a group, and
+// each consumer without a group, on its own: "rdkafka", "rdkafka 2". Producers and tools with one
+// client id share a name.
+//
+// A Fetch does not say which member has sent it. Its connection goes to a member that owns a
+// partition on that broker and has no such connection yet. Two members may so get each other's
+// connections, which gives the same picture.
+
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/group.hpp"
+
+#include <functional>
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::gui {
+
+class ClientRoster {
+public:
+    // `next_id` returns the id for an event that the roster adds.
+    explicit ClientRoster(std::function<trace::EventId()> next_id) : next_id_(std::move(next_id)) {}
+
+    // Passes an event of the merged trace on to `out`, unless it is about a connection with which
+    // the window looks. A client_named is held back until a request shows what the client is. It
+    // then has the roster's name, as has member_joined. Connections between nodes have no name.
+    void see(trace::Event event, std::vector<trace::Event>& out);
+
+private:
+    enum class Role : std::uint8_t { member, reader, other };
+
+    // A name, which the next client with the same id and role gets once it is vacant.
+    struct Seat {
+        std::string name;
+        std::string client_id;
+        Role role = Role::other;
+        std::string group = {};
+        std::string member = {};
+        bool is_joined = false;
+        NodeId coordinator = no_node;
+        std::vector<std::string> partitions = {};
+    };
+
+    // A connection, as the node that has accepted it sees it.
+    struct Link {
+        NodeId node = no_node;
+        std::optional<std::string> client_id;
+        bool is_of_node = false;
+        Seat* seat = nullptr;
+        bool is_for_group = false;
+        std::optional<Instant> first_fetch;
+        trace::EventId last_request;
+    };
+
+    using Links = std::map<std::int64_t, Link>;
+
+    void see_name(const trace::kinds::ClientNamed& named);
+    void see_request(const trace::kinds::RequestReceived& request);
+    void see_join(trace::kinds::MemberJoined joined);
+    void see_group(const trace::AnyKind& kind);
+    void leave(Seat& seat);
+    void give_seat(Links::value_type& link, Seat* seat);
+
+    Seat* find_seat(const std::string& client_id,
+                    Role role,
+                    const std::function<bool(const Seat&)>& fits);
+    Seat* find_member(const std::string& group, const std::string& member);
+    Seat* add_seat(const std::string& client_id, Role role);
+    Seat* seat_for_fetch(const Link& link);
+    bool has_link(const Seat& seat, const std::function<bool(const Link&)>& fits) const;
+    bool is_vacant(const Seat& seat) const;
+
+    template <typename Kind>
+    void add(NodeId node, const Kind& fields);
+
+    std::function<trace::EventId()> next_id_;
+    trace::Event event_;  // the one that see() works on
+    std::vector<trace::Event> added_;
+    Links links_;
+    std::list<Seat> seats_;
+    std::map<std::string, NodeId> leaders_;  // by partition
+};
+
+}  // namespace glasslog::gui
