@@ -38,7 +38,6 @@ endfunction()
 glasslog_bundle(bundle_broker core_coordinator core_broker)
 glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper core_metadata core_zookeeper_mode
     core_replication)
-# sim_faults is in no bundle, because the window links it and must not get the simulator with it.
 glasslog_bundle(bundle_sim sim_world sim_specification sim_mistakes sim_language sim_history sim_properties sim_direct
     sim_workloads sim_cluster sim_checkers sim_run sim_search)
 glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up
@@ -46,5 +45,6 @@ glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cl
 glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_os core_schema)
 glasslog_bundle(bundle_protocol core_base core_runtime core_protocol core_config)
 if(GLASSLOG_GUI)
-    glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_window)
+    glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_controls gui_stage gui_workshop gui_app
+        gui_window_paint gui_window gui_window_live gui_window_shell)
 endif()

@@ -91,8 +91,8 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_DEBIAN_WINDOW_PACKAGE_NAME glasslog-gui)
 set(CPACK_DEBIAN_WINDOW_PACKAGE_SECTION education)
-set(CPACK_DEBIAN_WINDOW_DESCRIPTION "The window: it shows simulated and real clusters, and has lessons in English
-and Portuguese.")
+set(CPACK_DEBIAN_WINDOW_DESCRIPTION "The window: a course in English and Portuguese, a workshop to build
+simulated clusters in, and the same picture of real ones.")
 set(CPACK_DEBIAN_WINDOW_PACKAGE_DEPENDS "glasslog (= ${PROJECT_VERSION}), fonts-inter, fonts-dejavu-core")
 set(CPACK_DEBIAN_WINDOW_PACKAGE_RECOMMENDS qt6-translations-l10n)
 include(CPack)

@@ -5,7 +5,7 @@
 #
 #   demo.sh search   the search for a mistake
 #   demo.sh cluster  the crash, simulated and real
-#   demo.sh window   shows the simulation in the GUI
+#   demo.sh window   opens the window
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 
@@ -187,19 +187,20 @@ on_real_processes() {
 # --- the window
 
 show() {
-    say "4/4 the window shows the simulated crash"
+    say "4/4 the window: the course, and a workshop to build clusters in"
     if [ ! -x "$bin/glasslog-gui" ]; then
         note "built without Qt; build the release preset to get the window"
     elif [ -n "${DISPLAY:-}${WAYLAND_DISPLAY:-}" ] && [ -t 1 ]; then
-        "$bin/glasslog-gui" --lesson leader-crash &
-        note "opened the lesson; press Space"
+        "$bin/glasslog-gui" &
+        note "opened the window; click the farm to send a tomato, or choose Workshop"
     else
+        "$bin/glasslog-gui" --size 1366x768 --press wait=6s --screenshot "$out/start.png"
         "$bin/glasslog-gui" "$trace" --stop 3 --screenshot "$out/leader-crash.png"
-        note "no display: look at $out/leader-crash.png"
+        note "no display: look at $out/start.png and $out/leader-crash.png"
     fi
     say "what to try next"
     note "export PATH=\"$(readlink -f "$bin"):\$PATH\""
-    try "glasslog-gui" "the course, from its first lesson"
+    try "glasslog-gui --workshop" "build a cluster, and switch its brokers off"
     try "glasslog broker --data /tmp/glasslog" "one broker for Kafka clients"
     try "glasslog up --nodes 3" "a cluster of three"
     try "./run build" "faster programs, after a much longer build"

@@ -19,8 +19,8 @@ struct Appearance {
 // Returns what an earlier visit has stored, or else `usual`, which comes from the system.
 Appearance stored_appearance(Platform& platform, Appearance usual);
 
-// While a field or an editor has the focus, the host passes on only `next`, `previous`, `escape`
-// and, for a field, `enter`.
+// While a field or an editor has the focus, the host passes on only `next`, `previous`, `escape`,
+// `save` and, for a field, `enter`.
 enum class Key : std::uint8_t {
     next,      // Tab; a browser moves the focus itself
     previous,  // Shift+Tab

@@ -77,7 +77,7 @@ bool may_include(const std::string& from, const std::string& to) {
                        to.find("/driver/") != std::string::npos;
     if (is_in_machine(from) && is_io) return false;
 
-    // The window is a client of ZooKeeper, and does not contain its server.
+    // The window is a client of ZooKeeper. It reaches servers only through the simulator.
     const bool is_server = is_under(to, {"core/log/", "core/storage/", "core/raft/"}) ||
                            (starts_with(to, "core/zookeeper/") &&
                             !is_under(to, {"core/zookeeper/wire/", "core/zookeeper/client/"}));
@@ -152,6 +152,8 @@ TEST(RowsTest, FindsAnUpwardInclude) {
     EXPECT_FALSE(may_include("sim/run/x.cpp", "core/os/process.hpp"));
     EXPECT_FALSE(may_include("gui/window/x.cpp", "sim/run/run.hpp"));
     EXPECT_FALSE(may_include("gui/window/x.cpp", "sim/world/world.hpp"));
+    EXPECT_FALSE(may_include("gui/stage/x.cpp", "sim/run/run.hpp"));
+    EXPECT_TRUE(may_include("gui/window/shell/x.cpp", "sim/run/run.hpp"));
     EXPECT_FALSE(may_include("core/unlisted/x.cpp", "core/base/bytes.hpp"));
 }
 

@@ -81,7 +81,7 @@ def test_a_link_in_place_of_the_temporary_copy_is_refused(copied, without_cache,
 
 def test_the_window_shows_a_lesson(copied, tmp_path, monkeypatch):
     monkeypatch.setenv("QT_QPA_PLATFORM", "offscreen")
-    # The window does not contain the simulator: it starts the command beside it.
+    # The window gets its lessons from the command beside it.
     copied("glasslog")
 
     copied("glasslog-gui")("--lesson leader-crash --screenshot lesson.png")

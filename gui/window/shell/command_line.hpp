@@ -1,0 +1,59 @@
+#pragma once
+
+// The options of glasslog-gui.
+
+#include "core/manual/manual.hpp"
+#include "gui/window/docks.hpp"
+#include "gui/window/export/files.hpp"
+#include "gui/window/input.hpp"
+
+#include <QCommandLineParser>
+
+namespace glasslog::gui {
+
+// The parser, --help, the manual page and shell completion all follow from this.
+manual::Command command_line();
+
+void add_options(QCommandLineParser& parser, const manual::Command& command);
+
+// All values of the command line.
+struct Request {
+    // What to open.
+    Input input;
+    std::optional<QString> lesson;
+    bool is_workshop = false;
+    bool is_cluster = false;
+    QString debug_option;  // one that needs the layout Debug, if there is any
+
+    // How it looks. What is empty comes from the settings.
+    std::optional<Language> language;
+    std::optional<Theme> theme;
+    std::optional<Layout> layout;
+    std::optional<QSize> size;
+    bool is_motion_reduced = false;
+    bool has_stops = true;
+    bool has_class = false;
+    std::optional<std::uint16_t> class_port;
+
+    // What happens first.
+    std::optional<Instant> time;
+    std::optional<std::size_t> stop;  // counted from 0
+    QStringList branch_steps;
+    std::string selected;
+    QStringList script;
+
+    // What is written.
+    QString screenshot;
+    Export wanted;
+    std::string measured_switch;
+
+    bool is_for_file() const { return !screenshot.isEmpty() || !wanted.path.empty(); }
+
+    // False if the program ends by itself.
+    bool is_interactive() const { return !is_for_file() && measured_switch.empty(); }
+};
+
+// The error names the first invalid option.
+Expected<Request, QString> read_request(const QCommandLineParser& parser);
+
+}  // namespace glasslog::gui

@@ -1,0 +1,101 @@
+#include "gui/window/shell/course_files.hpp"
+
+#include "core/base/encoding/form_encoding.hpp"
+#include "core/os/process.hpp"
+#include "gui/window/paint/painter.hpp"
+#include "sim/language/parser/token_reader.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr std::size_t scenario_file_bytes_max = 1 << 20;
+
+// Removes the next line from the text, and returns its tokens. They are empty if it is invalid.
+std::optional<sim::TokenReader> take_scenario_line(std::string_view& text) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    auto tokens = sim::TokenReader::split(line, "", 1);
+    if (!tokens) return std::nullopt;
+    return std::move(*tokens);
+}
+
+Expected<std::string, Phrase> read_scenario_text(const QString& path) {
+    const auto bytes = os::read_file(path.toStdString(), scenario_file_bytes_max);
+    if (bytes) return std::string(as_text(bytes->view()));
+    return Unexpected{phrase("Cannot read %1: %2", path.toStdString(), bytes.error().reason())};
+}
+
+}  // namespace
+
+bool has_stage_line(std::string_view scenario) {
+    while (!scenario.empty()) {
+        std::optional<sim::TokenReader> line = take_scenario_line(scenario);
+        if (line && line->skip("stage")) return true;
+    }
+    return false;
+}
+
+void CourseFiles::begin_listing() {
+    if (!lessons_ && !listing_) listing_.emplace(simulator_);
+}
+
+const std::vector<Lesson>& CourseFiles::lessons() {
+    if (lessons_) return *lessons_;
+    begin_listing();
+    lessons_ = listing_->take();
+    listing_.reset();
+    for (const Lesson& lesson : *lessons_) {
+        entries_.push_back({.name = lesson.name.toStdString(),
+                            .title = lesson.title,
+                            .about = lesson.about,
+                            .part = lesson.session,
+                            .position = lesson.position,
+                            .minutes = lesson.minutes,
+                            .is_exercise = lesson.is_exercise,
+                            .is_staged = lesson.is_staged});
+    }
+    return *lessons_;
+}
+
+const std::vector<CourseEntry>& CourseFiles::entries() {
+    lessons();
+    return entries_;
+}
+
+const Lesson* CourseFiles::find(const std::string& name) {
+    const auto found = std::ranges::find(lessons(), shown(name), &Lesson::name);
+    return found == lessons().end() ? nullptr : &*found;
+}
+
+Expected<std::string, Phrase> CourseFiles::read(const QString& path) {
+    return expanded(TRY(read_scenario_text(path)));
+}
+
+// The name is only compared with those of the course, so a link cannot refer to any other file.
+QString CourseFiles::installed_path(const std::string& name) {
+    for (const Lesson& lesson : lessons()) {
+        const QString folder = lesson.is_exercise ? "exercises/" : "";
+        if (shown(name) == folder + lesson.name) return lesson.path;
+        if (shown(name) == "twins/" + lesson.name) return twin_of({.paths = {lesson.path}});
+    }
+    return {};
+}
+
+std::string CourseFiles::expanded(std::string_view text) {
+    constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+    if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+    std::string scenario = scenario_in_link(text).value_or(std::string(text));
+    std::erase(scenario, '\r');
+    std::string_view rest = scenario;
+    std::optional<sim::TokenReader> line = take_scenario_line(rest);
+    while (line && line->is_empty() && !rest.empty())
+        line = take_scenario_line(rest);
+    if (!line || !line->skip("from")) return scenario;
+    const auto installed = read_scenario_text(installed_path(line->peek().text));
+    if (!installed) return scenario;
+    return *installed + (installed->ends_with('\n') ? "" : "\n") + std::string(rest);
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,223 @@
+#include "gui/window/shell/launch.hpp"
+
+#include "core/os/network/network_interfaces.hpp"
+#include "gui/window/class_dialogs.hpp"
+#include "gui/window/live/live_cluster.hpp"
+#include "gui/window/paint/painter.hpp"
+#include "gui/window/shell/measurement.hpp"
+#include "gui/workshop/workshop.hpp"
+
+#include <QApplication>
+#include <QFileInfo>
+#include <QScreen>
+
+#include <cstdio>
+#include <variant>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr Duration stop_patience = Duration::seconds(60);
+
+// What the window shows first.
+struct OnScreens {
+    std::function<void(App&)> open = {};
+};
+
+struct OnAttachedStage {
+    ClusterAccess access;
+};
+
+struct InDebug {
+    Input input;
+    std::unique_ptr<Source> source;
+};
+
+using Opening = std::variant<OnScreens, OnAttachedStage, InDebug>;
+
+// Returns the glasslog command in the directory of this program, or else the one in PATH.
+Simulator find_simulator() {
+    const QString beside = QCoreApplication::applicationDirPath() + "/glasslog";
+    return Simulator(QFileInfo::exists(beside) ? beside.toStdString() : "glasslog");
+}
+
+Expected<Opening, QString> in_debug(const Input& input, const Simulator& simulator) {
+    if (input.seed && !input.is_scenario()) return Unexpected{QString("--seed needs a scenario")};
+    std::unique_ptr<Source> source = TRY(open_input(input, simulator));
+    return Opening(InDebug{input, std::move(source)});
+}
+
+Opening in_workshop(const std::string& scenario) {
+    return OnScreens{[scenario](App& app) { app.open_workshop(scenario); }};
+}
+
+QString unknown_stop(std::size_t stop, std::size_t count) {
+    return QString("--stop %1: the run has %2 stops").arg(stop + 1).arg(count);
+}
+
+Outcome check_staged_stop(const Lesson& lesson, std::size_t stop, CourseFiles& course) {
+    const auto text = course.read(lesson.path);
+    if (!text) return Unexpected{shown(text.error().text())};
+    const auto workshop = Workshop::open(*text);
+    if (!workshop) return Unexpected{shown(workshop.error().text())};
+    const std::size_t count = (*workshop)->beats().size();
+    if (stop >= count) return Unexpected{unknown_stop(stop, count)};
+    return {};
+}
+
+// Without a name, it opens the first lesson.
+Expected<Opening, QString> lesson_opening(const Request& request, CourseFiles& course) {
+    if (course.lessons().empty())
+        return Unexpected{QString("the lessons are not installed; name a file, see --help")};
+    const std::string name = request.lesson.value_or(course.lessons().front().name).toStdString();
+    const Lesson* const lesson = course.find(name);
+    if (lesson == nullptr) {
+        QStringList names;
+        for (const Lesson& known : course.lessons())
+            names << known.name;
+        return Unexpected{
+            QString("--lesson '%1': expected one of %2").arg(shown(name), names.join(", "))};
+    }
+    if (!lesson->is_staged || !request.debug_option.isEmpty())
+        return in_debug({.paths = {lesson->path}, .seed = request.input.seed}, course.simulator());
+    if (request.stop) TRY(check_staged_stop(*lesson, *request.stop, course));
+    return Opening(
+        OnScreens{[name, stop = request.stop](App& app) { app.open_lesson(name, stop); }});
+}
+
+Expected<std::string, Phrase> scenario_in(const Input& input, CourseFiles& course) {
+    if (!input.text.empty()) return course.expanded(input.text);
+    return course.read(input.paths.front());
+}
+
+Expected<Opening, QString> opening_of(const Request& request, CourseFiles& course) {
+    const Input& input = request.input;
+    const bool has_files = !input.paths.isEmpty() || !input.text.empty();
+    const QString debug_option = request.stop ? "--stop" : request.debug_option;
+    if ((request.is_workshop || request.is_cluster) && !debug_option.isEmpty()) {
+        return Unexpected{QString("%1 cannot be used with --%2")
+                              .arg(debug_option, request.is_cluster ? "cluster" : "workshop")};
+    }
+    if (request.is_cluster) return Opening(OnScreens{[](App& app) { app.open_cluster(nullptr); }});
+    if (request.is_workshop) {
+        if (!has_files) return Opening(OnScreens{[](App& app) { app.open_workshop(); }});
+        const auto scenario = scenario_in(input, course);
+        if (!scenario) return Unexpected{shown(scenario.error().text())};
+        return in_workshop(*scenario);
+    }
+    if (!has_files && input.address.empty()) {
+        if (!request.lesson && debug_option.isEmpty()) return Opening(OnScreens());
+        return lesson_opening(request, course);
+    }
+    if (!debug_option.isEmpty() || input.is_zookeeper()) return in_debug(input, course.simulator());
+    if (!has_files) {
+        auto access = read_cluster_access(input.address, input.command_config);
+        if (!access) return Unexpected{shown(access.error().text())};
+        return Opening(OnAttachedStage{std::move(*access)});
+    }
+    if (!input.text.empty() || (input.is_scenario() && input.paths.size() == 1)) {
+        const auto scenario = scenario_in(input, course);
+        if (scenario && has_stage_line(*scenario)) return in_workshop(*scenario);
+    }
+    return in_debug(input, course.simulator());
+}
+
+void show_shell(Shell& shell, const Request& request, const Settings& settings) {
+    if (request.size || request.is_for_file()) {
+        const bool is_film = request.wanted.path.ends_with('/');
+        shell.resize(request.size.value_or(is_film ? request.wanted.size : QSize(1600, 900)));
+        return shell.show();
+    }
+    shell.resize(shell.screen()->availableSize());  // if there is no window manager
+    if (request.layout == Layout::present) return shell.showFullScreen();
+    if (shell.restoreGeometry(settings.load("geometry").toByteArray())) return shell.show();
+    shell.showMaximized();
+}
+
+Outcome start_class(MainWindow& window, std::optional<std::uint16_t> port) {
+    TRY(open_class(window, port));
+    std::puts(window.classroom().url(os::network_interfaces().front().address).c_str());
+    std::fflush(stdout);
+    return {};
+}
+
+// Shows the moment of the layout Debug that the command line names.
+Outcome go_to_first_moment(MainWindow& window, const Request& request) {
+    Session& session = window.session();
+    const bool is_scripted = request.is_for_file() || request.stop ||
+                             !request.branch_steps.isEmpty() || !request.script.isEmpty();
+    if (is_scripted && !session.branch().is_live()) session.wait_for(Instant::never());
+    if (is_scripted && !session.run().header() && !session.branch().is_live())
+        return Unexpected{session.problem().empty() ? "the trace is empty"
+                                                    : shown(session.problem())};
+    const std::vector<Stop>& stops = session.run().stops();
+    if (request.stop >= stops.size()) return Unexpected{unknown_stop(*request.stop, stops.size())};
+    const auto time = request.stop ? stops[*request.stop].time : request.time;
+    if (time || request.is_for_file()) window.load_until(time.value_or(Instant::never()));
+    for (const QString& step : request.branch_steps) {
+        if (!session.act_refusal().empty())
+            return Unexpected{"--do: " + shown(session.act_refusal())};
+        session.act({step.toStdString()});
+        session.wait_for(Instant::never());
+        if (!session.problem().empty()) return Unexpected{shown(session.problem())};
+    }
+    if (!request.selected.empty()) session.selected = request.selected;
+    window.refresh();
+    return {};
+}
+
+Outcome open_first(Opening opening,
+                   Shell& shell,
+                   const Request& request,
+                   const Settings& settings) {
+    if (const auto* const screens = std::get_if<OnScreens>(&opening))
+        shell.show_screens(screens->open);
+    if (const auto* const stage = std::get_if<OnAttachedStage>(&opening))
+        shell.attach(request.input, attach_cluster(stage->access));
+    auto* const debug = std::get_if<InDebug>(&opening);
+    if (debug == nullptr) return {};
+    Preferences preferences = settings.preferences();
+    preferences.layout = request.layout.value_or(preferences.layout);
+    preferences.has_stops = preferences.has_stops && request.has_stops;
+    shell.show_debug(std::move(debug->source), debug->input, preferences);
+    if (request.has_class) TRY(start_class(*shell.debug(), request.class_port));
+    return go_to_first_moment(*shell.debug(), request);
+}
+
+Outcome play_script(Shell& shell, const Request& request) {
+    Export wanted = request.wanted;
+    wanted.theme = shell.appearance.theme;
+    wanted.tr = shell.appearance.language;
+    Script script(shell, wanted);
+    if (request.stop && request.is_for_file()) TRY(script.settle(stop_patience));
+    TRY(script.play(request.script));
+    if (!wanted.path.empty()) TRY(script.write_export());
+    if (!request.screenshot.isEmpty()) TRY(script.write_screenshot(request.screenshot));
+    return {};
+}
+
+}  // namespace
+
+Outcome launch(const Request& request, bool has_display) {
+    CourseFiles course(find_simulator());
+    Opening opening = TRY(opening_of(request, course));
+    if (!has_display && request.is_interactive())
+        return Unexpected{QString("no display; use --screenshot out.png")};
+    if (!std::holds_alternative<InDebug>(opening)) course.begin_listing();
+
+    Settings settings(request.is_interactive() ? Memory::lasting : Memory::transient);
+    Shell shell(course, settings);
+    Appearance& appearance = shell.appearance;
+    appearance.language = request.language.value_or(appearance.language);
+    appearance.theme = request.theme.value_or(appearance.theme);
+    appearance.is_motion_reduced = appearance.is_motion_reduced || request.is_motion_reduced;
+    shell.use_own_clock(false);
+    show_shell(shell, request, settings);
+    TRY(open_first(std::move(opening), shell, request, settings));
+    TRY(play_script(shell, request));
+    if (!request.measured_switch.empty()) return measure_screens(shell, request.measured_switch);
+    if (request.is_interactive()) QApplication::exec();
+    return {};
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,229 @@
+#include "gui/window/shell/script.hpp"
+
+#include "core/os/process.hpp"
+#include "gui/controls/easing.hpp"
+#include "gui/model/text/sentences.hpp"
+#include "gui/window/paint/painter.hpp"
+
+#include <QAction>
+#include <QApplication>
+#include <QKeyEvent>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::gui {
+namespace {
+
+// A control may appear only after the cluster has reacted to the previous step.
+constexpr Duration control_patience = Duration::seconds(10);
+constexpr Duration script_wait_max = Duration::seconds(3'600);
+constexpr int slider_steps_max = 100;
+constexpr double picture_lines = 768;
+
+Outcome save_picture_of(QWidget& widget, const QString& path) {
+    if (widget.grab().save(path)) return {};
+    return Unexpected{"cannot write " + path +
+                      "; its directory must exist, and its name end with .png"};
+}
+
+Outcome run_debug_command(MainWindow& window, const QString& name) {
+    window.refresh();
+    auto* const action = window.findChild<QAction*>(name);
+    if (action == nullptr) {
+        QStringList names;
+        for (const QAction* const known : window.actions())
+            names << known->objectName();
+        names.sort();
+        return Unexpected{QString("--press: there is no command %1; expected one of %2")
+                              .arg(name, names.join(", "))};
+    }
+    action->trigger();
+    if (!window.session().branch().is_live()) window.session().wait_for(Instant::never());
+    window.refresh();
+    return {};
+}
+
+Outcome press_key(QWidget& window, const QString& name) {
+    const QKeySequence keys(name, QKeySequence::PortableText);
+    if (keys.count() != 1 || keys[0].key() == Qt::Key_unknown)
+        return Unexpected{
+            QString("--press key=%1: expected a key, such as Tab or Ctrl+Z").arg(name)};
+    QKeyEvent event(QEvent::KeyPress, keys[0].key(), keys[0].keyboardModifiers());
+    QApplication::sendEvent(window.focusWidget(), &event);
+    return {};
+}
+
+QString unknown_control(const Frame& frame, const std::string& id) {
+    QString text = QString("--press: there is no control '%1'; these exist:").arg(shown(id));
+    for (const Panel& panel : frame.panels) {
+        for (const Control& control : panel.controls) {
+            if (control.takes_focus())
+                text += shown(fmt::format("\n  {:<36} {}", control.id, control.name));
+        }
+    }
+    return text;
+}
+
+}  // namespace
+
+void run_event_loop(Duration time) {
+    QEventLoop loop;
+    QTimer::singleShot(int(time.milliseconds()), &loop, &QEventLoop::quit);
+    loop.exec();
+}
+
+Script::Script(Shell& shell, Export wanted) : shell_(shell), wanted_(std::move(wanted)) {
+    shell_.use_own_clock(false);
+}
+
+Script::~Script() {
+    shell_.use_own_clock(true);
+}
+
+Screens& Script::screens() {
+    return shell_.show_screens();
+}
+
+Outcome Script::play(const QStringList& steps) {
+    for (const QString& step : steps) {
+        const bool has_value = step.contains('=');
+        const auto value = has_value ? std::optional(step.section('=', 1)) : std::nullopt;
+        const bool was_debug = shell_.debug() != nullptr;
+        has_just_waited_ = false;
+        TRY(was_debug ? run_debug_command(*shell_.debug(), step)
+                      : play_on_screens(step.section('=', 0, 0), value));
+        QApplication::sendPostedEvents();
+        MainWindow* const opened = was_debug ? nullptr : shell_.debug();
+        if (opened == nullptr || opened->session().branch().is_live()) continue;
+        opened->session().wait_for(Instant::never());
+        opened->refresh();
+    }
+    return {};
+}
+
+Outcome Script::play_on_screens(const QString& name, const std::optional<QString>& value) {
+    if (name == "film" && !value) {
+        if (!wanted_.path.ends_with('/'))
+            return Unexpected{QString("--press film needs --export with a directory: frames/")};
+        if (const auto made = os::make_directories(wanted_.path); !made)
+            return Unexpected{shown(made.error().text())};
+        frames_written_ = frames_written_.value_or(0);
+        return {};
+    }
+    if (name == "key" && value) return press_key(shell_, *value);
+    if (name == "wait" && value) {
+        const std::optional<Instant> end = parse_time(value->toStdString());
+        if (end && *end - Instant() <= script_wait_max) return wait(*end - Instant());
+        return Unexpected{
+            QString("--press wait=%1: expected a time up to an hour, such as 2s").arg(*value)};
+    }
+    if ((name != "focus" && name != "hover") || !value)
+        return use_control(name.toStdString(), value);
+    const std::string id = value->toStdString();
+    TRY(wait_for_control(id));
+    screens().act([id, is_focus = name == "focus"](App& app) {
+        is_focus ? app.focus(id, Pointing::keyboard) : app.hover(id);
+    });
+    return {};
+}
+
+Outcome Script::use_control(const std::string& id, const std::optional<QString>& value) {
+    TRY(wait_for_control(id));
+    const Control& control = *screens().control(id);
+    const bool takes_text = control.edit != nullptr;
+    const int steps = value && control.step ? value->toInt() : 0;
+    if (value && !takes_text &&
+        (steps == 0 || steps > slider_steps_max || steps < -slider_steps_max))
+        return Unexpected{QString("--press %1=%2: only a field takes a text, and only a slider a "
+                                  "number of steps")
+                              .arg(shown(id), *value)};
+    screens().act([id](App& app) { app.focus(id, Pointing::pointer); });
+    if (!value && !takes_text) screens().act([id](App& app) { app.press(id); });
+    if (value && takes_text)
+        screens().act([id, text = value->toStdString()](App& app) { app.edit(id, text); });
+    for (int i = 0; i < std::abs(steps); ++i)
+        screens().act([id, steps](App& app) { app.step(id, steps < 0 ? -1 : 1); });
+    return {};
+}
+
+Outcome Script::wait_for_control(const std::string& id) {
+    constexpr Duration look_every = film_frame * 5;
+    for (Duration waited; screens().control(id) == nullptr; waited = waited + film_frame) {
+        if (waited > control_patience) return Unexpected{unknown_control(screens().frame(), id)};
+        TRY(pass_frame(waited.nanoseconds() % look_every.nanoseconds() == 0));
+    }
+    return {};
+}
+
+// Only the last frames are laid out, which is enough for all glides to arrive.
+Outcome Script::wait(Duration time) {
+    for (Duration rest = time; rest > Duration(); rest = rest - film_frame)
+        TRY(pass_frame(rest <= Easing::glide + film_frame * 2));
+    has_just_waited_ = true;
+    return {};
+}
+
+Outcome Script::settle(Duration longest) {
+    if (shell_.debug() != nullptr) return {};
+    is_moving_ = true;
+    for (Duration waited; is_moving_ && waited < longest; waited = waited + film_frame)
+        TRY(pass_frame(true));
+    return {};
+}
+
+// The simulator works for a limited time in each call, so a frame has as many as on a screen.
+Outcome Script::pass_frame(bool is_shown) {
+    if (shell_.has_real_cluster()) run_event_loop(film_frame);
+    screens().advance(film_frame / 2);
+    is_moving_ = screens().advance(film_frame / 2) == Duration();
+    if (is_shown || is_filming()) screens().refresh();
+    if (!is_filming()) return {};
+    return save_picture_of(shell_, shown(frame_path(wanted_.path, (*frames_written_)++)));
+}
+
+// A script that ends with `wait` has chosen its moment.
+Outcome Script::settle_for_picture() {
+    if (has_just_waited_) return {};
+    return wait(Duration::seconds(shell_.has_real_cluster() ? 4 : 1));
+}
+
+Outcome Script::write_export() {
+    if (MainWindow* const debug = shell_.debug()) {
+        wanted_.time = debug->session().time();
+        const auto written = gui::write_export(debug->session().run(), wanted_);
+        if (!written) return Unexpected{shown(written.error())};
+        return {};
+    }
+    if (wanted_.path.ends_with('/')) {
+        TRY(play({"film"}));
+        while (is_filming())
+            TRY(pass_frame(true));
+        return {};
+    }
+    TRY(settle_for_picture());
+    const double scale = std::max(1.0, wanted_.size.height() / picture_lines);
+    const Size size{wanted_.size.width() / scale, wanted_.size.height() / scale};
+    Scene picture;
+    screens().act([&picture, size](App& app) { picture = app.stage_picture(size); });
+    const auto written = write_picture(picture, wanted_);
+    if (!written) return Unexpected{shown(written.error())};
+    return {};
+}
+
+// The panes of the layout Debug that work on their own get time to finish.
+Outcome Script::write_screenshot(const QString& path) {
+    if (MainWindow* const debug = shell_.debug()) {
+        const bool is_slow =
+            debug->docks().is_shown("message") || debug->docks().is_shown("browser");
+        debug->session().play(false);
+        run_event_loop(Duration::milliseconds(is_slow ? 2'000 : 100));
+    } else {
+        TRY(settle_for_picture());
+        QApplication::processEvents();
+    }
+    QWidget* const dialog = QApplication::activeModalWidget();
+    return save_picture_of(dialog == nullptr ? shell_ : *dialog, path);
+}
+
+}  // namespace glasslog::gui

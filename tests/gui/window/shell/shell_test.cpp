@@ -1,0 +1,347 @@
+// The screens in a window of 1366x768, used by mouse, keyboard and screen reader.
+
+#include "gui/window/shell/shell.hpp"
+
+#include "core/base/encoding/form_encoding.hpp"
+#include "gui/window/appearance.hpp"
+#include "gui/window/paint/painter.hpp"
+#include "gui/window/shell/script.hpp"
+#include "gui/window/shell/view/panel_view.hpp"
+
+#include <QAbstractEventDispatcher>
+#include <QAccessible>
+#include <QAction>
+#include <QApplication>
+#include <QClipboard>
+#include <QLineEdit>
+#include <QPlainTextEdit>
+#include <QTest>
+#include <QTextBlock>
+#include <QToolTip>
+#include <gmock/gmock.h>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::HasSubstr;
+
+class ShellTest : public ::testing::Test {
+protected:
+    ShellTest() {
+        shell_.appearance = {};
+        shell_.use_own_clock(false);
+        shell_.resize(1366, 768);
+        shell_.show();
+        shell_.activateWindow();
+        shell_.show_screens();
+        settle();
+    }
+
+    ~ShellTest() override { use_language(Language::english); }
+
+    static void settle() {
+        QApplication::processEvents();
+        QApplication::sendPostedEvents(nullptr, QEvent::DeferredDelete);
+    }
+
+    // Returns the error, or "".
+    std::string play(const QString& steps) {
+        const Outcome outcome = Script(shell_, {}).play(steps.split(','));
+        shell_.use_own_clock(false);
+        settle();
+        return outcome ? "" : outcome.error().toStdString();
+    }
+
+    Screens& screens() { return shell_.show_screens(); }
+
+    bool has(const std::string& id) { return screens().control(id) != nullptr; }
+
+    const Control& control(const std::string& id) {
+        CHECK(has(id), "no control {}", id);
+        return *screens().control(id);
+    }
+
+    QRect place(const std::string& id) {
+        const Box box = control(id).box;
+        return screens().view_with(id)->place_of(box);
+    }
+
+    void click(const std::string& id) {
+        const QPoint at = place(id).center();
+        QTest::mouseClick(screens().view_with(id), Qt::LeftButton, {}, at);
+        settle();
+    }
+
+    void key(Qt::Key code, Qt::KeyboardModifiers modifiers = {}) {
+        QTest::keyClick(shell_.focusWidget(), code, modifiers);
+        settle();
+    }
+
+    bool tab_to(const std::string& id) {
+        for (int i = 0; i < 200 && screens().frame().focused != id; ++i)
+            key(Qt::Key_Tab);
+        return screens().frame().focused == id;
+    }
+
+    QAccessibleInterface* accessible(const std::string& id) {
+        const Control& wanted = control(id);
+        PanelView* const view = screens().view_with(id);
+        return QAccessible::queryAccessibleInterface(view)->child(
+            int(&wanted - view->controls().data()));
+    }
+
+    QPlainTextEdit& open_editor() {
+        EXPECT_EQ(play("tab/1,script"), "");
+        QPlainTextEdit& editor = *shell_.findChild<QPlainTextEdit*>();
+        editor.setFocus();
+        return editor;
+    }
+
+    int timer_count() {
+        qsizetype count = 0;
+        for (QObject* const object : shell_.findChildren<QObject*>())
+            count += QAbstractEventDispatcher::instance()->registeredTimers(object).size();
+        return int(count) + (screens().is_resting() ? 0 : 1);
+    }
+
+    CourseFiles course_{Simulator(GLASSLOG_BINARY)};
+    Settings settings_{Memory::transient};
+    Shell shell_{course_, settings_};
+};
+
+TEST_F(ShellTest, AClickPressesAControl) {
+    click("tab/1");
+
+    EXPECT_TRUE(control("tab/1").is_on);
+    EXPECT_TRUE(has("undo"));
+}
+
+TEST_F(ShellTest, APointerThatLeavesAButtonBeforeItGoesUpDoesNotPressIt) {
+    PanelView* const view = screens().view_with("tab/1");
+    const QPoint away = place("tab/1").center() + QPoint(400, 0);
+    QMouseEvent move(QEvent::MouseMove, away, view->mapToGlobal(away), {}, Qt::LeftButton, {});
+
+    QTest::mousePress(view, Qt::LeftButton, {}, place("tab/1").center());
+    QApplication::sendEvent(view, &move);
+    QTest::mouseRelease(view, Qt::LeftButton, {}, away);
+
+    EXPECT_FALSE(control("tab/1").is_on);
+}
+
+TEST_F(ShellTest, OnlyIconsAndDisabledControlsHaveToolTips) {
+    ASSERT_EQ(play("tab/1"), "");
+    const auto tip_of = [this](const std::string& id) {
+        QHelpEvent help(QEvent::ToolTip, place(id).center(), {});
+        QApplication::sendEvent(screens().view_with(id), &help);
+        return QToolTip::text().toStdString();
+    };
+
+    EXPECT_EQ(tip_of("cut"), "");
+    EXPECT_THAT(tip_of("play"), HasSubstr(control("play").name));
+    EXPECT_THAT(tip_of("undo"), HasSubstr(control("undo").refusal));
+}
+
+TEST_F(ShellTest, TheKeyboardAloneReachesTheWorkshop) {
+    ASSERT_TRUE(tab_to("build"));
+
+    key(Qt::Key_Return);
+
+    EXPECT_TRUE(control("tab/1").is_on);
+}
+
+TEST_F(ShellTest, TheFocusIsScrolledIntoView) {
+    shell_.resize(420, 500);
+    settle();
+    const PanelView& view = *screens().view_with("search");
+    ASSERT_FALSE(view.rect().intersects(place("search")));
+
+    ASSERT_TRUE(tab_to("search"));
+
+    EXPECT_TRUE(view.rect().contains(place("search")));
+}
+
+TEST_F(ShellTest, TheWheelScrollsAPanelUpToItsTop) {
+    shell_.resize(420, 500);
+    settle();
+    const int top = place("search").top();
+    const auto turn = [this](int angle) {
+        QWheelEvent wheel({50, 50}, {}, {}, {0, angle}, {}, {}, Qt::NoScrollPhase, false);
+        QApplication::sendEvent(screens().view_with("search"), &wheel);
+    };
+
+    turn(-120);
+    EXPECT_LT(place("search").top(), top);
+    turn(1'200);
+    EXPECT_EQ(place("search").top(), top);
+}
+
+TEST_F(ShellTest, TypingReplacesTheTextOfAField) {
+    ASSERT_EQ(play("search=old,key=Escape"), "");
+
+    click("search");
+    QTest::keyClicks(shell_.focusWidget(), "the leader");
+
+    EXPECT_EQ(control("search").value, "the leader");
+    key(Qt::Key_Tab);
+    EXPECT_EQ(shell_.findChild<QLineEdit*>(), nullptr);
+}
+
+TEST_F(ShellTest, AFieldCountsBytes) {
+    click("search");
+    auto& field = *shell_.findChild<QLineEdit*>();
+    const std::size_t bytes_max = control("search").typing.bytes_max;
+
+    for (std::size_t i = 0; i < bytes_max; ++i)
+        field.insert("ç");
+
+    EXPECT_EQ(control("search").value.size(), bytes_max / 2 * 2);
+    EXPECT_EQ(field.text().toStdString(), control("search").value);
+}
+
+TEST_F(ShellTest, TheEditorMarksTheLineOfAnError) {
+    QPlainTextEdit& editor = open_editor();
+
+    key(Qt::Key_End, Qt::ControlModifier);
+    QTest::keyClicks(&editor, "crsh b1");
+
+    EXPECT_EQ(control("editor").value, editor.toPlainText().toStdString());
+    ASSERT_FALSE(editor.extraSelections().isEmpty());
+    EXPECT_EQ(editor.extraSelections().front().cursor.block().text().toStdString(), "crsh b1");
+}
+
+TEST_F(ShellTest, TheEditorKeepsItsCursorWhenItsTextGrows) {
+    QPlainTextEdit& editor = open_editor();
+    key(Qt::Key_Home, Qt::ControlModifier);
+    key(Qt::Key_Right);
+    const std::string longer = control("editor").value + "# one more line\n";
+
+    screens().act([&](App& app) { app.edit("editor", longer); });
+
+    EXPECT_EQ(editor.toPlainText().toStdString(), longer);
+    EXPECT_EQ(editor.textCursor().position(), 1);
+}
+
+TEST_F(ShellTest, TabLeavesTheEditor) {
+    const QPlainTextEdit& editor = open_editor();
+    const QString text = editor.toPlainText();
+    ASSERT_EQ(screens().frame().focused, "editor");
+
+    key(Qt::Key_Tab);
+
+    EXPECT_NE(screens().frame().focused, "editor");
+    EXPECT_FALSE(editor.hasFocus());
+    EXPECT_EQ(editor.toPlainText(), text);
+}
+
+TEST_F(ShellTest, EveryControlIsInTheAccessibilityTree) {
+    open_editor();
+
+    for (const Panel& panel : screens().frame().panels) {
+        for (const Control& one : panel.controls) {
+            const QAccessibleInterface* const found = accessible(one.id);
+            EXPECT_EQ(found->text(QAccessible::Name).toStdString(), one.name);
+            EXPECT_EQ(found->parent()->indexOfChild(found), &one - panel.controls.data()) << one.id;
+        }
+    }
+    EXPECT_EQ(accessible("tab/1")->role(), QAccessible::RadioButton);
+    EXPECT_TRUE(accessible("tab/1")->state().checked);
+    EXPECT_TRUE(accessible("undo")->state().disabled);
+    EXPECT_NE(accessible("editor")->textInterface(), nullptr);
+}
+
+TEST_F(ShellTest, AScreenReaderPressesAButtonAndHearsWhyAnotherOneIsDisabled) {
+    accessible("build")->actionInterface()->doAction(QAccessibleActionInterface::pressAction());
+    settle();
+    accessible("undo")->actionInterface()->doAction(QAccessibleActionInterface::pressAction());
+    settle();
+
+    const QAccessibleInterface* const all = QAccessible::queryAccessibleInterface(&screens());
+    ASSERT_EQ(all->child(0)->role(), QAccessible::Notification);
+    EXPECT_EQ(all->child(0)->text(QAccessible::Name).toStdString(), control("undo").refusal);
+}
+
+TEST_F(ShellTest, NoTimerRunsInAPauseEvenWithACursorInTheEditor) {
+    open_editor();
+    shell_.use_own_clock(true);
+    EXPECT_GT(timer_count(), 0);
+
+    ASSERT_EQ(play("play,focus=editor,wait=2s"), "");
+    shell_.use_own_clock(true);
+
+    EXPECT_TRUE(QTest::qWaitFor([this] { return timer_count() == 0; }, 60'000));
+}
+
+TEST_F(ShellTest, DebugTakesTheAppearanceAndBringsItBack) {
+    screens().act([](App& app) { app.set_appearance({Language::portuguese, Theme::light}); });
+    ASSERT_EQ(play("tab/1,wait=1s,menu,menu/debug"), "");
+    ASSERT_NE(shell_.debug(), nullptr);
+    EXPECT_EQ(shell_.debug()->preferences().language, Language::portuguese);
+
+    ASSERT_EQ(play("language,dark"), "");
+    EXPECT_EQ(shell_.debug()->action("back")->iconText().toStdString(), "← Workshop");
+    ASSERT_EQ(play("back"), "");
+
+    EXPECT_EQ(shell_.debug(), nullptr);
+    EXPECT_EQ(control("undo").name, "Undo");
+    EXPECT_EQ(screens().frame().theme, Theme::dark);
+}
+
+TEST_F(ShellTest, ALessonThatEndsInDebugCountsAsFinished) {
+    shell_.debug_lesson("leader-crash");
+    settle();
+    shell_.debug()->load_until(Instant() + Duration::seconds(1));
+    settle();
+    EXPECT_EQ(shell_.load("finished"), "");
+
+    ASSERT_EQ(play("end,lessons"), "");
+
+    EXPECT_EQ(shell_.debug(), nullptr);
+    EXPECT_THAT(shell_.load("finished"), HasSubstr("leader-crash"));
+}
+
+TEST_F(ShellTest, ALinkHasTheWholeScenario) {
+    const std::string scenario = "scenario \"Açaí + 100% & #1\"\nstage records\n";
+
+    shell_.share_scenario(scenario);
+
+    EXPECT_EQ(scenario_in_link(QGuiApplication::clipboard()->text().toStdString()), scenario);
+}
+
+TEST_F(ShellTest, AFromLineIsReplacedByItsLesson) {
+    const std::string expanded = course_.expanded("page.html#s=%23+mine%0Afrom+acks%0Aend+9s");
+
+    EXPECT_EQ(expanded, *shell_.lesson_text("acks") + "end 9s");
+    EXPECT_EQ(course_.expanded("from ../acks\n"), "from ../acks\n");
+    EXPECT_FALSE(has_stage_line("scenario \"stage\"\n# stage records\n"));
+    EXPECT_TRUE(has_stage_line(*shell_.lesson_text("restaurant")));
+}
+
+TEST_F(ShellTest, TheSameScriptGivesTheSamePicture) {
+    const auto picture = [this] {
+        Shell other(course_, settings_);
+        Script script(other, {});
+        other.resize(1366, 768);
+        other.show();
+        EXPECT_TRUE(script.play({"wait=3s"}));
+        return other.grab().toImage();
+    };
+
+    EXPECT_TRUE(picture() == picture());
+}
+
+TEST_F(ShellTest, AScriptNamesTheKnownControls) {
+    EXPECT_THAT(play("nothing"), HasSubstr("first-lesson"));
+    EXPECT_THAT(play("wait=soon"), HasSubstr("expected a time"));
+    EXPECT_THAT(play("build=3"), HasSubstr("only a field takes a text"));
+}
+
+}  // namespace
+}  // namespace glasslog::gui
+
+int main(int argc, char** argv) {
+    if (!qEnvironmentVariableIsSet("QT_QPA_PLATFORM")) qputenv("QT_QPA_PLATFORM", "offscreen");
+    const QApplication application(argc, argv);
+    glasslog::gui::use_style();
+    ::testing::InitGoogleTest(&argc, argv);
+    return RUN_ALL_TESTS();
+}
