@@ -34,6 +34,7 @@ std::string lesson_json(const Lesson& lesson) {
         .text("about_pt", scenario.about_pt)
         .text("level", scenario.level)
         .value("minutes", scenario.minutes)
+        .value("is_staged", scenario.stage.has_value())
         .done();
 }
 

@@ -10,6 +10,20 @@ picture() {
     "$bin/glasslog-gui" --lang en --size 1366x768 --screenshot "docs/images/$1.png" "${@:2}"
 }
 
+# Twelve seconds of the workshop. The stage has few colours, so one palette without dithering serves all frames.
+film() {
+    local frames
+    frames=$(mktemp -d)
+    trap 'rm -r "$frames"; trap - RETURN' RETURN
+    echo docs/images/workshop.gif
+    "$bin/glasslog-gui" --lang en --size 1366x768 --workshop tests/gui/shop.scenario \
+        --press wait=9s,film,wait=4s,switch/b2 --frames 300 --export "$frames/"
+    ffmpeg -loglevel error -y -framerate 25 -i "$frames/frame-%05d.png" -loop 0 -filter_complex \
+        'scale=1024:-1:flags=area,split[a][b];[a]palettegen=128[p];[b][p]paletteuse=dither=none' "$frames/all.gif"
+    gifsicle -O3 "$frames/all.gif" -o docs/images/workshop.gif
+    [ "$(stat -c %s docs/images/workshop.gif)" -lt 1500000 ] || { echo "workshop.gif is too large" >&2; return 1; }
+}
+
 # Three processes; the leader of a partition is killed while a producer writes.
 cluster() {
     local data port=${PORT:-19392} pids=()
@@ -47,6 +61,9 @@ schemas() {
     picture schemas --attach "127.0.0.1:$port" --schema-registry "$url" --at 1s --press only-browser
 }
 
+picture start --press wait=11s
+picture workshop --workshop tests/gui/shop.scenario --press wait=16s
+film
 picture before-crash --lesson leader-crash --stop 2 --press predict-0
 picture during-crash --lesson leader-crash --at 3.99s
 picture after-crash --lesson leader-crash --stop 3
