@@ -54,6 +54,9 @@ public:
     // Starts a cluster on this computer, which stops when it is destroyed. A browser returns null.
     virtual std::unique_ptr<RealCluster> start_cluster() = 0;
     virtual bool can_start_cluster() const = 0;
+
+    // True while a script drives the screens. Their pictures then do not depend on the computer.
+    virtual bool is_scripted() const { return false; }
 };
 
 }  // namespace glasslog::gui

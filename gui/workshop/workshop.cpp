@@ -253,8 +253,8 @@ std::optional<Phrase> Workshop::problem() const {
     return simulation.obstacle() ? simulation.obstacle() : simulation.finding();
 }
 
-void Workshop::ignore_real_time() {
-    parts_->has_clock = false;
+void Workshop::ignore_real_time(bool is_ignored) {
+    parts_->has_clock = !is_ignored;
 }
 
 sim::Run& Workshop::run() {

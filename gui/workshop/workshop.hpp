@@ -75,7 +75,7 @@ public:
 
     // Limits the work of advance() by counting instead of by the computer's clock, so that equal
     // calls give equal pictures. It is for exports and tests.
-    void ignore_real_time();
+    void ignore_real_time(bool is_ignored = true);
 
     // For checks that compare the stage with the simulator. It is valid until the next change.
     sim::Run& run();

@@ -45,6 +45,7 @@ Expected<void, Phrase> LessonScreen::open(const CourseEntry& entry,
 
 Progress LessonScreen::advance(Duration elapsed) {
     const bool was_at_stop = run_->is_at_stop();
+    run_->ignore_real_time(navigator_.platform().is_scripted());
     Progress progress = run_->advance(elapsed);
     if (run_->is_at_stop() && std::exchange(goes_on_at_stop_, false)) {
         run_->go_on();

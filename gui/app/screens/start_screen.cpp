@@ -50,6 +50,7 @@ void StartScreen::open_restaurant() {
 
 Progress StartScreen::advance(Duration elapsed) {
     if (!restaurant_) open_restaurant();
+    restaurant_->ignore_real_time(navigator_.platform().is_scripted());
     return restaurant_->advance(elapsed);
 }
 

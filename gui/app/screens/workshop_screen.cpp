@@ -60,6 +60,7 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
 
 Progress WorkshopScreen::advance(Duration elapsed) {
     const bool was_catching_up = workshop_->catching_up().has_value();
+    workshop_->ignore_real_time(navigator_.platform().is_scripted());
     Progress progress = workshop_->advance(elapsed);
     if (was_catching_up) progress.has_changed = true;
     const bool is_revised = stored_revision_ != workshop_->revision();

@@ -211,7 +211,7 @@ Outcome launch(const Request& request, bool has_display) {
     appearance.language = request.language.value_or(appearance.language);
     appearance.theme = request.theme.value_or(appearance.theme);
     appearance.is_motion_reduced = appearance.is_motion_reduced || request.is_motion_reduced;
-    shell.use_own_clock(false);
+    shell.use_own_clock(request.is_interactive() && request.script.isEmpty());
     show_shell(shell, request, settings);
     TRY(open_first(std::move(opening), shell, request, settings));
     TRY(play_script(shell, request));

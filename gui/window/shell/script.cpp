@@ -15,8 +15,9 @@
 namespace glasslog::gui {
 namespace {
 
-// A control may appear only after the cluster has reacted to the previous step.
+// A control may appear or be enabled only after the cluster has reacted to the previous step.
 constexpr Duration control_patience = Duration::seconds(10);
+constexpr Duration control_look = film_frame * 5;
 constexpr Duration script_wait_max = Duration::seconds(3'600);
 constexpr int slider_steps_max = 100;
 constexpr double picture_lines = 768;
@@ -148,11 +149,16 @@ Outcome Script::use_control(const std::string& id, const std::optional<QString>&
 }
 
 Outcome Script::wait_for_control(const std::string& id) {
-    constexpr Duration look_every = film_frame * 5;
-    for (Duration waited; screens().control(id) == nullptr; waited = waited + film_frame) {
-        if (waited > control_patience) return Unexpected{unknown_control(screens().frame(), id)};
-        TRY(pass_frame(waited.nanoseconds() % look_every.nanoseconds() == 0));
+    const auto is_ready = [&] {
+        const Control* const control = screens().control(id);
+        return control != nullptr && control->refusal.empty();
+    };
+    for (Duration waited; !is_ready() && waited < control_patience;
+         waited = waited + control_look) {
+        for (Duration rest = control_look; rest > Duration(); rest = rest - film_frame)
+            TRY(pass_frame(rest == film_frame));
     }
+    if (screens().control(id) == nullptr) return Unexpected{unknown_control(screens().frame(), id)};
     return {};
 }
 
@@ -172,11 +178,9 @@ Outcome Script::settle(Duration longest) {
     return {};
 }
 
-// The simulator works for a limited time in each call, so a frame has as many as on a screen.
 Outcome Script::pass_frame(bool is_shown) {
     if (shell_.has_real_cluster()) run_event_loop(film_frame);
-    screens().advance(film_frame / 2);
-    is_moving_ = screens().advance(film_frame / 2) == Duration();
+    is_moving_ = screens().advance(film_frame) == Duration();
     if (is_shown || is_filming()) screens().refresh();
     if (!is_filming()) return {};
     return save_picture_of(shell_, shown(frame_path(wanted_.path, (*frames_written_)++)));

@@ -65,6 +65,8 @@ public:
 
     bool can_start_cluster() const override { return true; }
 
+    bool is_scripted() const override { return !has_clock_; }
+
 protected:
     void closeEvent(QCloseEvent* event) override;
     void keyPressEvent(QKeyEvent* event) override;
