@@ -116,6 +116,8 @@ Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr) return std::nullopt;
     if (auto conflict = removed_group(setup, member->group)) return conflict;
+    if (setup.is_zookeeper_mode && member->protocol != "classic")
+        return "ZooKeeper mode has only the classic protocol";
     const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
         const auto* const worker = std::get_if<WorkerLoad>(&other.work);
         const auto* const peer = std::get_if<MemberLoad>(&other.work);

@@ -299,6 +299,7 @@ ChangeQueue::Turn ChangeQueue::take_turn(const changes::Grow& change) {
 // A partition without a leader cannot be copied, so it waits until it has one.
 ChangeQueue::Turn ChangeQueue::take_turn(const changes::Place& change) {
     const client::TopicView* const topic = view().find_topic(change.topic);
+    if (topic == nullptr && !change.is_even) return Turn::is_done;  // deleted while it was drained
     if (topic == nullptr || std::ssize(topic->partitions) < change.partitions || !reassignments_)
         return Turn::waits;
     std::optional<PlacementGoal> goal = goal_for(std::size_t(change.replicas));

@@ -89,8 +89,8 @@ TEST(LessonParserTest, ReportsThePlaceOfAnErrorAndAHint) {
         {" highlight b1 biling", "x:7:15: unexpected word 'biling'", "did you mean 'billing'?"},
         {" show map log", "x:7:11: unexpected word 'log'", "did you mean 'logs'?"},
         {" set orders retention.m=1", "x:7:13: ", "did you mean 'retention.ms'?"},
-        {" set p1 rate=0/s", "x:7:9: unexpected word", "rate=200/s"},
-        {" set reader acks=1", "x:7:6: unexpected word", "a topic or producer"},
+        {" set p1 rate=5", "x:7:9: unexpected word", "200/s"},
+        {" set reader acks=1", "x:7:13: unexpected word", "work, batch"},
         {"course 2", "x:7:8: unexpected word '2'", "1.1"},
         {"branch at 1s crsh b1", "x:7:14: unexpected word", "did you mean 'crash'?"},
         {"branch at 1s say.pt \"x\"", "x:7:14: say.pt without a say step", "directly before"}};
