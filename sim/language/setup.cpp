@@ -29,7 +29,9 @@ namespace {
 using Conflict = std::optional<std::string>;
 
 constexpr std::size_t brokers_max = 32;
-constexpr std::size_t names_max = 2'000;  // of loads and topics, and of all that was removed
+
+// Counts loads, topics and all that was removed. It keeps broker ids below reserved.broker.max.id.
+constexpr std::size_t names_max = 900;
 
 bool lists_name(const std::vector<std::string>& names, const std::string& name) {
     return std::ranges::find(names, name) != names.end();
@@ -86,12 +88,27 @@ Conflict configs_conflict(const Scenario& setup, const Settings& configs) {
     return metadata::topic_config_complaint(values);
 }
 
+// Reads the files that these servers would have after the step.
+Conflict files_conflict(Scenario setup, const Step& step, const std::vector<std::string>& servers) {
+    change_setup(setup, step);
+    for (const std::string& name : servers) {
+        const auto config = broker::config_from(server_properties(setup, name), "");
+        if (config) continue;
+        const InputError& error = config.error();
+        const std::string text = error.where.empty() ? error.what : error.where + ": " + error.what;
+        return error.expected.empty() ? text : text + "; expected " + error.expected;
+    }
+    return std::nullopt;
+}
+
 Conflict step_conflict(const Scenario& setup, const AddBrokerStep& step) {
     if (setup.controllers.empty() && !setup.is_zookeeper_mode)
         return "a second broker needs controllers in the cluster line";
     if (setup.brokers.size() >= brokers_max)
         return fmt::format("a cluster can have at most {} brokers", brokers_max);
-    return name_conflict(setup, step.name);
+    if (auto conflict = name_conflict(setup, step.name)) return conflict;
+    // The settings of the cluster may be valid only together with a broker's own ones.
+    return setup.own_configs.empty() ? std::nullopt : files_conflict(setup, step, {step.name});
 }
 
 Conflict step_conflict(const Scenario& setup, const AddTopicStep& step) {
@@ -164,15 +181,7 @@ Conflict step_conflict(const Scenario& setup, const SetBrokerStep& step) {
     for (const auto& [key, value] : step.configs) {
         if (is_fixed_setting(key)) return fmt::format("{} cannot change in a simulation", key);
     }
-    Scenario changed = setup;
-    change_setup(changed, step);
-    for (const std::string& name : servers_of(setup, step)) {
-        const auto config = broker::config_from(server_properties(changed, name), "");
-        if (config) continue;
-        const InputError& error = config.error();
-        return error.where.empty() ? error.what : error.where + ": " + error.what;
-    }
-    return std::nullopt;
+    return files_conflict(setup, step, servers_of(setup, step));
 }
 
 Conflict step_conflict(const Scenario& setup, const SendStep& step) {
@@ -236,7 +245,6 @@ void remove_from(Scenario& setup, const RemoveStep& step) {
     setup.removed_names.push_back(step.name);
     std::erase_if(setup.topics, [&](const TopicSpec& topic) { return topic.name == step.name; });
     if (std::erase(setup.brokers, step.name) == 0) return;
-    setup.own_configs.erase(step.name);
     for (TopicSpec& topic : setup.topics)
         topic.replicas = std::min(topic.replicas, static_cast<std::int32_t>(setup.brokers.size()));
 }
@@ -382,6 +390,7 @@ bool is_fixed_setting(const std::string& key) {
                                                controller_quorum_bootstrap_servers.key,
                                                controller_quorum_voters.key,
                                                zookeeper_connect.key,
+                                               reserved_broker_max_id.key,
                                                authorizer_class_name.key,
                                                remote_log_storage_system_enable.key,
                                                offsets_topic_num_partitions.key,

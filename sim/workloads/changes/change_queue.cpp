@@ -199,7 +199,8 @@ client::ClientDone<T> ChangeQueue::response(Success success, WireError harmless)
     });
 }
 
-// Only refused settings are given up. Other refusals pass, for example when a broker returns.
+// Only what the cluster's settings forbid is given up. Other refusals pass, for example when a
+// broker returns.
 void ChangeQueue::see_failure(const client::ClientError& error) {
     const bool is_refused = error.cause == client::Cause::refused && !client::is_retriable(error);
     if (!is_refused) rounds_left_ = 0;
@@ -212,8 +213,10 @@ void ChangeQueue::see_failure(const client::ClientError& error) {
                    "operator",
                    text + ": " + error.text());
     const auto* const configure = std::get_if<changes::Configure>(&open->second.change);
-    if (configure == nullptr || !is_refused) return;
-    if (configure->refused) configure->refused();
+    const bool is_final =
+        configure != nullptr ? is_refused : error.code == WireError::topic_deletion_disabled;
+    if (!is_final) return;
+    if (configure != nullptr && configure->refused) configure->refused();
     open_.erase(open);
 }
 
