@@ -20,6 +20,9 @@ enum class Tools : std::uint8_t {
     workshop,  // all
 };
 
+// With Tools::real, the producer of this name is the user, and has the form.
+inline constexpr const char* own_producer = tr_later("you");
+
 // What is typed into the form of a producer.
 struct Draft {
     std::string key = "ana";

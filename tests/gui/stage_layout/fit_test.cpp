@@ -19,7 +19,7 @@ TEST(StageFitTest, RandomClustersHaveNoFlawsInAnyRoom) {
                               {768, 900},
                               {360, 560},
                               {430, 740}};
-    for (unsigned seed = 0; seed < 400; ++seed) {
+    for (unsigned seed = 0; seed < 500; ++seed) {
         std::mt19937 random(seed);
         ShownStage stage(random_model(random), Tools(seed % 4), rooms[seed % std::size(rooms)]);
         stage.tr = random() % 2 == 0 ? Language::english : Language::portuguese;

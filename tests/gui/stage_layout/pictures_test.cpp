@@ -7,7 +7,7 @@
 #include <QGuiApplication>
 #include <QImage>
 #include <QPainter>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <cstdlib>
 #include <map>
@@ -52,6 +52,22 @@ StageModel closed_pantry_model() {
     model.brokers[0].logs[0].tiles.pop_back();
     model.producers[0].queued.resize(3);
     model.producers[0].waiting_count = 3;
+    return model;
+}
+
+// b1 still leads, but is cut off from its followers.
+StageModel cut_off_model() {
+    StageModel model = cluster_of({.brokers = 3, .replicas = 3, .consumers = 1});
+    model.cuts = {{NodeId(1), NodeId(2)}, {NodeId(1), NodeId(3)}};
+    for (const int follower : {2, 3}) {
+        log_in(model, follower, 0).tiles.resize(4);
+        log_in(model, follower, 0).end = Offset(4);
+    }
+    log_in(model, 3, 0).is_in_sync = false;
+    StageLog& leader = log_in(model, 1, 0);
+    leader.tiles[4].state = leader.tiles[5].state = TileState::unreadable;
+    leader.lacking = {NodeId(2)};
+    model.topics[0].partitions[0].bookmarks[0].offset = Offset(4);
     return model;
 }
 
@@ -113,6 +129,12 @@ Cases typical_cases() {
                      Layer::records)
         .first->second.view.highlights = {"node:1001", "log:orders-0"};
     cases.try_emplace("lesson", lost_records_model(), Tools::none, lesson_room);
+    cases.try_emplace("lesson-cut", cut_off_model(), Tools::none, lesson_room);
+    cases.try_emplace("lesson-protocol",
+                      cut_off_model(),
+                      Tools::none,
+                      lesson_room,
+                      Layer::protocol);
     cases.try_emplace("lesson-group", textbook_model(), Tools::none, lesson_room);
     cases.try_emplace("phone-lesson", lost_records_model(), Tools::none, phone_room);
     StageModel real = cluster_of(
@@ -130,19 +152,23 @@ void save_picture(const Scene& scene, Theme theme, const std::string& path) {
     EXPECT_TRUE(image.save(shown(path), "PNG", 80)) << path;
 }
 
-TEST(StagePicturesTest, TypicalStatesHaveNoFlaws) {
+TEST(StagePicturesTest, TypicalStatesHaveNoFlawsAndNoShortenedText) {
     const char* const folder = std::getenv("GLASSLOG_STAGE_PICTURES");
     int argument_count = 0;
     const QGuiApplication application(argument_count, nullptr);
 
     for (auto& [name, stage] : typical_cases()) {
+        const std::string path = (folder != nullptr ? folder : "") + ("/" + name);
         for (const Language language : {Language::portuguese, Language::english}) {
             stage.tr = language;
             EXPECT_EQ(stage.show().flaws(), "") << name << " in " << language.code;
+            EXPECT_THAT(stage.scene.words(), testing::Not(testing::HasSubstr("…"))) << name;
+            if (folder != nullptr)
+                save_picture(stage.scene,
+                             Theme::light,
+                             path + (language == Language::english ? ".png" : "-pt.png"));
         }
         if (folder == nullptr) continue;
-        const std::string path = std::string(folder) + "/" + name;
-        save_picture(stage.scene, Theme::light, path + ".png");
         if (name == "workshop-trouble" || name == "start")
             save_picture(stage.scene, Theme::dark, path + "-dark.png");
         if (name == "lesson") save_picture(stage.scene, Theme::projector, path + "-projector.png");

@@ -8,10 +8,14 @@ namespace {
 constexpr std::size_t markers_max = 8;  // in one row
 constexpr double pennant_width = 14;
 constexpr double flag_padding = 16;
-constexpr Letters flag_letters{Color::on_accent, 14, Weight::semibold};
 
 // From the longest label of a bookmark to none.
 enum class FlagWording : std::uint8_t { sentence, name, short_name, none };
+
+Letters flag_letters(const Density& density) {
+    const bool is_large = density.style != RowStyle::beside && density.tile_pixels > 17;
+    return {Color::on_accent, is_large ? 16 : 14, Weight::semibold, Align::centre};
+}
 
 std::string bookmark_id(const RowPlan& row, const Bookmark& bookmark) {
     return "bookmark/" + bookmark.group + "/" + row.partition->name.text();
@@ -36,7 +40,9 @@ Offset readable_end(const StageLog& log) {
 bool wants_label(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
     const std::string id = bookmark_id(row, *marker.bookmark);
     const Surface& surface = canvas.surface;
-    const bool is_last = marker.offset >= row.log->end && row.partition->lost.empty();
+    const std::vector<Tile>& tiles = row.log->tiles;
+    const bool is_last =
+        !tiles.empty() && marker.offset > tiles.back().offset && row.partition->lost.empty();
     return canvas.plan.density.style == RowStyle::shelf || row.partition->bookmarks.size() > 1 ||
            is_last || double(marker.offset.value()) < row.first - 0.5 || surface.focused == id ||
            surface.hovered == id || surface.hovered == id + "/flag" ||
@@ -54,8 +60,9 @@ std::string label_of_marker(const Canvas& canvas,
         return is_sentence ? tr("read from %1", marker.offset)
                            : std::to_string(marker.offset.value());
     if (!wants_label(canvas, row, marker)) return {};
-    const std::string name = flag_letters.elide(canvas.name_of_group(marker.bookmark->group),
-                                                wording == FlagWording::short_name ? 52 : 130);
+    const std::string name = flag_letters(canvas.plan.density)
+                                 .elide(canvas.name_of_group(marker.bookmark->group),
+                                        wording == FlagWording::short_name ? 52 : 130);
     if (double(marker.offset.value()) < row.first - 0.5)
         return "‹ " + (is_sentence ? tr("%1 is at %2", name, marker.offset) : name);
     return is_sentence && canvas.plan.density.style == RowStyle::shelf ? tr("%1 is here", name)
@@ -64,16 +71,17 @@ std::string label_of_marker(const Canvas& canvas,
 
 // Puts the flags into the line, each as near to its pole as the others allow. Returns false if they
 // do not fit.
-bool line_up(std::vector<Marker>& markers, Box line) {
+bool line_up(std::vector<Marker>& markers, Box line, const Letters& letters) {
     double left = line.x;
     for (Marker& marker : markers) {
         const bool is_pennant = marker.label.empty();
         const double width =
-            is_pennant ? pennant_width : flag_letters.width(marker.label) + flag_padding;
-        marker.flag = {std::max(marker.x - (is_pennant ? width / 2 : 1.5), left),
-                       line.y,
-                       width,
-                       line.height};
+            is_pennant ? pennant_width : letters.width(marker.label) + flag_padding;
+        double x = marker.x - (is_pennant ? width / 2 : 1.5);
+        // A flag that would reach over the next pole flies to the left of its own.
+        const bool is_crowded = &marker != &markers.back() && (&marker + 1)->x < x + width + 4;
+        if (!is_pennant && is_crowded && marker.x - width >= left) x = marker.x + 1.5 - width;
+        marker.flag = {std::max(x, left), line.y, width, line.height};
         left = marker.flag.right() + 2;
     }
     double right = line.right();
@@ -156,17 +164,31 @@ void add_marker_controls(const Canvas& canvas, const RowPlan& row, const Marker&
     canvas.surface.add(std::move(control));
 }
 
-void draw_flag(Scene& scene, const Marker& marker) {
+// A flag that others have pushed aside is joined to its pole by a line above the tiles.
+void draw_pole(Scene& scene, const RowPlan& row, const Marker& marker) {
+    const Look look = Look::solid(Color::accent, 1.5);
     const Box flag = marker.flag;
-    const double nearest = std::clamp(marker.x, flag.x + 1.5, flag.right() - 1.5);
-    if (std::abs(nearest - marker.x) > 1) {
-        const Point from(marker.x, flag.bottom() - 1.5);
-        const Point to(nearest + (nearest > marker.x ? 4 : -4), from.y);
-        scene.curve(Curve::across(from, to), Look::stroke(Color::accent, 3));
+    double top = flag.empty() ? row.strip.y - 1 : flag.bottom() - 6;
+    const double foot =
+        flag.empty() ? marker.x : std::clamp(marker.x, flag.x + 1.5, flag.right() - 1.5);
+    if (std::abs(foot - marker.x) > 0.5) {
+        const double y = std::min(flag.bottom() + 3, row.strip.y - 4);
+        scene.rectangle({foot - 1.5, top, 3, y + 3 - top}, look);
+        scene.rectangle({std::min(foot, marker.x) - 1.5, y, std::abs(foot - marker.x) + 3, 3},
+                        look);
+        top = y;
     }
+    scene.rectangle({marker.x - 1.5, top, 3, row.strip.bottom() + 2 - top}, look);
+    if (flag.empty())
+        scene.polygon({{marker.x - 5, top - 1}, {marker.x + 5, top - 1}, {marker.x, top + 7}},
+                      look);
+}
+
+void draw_flag(Scene& scene, const Marker& marker, const Letters& letters) {
+    const Box flag = marker.flag;
     if (!marker.label.empty()) {
         scene.rectangle(flag, Look::solid(Color::accent, 6));
-        draw_text(scene, flag.center(), marker.label, flag_letters.centred());
+        draw_text(scene, flag.center(), marker.label, letters);
         return;
     }
     const Point tip(flag.center().x, flag.bottom() + 1);
@@ -207,7 +229,7 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     for (const FlagWording wording : {sentence, name, short_name, none}) {
         for (Marker& marker : markers)
             marker.label = label_of_marker(canvas, row, marker, wording);
-        if (line_up(markers, line)) return markers;
+        if (line_up(markers, line, flag_letters(canvas.plan.density))) return markers;
     }
     for (Marker& marker : markers)
         marker.flag = {};
@@ -216,21 +238,10 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
 
 void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers) {
     Scene& scene = canvas.scene;
+    for (const Marker& marker : markers)
+        draw_pole(scene, row, marker);
     for (const Marker& marker : markers) {
-        const double top = marker.flag.empty()
-                               ? row.strip.y - 1
-                               : marker.flag.bottom() - (marker.label.empty() ? 3 : 4);
-        const Box pole{marker.x - 1.5,
-                       top + (marker.flag.x > marker.x ? 1 : 0),
-                       3,
-                       row.strip.bottom() + 2 - top};
-        scene.rectangle(pole, Look::solid(Color::accent, 1.5));
-        if (marker.flag.empty())
-            scene.polygon({{marker.x - 5, top - 1}, {marker.x + 5, top - 1}, {marker.x, top + 7}},
-                          Look::solid(Color::accent));
-    }
-    for (const Marker& marker : markers) {
-        if (!marker.flag.empty()) draw_flag(scene, marker);
+        if (!marker.flag.empty()) draw_flag(scene, marker, flag_letters(canvas.plan.density));
         if (canvas.view.selected == subject_of(row, *marker.bookmark))
             draw_selection_ring(scene, (marker.flag.empty() ? marker.grip : marker.flag).grown(1));
         add_marker_controls(canvas, row, marker);

@@ -24,12 +24,7 @@ std::string draw_broker_state(const Canvas& canvas, const BrokerPlan& card, Box 
     };
     if (!broker.node.is_up()) {
         const std::string state = canvas.state_of(broker.node);
-        if (line.width >= 22)
-            draw_icon(canvas.scene,
-                      Icon::cross,
-                      {line.x + 7, line.center().y + 1},
-                      Color::harm,
-                      17);
+        if (line.width >= 22) draw_harm_cross(canvas.scene, {line.x + 7, line.center().y + 1}, 16);
         line = line.adjusted(18, 0, 0, 0);
         const bool is_noticed = broker.is_fenced && canvas.view.layer != Layer::records;
         return draw_as(
@@ -112,16 +107,16 @@ void draw_banner_header(const Canvas& canvas, const BrokerPlan& card) {
     TextRun role = row != nullptr ? role_of(canvas, card, *row) : TextRun();
     if (!node.is_up()) {
         role = {canvas.state_of(node), {Color::harm, 19, Weight::semibold}};
-        draw_icon(scene, Icon::cross, below, Color::harm, 22);
+        draw_harm_cross(scene, below, 21);
     } else if (row != nullptr && row->log->role == ReplicaRole::leader) {
         draw_icon(scene, Icon::crown, below, Color::text, 27);
     }
     role.letters.pixels = 19;
-    draw_name(scene, below + Point(22, 0), role.text, role.letters, room);
-    canvas.add_node(node, {at.x - 18, at.y - 17, room + 36, 33}, role.text);
+    draw_name(scene, below + Point(22, 0), role.text, role.letters, room + 7);
+    canvas.add_node(node, {at.x - 18, at.y - 17, room + 32, 33}, role.text);
     if (row != nullptr)
         canvas.surface.add(
-            replica_control(canvas, card, *row, {at.x - 18, below.y - 16, room + 36, 33}));
+            replica_control(canvas, card, *row, {at.x - 18, below.y - 16, room + 32, 33}));
 }
 
 void draw_square(const Canvas& canvas, const BrokerPlan& card, const RowPlan& square) {

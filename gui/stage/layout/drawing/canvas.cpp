@@ -47,6 +47,11 @@ Canvas::Canvas(Surface& target,
       anchors(anchors_of(planned)),
       is_first_frame_(target.easing.of("stage/age", 0, 1) == 0) {}
 
+std::string Canvas::name_of(const std::string& name) const {
+    if (view.tools == Tools::real && name == own_producer) return tr(own_producer);
+    return model.cast.name_of(name, tr);
+}
+
 std::string Canvas::name_of(NodeId node) const {
     const Anchor* const anchor = find_anchor(anchors, node);
     return anchor != nullptr ? name_of(anchor->node->name) : tr("node %1", node);
@@ -67,7 +72,12 @@ std::string Canvas::state_of(const StageNode& node) const {
     if (node.state == trace::NodeState::lost_power) return tr("no power");
     // A switch ends the process without a warning, so the trace calls that a crash too.
     const bool is_crash = node.state == trace::NodeState::crashed && view.tools == Tools::none;
-    return is_crash ? tr("crashed") : tr("off");
+    return is_crash ? tr("crashed") : tr.in_context("node", "off");
+}
+
+bool Canvas::has_room_for_badge(const StageNode& node, Box card) const {
+    const Letters smallest{Color::text, type::pixels_min, Weight::bold};
+    return card.width >= std::clamp(smallest.width(name_of(node.name)) + 70, 140.0, 200.0);
 }
 
 bool Canvas::is_highlighted(const std::string& id) const {
@@ -168,15 +178,19 @@ Box Canvas::add_settings(const Part& part, Box line) const {
 Box Canvas::add_node_tool(const StageNode& node, Part::Kind kind, Box line) const {
     if (!view.is_cutting || chosen_for_cutting.empty())
         return add_settings({kind, node.name}, line);
-    add_button(surface,
-               {.id = "links/" + node.name,
-                .role = Role::option,
-                .box = take_square(line, touch_size()).grown(-1),
-                .name = tr("Show the links of %1", name_of(node.name)),
-                .corner = 8,
-                .is_on = chosen_for_cutting == node.name,
-                .press = [&chosen = view.cut_node, name = node.name] { chosen = name; }},
-               {ButtonStyle::plain, Icon::scissors, ""});
+    const Control& control =
+        surface.add({.id = "links/" + node.name,
+                     .role = Role::option,
+                     .box = take_square(line, touch_size()),
+                     .name = tr("Show the links of %1", name_of(node.name)),
+                     .corner = 12,
+                     .is_on = chosen_for_cutting == node.name,
+                     .press = [&chosen = view.cut_node, name = node.name] { chosen = name; }});
+    const Box ring = Box::around(control.box.center(), {18, 18});
+    const bool is_hovered = surface.hovered == control.id;
+    scene.ellipse(ring,
+                  Look::framed(Color::accent, 2, is_hovered ? Color::accent_pale : Color::card));
+    if (control.is_on) scene.ellipse(ring.grown(-4), Look::solid(Color::accent));
     return line;
 }
 
@@ -194,8 +208,12 @@ void Canvas::add_ghost(const Ghost& ghost, const Gesture& gesture) const {
                           {ButtonStyle::ghost, Icon::plus, ghost.text});
     const bool is_refused = !control.refusal.empty();
     control.value = ghost.hint;
-    add_button(surface, std::move(control), {ButtonStyle::ghost, {}, ""});
     const std::size_t first = drawn_count();
+    // A dashed line around so much room would be louder than the cards.
+    scene.rectangle(ghost.box,
+                    {Color::wire, 1.2, Dash::dashed, Fill::solid, Color::area, control.corner});
+    scene.fade(first, 0.75);
+    add_button(surface, std::move(control), {ButtonStyle::link, {}, ""});
     draw_invitation(ghost.box,
                     ghost.icon,
                     {"+  " + ghost.text, {Color::accent, 17, Weight::semibold}},
@@ -208,13 +226,16 @@ void Canvas::draw_invitation(Box box,
                              const TextRun& title,
                              const std::string& hint) const {
     const Letters letters = type::soft.centred();
-    const double room = std::min(box.width - 32, 420.0);
-    std::vector<std::string> lines = letters.wrap(hint, room);
+    const double room = std::min(box.width - 28, 420.0);
+    std::vector<std::string> lines = even_lines(hint, letters, room);
     if (double(lines.size()) * 21 + 44 > box.height) lines.clear();
     const double text_height = 26 + double(lines.size()) * 21;
-    const double badge = text_height + 72 <= box.height ? 56 : 0;
+    const double badge = text_height + 88 <= box.height ? 56 : 0;
     Point at(box.center().x, box.center().y - (text_height + badge) / 2);
-    if (badge > 0) draw_badge(scene, icon, at + Point(0, 23), 23);
+    if (badge > 0) {
+        draw_card(scene, Box::around(at + Point(0, 23), {46, 46}), Color::edge, 1, 23);
+        draw_icon(scene, icon, at + Point(0, 23), Color::accent, 26);
+    }
     at.y += badge + 11;
     draw_fitting(scene, at, {title.text}, title.letters.centred(), room);
     at.y += 5;
@@ -283,6 +304,12 @@ std::string words_of(const Content& content, const Translator& tr) {
 
 void draw_frame(Scene& scene, Box box, Color color, double width, double corner) {
     scene.rectangle(box, {.line = color, .width = width, .corner = corner});
+}
+
+void draw_harm_cross(Scene& scene, Point center, double size) {
+    scene.path(Box::around(center, {size, size}),
+               "M-6 -6L6 6M6 -6L-6 6",
+               Look::stroke(Color::harm, 3.4));
 }
 
 void draw_selection_ring(Scene& scene, Box tile) {

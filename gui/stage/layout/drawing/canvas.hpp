@@ -34,7 +34,7 @@ public:
            StageView& chosen,
            const StageActions& callbacks);
 
-    std::string name_of(const std::string& name) const { return model.cast.name_of(name, tr); }
+    std::string name_of(const std::string& name) const;
 
     std::string name_of(NodeId node) const;
 
@@ -48,6 +48,9 @@ public:
     double touch_size() const { return plan.is_upright ? 40 : 28; }
 
     bool is_workshop() const { return view.tools == Tools::workshop; }
+
+    // A narrow card gives up its icon before it shortens its name.
+    bool has_room_for_badge(const StageNode& node, Box card) const;
 
     bool is_highlighted(const std::string& id) const;
 
@@ -113,6 +116,9 @@ std::string words_of(const Content& content, const Translator& tr);
 
 // Draws a line around a box.
 void draw_frame(Scene& scene, Box box, Color color, double width, double corner);
+
+// Draws the sign of a node that is down. It is bolder than the icon that closes things.
+void draw_harm_cross(Scene& scene, Point center, double size);
 
 void draw_selection_ring(Scene& scene, Box tile);
 void draw_highlight_ring(Scene& scene, Box box, double corner);

@@ -65,11 +65,11 @@ Icon ConsumerCard::icon() const {
 
 Box ConsumerCard::draw_own_name(Box line, int pixels) const {
     const Color color = node_.is_up() && !is_idle() ? Color::text : Color::text_soft;
-    return draw_name(scene_,
-                     {line.x, line.center().y},
-                     canvas_.name_of(node_.name),
-                     {color, pixels, Weight::bold},
-                     line.width);
+    const std::string name = canvas_.name_of(node_.name);
+    Letters letters{color, pixels, Weight::bold};
+    // With one large step, names that differ only in their number get the same size.
+    if (letters.width(name) > line.width) letters.pixels = std::max(pixels - 2, type::pixels_min);
+    return draw_name(scene_, {line.x, line.center().y}, name, letters, line.width);
 }
 
 std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
@@ -151,7 +151,7 @@ Box ConsumerCard::add_speed(Box line, bool has_text) const {
                        .corner = 8,
                        .is_on = is_slow},
                       gestures::SetWork{node_.name, is_slow ? fast_work : slow_work}));
-    const Box chip = Box::around(box.center(), {box.width, std::min(box.height, 24.0)});
+    const Box chip = Box::around(box.center(), {box.width, std::min(box.height, 22.0)});
     const bool is_hovered = canvas_.surface.hovered == control.id;
     if (has_text || is_slow || is_hovered)
         scene_.rectangle(chip,
@@ -178,7 +178,7 @@ void ConsumerCard::draw_last_line(Box line) const {
         if (!canvas_.is_workshop() || topic == canvas_.model.topics.end()) return;
         const ButtonFace face{.style = ButtonStyle::link, .pixels = 14};
         const std::string text = tr_("Add a partition");
-        line = {line.x - 2, line.y, std::min(button_width(text, face), line.width), line.height};
+        line = {line.x - 4, line.y, std::min(button_width(text, face), line.width), line.height};
         return add_button(
             canvas_.surface,
             canvas_.doing(
@@ -202,7 +202,7 @@ void ConsumerCard::draw_last_line(Box line) const {
 }
 
 void ConsumerCard::draw_plain(bool is_story) const {
-    const bool has_badge = box_.width >= 140;
+    const bool has_badge = canvas_.has_room_for_badge(node_, box_);
     const double x = box_.x + (has_badge ? 60 : 14);
     const double y = box_.y + (is_story ? 34 : 25);
     if (has_badge) draw_badge(scene_, icon(), {box_.x + 32, is_story ? y : y + 11});
@@ -213,46 +213,42 @@ void ConsumerCard::draw_plain(bool is_story) const {
 }
 
 void ConsumerCard::draw_full() const {
-    const bool has_badge = box_.width >= 224;
-    const bool is_wide = box_.width >= 262;
-    const double x = box_.x + (has_badge ? 56 : 14);
+    const bool has_badge = box_.width >= 232;
+    const double x = box_.x + (has_badge ? 55 : 14);
     if (has_badge) draw_badge(scene_, icon(), {box_.x + 30, box_.y + 30}, 17);
     const std::size_t first_tool = canvas_.surface.controls.size();
-    Box upper{x, box_.y + 3, box_.right() - 12 - x, is_wide ? 38.0 : 35.0};
-    Box middle{x, box_.y + 32, upper.width + 4, 22};
-    Box lower{box_.x + 10, box_.y + 54, box_.width - 22, 27};
+    const double height = canvas_.plan.is_upright ? 40 : 24;
+    Box upper{x, box_.y + 21 - height / 2, box_.right() - 12 - x, height};
+    const double room = upper.width + 4;
     upper = canvas_.add_node_switch(node_, Anchor::Kind::consumer, upper);
-    if (is_wide) {
-        upper = canvas_.add_node_tool(node_, Part::Kind::consumer, upper);
-    } else if (is_idle()) {
-        lower = canvas_.add_node_tool(node_, Part::Kind::consumer, lower);
-    } else {
-        middle = canvas_.add_node_tool(node_, Part::Kind::consumer, middle.adjusted(0, 0, -4, 0));
-    }
+    upper = canvas_.add_node_tool(node_, Part::Kind::consumer, upper);
     draw_own_name(upper, 16);
-    const std::string task = draw_task({x, box_.y + 42}, 14, middle.width);
+    const std::string task = draw_task({x, box_.y + 42}, 14, room);
     canvas_.add_node(node_,
-                     {box_.x, box_.y, std::min(upper.right(), middle.right()) - box_.x, 53},
+                     {box_.x, box_.y, upper.right() - box_.x, 53},
                      task + ", " + tr_("lag %1", consumer_.lag));
     canvas_.reverse_controls(first_tool);
-    draw_last_line(lower);
+    draw_last_line({box_.x + 12, box_.y + 54, box_.width - 24, 30});
 }
 
 void ConsumerCard::draw_compact() const {
     const std::size_t first_tool = canvas_.surface.controls.size();
-    Box upper{box_.x + 12, box_.y + 2, box_.width - 20, 25};
+    Box upper{box_.x + 12, box_.center().y - 21, box_.width - 20, 25};
     upper = canvas_.add_node_switch(node_, Anchor::Kind::consumer, upper);
     upper = canvas_.add_node_tool(node_, Part::Kind::consumer, upper);
-    if (canvas_.is_workshop()) {
+    // The settings have the speed too, so its button gives way to the name.
+    const double name_width = Letters{.pixels = type::pixels_min, .weight = Weight::bold}.width(
+        canvas_.name_of(node_.name));
+    if (canvas_.is_workshop() && upper.width - upper.height >= name_width) {
         upper.width -= upper.height;
         add_speed({upper.right(), upper.y, upper.height, upper.height}, false);
     }
     draw_own_name(upper, 15);
-    const double y = box_.y + 35;
+    const double y = box_.center().y + 12;
     const Box lag = draw_lag({box_.right() - 9, y}, 14);
     const std::string task = draw_task({upper.x, y}, 14, lag.x - 4 - upper.x);
     canvas_.add_node(node_,
-                     {box_.x, box_.y, upper.right() - box_.x, 45},
+                     {box_.x, box_.y, upper.right() - box_.x, box_.height - 1},
                      task + ", " + tr_("lag %1", consumer_.lag));
     canvas_.reverse_controls(first_tool);
 }

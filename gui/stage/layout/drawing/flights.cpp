@@ -6,6 +6,7 @@
 namespace glasslog::gui::staging {
 namespace {
 
+constexpr const char* flight_id = "flight";
 constexpr double flight_fading = 0.12;  // the part of a flight in which it appears or vanishes
 
 // The place of a record on a broker.
@@ -92,8 +93,11 @@ double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
     const Color color = flight.is_dropped ? Color::harm : Color::text_soft;
     const Letters letters{is_request ? Color::card : color, 14, Weight::semibold, Align::centre};
     const std::string text = api_name(flight.api_key);
-    Box box = Box::around(route_between(canvas.plan, *from, *to).at(part),
-                          {letters.width(text) + 16, 22});
+    const Route route = route_between(canvas.plan, *from, *to);
+    // The way does not fade with its message, because it would have to be painted in each frame.
+    for (const Curve& curve : route.curves)
+        canvas.scene.curve(curve, Look::stroke(Color::wire, 1.2), flight_id);
+    Box box = Box::around(route.at(part), {letters.width(text) + 16, 22});
     box.x =
         std::max(std::min(box.x, canvas.plan.room.right() - box.width - 2), canvas.plan.room.x + 2);
     Look look = Look::framed(color, 1.3, is_request ? color : Color::card, 11);
@@ -105,7 +109,7 @@ double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
 
 // Copies the drawables of a flight with the id that marks them as moving over the others.
 void add_flight(Scene& scene, const Scene& sky, double opacity) {
-    const std::string id = "flight";
+    const std::string id = flight_id;
     for (const Drawable& one : sky.drawables()) {
         if (one.shape == Shape::text) {
             scene.text(one.box, one.text, one.letters, id);

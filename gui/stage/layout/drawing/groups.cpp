@@ -73,7 +73,9 @@ void draw_group(const Canvas& canvas, const GroupPlan& frame) {
     canvas.add_ghost({"add-consumer/" + group.name,
                       frame.add_consumer,
                       canvas.tr("Add a consumer to %1", canvas.name_of(group.name)),
-                      canvas.tr("consumer")},
+                      canvas.tr("consumer"),
+                      Icon::reader,
+                      canvas.tr("The consumers of a group share its partitions.")},
                      gestures::AddConsumer{group.name});
 }
 
@@ -95,9 +97,7 @@ void draw_groups(const Canvas& canvas) {
                                       tr("A program that reads from this cluster appears here."));
     }
     const StageTopic* const topic = chosen_topic(canvas.model, canvas.view);
-    const std::string hint =
-        plan.groups.empty() ? tr("Nobody reads yet. The consumers of a group share the partitions.")
-                            : tr("Another group reads all records again, at its own pace.");
+    const std::string hint = tr("Nobody reads the records yet. Add a group of consumers.");
     canvas.add_ghost(
         {"add-group", plan.add_group, tr("Add a group"), tr("group"), Icon::reader, hint},
         gestures::AddGroup{topic != nullptr ? topic->name : std::string()});

@@ -64,6 +64,14 @@ double draw_kind_and_name(
     return draw_name(scene, at, name.text, name.letters, room).right();
 }
 
+std::vector<std::string> even_lines(const std::string& text, const Letters& letters, double room) {
+    std::vector<std::string> lines = letters.wrap(text, room);
+    if (lines.size() < 2) return lines;
+    const double even = letters.width(text) / double(lines.size()) + 2 * letters.pixels;
+    std::vector<std::string> narrower = letters.wrap(text, std::min(even, room));
+    return narrower.size() == lines.size() ? narrower : lines;
+}
+
 std::string excerpt_of(std::string_view text) {
     std::size_t size = std::min<std::size_t>(text.size(), 64);
     while (size > 0 && size < text.size() &&

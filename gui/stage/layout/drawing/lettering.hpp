@@ -25,6 +25,9 @@ Box draw_name(Scene& scene, Point at, const std::string& name, Letters letters, 
 double draw_kind_and_name(
     Scene& scene, Point at, const std::string& kind, const TextRun& name, double room);
 
+// Wraps a text into as few lines as the room allows, and makes them about equally wide.
+std::vector<std::string> even_lines(const std::string& text, const Letters& letters, double room);
+
 // Returns the beginning of a key or a value as one line.
 std::string excerpt_of(std::string_view text);
 

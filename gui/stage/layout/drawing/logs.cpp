@@ -49,17 +49,18 @@ void LogLabel::draw_sign(Point center, double size) const {
     draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
 }
 
-// Draws "orders 2". Only the name of the topic may be shortened.
+// Draws "orders · 2". Only the name of the topic may be shortened.
 void LogLabel::draw_topic_and_number(Point at, const Letters& letters, double room) const {
-    const double rest = room - letters.width(number_) - 2;
+    const std::string number = "· " + number_;
+    const double rest = room - letters.width(number) - 2;
     const Box name = draw_name(scene_, at, canvas_.name_of(row_.topic->name), letters, rest);
-    draw_text(scene_, {name.right() + 2, at.y}, number_, letters);
+    draw_text(scene_, {name.right() + 2, at.y}, number, letters);
 }
 
 Box LogLabel::draw_above() const {
     const int pixels = std::max(canvas_.plan.density.tile_pixels - 2, 16);
     const Letters strong{color_, pixels, Weight::semibold};
-    const double room = row_.box.width * 0.58;
+    const double room = row_.box.width * (row_.box.width < 380 && !has_topics_ ? 0.7 : 0.58);
     const Point start(row_.box.x + 6, row_.box.y + 16);
     const bool is_plain = canvas_.view.layer == Layer::records &&
                           row_.topic->partitions.size() == 1 && row_.topic->replica_count == 1;
@@ -68,8 +69,8 @@ Box LogLabel::draw_above() const {
     if (is_plain) {
         end = draw_kind_and_name(scene_, start, tr_("topic"), {topic, strong}, room);
     } else {
-        draw_sign(start + Point(11, -1), 23);
-        const Point at = start + Point(29, 0);
+        if (row_.is_large()) draw_sign(start + Point(11, -1), 23);
+        const Point at = start + Point(row_.is_large() ? 29 : 0, 0);
         const std::string partition =
             has_topics_ ? tr_("partition %1", number_) : tr_("Partition %1", number_);
         end = at.x;
@@ -89,7 +90,10 @@ Box LogLabel::draw_above() const {
 Box LogLabel::draw_leader() const {
     const Density& density = canvas_.plan.density;
     const bool is_narrow = density.label_width < 120;
-    const int pixels = is_narrow ? 14 : density.tile_pixels > 14 ? 17 : 15;
+    const int pixels = is_narrow                  ? 14
+                       : density.tile_pixels > 17 ? 17
+                       : density.tile_pixels > 14 ? 16
+                                                  : 15;
     const double y = row_.box.center().y;
     const double x = row_.box.x + (is_narrow ? 8 : 38);
     const double room = row_.strip.x - x - 8;
@@ -189,7 +193,7 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) 
             draw_highlight_ring(canvas.scene, row.strip.adjusted(-8, -28, 2, 6), corner);
         return draw_tiles(canvas, card, row, labels_left);
     }
-    if (row.is_large()) {
+    if (row.is_large() || style == RowStyle::shelf) {
         const bool is_aimed = row.is_main && row.topic->partitions.size() > 1 &&
                               aimed_partition(canvas) == row.partition->name;
         const std::size_t first = canvas.drawn_count();

@@ -62,6 +62,9 @@ void draw_route(Scene& scene, const Route& route, const Look& look, bool has_arr
 // Returns the node whose links the scissors offer, or an empty name if there is room for all links.
 std::string node_for_cutting(const Canvas& canvas);
 
+// Takes the place of the topic bar while the user holds the scissors.
+void draw_cutting_hint(const Canvas& canvas);
+
 // Draws the links that are cut, and those that the scissors offer. It must follow all other
 // controls, because its handles avoid them.
 void draw_links(const Canvas& canvas, std::size_t first_control);

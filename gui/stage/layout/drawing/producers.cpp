@@ -104,7 +104,7 @@ void ProducerCard::add_control(Box box, const std::string& status) const {
 
 void ProducerCard::draw_head(Box head) const {
     const bool is_line = card_.style == ProducerStyle::line;
-    const bool has_badge = !is_line && head.width >= 140;
+    const bool has_badge = !is_line && canvas_.has_room_for_badge(producer_.node, head);
     const double radius = is_story() ? 22 : 19;
     const double name_y = head.y + (is_line ? 18 : is_story() ? 27 : card_.has_form() ? 24 : 25);
     const double x = head.x + (!has_badge ? 14 : is_story() ? 72 : 63);

@@ -65,6 +65,8 @@ void draw_voter_card(const Canvas& canvas, const VoterPlan& card) {
     canvas.draw_node_card(node, card.box, false, 10);
     Box line{card.box.x + 10, card.box.y + 2, card.box.width - 18, 25};
     line = canvas.add_node_switch(node, Anchor::Kind::voter, line);
+    if (!canvas.chosen_for_cutting.empty())
+        line = canvas.add_node_tool(node, Part::Kind::cluster, line);
     const Point sign(line.x + 9, line.center().y);
     draw_icon(canvas.scene,
               is_leading(*card.voter) ? Icon::crown : Icon::controller,
@@ -131,6 +133,7 @@ void add_quorum_options(const Canvas& canvas, Box box) {
                 if (index != chosen) apply(index == 0 ? one : other);
             };
             add_options(canvas.surface, at, options);
+            draw_frame(canvas.scene, at, Color::edge, 1, 9);
             std::vector<Control>& controls = canvas.surface.controls;
             controls[controls.size() - 1 - options.chosen].refusal =
                 canvas.refusal_of(options.chosen == 0 ? other : one);
@@ -185,6 +188,23 @@ void draw_quorum_title(const Canvas& canvas, const std::string& news) {
         draw_highlight_ring(canvas.scene, box, 16);
 }
 
+// The news stands after the heading, or in its place if both do not fit.
+void draw_quorum_heading(const Canvas& canvas, const std::string& news) {
+    constexpr Letters letters{Color::accent, 14, Weight::semibold};
+    const std::string title = has_zookeeper(canvas.model) ? "ZOOKEEPER" : canvas.tr("CONTROLLER");
+    const Box heading = canvas.plan.quorum.heading;
+    double x = heading.x + type::section.width(title) + 6;
+    const double right = heading.right() - canvas.touch_size();
+    if (x + letters.width(news) > right) {
+        x = heading.x;
+        describe(canvas.surface, "heading/controller", heading, title, Role::heading);
+    } else {
+        canvas.add_heading("controller", heading, title);
+    }
+    draw_name(canvas.scene, {x, heading.center().y}, news, letters, right - x);
+    canvas.add_settings({}, heading);
+}
+
 void draw_election_arrow(const Canvas& canvas, const BrokerPlan& elected) {
     const Box from = canvas.plan.quorum.box;
     const Box to = elected.box;
@@ -227,15 +247,7 @@ void draw_quorum(const Canvas& canvas) {
     if (quorum.heading.empty()) {
         draw_quorum_title(canvas, news);
     } else {
-        const std::string title = is_zookeeper ? "ZOOKEEPER" : canvas.tr("CONTROLLER");
-        canvas.add_heading("controller", quorum.heading, title);
-        Box line = canvas.add_settings({}, quorum.heading);
-        line = line.adjusted(type::section.width(title) + 6, 0, 0, 0);
-        draw_fitting(canvas.scene,
-                     {line.x, line.center().y},
-                     {news},
-                     {Color::accent, 14, Weight::semibold},
-                     line.width);
+        draw_quorum_heading(canvas, news);
     }
     if (!quorum.options.empty()) add_quorum_options(canvas, quorum.options);
     for (const VoterPlan& card : quorum.voters) {
@@ -243,7 +255,7 @@ void draw_quorum(const Canvas& canvas) {
         (quorum.is_detailed ? draw_voter_card : draw_voter_chip)(canvas, card);
     }
     const BrokerPlan* const elected = elected_broker(canvas);
-    if (elected != nullptr && !is_zookeeper && !canvas.plan.is_upright)
+    if (elected != nullptr && !is_zookeeper && !canvas.plan.is_upright && !canvas.view.is_cutting)
         draw_election_arrow(canvas, *elected);
 }
 

@@ -41,17 +41,20 @@ std::vector<StageLink> visible_links(const Canvas& canvas) {
     return links;
 }
 
-// Finds a place on the route that no control takes. Many links begin at one node, so their handles
-// prefer the far end, where the links have parted.
-std::optional<Box> free_place(const Canvas& canvas, const Route& route, std::size_t first_control) {
-    constexpr int steps = 40;
-    const double size = canvas.plan.is_upright ? 32 : 26;
+// Many links begin at one node, so their handles prefer the far end, where the links have parted.
+Point best_place(const Canvas& canvas, const Route& route) {
     const bool is_bracket = route.curves.size() > 1;
-    const bool is_fanned = !canvas.chosen_for_cutting.empty();
+    if (!is_bracket) return route.at(canvas.chosen_for_cutting.empty() ? 0.5 : 0.92);
+    const bool is_short = std::abs(route.curves.back().to.y - route.curves.front().from.y) < 70;
+    return is_short && !canvas.plan.is_upright ? route.at(0.5) : route.curves[3].at(0.2);
+}
+
+// Finds the nearest place to the best one that no card or control takes.
+std::optional<Box> free_place(const Canvas& canvas, const Route& route, std::size_t first_control) {
+    constexpr int steps = 60;
+    const double size = canvas.plan.is_upright ? 32 : 26;
     const std::vector<Control>& controls = canvas.surface.controls;
-    const Point wish = is_bracket && (is_fanned || canvas.plan.is_upright)
-                           ? route.curves[3].at(0.2)
-                           : route.at(is_fanned ? 0.72 : 0.5);
+    const Point wish = best_place(canvas, route);
     std::optional<Box> best;
     for (int step = 0; step <= steps; ++step) {
         const Box box =
@@ -119,6 +122,24 @@ std::string node_for_cutting(const Canvas& canvas) {
     return canvas.plan.brokers.front().broker->node.name;
 }
 
+void draw_cutting_hint(const Canvas& canvas) {
+    const Box bar = canvas.plan.topic_bar;
+    const Translator& tr = canvas.tr;
+    const std::string cut = tr("Press the scissors on a link to cut it.");
+    const std::string text =
+        canvas.chosen_for_cutting.empty()
+            ? cut
+            : tr("These are the links of %1. Choose another node to see its links.",
+                 canvas.name_of(canvas.chosen_for_cutting));
+    canvas.scene.rectangle(bar, Look::solid(Color::accent_pale, 10));
+    draw_icon(canvas.scene, Icon::scissors, {bar.x + 24, bar.center().y}, Color::accent, 20);
+    draw_note(canvas.scene,
+              bar.adjusted(44, 0, -8, 0),
+              {text, tr("Choose a node, then cut one of its links."), cut},
+              {Color::accent, 15, Weight::medium});
+    describe(canvas.surface, "scissors-hint", bar, text);
+}
+
 void draw_links(const Canvas& canvas, std::size_t first_control) {
     if (!canvas.view.is_cutting && canvas.model.cuts.empty() && canvas.view.highlights.empty())
         return;
@@ -130,7 +151,7 @@ void draw_links(const Canvas& canvas, std::size_t first_control) {
         draw_route(canvas.scene,
                    route,
                    link->is_cut ? Look::stroke(Color::harm, 2, Dash::dashed)
-                                : Look::stroke(Color::accent, 2),
+                                : Look::stroke(Color::edge_strong, 1.6),
                    false);
     }
     for (const StageLink& link : links) {

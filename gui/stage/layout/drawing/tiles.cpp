@@ -11,6 +11,12 @@ Box joined(Box one, Box other) {
     return one.empty() ? other : one.united(other);
 }
 
+// A log with doomed records was the leader's, and keeps that look until it is cut back.
+TileStyle style_of(const StageLog& log) {
+    const bool has_led = !log.tiles.empty() && log.tiles.back().state == TileState::doomed;
+    return log.role == ReplicaRole::leader || has_led ? TileStyle::solid : TileStyle::outlined;
+}
+
 // Draws the tiles of one log, and the note after them.
 class TileRow {
 public:
@@ -24,7 +30,7 @@ public:
           log_(*row.log),
           markers_(place_markers(canvas, row, labels_left)),
           face_{canvas.model.cast.icon_of(row.topic->name),
-                log_.role == ReplicaRole::leader ? TileStyle::solid : TileStyle::outlined,
+                style_of(log_),
                 row.strip.height < 34 ? std::min(density_.tile_pixels, 15) : density_.tile_pixels},
           path_(broker_.name + "/" + log_.partition.text() + "/"),
           end_x_(row.strip.x) {}
@@ -63,7 +69,7 @@ private:
     Box doomed_;
     Box missing_;
     Box selected_;
-    bool has_unreadable_ = false;
+    Box unreadable_;
     std::optional<std::size_t> tab_stop_;  // an index into the controls
 };
 
@@ -90,7 +96,7 @@ void TileRow::draw_offset(Offset offset, Box place, bool is_arriving) const {
     Letters letters{Color::text_soft, pixels, Weight::medium, Align::centre};
     if (is_arriving) letters = {Color::accent, pixels, Weight::bold, Align::centre};
     Point at(place.center().x, place.y - (density_.style == RowStyle::banner ? 19 : pixels - 4));
-    if (density_.style == RowStyle::shelf) at.y = place.bottom() + 12;
+    if (density_.style == RowStyle::shelf) at.y = place.bottom() + pixels - 2;
     std::string text = std::to_string(offset.value());
     if (text.size() > 3 && letters.width(text) > row_.pitch - 8)
         text = "…" + text.substr(text.size() - 2);
@@ -139,14 +145,18 @@ void TileRow::draw_one(const Tile& tile) {
         scene_.rectangle(
             place,
             {.line = Color::text, .width = 1.6, .dash = Dash::dashed, .corner = corner});
-        has_unreadable_ = true;
+        unreadable_ = joined(unreadable_, place);
     }
     if (tile.state == TileState::doomed) doomed_ = joined(doomed_, place);
     const bool is_dimmed = !broker_.is_up() && tile.state != TileState::doomed;
     if (is_dimmed || part < 1) scene_.fade(first, part * (is_dimmed ? 0.5 : 1));
     end_x_ = place.right();
     if (part < 1) return;
-    if (!is_arriving || !face_.icon) draw_offset(tile.offset, place, is_arriving);
+    // On a shelf, the label of doomed records takes the place of their offsets.
+    const bool has_offset =
+        is_arriving ? !face_.icon
+                    : density_.style != RowStyle::shelf || tile.state != TileState::doomed;
+    if (has_offset) draw_offset(tile.offset, place, is_arriving);
     if (is_arriving) return;
     const std::string state = tile.state == TileState::doomed       ? tr_("existed only here")
                               : tile.state == TileState::unreadable ? tr_("not readable yet")
@@ -185,8 +195,13 @@ Box TileRow::note_box() const {
     double x = end_x_;
     for (const Marker& marker : markers_)
         x = std::max(x, marker.x - 3);
-    x += strip.right() - x > 150 ? 14 : 7;
-    return {x, strip.y, strip.right() - x, strip.height};
+    x += strip.right() - x > 150 ? 14 : doomed_.empty() ? 7 : 11;
+    const Box line{x, strip.y, strip.right() - x, strip.height};
+    if (density_.style != RowStyle::beside || !row_.is_large() || strip.height >= 34) return line;
+    // Beside low tiles, a second line fits only if no flag is in the way.
+    const Box high{x, row_.box.y + 5, line.width, row_.box.height - 8};
+    const auto is_in_the_way = [&](const Marker& marker) { return marker.flag.right() > x; };
+    return std::ranges::any_of(markers_, is_in_the_way) ? line : high;
 }
 
 void TileRow::draw_losses() const {
@@ -198,6 +213,15 @@ void TileRow::draw_losses() const {
     }
     const std::string text = doomed_.empty() ? tr_("never arrived") : tr_("existed only here");
     const std::string brief = doomed_.empty() ? tr_("lost") : tr_("only here");
+    if (density_.style == RowStyle::shelf) {
+        const Letters letters{Color::harm, 14, Weight::bold, Align::centre};
+        draw_fitting(scene_,
+                     {places.center().x, places.bottom() + 14},
+                     {text, brief},
+                     letters,
+                     places.width + 20);
+        return;
+    }
     if (!is_banner) {
         draw_note(scene_, note_box(), {text, brief}, {Color::harm, 14, Weight::bold});
         return;
@@ -215,9 +239,15 @@ void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
         reason = tr_("not readable yet: %1 has no copy", canvas_.name_of(log_.lacking.front()));
     if (canvas_.view.layer != Layer::records && log_.lacking.size() > 1)
         reason = tr_("not readable yet: %1 copies are missing", log_.lacking.size());
+    if (density_.style == RowStyle::banner) {
+        const double width = std::min(letters.width(reason) + 1, box.width);
+        const double x =
+            std::max(box.x, std::min(unreadable_.center().x - width / 2, box.right() - width));
+        box = box.adjusted(x - box.x, 0, 0, 0);
+    }
     draw_note(scene_,
               box,
-              {reason, tr_("not readable yet"), tr_("not yet readable"), tr_("not yet")},
+              {reason, tr_("not readable yet"), tr_("not yet readable"), tr_("not ready")},
               letters);
 }
 
@@ -249,9 +279,12 @@ void TileRow::draw_remark() const {
         return flight.kind == FlightKind::replicate && flight.to == broker_.id &&
                flight.record.partition == log_.partition;
     });
-    if (newer > 1 && row_.is_large()) {
+    const RecordId* const followed = canvas_.selected_record();
+    if (newer > 0 && row_.is_large() && followed != nullptr &&
+        followed->partition == log_.partition &&
+        double(followed->offset.value()) <= row_.first + 0.5) {
         draw_note(scene_, box, {tr_("%1 newer", newer) + " ›", "›"}, letters);
-    } else if (has_unreadable_ && broker_.is_up()) {
+    } else if (!unreadable_.empty() && broker_.is_up()) {
         draw_unreadable_remark(box, letters);
     } else if (lost > 0) {
         const Box text = draw_note(scene_,
@@ -268,9 +301,11 @@ void TileRow::draw_remark() const {
                                .name = tr_("%1 lost", lost)},
                               {Subject::Kind::record, row_.partition->lost.back().id}));
     } else if (!log_.is_in_sync && density_.style == RowStyle::beside) {
-        draw_note(scene_, box, {tr_("out of sync")}, letters.in(Color::warning));
+        draw_note(scene_, box, {tr_("out of sync"), tr_("behind")}, letters.in(Color::warning));
     } else if (copy != canvas_.model.flights.end()) {
         draw_note(scene_, box, {tr_("fetched from %1", canvas_.name_of(copy->from))}, letters);
+    } else if (end_x_ == row_.strip.x && log_.end > log_.start) {
+        draw_note(scene_, box, {"‹ " + tr_("ends at offset %1", log_.end - 1), "‹"}, letters);
     } else if (log_.tiles.empty() && log_.end == log_.start && row_.is_large()) {
         draw_empty_hint();
     }

@@ -89,6 +89,7 @@ double add_steppers(const Canvas& canvas, const StageTopic& topic, Box line, boo
 void draw_topic_bar(const Canvas& canvas) {
     const Box bar = canvas.plan.topic_bar;
     if (bar.empty()) return;
+    if (canvas.view.is_cutting) return draw_cutting_hint(canvas);
     const Translator& tr = canvas.tr;
     const double height = canvas.plan.is_upright ? 40 : 32;
     const bool has_two_lines = bar.height > height + 20;

@@ -54,6 +54,10 @@ bool WireList::is_accented(const ProducerPlan& producer, const RowPlan& row) con
 void WireList::add(NodeId client, StageWire wire) {
     wire.client = find_anchor(canvas_.anchors, client);
     if (wire.client == nullptr || is_cut(canvas_.model, client, wire.card->broker->node.id)) return;
+    const std::string& name = wire.client->node->name;
+    if (canvas_.surface.hovered == "node/" + name ||
+        canvas_.view.selected == Subject{Subject::Kind::node, {}, name})
+        wire.is_accented = true;
     const auto twin = std::ranges::find_if(wires, [&](const StageWire& other) {
         return canvas_.plan.density.style == RowStyle::thin && other.client == wire.client &&
                other.card == wire.card;
@@ -105,6 +109,8 @@ void draw_wires(const Canvas& canvas) {
                    wire.client->kind == Anchor::Kind::consumer ? route.reversed() : route,
                    look,
                    true);
+        if (wires.size() > 16 && !wire.is_accented && !canvas.plan.is_upright)
+            canvas.scene.fade(first, 0.7);
         const bool is_shared = canvas.plan.density.style == RowStyle::thin;
         canvas.fade_in(first,
                        "wire/" + wire.client->node->name + "/" + broker.name +

@@ -7,18 +7,18 @@ namespace {
 
 constexpr double narrow_card = 480;
 constexpr double squares_line = 28;
-constexpr double header_without_squares = 330;  // the name, the tools and the label of the squares
+constexpr double header_without_squares = 340;  // the name, the tools and the label of the squares
 constexpr std::size_t all_rows = 1'000'000;
 
 // From the largest to the smallest. The columns are those of Density.
 // clang-format off
 constexpr Density densities[] = {
     {RowStyle::banner,  0, 130,  0,  0, 20, 176, {58, 52}, 66, 19, 22},
-    {RowStyle::shelf,  64, 146,  0, 18, 12,   0, {72, 66}, 81, 21, 22},
-    {RowStyle::shelf,  56, 122,  0, 16, 12,   0, {58, 52}, 65, 18, 20},
+    {RowStyle::shelf,  62, 142,  0, 18, 12,   0, {72, 66}, 81, 21, 22},
+    {RowStyle::shelf,  56, 124,  0, 16, 12,   0, {58, 52}, 65, 18, 20},
     {RowStyle::shelf,  56, 108,  0, 16, 10,   0, {46, 40}, 52, 14, 20},
     {RowStyle::beside, 48,  92, 48, 10, 12, 156, {62, 56}, 69, 19, 20},
-    {RowStyle::beside, 46,  78, 35,  9, 10, 152, {56, 46}, 63, 17, 19},
+    {RowStyle::beside, 46,  76, 35,  9, 10, 148, {54, 44}, 60, 17, 19},
     {RowStyle::beside, 40,  62, 27,  8, 10, 140, {48, 34}, 54, 14, 17},
     {RowStyle::beside, 34,  49, 24,  3,  6, 140, {48, 24}, 54, 14, 16},
     {RowStyle::beside, 40,  62,  0,  6, 10, 140, {48, 34}, 54, 14, 17},
@@ -87,8 +87,13 @@ private:
     bool is_suitable(const Density& density) const;
     double card_height(const Counts& counts, std::size_t cells_max) const;
     double total_height(std::size_t cells_max) const;
+    void stretch();
     void place_rows(BrokerPlan& card) const;
     void place_squares(BrokerPlan& card) const;
+
+    bool has_one_partition() const {
+        return model_.topics.size() == 1 && model_.topics[0].partitions.size() == 1;
+    }
 
     double square_width() const { return model_.topics.size() > 1 ? 38 : 24; }
 
@@ -108,7 +113,11 @@ private:
 Density BrokerColumn::adapted(Density density) const {
     if (plan_.is_upright && density.style != RowStyle::banner)
         density.header = std::max(density.header, 44.0);
-    if (density.style == RowStyle::thin && model_.topics.size() > 1) density.label_width += 62;
+    // A lesson on a phone has no room for a banner, so there each replica gets a shelf.
+    if (density.style == RowStyle::shelf && plan_.is_upright && view_.tools == Tools::none &&
+        has_one_partition())
+        density.follower_row = density.leader_row;
+    if (density.style == RowStyle::thin && model_.topics.size() > 1) density.label_width += 68;
     if (density.style == RowStyle::beside && column_.width < narrow_card) {
         density.label_width = 92;
         density.tile.width = 38;
@@ -122,12 +131,14 @@ bool BrokerColumn::is_suitable(const Density& density) const {
     switch (density.style) {
         case RowStyle::banner:
             return view_.tools == Tools::none && width >= 600 && counts_.size() > 1 &&
-                   model_.topics.size() == 1 && model_.topics[0].partitions.size() == 1;
+                   has_one_partition();
         case RowStyle::shelf:
             return (width >= 7 * density.pitch || density.tile_pixels == type::pixels_min) &&
-                   std::ranges::all_of(counts_, [](const Counts& one) { return one.small == 0; });
+                   (density.follower_row > 0 ||
+                    std::ranges::all_of(counts_, [](const Counts& one) { return one.small == 0; }));
         case RowStyle::beside:
-            return width >= 560 || density.tile_pixels == type::pixels_min;
+            return width >= density.label_width + 7.4 * density.pitch ||
+                   density.tile_pixels == type::pixels_min;
         case RowStyle::thin:
             break;
     }
@@ -153,12 +164,35 @@ double BrokerColumn::total_height(std::size_t cells_max) const {
     return std::max(sum, 0.0);
 }
 
+// Gives the height that is left over to the rows, pixel by pixel, until the tiles are almost
+// square.
+void BrokerColumn::stretch() {
+    Density& density = plan_.density;
+    if (plan_.is_upright || density.style == RowStyle::banner || density.style == RowStyle::shelf)
+        return;
+    for (int step = 0; step < 18; ++step) {
+        const Density before = density;
+        if (density.tile.height < density.tile.width * 0.88) {
+            density.tile.height += 1;
+            density.leader_row += 1;
+        }
+        if (density.follower_row > 0 && density.follower_row < density.tile.height - 4)
+            density.follower_row += 1;
+        if (step % 2 == 0 && density.header < 48) density.header += 1;
+        if (step % 2 == 1 && density.padding < 10) density.padding += 1;
+        if (step % 3 == 2) density.leader_row += 1;
+        if (total_height(all_rows) <= column_.height) continue;
+        density = before;
+        return;
+    }
+}
+
 void BrokerColumn::choose_density() {
     for (const Density& listed : densities) {
         const Density density = adapted(listed);
         if (!is_suitable(density)) continue;
         plan_.density = density;
-        if (total_height(all_rows) <= column_.height) return;
+        if (total_height(all_rows) <= column_.height) return stretch();
     }
     const auto columns = std::size_t(plan_.density.columns);
     std::size_t cells = std::max<std::size_t>(columns, 3);
@@ -205,7 +239,7 @@ void BrokerColumn::place_squares(BrokerPlan& card) const {
     if (card.squares.empty()) return;
     const Density& density = plan_.density;
     const double pitch = square_width() + 2;
-    Box line{card.box.right() - 90 - double(card.squares.size()) * pitch,
+    Box line{card.box.right() - (plan_.is_upright ? 112 : 90) - double(card.squares.size()) * pitch,
              card.box.y + density.header / 2 - 10,
              square_width(),
              20};
@@ -262,9 +296,9 @@ double plan_brokers(Plan& plan, const StageModel& model, const StageView& view, 
     cards.choose_density();
     const double end = cards.place_cards();
     if (!has_ghost) return end;
-    const double rest = plan.is_upright ? 0 : column.bottom() - end - 14;
+    const double rest = plan.is_upright ? 0 : column.bottom() - end - 12;
     if (rest >= ghost) {
-        plan.add_broker = {column.x, end + 14, column.width, rest};
+        plan.add_broker = {column.x, end + 12, column.width, rest};
     } else {
         plan.add_broker = {column.x, end + 10, column.width, ghost};
     }
@@ -281,12 +315,19 @@ Box strip_of(const RowPlan& row, const Density& density) {
         case RowStyle::shelf:
             return {box.x + 10, box.y + 40, box.width - 16, height};
         case RowStyle::thin:
-            return {tiles.x, box.center().y - height / 2, tiles.width, height};
+            return {tiles.x, box.center().y - height / 2, tiles.width - 2, height};
         case RowStyle::beside:
             break;
     }
     if (!row.is_large()) return {tiles.x, box.y + 3, tiles.width, density.follower_row - 5};
-    return {tiles.x, box.bottom() - height - (height > 30 ? 6 : 4), tiles.width, height};
+    const double spare = box.height - height;
+    return {tiles.x,
+            box.bottom() - height -
+                (spare >= 30   ? 8
+                 : spare >= 25 ? 6
+                               : 4),
+            tiles.width,
+            height};
 }
 
 double port_of(const RowPlan& row, const Density& density) {

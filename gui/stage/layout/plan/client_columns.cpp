@@ -20,7 +20,7 @@ const StageProducer* open_producer(const StageModel& model, const StageView& vie
     if (!is_for_building(view.tools)) return nullptr;
     const bool is_real = view.tools == Tools::real;
     for (const StageProducer& producer : model.producers) {
-        if (producer.node.name == (is_real ? "you" : view.open_producer)) return &producer;
+        if (producer.node.name == (is_real ? own_producer : view.open_producer)) return &producer;
     }
     return is_real || model.producers.empty() ? nullptr : &model.producers.front();
 }
@@ -99,8 +99,9 @@ struct GroupMeasures {
 constexpr GroupMeasures group_measures[] = {
     {ConsumerStyle::story, 100, 0, 0, 0, 16},
     {ConsumerStyle::card, 72, 0, 0, 0, 12},
-    {ConsumerStyle::full, 84, 12, 44, 14, 12, true},
-    {ConsumerStyle::full, 84, 8, 40, 10, 8},
+    {ConsumerStyle::full, 88, 12, 44, 14, 12, true},
+    {ConsumerStyle::full, 88, 8, 40, 10, 8},
+    {ConsumerStyle::compact, 54, 8, 44, 12, 10, true},
     {ConsumerStyle::compact, 46, 6, 42, 10, 8, true},
     {ConsumerStyle::compact, 46, 4, 32, 6, 6},
     {ConsumerStyle::line, 28, 3, 27, 4, 4},
@@ -173,6 +174,35 @@ double fit_groups(Plan& plan, const StageModel& model, const StageView& view, Bo
     return fold_groups(plan, view, column);
 }
 
+void move_group(GroupPlan& frame, double by) {
+    for (Box* box : {&frame.box, &frame.add_consumer, &frame.more.box})
+        box->y += by;
+    for (ConsumerPlan& card : frame.consumers)
+        card.box.y += by;
+}
+
+// Shares the spare height out among the frames. Their ghost buttons fill it or sink to its bottom.
+void stretch_groups(Plan& plan, double spare) {
+    const double share = std::floor(spare / double(plan.groups.size()));
+    double taken = 0;
+    for (GroupPlan& frame : plan.groups) {
+        move_group(frame, taken);
+        const double more = &frame == &plan.groups.back() ? spare - taken : share;
+        Box& ghost = frame.add_consumer;
+        if (ghost.empty() && more >= ghost_height + 14 && !frame.group->name.empty()) {
+            ghost = {frame.box.x + 10,
+                     frame.box.bottom() - 10 - ghost_height,
+                     frame.box.width - 20,
+                     ghost_height};
+        } else if (!ghost.empty() && ghost.height + more >= inviting_height) {
+            ghost = ghost.adjusted(0, -more, 0, 0);
+        }
+        ghost.y += more;
+        frame.box.height += more;
+        taken += more;
+    }
+}
+
 // A card, and the y at which its top would give it straight wires.
 struct Wish {
     std::size_t index = 0;
@@ -216,12 +246,13 @@ void grant(std::vector<Wish>& wishes, Box column) {
     }
 }
 
-// Returns the mean y of the wires of a topic.
+// Returns the mean y of the wires of a topic. Among banners, clients stay in the middle while the
+// leader changes.
 double level_of(const Plan& plan, const std::string& topic, double otherwise) {
     std::vector<double> ports;
     for (const BrokerPlan& card : plan.brokers) {
         for (const RowPlan& row : card.rows) {
-            if (row.is_main && row.topic->name == topic)
+            if ((row.is_main || plan.density.style == RowStyle::banner) && row.topic->name == topic)
                 ports.push_back(port_of(row, plan.density));
         }
     }
@@ -238,10 +269,12 @@ bool has_plain_consumers(const StageModel& model, const StageView& view) {
 }
 
 double plan_producers(Plan& plan, const StageModel& model, const StageView& view, Box column) {
-    const bool has_ghost = view.tools == Tools::workshop && !plan.is_upright;
+    const bool has_ghost = view.tools == Tools::workshop && !plan.is_upright && !view.is_cutting;
     if (has_ghost) column.height -= ghost_height + 12;
     const double gap = size_producers(plan, model, view, column);
     std::vector<ProducerPlan>& cards = plan.producers;
+    // Programs come and go on a real cluster, and must not move the form under the user's hand.
+    if (view.tools == Tools::real) std::ranges::stable_partition(cards, &ProducerPlan::has_form);
     const bool is_folding =
         !plan.has_producers_abreast && cards.size() > 2 && height_of(cards, gap) > column.height;
     while (is_folding && !view.is_unfolded && cards.size() > 1 &&
@@ -287,17 +320,13 @@ double plan_groups(Plan& plan, const StageModel& model, const StageView& view, B
     if (view.tools != Tools::workshop) return fit_groups(plan, model, view, column);
 
     const double ghost = plan.is_upright ? 40 : 34;
-    double end = fit_groups(plan, model, view, column.adjusted(0, 0, 0, -ghost - 10));
-    const double spare = column.bottom() - ghost - 10 - end;
-    GroupPlan& last = plan.groups.back();
-    if (!plan.is_upright && spare > 0 && spare < 90 && plan.more_groups.box.empty()) {
-        last.box.height += spare;
-        last.add_consumer.y += spare;
-        end += spare;
+    const Box groups = column.adjusted(0, 0, 0, -ghost - 10);
+    double end = fit_groups(plan, model, view, groups);
+    if (!plan.is_upright && end < groups.bottom() && plan.more_groups.box.empty()) {
+        stretch_groups(plan, groups.bottom() - end);
+        end = groups.bottom();
     }
-    const double rest = plan.is_upright ? 0 : column.bottom() - end - 14;
-    plan.add_group = rest >= inviting_height ? Box{column.x, end + 14, column.width, rest}
-                                             : Box{column.x, end + 10, column.width, ghost};
+    plan.add_group = {column.x, end + 10, column.width, ghost};
     return plan.add_group.bottom();
 }
 
@@ -311,8 +340,13 @@ void align_clients(Plan& plan, Box producers, Box groups) {
             wishes.push_back({wishes.size(), level - card.port, card.box.height});
         }
         grant(wishes, producers);
-        for (const Wish& wish : wishes)
-            plan.producers[wish.index].box.y = wish.top;
+        for (const Wish& wish : wishes) {
+            ProducerPlan& card = plan.producers[wish.index];
+            card.box.y = wish.top;
+            // A card that had to give way a little keeps its straight wire.
+            const double port = level_of(plan, card.producer->topic, middle) - wish.top;
+            if (std::abs(port - card.port) < 16) card.port = port;
+        }
     }
     if (plan.groups.empty() || !plan.more_groups.box.empty()) return;
     if (plan.groups.back().box.bottom() > groups.bottom()) return;
@@ -322,14 +356,8 @@ void align_clients(Plan& plan, Box producers, Box groups) {
         wishes.push_back({wishes.size(), level - frame.box.height / 2, frame.box.height});
     }
     grant(wishes, groups);
-    for (const Wish& wish : wishes) {
-        GroupPlan& frame = plan.groups[wish.index];
-        const double by = wish.top - frame.box.y;
-        frame.box.y += by;
-        frame.more.box.y += by;
-        for (ConsumerPlan& card : frame.consumers)
-            card.box.y += by;
-    }
+    for (const Wish& wish : wishes)
+        move_group(plan.groups[wish.index], wish.top - plan.groups[wish.index].box.y);
 }
 
 }  // namespace glasslog::gui::staging

@@ -51,14 +51,22 @@ QuorumPlan plan_quorum(const StageModel& model, const StageView& view, Box at, d
     QuorumPlan quorum;
     if (!has_quorum(model, view)) return quorum;
     const bool is_building = is_for_building(view.tools);
-    quorum.is_detailed = view.layer == Layer::protocol;
+    // A link must show at which of several voters it ends.
+    const bool has_links =
+        view.is_cutting || std::ranges::any_of(model.voters, [&](const StageVoter& voter) {
+            return std::ranges::count(model.cuts, voter.node.id, &CutLink::one) +
+                       std::ranges::count(model.cuts, voter.node.id, &CutLink::other) >
+                   0;
+        });
+    quorum.is_detailed =
+        view.layer == Layer::protocol || (is_building && has_links && model.voters.size() > 1);
     if (is_building) quorum.heading = {at.x, at.y, at.width, line - 2};
     quorum.box = {at.x, at.y + quorum.heading.height, at.width, 0};
     const Box inner = quorum.box.adjusted(10, 0, -10, 0);
-    double y = quorum.box.y + (is_building ? 8 : 68);
+    double y = quorum.box.y + (is_building ? 8 : quorum.is_detailed ? 76 : 68);
     if (view.tools == Tools::workshop) {
         quorum.options = {inner.x, y, inner.width, line};
-        y += line + 4;
+        y += line + (quorum.is_detailed ? 8 : 5);
     }
     const std::size_t count = model.voters.size();
     const std::size_t abreast = quorum.is_detailed ? 1 : std::clamp<std::size_t>(count, 1, 3);
@@ -81,9 +89,13 @@ double topic_bar_height(double width, bool is_upright) {
 
 void plan_for_building(Plan& plan, const StageModel& model, const StageView& view) {
     const double part = std::clamp((plan.room.width - 1000) / 366, 0.0, 1.3);
-    const auto [left, middle, right] = columns_of(
-        plan.room.adjusted(0, 58, 0, -18),
-        {16 + 8 * part, 236 + 32 * part, 52 + 56 * part, 44 + 34 * part, 228 + 36 * part});
+    const double gap_min = view.is_cutting ? 70 : 0;
+    const auto [left, middle, right] = columns_of(plan.room.adjusted(0, 58, 0, -18),
+                                                  {16 + 8 * part,
+                                                   246 + 22 * part,
+                                                   std::max(50 + 58 * part, gap_min),
+                                                   std::max(42 + 36 * part, gap_min),
+                                                   226 + 38 * part});
     const double top = plan.room.y + 16;
     plan.producers_heading = {left.x, top, left.width, 32};
     plan.consumers_heading = {right.x + 12, top, right.width - 12, 32};
@@ -151,6 +163,19 @@ void plan_for_watching(Plan& plan,
     plan.bottom = end + margin;
 }
 
+// An upright stage scrolls, so this only decides how large its brokers are drawn, and when they
+// fold.
+double upright_brokers_height(const StageModel& model, bool is_compact) {
+    constexpr std::size_t unfolded_max = 24;
+    std::size_t partitions = 0;
+    for (const StageTopic& topic : model.topics)
+        partitions += topic.partitions.size();
+    const auto brokers = double(model.brokers.size());
+    return std::max({is_compact ? 520.0 : 420.0,
+                     (is_compact ? 170 : 195) * brokers,
+                     50 + 86 * brokers + 32 * double(std::min(partitions, unfolded_max))});
+}
+
 // Wires run down in the gutters at both sides, which are wider while they hold scissors.
 void plan_upright(Plan& plan, const StageModel& model, const StageView& view) {
     constexpr double least_width_abreast = 150;
@@ -175,10 +200,10 @@ void plan_upright(Plan& plan, const StageModel& model, const StageView& view) {
     y += plan.producers_heading.height;
     y = plan_producers(plan, model, view, next(440)) + (plan.has_producers_abreast ? 52 : 14);
     if (is_building) {
-        plan.topic_bar = next(topic_bar_height(width, true));
+        plan.topic_bar = next(view.is_cutting ? 52 : topic_bar_height(width, true));
         y = plan.topic_bar.bottom() + 12;
     }
-    const double height = std::max(is_building ? 520 : 420, 170 * int(model.brokers.size()));
+    const double height = upright_brokers_height(model, is_building && width < 480);
     y = plan_brokers(plan, model, view, next(height)) + (plan.has_consumers_abreast ? 52 : 14);
     if (is_building) plan.consumers_heading = next(32);
     y += plan.consumers_heading.height;

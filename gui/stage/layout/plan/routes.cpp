@@ -51,6 +51,28 @@ Point side_of(const Anchor& anchor, bool is_right) {
     return {is_right ? anchor.box.right() + 1 : anchor.box.x - 1, anchor.y};
 }
 
+// Joins two nodes of one column. A link that passes other cards lies further out than one between
+// neighbours.
+Route bracket_between(const Plan& plan, const Anchor& from, const Anchor& to) {
+    const bool is_right = !plan.brokers.empty() && from.box.right() < plan.brokers.front().box.x;
+    Point start = side_of(from, is_right);
+    Point end = side_of(to, is_right);
+    double width = 20;
+    if (from.kind == Anchor::Kind::broker && to.kind == Anchor::Kind::broker) {
+        const bool is_downwards = from.box.y < to.box.y;
+        const Box upper = is_downwards ? from.box : to.box;
+        const Box lower = is_downwards ? to.box : from.box;
+        const bool is_far = lower.y - upper.bottom() > 32;
+        const double inset = is_far ? 28 : 16;
+        (is_downwards ? start : end).y = upper.bottom() - std::min(inset, upper.height / 2);
+        (is_downwards ? end : start).y = lower.y + std::min(inset, lower.height / 2);
+        const double left = plan.producers.empty() ? 0 : plan.producers.front().box.right();
+        if (is_far) width = std::clamp(upper.x - left - 30, 26.0, 42.0);
+    }
+    const double lane = is_right ? start.x + width : std::min(start.x, end.x) - width;
+    return along_lane(start, end, lane, 14);
+}
+
 double upright_lane(const Plan& plan, bool is_right) {
     const Box column = plan.brokers.empty() ? plan.room.grown(-24) : plan.brokers.front().box;
     const double distance = std::min(lane_distance, column.x - plan.room.x - 4);
@@ -149,12 +171,7 @@ Route route_between(const Plan& plan, const Anchor& from, const Anchor& to) {
     const bool is_rightwards = from.box.right() < to.box.x;
     if (is_rightwards || to.box.right() < from.box.x)
         return {{Curve::across(side_of(from, is_rightwards), side_of(to, !is_rightwards))}};
-    // Two nodes of one column are joined by a bracket, which is wider for a longer link.
-    const bool is_right = !plan.brokers.empty() && from.box.right() < plan.brokers.front().box.x;
-    const double width = 18 + std::min(std::abs(to.y - from.y) / 24, 14.0);
-    const double lane =
-        is_right ? from.box.right() + width : std::min(from.box.x, to.box.x) - width;
-    return along_lane(side_of(from, is_right), side_of(to, is_right), lane, 14);
+    return bracket_between(plan, from, to);
 }
 
 }  // namespace glasslog::gui::staging

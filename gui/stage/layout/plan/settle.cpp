@@ -12,6 +12,7 @@ struct Extent {
     std::int64_t end = 0;
     std::int64_t oldest_tile = INT64_MAX;
     bool has_trouble = false;     // a row has a label that must not be left out
+    bool is_waiting = false;      // the leader must say for which broker it waits
     std::optional<double> first;  // chosen by the first row that is settled
 };
 
@@ -40,10 +41,13 @@ void include(Extent& extent, const RowPlan& row) {
 }
 
 // Returns the width that stays free for a note after the newest tile.
-double note_room(RowStyle style, double strip_width, bool has_trouble) {
+double note_room(RowStyle style, double strip_width, const Extent& extent) {
+    const bool is_wide = strip_width > 340;
     if (style == RowStyle::thin || style == RowStyle::banner) return 0;
-    if (has_trouble) return strip_width > 340 ? 150 : 80;
-    return style == RowStyle::beside && strip_width > 340 ? 66 : 0;
+    if (extent.is_waiting) return is_wide ? 150 : 80;
+    if (style == RowStyle::shelf) return 0;
+    if (extent.has_trouble) return is_wide ? 96 : 80;
+    return is_wide ? 66 : 0;
 }
 
 // The newest tiles are visible, unless the user follows an older record or drags a bookmark.
@@ -136,7 +140,7 @@ void settle(Plan& plan, const StageModel& model, const StageView& view, Easing& 
         for (const RowPlan& row : card.rows) {
             Extent& extent = extents[row.partition];
             include(extent, row);
-            if (is_waiting_in_vain(model, *card.broker, *row.log)) extent.has_trouble = true;
+            if (is_waiting_in_vain(model, *card.broker, *row.log)) extent.is_waiting = true;
         }
     }
     const Density& density = plan.density;
@@ -146,8 +150,7 @@ void settle(Plan& plan, const StageModel& model, const StageView& view, Easing& 
             row.strip = strip_of(row, density);
             row.tile_width = density.tile.width;
             row.pitch = density.pitch;
-            const double room =
-                row.strip.width - note_room(density.style, row.strip.width, extent.has_trouble);
+            const double room = row.strip.width - note_room(density.style, row.strip.width, extent);
             row.place_count = std::max(int((room + row.pitch - row.tile_width) / row.pitch), 1);
             if (!extent.first)
                 extent.first = glider.of("first/" + row.partition->name.text(),
