@@ -20,6 +20,7 @@ set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen"
 add_subdirectory(page)
 add_subdirectory(space_time)
 add_subdirectory(stage_layout)
+add_subdirectory(stage/pace)
 add_subdirectory(window/browser)
 add_subdirectory(window/live)
 add_subdirectory(window/shell)
