@@ -212,7 +212,7 @@ std::int64_t Facts::lag_of(const NodeFacts& consumer, const PartitionName& name)
     }
     if (const LogFacts* const log = its->leader_log())
         position = std::max(position, log->spans.start());
-    return std::max<std::int64_t>(0, its->high_watermark - position);
+    return std::max<std::int64_t>(0, std::min(its->lag_end, its->high_watermark) - position);
 }
 
 bool Facts::reports_work(const NodeFacts& consumer) const {

@@ -97,6 +97,8 @@ struct PartitionFacts {
     bool is_failover = false;  // the former leader was gone when this one was chosen
     std::vector<NodeId> in_sync;
     Offset high_watermark;
+    Offset
+        lag_end;  // follows the high watermark, later by the time that a tile needs to a consumer
     std::set<NodeId> senders;  // the producers that have sent batches to it
     std::map<Place, RecordFacts> records;
     std::size_t added_count = 0;  // to `records`

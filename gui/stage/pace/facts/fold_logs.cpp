@@ -42,6 +42,7 @@ void doubt_leader(Facts& facts, const PartitionName& name) {
     const LogFacts* const log = partition.leader_log();
     if (log == nullptr) return;
     partition.high_watermark = std::min(partition.high_watermark, log->spans.end());
+    partition.lag_end = std::min(partition.lag_end, partition.high_watermark);
     facts.doubtful.insert(name);
 }
 

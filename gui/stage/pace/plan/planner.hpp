@@ -190,4 +190,7 @@ private:
 // The time for which a moment has the screen.
 inline constexpr Duration moment_length = Duration::seconds(1);
 
+// A tile is seen at rest in its log for this time before it is fetched.
+inline constexpr Duration fetch_pause = Duration::milliseconds(200);
+
 }  // namespace glasslog::gui::pace

@@ -6,12 +6,6 @@
 #include <utility>
 
 namespace glasslog::gui::pace {
-namespace {
-
-// A tile is seen at rest in its log before it is fetched.
-constexpr Duration fetch_pause = Duration::milliseconds(200);
-
-}  // namespace
 
 // --------------------------------------------------------------------------------------- consumers
 

@@ -28,6 +28,10 @@ constexpr Duration queueing_delay = Duration::milliseconds(150);
 // On a real cluster, the content of a record is read after its batch was reported.
 constexpr Duration real_content_delay = Duration::milliseconds(200);
 
+// The flight to a consumer takes time only on the screen. If it counted as lag, a fast consumer of
+// twenty records a second would seem to be sixteen records behind.
+constexpr Duration lag_delay = fetch_pause + tile_flight_length + Duration::milliseconds(150);
+
 constexpr Duration simulated_startup_rest = Duration::seconds(1);
 
 kinds::BatchAppended part_of(kinds::BatchAppended batch, Offset base, Offset last) {
@@ -238,7 +242,13 @@ void Planner::fly_batch(const kinds::BatchAppended& batch, Flight flight, Screen
 
 Salience Planner::on(const kinds::HighWatermarkMoved& k) {
     if (!learn(k)) return Salience::none;
-    cue(after_copies(partition_in(k), schedule_.earliest()), k);
+    const PartitionName name = partition_in(k);
+    const ScreenTime due = after_copies(name, schedule_.earliest());
+    cue(due, k);
+    const bool has_readers = std::ranges::any_of(facts_.nodes, [&](const NodeFacts& node) {
+        return node.role == trace::NodeRole::consumer && node.is_up() && node.topic == k.topic;
+    });
+    schedule_.add(has_readers ? due + lag_delay : due, LagMark{name, k.to});
     return Salience::traffic;
 }
 

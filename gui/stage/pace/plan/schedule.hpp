@@ -33,13 +33,19 @@ struct Lingering {
     std::int64_t number = 0;
 };
 
+// The records below this offset count as lag, unless their consumer has processed them.
+struct LagMark {
+    PartitionName partition;
+    Offset end;
+};
+
 struct LossReview {
     Instant time;
 };
 
 struct LessonStop {};
 
-using Cue = std::variant<Happening, Launch, Lingering, LossReview, Moment, LessonStop>;
+using Cue = std::variant<Happening, Launch, Lingering, LagMark, LossReview, Moment, LessonStop>;
 
 // Moves times towards `center` without changing their order.
 struct Squeeze {

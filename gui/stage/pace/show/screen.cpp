@@ -50,6 +50,7 @@ void Screen::show(const Cue& cue, ScreenTime now) {
                           review,
                           [this](const Launch& launch) { show_launch(launch.flight); },
                           [this](const Lingering& lingering) { show_lingering(lingering); },
+                          [this](const LagMark& mark) { show_lag(mark); },
                           [&](const Moment& moment) { show_moment(moment, now); },
                           [this](const LessonStop&) { end_moment(); }},
                cue);
@@ -83,6 +84,13 @@ void Screen::show_lingering(const Lingering& lingering) {
     const auto offer = node->producer.offers.find(lingering.number);
     if (offer == node->producer.offers.end() || offer->second.has_left) return;
     offer->second.is_queued = true;
+    is_stale_ = true;
+}
+
+void Screen::show_lag(const LagMark& mark) {
+    const auto partition = facts_.partitions.find(mark.partition);
+    if (partition == facts_.partitions.end()) return;
+    partition->second.lag_end = std::max(partition->second.lag_end, mark.end);
     is_stale_ = true;
 }
 

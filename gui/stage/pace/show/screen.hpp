@@ -37,6 +37,7 @@ private:
     void show_moment(Moment moment, ScreenTime now);
     void show_launch(const Flight& flight);
     void show_lingering(const Lingering& lingering);
+    void show_lag(const LagMark& mark);
     void complete(Launch& launch, ScreenTime now) const;
 
     Facts facts_;

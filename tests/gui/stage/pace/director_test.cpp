@@ -158,7 +158,6 @@ TEST(Director, ShowsTheStepsOfARecordOneAfterTheOther) {
     s.until_flight(FlightKind::consume);
     EXPECT_EQ(s.log(b2)->tiles.at(0).state, TileState::readable);
     EXPECT_EQ(s.model().producers.at(0).confirmed_count, 1);
-    EXPECT_EQ(s.consumer().lag, 1);
     EXPECT_TRUE(s.partition().bookmarks.empty());
 
     s.until_rest();
@@ -187,6 +186,7 @@ TEST(Director, KeepsTheRhythmOfAProducerAndOfASlowConsumer) {
     const Duration first = s.until_end(b1, 1);
     const Duration fourth = s.until_end(b1, 4);
     const Duration received = s.until([&] { return !s.partition().bookmarks.empty(); });
+    s.until([&] { return s.consumer().lag == 1; });
     const Duration processed = s.until([&] { return s.consumer().processed_count == 1; });
 
     EXPECT_NEAR(double((fourth - first).milliseconds()), 3'000, 40);
@@ -201,7 +201,7 @@ TEST(Director, ShowsTwentyRecordsASecondAsAStream) {
     s.until_end(b1, 150);
 
     EXPECT_GE(s.model().flights.size(), 28U);
-    EXPECT_LE(s.consumer().lag, 20);
+    EXPECT_EQ(s.consumer().lag, 0);
     EXPECT_TRUE(s.model().producers.at(0).queued.empty());
     EXPECT_LE(s.run_time - s.model().time, ms(100));
 }
@@ -327,7 +327,7 @@ TEST(Director, KeepsAConfirmedRecordThatTheNewLeaderLacksAsLost) {
 
 TEST(Director, ShowsTheEffectOfAGestureAtOnceDuringAFailOver) {
     Script s;
-    s.fail_over(2'000, 2'001);
+    s.fail_over(2'005, 2'006);
     s.until_moment(MomentKind::switched_off);
 
     s.director.hurry();

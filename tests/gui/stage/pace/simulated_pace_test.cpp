@@ -21,10 +21,11 @@ constexpr auto three_brokers = "brokers 3 controllers 1";
 std::string shop_scenario(std::string_view cluster, std::string_view steps) {
     return fmt::format(R"(scenario "A shop"
 model keyed/1 seed 7
+stage replicas
 cluster {} group.initial.rebalance.delay.ms=200 group.min.session.timeout.ms=1000 offsets.topic.num.partitions=1
 net latency 1ms..3ms
 topic orders partitions 3 replicas 3
-load shop produce orders rate 2/s keyed acks=1
+load shop produce orders rate 2/s keys ana, bia, eva acks=1
 load k1 consume orders group billing session 4s heartbeat 500ms work 50ms
 load k2 consume orders group billing session 4s heartbeat 500ms work 50ms
 {}
@@ -168,6 +169,46 @@ TEST(SimulatedPace, ShowsVotesBeforeTheElectionInTheLayerProtocol) {
     EXPECT_TRUE(answered.contains(vote_key));
     EXPECT_GE(answered.size(), 3U);
     EXPECT_LE(flying_max, 12);
+}
+
+TEST(SimulatedPace, ListsAdditionsButNoMovesOfLeadersAndReplaysAfterASeek) {
+    using enum MomentKind;
+    Simulation s(shop_scenario("brokers 3 controllers 1", R"(at 2s add broker b4
+at 3s spread orders replicas 2
+at 5s add load k3 consume orders group billing work 50ms
+at 8s set shop rate=0/s
+at 9s seek billing orders-0 to 0
+at 12s remove k3)"));
+
+    s.play_to(15);
+
+    EXPECT_THAT(s.moment_kinds(), ElementsAre(started, joined, removed));
+    EXPECT_EQ(s.model().topics.at(0).replica_count, 2);
+    s.expect_same_end_as_without_pacing();
+    EXPECT_EQ(s.model().groups.at(0).consumers.size(), 2U);
+    for (const StageConsumer& consumer : s.model().groups.at(0).consumers)
+        EXPECT_EQ(consumer.lag, 0);
+}
+
+TEST(SimulatedPace, LosesWhatALeaderHasConfirmedAloneBehindACut) {
+    Simulation s(
+        shop_scenario(three_brokers,
+                      "at 2s cut b1 | b2 as one\nat 2s cut b1 | b3 as other\nat 5s crash b1"));
+
+    s.until_moment(MomentKind::lost);
+    s.play_to(9);
+
+    s.expect_same_end_as_without_pacing();
+    std::int64_t lost_count = 0;
+    for (const StagePartition& partition : s.model().topics.at(0).partitions) {
+        for (const LostRecord& lost : partition.lost) {
+            ++lost_count;
+            EXPECT_THAT(s.why({Subject::Kind::record, lost.id}),
+                        testing::HasSubstr("Its key chose the partition"));
+        }
+    }
+    EXPECT_EQ(lost_count, 2);
+    EXPECT_EQ(s.model().producers.at(0).lost_count, lost_count);
 }
 
 TEST(SimulatedPace, FindsTheLostRecordsOfTheLessonOnAcks) {

@@ -20,6 +20,7 @@ constexpr Duration ms(std::int64_t count) {
 class Viewer {
 public:
     static constexpr Duration frame = ms(20);
+    static constexpr int skipped_slices_max = 100;  // in one frame
 
     explicit Viewer(Timing timing = Timing::simulated) : director({}, timing), timing_(timing) {}
 
@@ -29,8 +30,9 @@ public:
         const Demand demand = timing_ == Timing::real ? Demand::flow : director.demand();
         has_seen_ = false;
         if (demand == Demand::flow) run_for(frame);
-        while (demand == Demand::skip && !has_seen_ && director.demand() == Demand::skip)
-            run_for(frame);
+        for (int i = 0; i < skipped_slices_max && demand == Demand::skip; ++i) {
+            if (!has_seen_ && director.demand() == Demand::skip) run_for(frame);
+        }
         director.advance(frame);
         screen_time = screen_time + frame;
         check_frame();
