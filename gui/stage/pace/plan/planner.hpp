@@ -4,9 +4,8 @@
 //
 // A record takes a few milliseconds in the run, and about two seconds on the screen:
 //
-//     offered -> flies to the leader -> flies to the followers -> readable -> flies to a consumer
-//                                                                  confirmed     processed,
-//                                                                  committed
+//     offered -> to the leader -> to the followers -> readable -> to a consumer -> processed
+//                                                     confirmed                    committed
 //
 // Each step waits for the step before it in the same partition, and for nothing else. So records
 // overlap, keep their order and keep their rhythm. A moment, such as a crash, waits for all that

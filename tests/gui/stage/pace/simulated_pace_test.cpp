@@ -17,12 +17,15 @@ namespace {
 using testing::ElementsAre;
 
 constexpr auto three_brokers = "brokers 3 controllers 1";
+constexpr auto quick_groups =
+    "group.initial.rebalance.delay.ms=200 group.min.session.timeout.ms=1000 "
+    "offsets.topic.num.partitions=1";
 
 std::string shop_scenario(std::string_view cluster, std::string_view steps) {
     return fmt::format(R"(scenario "A shop"
 model keyed/1 seed 7
 stage replicas
-cluster {} group.initial.rebalance.delay.ms=200 group.min.session.timeout.ms=1000 offsets.topic.num.partitions=1
+cluster {} {}
 net latency 1ms..3ms
 topic orders partitions 3 replicas 3
 load shop produce orders rate 2/s keys ana, bia, eva acks=1
@@ -32,6 +35,7 @@ load k2 consume orders group billing session 4s heartbeat 500ms work 50ms
 end at 100s
 )",
                        cluster,
+                       quick_groups,
                        steps);
 }
 
