@@ -49,14 +49,17 @@ bool follows_news(const std::vector<trace::Event>& events, std::size_t index) {
 }  // namespace
 
 bool is_routine(std::int16_t api_key) {
-    constexpr protocol::ApiKey keys[] = {protocol::MetadataRequest::key,
-                                         protocol::DescribeQuorumRequest::key,
-                                         protocol::OffsetCommitRequest::key,
-                                         protocol::HeartbeatRequest::key,
-                                         protocol::BrokerHeartbeatRequest::key,
-                                         protocol::ConsumerGroupHeartbeatRequest::key,
-                                         protocol::ShareGroupHeartbeatRequest::key,
-                                         protocol::StreamsGroupHeartbeatRequest::key};
+    constexpr protocol::ApiKey keys[] = {
+        protocol::MetadataRequest::key,
+        protocol::DescribeQuorumRequest::key,
+        protocol::EnvelopeRequest::key,  // a broker forwards DescribeQuorum
+
+        protocol::OffsetCommitRequest::key,
+        protocol::HeartbeatRequest::key,
+        protocol::BrokerHeartbeatRequest::key,
+        protocol::ConsumerGroupHeartbeatRequest::key,
+        protocol::ShareGroupHeartbeatRequest::key,
+        protocol::StreamsGroupHeartbeatRequest::key};
     return is_fetch(api_key) || std::ranges::count(keys, protocol::ApiKey(api_key)) > 0;
 }
 

@@ -60,12 +60,11 @@ bool lists(const char* names, std::string_view name) {
 
 using PaneColumns = std::array<std::vector<std::string>, 3>;
 
-// Beside a running cluster, the logs get the whole height of the middle column.
+// The logs of a running cluster need the room of the metrics.
 PaneColumns panes_in_columns(Layout layout, bool is_live) {
     PaneColumns columns;
     for (std::size_t i = 0; i < columns.size(); ++i)
         columns[i] = split(arrangements[std::size_t(layout)].columns[i].panes, ' ');
-    if (is_live && std::erase(columns[1], "groups") > 0) columns[0].emplace_back("groups");
     if (is_live && std::erase(columns[1], "metrics") > 0) columns[2].emplace_back("metrics");
     return columns;
 }

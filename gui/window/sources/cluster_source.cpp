@@ -56,9 +56,11 @@ public:
         : access_(access),
           reactor_(access),
           roster_([this] { return own_event_id(observer_.next_id()); }) {
+        trace::ClockOrigin origin = clock_.origin();
+        origin.steady_ns += begun_.nanoseconds();
         const trace::TraceHeader header{.build = "glasslog",
                                         .configuration = "attached to " + access.text(),
-                                        .origin = clock_.origin(),
+                                        .origin = origin,
                                         .is_attached = true};
         writer_ = std::make_unique<trace::TraceWriter>(own_, header);
         // The first event fixes time 0 of the merged trace.
@@ -109,7 +111,11 @@ private:
 
     const client::ClusterView& view() const { return clients_->cluster.view(); }
 
+    // The clock counts from the start of the process, which may have shown other things for hours.
+    Instant now() const { return Instant() + (clock_.now() - begun_); }
+
     os::OsClock clock_;
+    Instant begun_ = clock_.now();
     ClusterAccess access_;
     ClientReactor reactor_;
     std::optional<PollingClients> clients_;
@@ -149,7 +155,7 @@ void ClusterSource::poll() {
     if (!clients_ || clients_->cluster.config().bootstrap != config.bootstrap)
         clients_.emplace(reactor_.runtime(), config);
     is_asking_ = true;
-    asked_ = clock_.now();
+    asked_ = now();
     next_poll_ = asked_ + poll_interval;
     clients_->cluster.refresh_all([this](const Expected<void, client::ClientError>& done) {
         if (!done) {
@@ -230,7 +236,7 @@ void ClusterSource::connect(NodeId node, const runtime::Endpoint& endpoint) {
     stopped_.erase(node);
     if (ended_.erase(node) > 0) {
         observer_.forget(node);
-        asked_ = clock_.now();  // its start must follow its crash
+        asked_ = now();  // its start must follow its crash
     }
     feeds_.push_back({.node = node, .socket = std::move(*socket), .file = files_++});
 }
@@ -247,11 +253,11 @@ void ClusterSource::add(const trace::Event& event) {
 
 ThreadedSource::Piece ClusterSource::read() {
     reactor_.node().run_until([] { return false; }, turn_length);
-    const Instant now = clock_.now();
-    if (!is_asking_ && now >= next_poll_) poll();
-    if (now >= next_beat_) {  // so that time goes on in an idle cluster
-        next_beat_ = now + beat_interval;
-        add(observer_.make(now, no_node, kinds::TimeReached{}));
+    const Instant time = now();
+    if (!is_asking_ && time >= next_poll_) poll();
+    if (time >= next_beat_) {  // so that time goes on in an idle cluster
+        next_beat_ = time + beat_interval;
+        add(observer_.make(time, no_node, kinds::TimeReached{}));
         writer_->flush();
         return {.bytes = own_.take(), .problem = problem_};
     }
@@ -286,7 +292,7 @@ void ClusterSource::end_feed(std::size_t index) {
         return;
     }
     if (!stopped_.contains(node))
-        add(observer_.make(clock_.now(), node, kinds::NodeCrashed{trace::CrashSort::process}));
+        add(observer_.make(now(), node, kinds::NodeCrashed{trace::CrashSort::process}));
     ended_.insert(node);
 }
 

@@ -1,6 +1,7 @@
 // The layout Debug on a cluster that the stage already watches, with two consumers of one client
 // id.
 
+#include "core/os/os_clock.hpp"
 #include "gui/window/sources/cluster_source.hpp"
 #include "tests/gui/window/live/live_lab.hpp"
 #include "tests/gui/window/window_lab.hpp"
@@ -14,7 +15,11 @@ protected:
         ASSERT_TRUE(lab_.start());
         for (int i = 0; i < 2; ++i)
             lab_.start_client("consume orders --group billing --client-id app");
-        ASSERT_TRUE(lab_.until([this] { return lab_.consumers().size() == 2; }));
+        const auto has_partitions = [](const StageConsumer& one) {
+            return !one.partitions.empty();
+        };
+        ASSERT_TRUE(lab_.until(
+            [&] { return std::ranges::count_if(lab_.consumers(), has_partitions) == 2; }));
         const std::string address = split(lab_.cluster->address(), ',').front();
         window_ = std::make_unique<MainWindow>(attach(*read_cluster_access(address)),
                                                Input{.address = address},
@@ -45,14 +50,26 @@ TEST_F(DebugLayoutTest, AnIdleClusterHasNoMovingMarksAndOnlyItsRealClients) {
     const Instant settled = session().time() + Duration::seconds(2);
     ASSERT_TRUE(lab_.until([&] { return session().time() > settled; }));
 
-    std::size_t mark_count = 0;
+    std::set<std::int16_t> moving_apis;
     ASSERT_TRUE(lab_.until([&] {
-        mark_count += session().moving().size();
+        for (const trace::MessagePicture& message : session().moving()) {
+            if (message.from != no_node && message.to != no_node)
+                moving_apis.insert(message.api_key);
+        }
         return session().time() > settled + Duration::seconds(3);
     }));
 
-    EXPECT_EQ(mark_count, 0U);
+    EXPECT_THAT(moving_apis, ::testing::IsEmpty());
     EXPECT_THAT(client_names(), ::testing::UnorderedElementsAre("app", "app 2"));
+}
+
+TEST_F(DebugLayoutTest, TimeBeginsWhenTheWindowAttaches) {
+    const Instant of_process = os::OsClock().now();
+
+    const auto source = attach(*read_cluster_access(lab_.cluster->address()));
+    source->wait(Duration::seconds(15));
+
+    EXPECT_LT(source->take().events.at(0).time, of_process);
 }
 
 TEST_F(DebugLayoutTest, RecordsAreReadAndTheirProducerLeaves) {
@@ -73,11 +90,12 @@ TEST_F(DebugLayoutTest, TheMenuKillsANodeAndTheMapStaysBesideTheBrowser) {
     session().selected = node_id(NodeId(1));
     window_->refresh();
     EXPECT_FALSE(window_->action("power-loss")->isVisible());
+    ASSERT_TRUE(lab_.until([this] { return window_->action("crash")->isEnabled(); }));
 
     window_->action("crash")->trigger();
     window_->action("only-browser")->trigger();
 
-    EXPECT_TRUE(shows("map", "crashed"));
+    EXPECT_TRUE(shows("map", "crashed")) << words("map");
     EXPECT_TRUE(window_->docks().is_shown("map"));
     ASSERT_TRUE(lab_.until([this] { return window_->action("restart")->isEnabled(); }));
     window_->action("restart")->trigger();

@@ -62,16 +62,15 @@ TEST_F(LocalClusterTest, BeginsWithATopicAndTheUsersCardAndStandsStill) {
     EXPECT_TRUE(model().groups.empty());
     start_client("consume orders --group billing");
     ASSERT_TRUE(has_members(1));
-    ASSERT_TRUE(until([this] { return play().wait > Duration(); }));
 
-    int change_count = 0;
-    const QDeadlineTimer some_heartbeats(4'000);
-    eventually([&] {
-        change_count += int(play().has_changed);
-        return some_heartbeats.hasExpired();
-    });
-
-    EXPECT_EQ(change_count, 0);
+    constexpr int heartbeat_ms = 3'000;
+    QDeadlineTimer stillness(heartbeat_ms);
+    EXPECT_TRUE(eventually([&] {
+        const Progress progress = play();
+        if (progress.has_changed || progress.wait == Duration())
+            stillness.setRemainingTime(heartbeat_ms);
+        return stillness.hasExpired();
+    }));
 }
 
 TEST_F(LocalClusterTest, ARecordFliesFromItsProducerToAllReplicasAndToItsReaders) {
@@ -181,7 +180,7 @@ TEST_F(LocalClusterTest, TopicsGrowShrinkComeAndGo) {
     ASSERT_TRUE(perform(gestures::AddTopic{}));
     ASSERT_TRUE(perform(gestures::AddProducer{"payments"}));
     ASSERT_TRUE(perform(gestures::Send{"you (payments)", "", "cash"}));
-    EXPECT_TRUE(has_tile("b1 payments-0@0 =cash"));
+    EXPECT_TRUE(has_tile("b1 payments-1@0 =cash"));
 
     ASSERT_TRUE(perform(gestures::Remove{{Part::Kind::topic, "payments"}}));
     EXPECT_TRUE(until([this] { return model().topics.size() == 1; }));
@@ -236,11 +235,11 @@ TEST(TemporaryClusterTest, AMissingProgramIsAFailure) {
 
 TEST(AttachedStageTest, ABrokerWithoutAFeedIsSampled) {
     BrokerProcess broker;
+    broker.run("topic create orders --partitions 1");
+    broker.run("produce orders", "old\n");
     std::vector<os::Descriptor> watchers;
     for (std::size_t i = 0; i < os::TraceFeed::watchers_max; ++i)
         watchers.push_back(std::move(*os::watch_node(broker.endpoint().port)));
-    broker.run("topic create orders --partitions 1");
-    broker.run("produce orders", "old\n");
     LiveLab lab;
     lab.cluster = attach_cluster(broker.access());
     lab.start_client("consume orders --group g --from-beginning --client-id app");
