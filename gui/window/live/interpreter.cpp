@@ -18,7 +18,7 @@ namespace {
 namespace kinds = trace::kinds;
 
 // A node sends a block every 100 ms, and its feed and the source each add a turn.
-constexpr Duration holding_time = Duration::milliseconds(300);
+constexpr Duration holding_time = Duration::milliseconds(350);
 
 // A record can be fetched only once it is readable, which a failed follower delays for seconds.
 constexpr Duration content_wait = Duration::milliseconds(1000);

@@ -109,6 +109,10 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     link.last_request = event_.id;
     link.is_for_group = link.is_for_group || family == Family::group;
     if (family == Family::consume && !link.first_fetch) link.first_fetch = event_.time;
+    // A member can be taken for a reader if its assignment is reported very late.
+    if (link.seat != nullptr && link.seat->role == Role::reader &&
+        member_for_fetch(link) != nullptr)
+        take_seat(*found);
     if (link.seat != nullptr) return;
     const auto lacks_heartbeats = [&](const Seat& seat) {
         return seat.is_joined && seat.coordinator == link.node &&
@@ -126,21 +130,23 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     }
 }
 
-ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
-    const auto is_free_here = [&](const Seat& seat) {
-        return !has_link(seat, [&](const Link& other) {
-            return other.node == link.node && other.first_fetch;
-        });
-    };
+ClientRoster::Seat* ClientRoster::member_for_fetch(const Link& link) {
     const auto is_led_here = [&](const std::string& partition) {
         const auto leader = leaders_.find(partition);
         return leader != leaders_.end() && leader->second == link.node;
     };
-    Seat* const member = find_seat(*link.client_id, Role::member, [&](const Seat& seat) {
-        return std::ranges::any_of(seat.partitions, is_led_here) && is_free_here(seat);
+    return find_seat(*link.client_id, Role::member, [&](const Seat& seat) {
+        return std::ranges::any_of(seat.partitions, is_led_here) && !is_fetching(seat, link.node);
     });
-    if (member != nullptr || event_.time - *link.first_fetch < assignment_wait) return member;
-    Seat* const reader = find_seat(*link.client_id, Role::reader, is_free_here);
+}
+
+// The first poll reports the leaders together with the members.
+ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
+    if (Seat* const member = member_for_fetch(link)) return member;
+    if (leaders_.empty() || event_.time - *link.first_fetch < assignment_wait) return nullptr;
+    Seat* const reader = find_seat(*link.client_id, Role::reader, [&](const Seat& seat) {
+        return !is_fetching(seat, link.node);
+    });
     return reader == nullptr ? add_seat(*link.client_id, Role::reader) : reader;
 }
 
@@ -181,12 +187,16 @@ void ClientRoster::see_group(const trace::AnyKind& kind) {
 // A connection that stays open was that of another member, and gets a seat with its next request.
 void ClientRoster::leave(Seat& seat) {
     seat = {.name = seat.name, .client_id = seat.client_id, .role = seat.role};
-    for (auto& [connection, link] : links_) {
-        if (link.seat != &seat) continue;
-        link.seat = nullptr;
-        link.first_fetch.reset();
-        add(link.node, kinds::ConnectionClosed{connection, "closed"});
+    for (auto& link : links_) {
+        if (link.second.seat != &seat) continue;
+        take_seat(link);
+        link.second.first_fetch.reset();
     }
+}
+
+void ClientRoster::take_seat(Links::value_type& link) {
+    link.second.seat = nullptr;
+    add(link.second.node, kinds::ConnectionClosed{link.first, "closed"});
 }
 
 void ClientRoster::give_seat(Links::value_type& link, Seat* seat) {
@@ -236,6 +246,11 @@ bool ClientRoster::has_link(const Seat& seat, const std::function<bool(const Lin
     return std::ranges::any_of(links_, [&](const auto& entry) {
         return entry.second.seat == &seat && fits(entry.second);
     });
+}
+
+bool ClientRoster::is_fetching(const Seat& seat, NodeId node) const {
+    return has_link(seat,
+                    [node](const Link& link) { return link.node == node && link.first_fetch; });
 }
 
 bool ClientRoster::is_vacant(const Seat& seat) const {

@@ -64,6 +64,7 @@ private:
     void see_join(trace::kinds::MemberJoined joined);
     void see_group(const trace::AnyKind& kind);
     void leave(Seat& seat);
+    void take_seat(Links::value_type& link);
     void give_seat(Links::value_type& link, Seat* seat);
 
     Seat* find_seat(const std::string& client_id,
@@ -71,8 +72,10 @@ private:
                     const std::function<bool(const Seat&)>& fits);
     Seat* find_member(const std::string& group, const std::string& member);
     Seat* add_seat(const std::string& client_id, Role role);
+    Seat* member_for_fetch(const Link& link);
     Seat* seat_for_fetch(const Link& link);
     bool has_link(const Seat& seat, const std::function<bool(const Link&)>& fits) const;
+    bool is_fetching(const Seat& seat, NodeId node) const;
     bool is_vacant(const Seat& seat) const;
 
     template <typename Kind>

@@ -24,6 +24,7 @@ constexpr Duration poll_interval = Duration::seconds(1);
 constexpr std::int64_t partitions_per_interval = 10'000;  // larger clusters are polled less often
 constexpr Duration login_pause = Duration::seconds(10);   // a cluster may lock a user out
 constexpr Duration beat_interval = Duration::milliseconds(100);
+constexpr Duration detection_max = Duration::milliseconds(200);  // for the end of a feed
 constexpr Duration turn_length = Duration::milliseconds(20);  // for client requests and for feeds
 
 // Only nodes on this machine can be watched.
@@ -96,6 +97,7 @@ private:
         os::Descriptor socket;
         std::size_t file = 0;
         bool has_sent = false;
+        Instant last_event = {};
     };
 
     void poll();
@@ -286,13 +288,15 @@ std::optional<ThreadedSource::Piece> ClusterSource::read_feed() {
 void ClusterSource::end_feed(std::size_t index) {
     const NodeId node = feeds_[index].node;
     const bool is_refused = !feeds_[index].has_sent;
+    // The other nodes react to a crash before the end of the feed is read, and must follow it.
+    const Instant crash = std::max(feeds_[index].last_event, now() - detection_max);
     feeds_.erase(feeds_.begin() + std::ptrdiff_t(index));
     if (is_refused) {
         refusing_.insert(node);
         return;
     }
     if (!stopped_.contains(node))
-        add(observer_.make(now(), node, kinds::NodeCrashed{trace::CrashSort::process}));
+        add(observer_.make(crash, node, kinds::NodeCrashed{trace::CrashSort::process}));
     ended_.insert(node);
 }
 
@@ -309,6 +313,8 @@ void ClusterSource::place(std::size_t file, trace::Event event, std::vector<trac
         number = *added;
     }
     event = merger_.take(number, std::move(event));
+    const auto feed = std::ranges::find(feeds_, file, &Feed::file);
+    if (feed != feeds_.end()) feed->last_event = std::max(feed->last_event, event.time);
     if (event.kind.value() == kinds::NodeStopped::kind.number) stopped_.insert(event.node);
     roster_.see(std::move(event), out);
 }

@@ -6,6 +6,7 @@
 
 #include <QApplication>
 #include <QDir>
+#include <QStandardPaths>
 #include <gmock/gmock.h>
 
 namespace glasslog::gui {
@@ -93,6 +94,26 @@ TEST_F(LocalClusterTest, ARecordFliesFromItsProducerToAllReplicasAndToItsReaders
     EXPECT_TRUE(until([this] { return model().producers.size() == 1; }));
 }
 
+TEST_F(LocalClusterTest, EachKcatHasItsOwnCard) {
+    if (QStandardPaths::findExecutable("kcat").isEmpty()) GTEST_SKIP() << "kcat is not installed";
+    start_kcat("-G billing orders -o beginning");
+    start_kcat("-G billing orders -o beginning");
+    start_kcat("-C -t orders -p 0");
+    ASSERT_TRUE(has_members(2));
+
+    QProcess& producer = start_kcat("-P -t orders -p 0 -K:");
+    producer.write("ana:pão\n");
+    producer.closeWriteChannel();
+
+    ASSERT_TRUE(has_tile("b1 orders-0@0 ana=pão"));
+    ASSERT_EQ(model().producers.size(), 2U);
+    EXPECT_TRUE(flies("pão " + model().producers[1].node.name + ">" + leader(0)));
+    const auto has_read = [](const StageConsumer& one) { return one.processed_count == 1; };
+    EXPECT_TRUE(until([&] { return std::ranges::count_if(consumers(), has_read) == 2; }))
+        << PrintToString(flights);
+    EXPECT_EQ(consumers().size(), 3U);
+}
+
 TEST_F(LocalClusterTest, AGroupThatStartsLateReadsTheOldRecords) {
     run_client("produce orders --partition 0", QByteArray("\xff\x01\n"));
     ASSERT_TRUE(has_tile("b1 orders-0@0 =ff 01"));
@@ -114,6 +135,9 @@ TEST_F(LocalClusterTest, SendingGoesOnAfterTheLeaderIsSwitchedOff) {
     ASSERT_TRUE(until([this] { return model().producers[0].confirmed_count == 2; }));
     EXPECT_TRUE(flies("salad you>" + leader(index)));
     EXPECT_NE(leader(index), old_leader);
+    const std::vector<Moment>& moments = cluster->moments();
+    EXPECT_LT(std::ranges::find(moments, MomentKind::switched_off, &Moment::kind),
+              std::ranges::find(moments, MomentKind::detected, &Moment::kind));
 
     ASSERT_TRUE(perform(gestures::Switch{old_leader, true}));
     EXPECT_TRUE(has_tile(fmt::format("{} orders-{}@1 ana=salad", old_leader, index)));

@@ -62,6 +62,14 @@ public:
         return client;
     }
 
+    QProcess& start_kcat(const QString& command) {
+        QProcess& client = clients_.emplace_back();
+        client.start(
+            "kcat",
+            QStringList{"-b", QString::fromStdString(cluster->address())} << command.split(' '));
+        return client;
+    }
+
     void run_client(const QString& command, const QByteArray& input = {}) {
         QProcess& client = start_client(command);
         client.write(input);
