@@ -56,8 +56,9 @@ Interpreter::Output Interpreter::take() {
     }
     report_settled();
     remove_finished_cards();
-    const Instant time = output_.time;
-    return std::exchange(output_, {.events = {}, .time = time, .dropped = {}, .followed = {}});
+    Output taken = std::exchange(output_, {});
+    output_.time = taken.time;
+    return taken;
 }
 
 // A crash is shown at once, since it is usually the effect of the user's switch.

@@ -17,6 +17,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,8 @@ public:
         Instant time;
         std::vector<PartitionName> dropped;
         std::map<PartitionName, Offset> followed;
+        std::map<std::string, std::string>
+            readers;  // new consumers without a group, and their topics
     };
 
     // Takes events of an AttachedSource. It must not be called while is_behind().
@@ -106,6 +109,7 @@ private:
         NodeId node = no_node;
         std::string client;
         bool has_read_backlog = false;
+        std::set<std::string> woken_by = {};  // partitions, until the client has a name
     };
 
     // A Produce or a Fetch without a response so far.
@@ -143,6 +147,7 @@ private:
 
     void see_answer(const trace::Event& event, const trace::kinds::RequestAnswered& answer);
     void see_fetch(const trace::Event& event, const Request& request);
+    void introduce_reader(const std::string& name, NodeId broker);
     void see_join(const trace::kinds::MemberJoined& joined);
     void see_assignment(const trace::kinds::MemberAssigned& assigned);
     void see_commit(const trace::kinds::OffsetCommitted& commit);

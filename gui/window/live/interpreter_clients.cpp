@@ -64,7 +64,13 @@ void Interpreter::see_fetch(const trace::Event& event, const Request& request) {
     const bool is_prompt =
         event.cause == event.second_cause && event.time - request.time < prompt_answer_max;
     connection.has_read_backlog = connection.has_read_backlog || is_prompt;
-    if (connection.client.empty() || event.cause == trace::no_event) return;
+    for (const auto& [name, log] : logs_) {
+        const bool has_woken = event.cause != trace::no_event && log.moved_by == event.cause;
+        if (has_woken && log.leader == event.node) connection.woken_by.insert(name);
+    }
+    if (connection.client.empty()) return;
+    const std::set<std::string> woken_by = std::exchange(connection.woken_by, {});
+    if (!cards_.contains(connection.client)) introduce_reader(connection.client, event.node);
     Cards::value_type* const card = card_for(connection.client, trace::NodeRole::consumer);
     if (card == nullptr) return;
     const std::string& group = card->second.group;
@@ -76,10 +82,18 @@ void Interpreter::see_fetch(const trace::Event& event, const Request& request) {
         // One response may not hold a long backlog, so that is left to the commit.
         const bool is_near = position != log.positions.end() &&
                              log.high_watermark - position->second <= std::int64_t(tiles_max);
-        const bool has_read =
-            log.moved_by == event.cause || (is_prompt && is_near && reader == card);
+        const bool has_read = woken_by.contains(name) || (is_prompt && is_near && reader == card);
         if (has_read && reader != nullptr) read(log, *reader, log.high_watermark);
     }
+}
+
+// The topic of a Fetch is certain only if its broker leads no other one.
+void Interpreter::introduce_reader(const std::string& name, NodeId broker) {
+    std::set<std::string> topics;
+    for (const auto& [partition, log] : logs_) {
+        if (log.leader == broker) topics.insert(log.name.topic);
+    }
+    if (topics.size() == 1) output_.readers[name] = *topics.begin();
 }
 
 // A reader without a known position has begun at the start of the log or at its end.

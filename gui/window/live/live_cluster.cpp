@@ -179,6 +179,8 @@ bool LiveCluster::show() {
         clients_->records.drop(partition);
     for (const auto& [partition, from] : output.followed)
         clients_->records.follow(partition, from);
+    for (const auto& [name, topic] : output.readers)
+        director_->introduce(name, {topic, {}});
     director_->set_instant(!is_running_ || interpreter_.is_behind());
     for (const trace::Event& event : output.events)
         director_->see(event);
