@@ -1,7 +1,7 @@
 #pragma once
 
 // The state of a class: students, their votes, what they have handed in, and what their phones
-// show. It uses no Qt, does no I/O and reads no clock. gui/page/web/classroom.js has the
+// show. It uses no Qt, does no I/O and reads no clock. classroom.js in gui/page has the
 // protocol.
 
 #include "core/os/http/web_server.hpp"

@@ -18,7 +18,9 @@ import sys
 from fontTools import subset
 
 PAGE = pathlib.Path(__file__).resolve().parent
-FONTS = pathlib.Path("/usr/share/fonts/truetype/dejavu")
+INTER = "/usr/share/fonts/opentype/inter/Inter-{}.otf"
+WEIGHTS = {400: "Regular", 500: "Medium", 600: "SemiBold", 700: "Bold"}
+FALLBACK = "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf"  # for the few symbols that Inter lacks
 LIBRARIES = "/usr/share/nodejs"  # qrcode-generator
 
 
@@ -40,31 +42,41 @@ def densely_encoded(data):
 def bundle(entry, *options):
     """One minified file with everything that the entry imports."""
     command = ["esbuild", str(PAGE / "web" / entry), "--bundle", "--minify", "--charset=utf8", "--log-level=warning",
-               "--target=es2020,safari15", "--loader:.scenario=text", *options]
+               "--target=es2020,safari15", *options]
     environment = {"NODE_PATH": LIBRARIES, "PATH": "/usr/bin:/bin"}
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, encoding="utf-8", env=environment).stdout
 
 
-def font_face(file, weight):
-    """The characters whose widths the layouts know, with the licence of the font."""
-    table = (PAGE.parent / "scene/drawing/letters_table.cpp").read_text()
+def font_face(file, family, weight, characters):
+    """Returns the rule for a font with only these characters and its licence, and those that it lacks."""
     options = subset.Options(flavor="woff2", hinting=False, layout_features=[], name_IDs=["*"])
     options.drop_tables += ["FFTM", "MATH", "kern"]
-    font = subset.load_font(str(FONTS / file), options)
+    font = subset.load_font(file, options)
+    missing = characters - font.getBestCmap().keys()
     subsetter = subset.Subsetter(options)
-    subsetter.populate(unicodes=[int(code, 16) for code in re.findall(r"\{(0x[0-9A-F]+),", table)])
+    subsetter.populate(unicodes=characters)
     subsetter.subset(font)
     data = io.BytesIO()
     subset.save_font(font, data, options)
     source = f"url(data:font/woff2;base64,{encoded(data.getvalue())})"
-    return f'@font-face{{font-family:"Glasslog Sans";font-weight:{weight};src:{source}}}\n'
+    return f'@font-face{{font-family:"{family}";font-weight:{weight};src:{source}}}\n', missing
+
+
+def font_faces():
+    """The fonts have the characters whose widths the layouts know, without kerning, as the layouts assume."""
+    table = (PAGE.parent / "scene/drawing/advances.inc").read_text()
+    characters = {int(code, 16) for code in re.findall(r"\{(0x[0-9A-F]+),", table)}
+    rules, missing = zip(*(font_face(INTER.format(name), "Glasslog Sans", weight, characters)
+                           for weight, name in WEIGHTS.items()), strict=True)
+    symbols, _ = font_face(FALLBACK, "Glasslog Symbols", "400 700", set().union(*missing))
+    return "".join(rules) + symbols
 
 
 def main(unpack, packed, module, out):
-    script = bundle("main.js", "--define:WORKER_SCRIPT=" + json.dumps(bundle("worker.js")))
+    script = bundle("main.js", "--define:WORKER_SCRIPT=" + json.dumps(bundle("debug/worker.js")))
     parts = {
         "ICON": encoded((PAGE.parent / "window/desktop/glasslog.svg").read_bytes()),
-        "STYLE": font_face("DejaVuSans.ttf", 400) + font_face("DejaVuSans-Bold.ttf", 700) + bundle("style.css"),
+        "STYLE": font_faces() + bundle("style.css"),
         "UNPACK": encoded(unpack.read_bytes()),
         "MODULE": densely_encoded(packed.read_bytes()),
         "MODULE_BYTES": str(module.stat().st_size),

@@ -1,11 +1,11 @@
-// The WebAssembly module of the page; gui/page/web/module.js calls it. One instance has the Player.
-// Others run the simulator in workers, so that a long run or a failed CHECK does not stop the page.
-//
-// A text argument is an address and a size, in memory from malloc() that the caller frees.
+// The part of the WebAssembly module for the layout Debug; gui/page/web/debug calls it. One
+// instance has the Player. Others run the simulator in workers, so that a long run or a failed
+// CHECK does not stop the page.
 
 #include "core/trace/file/reader.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "gui/page/player.hpp"
+#include "gui/page/script.hpp"
 #include "gui/page/state.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
@@ -17,42 +17,27 @@
 
 // Functions of the script. They copy the bytes before they return.
 extern "C" {
-// Receives the text that the current call returns.
-[[clang::import_module("page"), clang::import_name("reply")]] void send_reply(const char* text,
-                                                                              std::size_t size);
-
-// Receives the numbers of a Drawing, after its texts were sent as the reply.
-[[clang::import_module("page"), clang::import_name("drawing")]] void send_drawing(
-    const float* numbers, std::size_t count);
-
 // Receives the next bytes of the trace.
-[[clang::import_module("page"), clang::import_name("trace")]] void send_trace(
-    const std::uint8_t* bytes, std::size_t size);
+GLASSLOG_IMPORT("trace") void send_trace(const std::uint8_t* bytes, std::size_t size);
 
 // Ends the call, and the instance with it, because the run has more events than the page can keep.
-[[clang::import_module("page"), clang::import_name("give_up")]] void give_up();
+GLASSLOG_IMPORT("give_up") void give_up();
 
 // Starts a worker with the scenario, and returns the number of that run for feed() and end_run().
 // pause_ms: the time at which it waits for resume_run(); -1: it runs to the end.
-[[clang::import_module("page"), clang::import_name("start_run")]] int start_run(
-    const char* scenario, std::size_t size, double pause_ms);
+GLASSLOG_IMPORT("start_run") int start_run(const char* scenario, std::size_t size, double pause_ms);
 
 // Continues with a scenario that has further `branch` lines after the pause.
-[[clang::import_module("page"), clang::import_name("resume_run")]] void resume_run(
-    const char* scenario, std::size_t size, int run);
+GLASSLOG_IMPORT("resume_run") void resume_run(const char* scenario, std::size_t size, int run);
 
 // Ends the worker if it still runs.
-[[clang::import_module("page"), clang::import_name("stop_run")]] void stop_run(int run);
+GLASSLOG_IMPORT("stop_run") void stop_run(int run);
 }
 
 namespace glasslog::page {
 namespace {
 
 constexpr std::size_t block_events = 2048;
-
-void reply(std::string_view text) {
-    send_reply(text.data(), text.size());
-}
 
 // The page has little room for an error, so a long list of expected words is left out. Beside a
 // hint, which usually names the word that was meant, the list must be shorter still.
@@ -195,14 +180,15 @@ extern "C" {
 
 // --- the simulator
 
-// The reply is the error of the scenario; empty if it is valid.
-[[clang::export_name("check")]] void check_scenario(const char* text, std::size_t size) {
-    parse({text, size});
+// The reply is the error of the scenario; empty if it is valid. Returns true if it is staged.
+GLASSLOG_EXPORT("check") bool check_scenario(const char* text, std::size_t size) {
+    const auto scenario = parse({text, size});
+    return scenario && scenario->stage;
 }
 
 // Returns the line of the scenario's error, and replies with its message. The reply is empty if the
 // scenario is valid.
-[[clang::export_name("find_error")]] std::int32_t find_error(const char* text, std::size_t size) {
+GLASSLOG_EXPORT("find_error") std::int32_t find_error(const char* text, std::size_t size) {
     const auto scenario = sim::parse_scenario({text, size}, "scenario");
     reply(scenario ? "" : shortened(scenario.error()).message());
     return scenario ? 0 : scenario.error().line;
@@ -210,10 +196,9 @@ extern "C" {
 
 // Returns null if the scenario is invalid, with the reply of check(). seed: -1 for that of the
 // scenario. has_trace: the run calls trace().
-[[clang::export_name("begin")]] Simulation* begin_run(const char* text,
-                                                      std::size_t size,
-                                                      std::int64_t seed,
-                                                      bool has_trace) {
+GLASSLOG_EXPORT("begin")
+
+Simulation* begin_run(const char* text, std::size_t size, std::int64_t seed, bool has_trace) {
     const auto scenario = parse({text, size});
     if (!scenario) return nullptr;
     auto made = std::make_unique<Simulation>();
@@ -228,16 +213,14 @@ extern "C" {
     return made.release();
 }
 
-[[clang::export_name("run_until")]] void run_until(Simulation* simulation, double time_ms) {
+GLASSLOG_EXPORT("run_until") void run_until(Simulation* simulation, double time_ms) {
     simulation->run->run_until(Instant() + Duration::milliseconds(std::int64_t(time_ms)));
     simulation->run->flush();
 }
 
 // Runs to the end with the branches of this text, and frees the simulation. Returns true with the
 // report of `glasslog sim run --json` as the reply, or false with the reply of check().
-[[clang::export_name("finish")]] bool finish_run(const char* text,
-                                                 std::size_t size,
-                                                 Simulation* given) {
+GLASSLOG_EXPORT("finish") bool finish_run(const char* text, std::size_t size, Simulation* given) {
     const std::unique_ptr<Simulation> simulation(given);
     auto scenario = parse({text, size});
     if (!scenario) return false;
@@ -251,59 +234,53 @@ extern "C" {
 // --- the Player; see player.hpp
 
 // The page lives as long as the instance. The reply is the table of translations.
-[[clang::export_name("create")]] Page* create() {
+GLASSLOG_EXPORT("create") Page* create() {
     reply(portuguese_json());
     return std::make_unique<Page>().release();
 }
 
-[[clang::export_name("feed")]] void feed(const std::uint8_t* bytes,
-                                         std::size_t size,
-                                         Page* page,
-                                         int run) {
+GLASSLOG_EXPORT("feed")
+
+void feed(const std::uint8_t* bytes, std::size_t size, Page* page, int run) {
     if (page->workers.contains(run)) page->workers[run]->feed({bytes, size});
 }
 
 // The text is the problem; empty if the run is complete.
-[[clang::export_name("end_run")]] void end_run(const char* text,
-                                               std::size_t size,
-                                               Page* page,
-                                               int run) {
+GLASSLOG_EXPORT("end_run") void end_run(const char* text, std::size_t size, Page* page, int run) {
     if (page->workers.contains(run)) page->workers[run]->end({text, size});
 }
 
-[[clang::export_name("command")]] void command(const char* text, std::size_t size, Page* page) {
+GLASSLOG_EXPORT("command") void command(const char* text, std::size_t size, Page* page) {
     page->player.run({text, size});
 }
 
 // If it returns true, the reply is the state.
-[[clang::export_name("tick")]] bool tick(Page* page, int elapsed_us) {
+GLASSLOG_EXPORT("tick") bool tick(Page* page, int elapsed_us) {
     if (!page->player.tick(Duration::microseconds(elapsed_us))) return false;
     reply(page->player.state());
     return true;
 }
 
-// Returns false if the picture has not changed. flags: 1 for dark colours, 2 for a blank canvas.
-[[clang::export_name("draw")]] bool draw(
-    Page* page, Pane pane, double width, double height, int flags) {
-    const gui::Theme theme = (flags & 1) != 0 ? gui::Theme::dark : gui::Theme::light;
-    const Canvas canvas = (flags & 2) != 0 ? Canvas::blank : Canvas::kept;
-    const Drawing* const drawing = page->player.draw(pane, {width, height}, theme, canvas);
+// Returns false if the picture has not changed.
+GLASSLOG_EXPORT("draw")
+
+bool draw(Page* page, Pane pane, double width, double height, Canvas canvas) {
+    const Drawing* const drawing = page->player.draw(pane, {width, height}, canvas);
     if (drawing == nullptr) return false;
-    reply(drawing->texts);
-    send_drawing(drawing->numbers.data(), drawing->numbers.size());
+    reply(*drawing);
     return true;
 }
 
-[[clang::export_name("objects")]] void objects(Page* page, Pane pane) {
+GLASSLOG_EXPORT("objects") void objects(Page* page, Pane pane) {
     reply(page->player.objects(pane));
 }
 
-[[clang::export_name("object_at")]] void object_at(Page* page, Pane pane, double x, double y) {
+GLASSLOG_EXPORT("object_at") void object_at(Page* page, Pane pane, double x, double y) {
     reply(page->player.object_at(pane, {x, y}));
 }
 
 // The x of a time on a timeline of this width, for the slider.
-[[clang::export_name("x_of")]] double x_of(Page* page, double width, double time_ns) {
+GLASSLOG_EXPORT("x_of") double x_of(Page* page, double width, double time_ns) {
     const gui::TimeAxis axis(page->player.session().time_view({width, 0}));
     return axis.x_of(Instant::from_nanoseconds(std::int64_t(time_ns)));
 }

@@ -72,6 +72,7 @@ void Player::run(std::string_view command) {
     const auto* const found =
         std::ranges::find(commands, name, [](auto& one) { return one.first; });
     if (name == "language") tr_ = gui::parse_language(argument).value_or(tr_.language());
+    if (name == "theme") theme_ = argument == "dark" ? gui::Theme::dark : gui::Theme::light;
     if (name == "open") open(argument);
     if (!session_) return;
     session_->tr = tr_;
@@ -197,22 +198,20 @@ std::string Player::state() {
                        .discarded_count = discarded_count_});
 }
 
-const Drawing* Player::draw(Pane pane, gui::Size room, gui::Theme theme, Canvas canvas) {
+const Drawing* Player::draw(Pane pane, gui::Size room, Canvas canvas) {
     if (!session_) return nullptr;
-    gui::Scene scene = layout_pane(*session_, pane, room, heights_);
-    Shown& shown = shown_[pane];
-    const bool is_kept = canvas == Canvas::kept && shown.scene.size() == scene.size();
-    if (is_kept && shown.scene == scene) return nullptr;
-    shown.drawing = drawing_of(scene, theme, is_kept ? &shown.scene : nullptr);
-    shown.scene = std::move(scene);
-    return &shown.drawing;
+    const gui::Scene scene = layout_pane(*session_, pane, room, heights_);
+    return shown_[pane].show(scene,
+                             theme_,
+                             {0, 0, scene.size().width, scene.size().height},
+                             canvas);
 }
 
 std::string Player::objects(Pane pane) const {
     std::vector<std::string> items;
     const auto shown = shown_.find(pane);
     if (shown == shown_.end()) return "[]";
-    const gui::Scene& scene = shown->second.scene;
+    const gui::Scene& scene = shown->second.scene();
     for (const std::string& id : scene.ids()) {
         const std::string_view kind = gui::kind_in(id);
         const bool is_listed = pane == Pane::map
@@ -237,7 +236,7 @@ std::string Player::objects(Pane pane) const {
 
 std::string Player::object_at(Pane pane, gui::Point point) const {
     const auto shown = shown_.find(pane);
-    return shown == shown_.end() ? "" : shown->second.scene.hit_near(point, finger_radius);
+    return shown == shown_.end() ? "" : shown->second.scene().hit_near(point, finger_radius);
 }
 
 }  // namespace glasslog::page

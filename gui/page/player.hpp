@@ -1,7 +1,7 @@
 #pragma once
 
-// The page without its browser: a gui::Session that is driven by commands, and whose state and
-// pictures the script of the page shows. Scenarios are simulated elsewhere, in workers.
+// The page's layout Debug without its browser: a gui::Session that is driven by commands, and whose
+// state and pictures the script shows. Scenarios are simulated elsewhere, in workers.
 
 #include "gui/page/drawing.hpp"
 #include "gui/page/panes.hpp"
@@ -18,20 +18,17 @@ namespace glasslog::page {
 // 200 bytes.
 inline constexpr std::size_t kept_events_max = 250'000;
 
-// A blank canvas has lost the last picture.
-enum class Canvas : std::uint8_t { kept, blank };
-
 // Simulates a scenario up to a time in advance, because a branch is likely to begin there.
 using Prepare = std::function<void(const std::string& scenario, Instant until)>;
 
-// The state of the page.
+// The state of the layout Debug.
 class Player {
 public:
     Player(gui::Simulate simulate, Prepare prepare)
         : simulate_(std::move(simulate)), prepare_(std::move(prepare)) {}
 
     // The argument is the text after the first space or line break; see `commands` in player.cpp.
-    // Unknown commands, and all but `open` before a scenario is open, have no effect.
+    // Unknown commands have no effect, nor have those that need a scenario before one is open.
     void run(std::string_view command);
 
     // Call it for each frame, to receive events and move the time. Returns true if anything has
@@ -42,7 +39,7 @@ public:
     std::string state();
 
     // Lays out a pane for a room of this size. Null if it looks as at the last call.
-    const Drawing* draw(Pane pane, gui::Size room, gui::Theme theme, Canvas canvas);
+    const Drawing* draw(Pane pane, gui::Size room, Canvas canvas);
 
     // The objects of the last picture of a pane, for the keyboard and screen readers: a JSON array
     // of {id, name, box}.
@@ -54,12 +51,6 @@ public:
     const gui::Session& session() const { return *session_; }
 
 private:
-    // What a pane has shown last.
-    struct Shown {
-        gui::Scene scene;
-        Drawing drawing;
-    };
-
     // Where the teacher is. speed: as gui::speeds, or 0.
     struct Lead {
         Instant time;
@@ -79,7 +70,8 @@ private:
     Prepare prepare_;
     std::optional<gui::Session> session_;
     gui::Translator tr_;
-    std::map<Pane, Shown> shown_;
+    gui::Theme theme_ = gui::Theme::light;
+    std::map<Pane, Picture> shown_;
     PaneHeights heights_;
     std::optional<Instant> wanted_;  // shown as soon as the run gets there
     std::optional<Lead> lead_;

@@ -138,8 +138,8 @@ std::string selection_json(const Session& session, Activity activity) {
         .done();
 }
 
-// The text `about` has the answers.
-bool shows_about(const Session& session) {
+// The text `about` has the answers, so it is hidden until then.
+bool is_lesson_finished(const Session& session) {
     if (!session.run().head().task.en.empty()) return session.is_solved();
     return session.is_at_end() && !session.is_changed();
 }
@@ -155,7 +155,7 @@ std::string state_json(Session& session, Activity activity) {
         .json("clock", clock_json(session))
         .value("speed", session.speed_index())
         .text("title", session.tr(run.head().title))
-        .text("about", shows_about(session) ? session.tr(run.head().about) : "")
+        .text("about", is_lesson_finished(session) ? session.tr(run.head().about) : "")
         .text("task", session.tr(run.head().task))
         .text("change", run.head().change)
         .text("problem", session.problem())
@@ -171,6 +171,7 @@ std::string state_json(Session& session, Activity activity) {
         .value("discarded_count", activity.discarded_count)
         .value("can_undo", origin.parent.has_value())
         .value("is_changed", session.is_changed())
+        .value("is_finished", is_lesson_finished(session))
         .value("is_branching", session.is_branching())
         .value("has_map", shows("map"))
         .value("has_details",

@@ -22,14 +22,17 @@ struct Activity {
 //
 //   clock      time and end of the axis (ns); text
 //   speed      an index of gui::speeds
-//   title, about, task, change, problem, text (the scenario with its acts), acts (only their
-//   lines) stop       number, count, text, suggestion, detail (the id of the log or group that it
-//   is about) question   text, choices, prediction; after the reveal also right offers     of an
-//   exercise: text, and outcome once it was tried verdict    at the end: text, is_bad, reason, and
-//   the id of the event to explain selection  title, facts, causes, actions (label and step),
-//   refusal heal       the steps that end the lasting faults of the user branches   their number;
-//   can_undo, is_changed, is_branching, has_map, has_details, and the
-//              members of Activity
+//   stop       number, count, text, suggestion, detail (the id of its log or group)
+//   question   text, choices, prediction; after the reveal also right
+//   offers     those of an exercise: text, and outcome once it was tried
+//   verdict    at the end: text, is_bad, reason, and the id of the event to explain
+//   selection  title, facts, causes, actions (label and step), refusal
+//   heal       the steps that end the lasting faults of the user
+//   text       the scenario with its acts; `acts` has only their lines
+//   branches   their number
+//
+// It also has title, about, task, change, problem, can_undo, is_changed, is_finished, is_branching,
+// has_map, has_details, and the members of Activity.
 std::string state_json(gui::Session& session, Activity activity);
 
 // Returns {"texts": {"English": "Portuguese", "FORM:English": "Portuguese", …}, "forms": […]}.

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view marker = "@SCENARIOS@";
 constexpr std::size_t template_bytes_max = 64 << 20;
-constexpr std::size_t page_bytes_goal = 3'000'000;
+constexpr std::size_t page_bytes_goal = 5'000'000;
 
 struct PageFlags {
     std::vector<std::string> lessons;
@@ -90,6 +90,8 @@ std::string entry_json(const Entry& entry) {
         .text("kind", kind_of(scenario))
         .value("is_installed", entry.is_installed)
         .value("session", scenario.course.session)
+        .value("position", scenario.course.position)
+        .value("is_staged", scenario.stage.has_value())
         .text("title", scenario.title)
         .text("title_pt", scenario.title_pt)
         .text("about", scenario.about)

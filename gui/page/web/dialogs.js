@@ -1,9 +1,8 @@
-// The list of lessons, and the dialog that shares a run.
+// The dialog that shares a run, and the one that reports a failure.
 
 import { button, el, tr } from "./dom.js";
-import { textLengthMax } from "./editor.js";
-import { entries, entryOf, sandbox, textOf, titleOf } from "./library.js";
-import { linkOf, qrCodeOf, save } from "./share.js";
+import { fileNameOf } from "./library.js";
+import { copy, linkOf, qrCodeOf, save } from "./share.js";
 
 // `build` receives the function that closes the dialog.
 export function showDialog(title, build) {
@@ -15,68 +14,34 @@ export function showDialog(title, build) {
     dialog.showModal();
 }
 
-function sectionsOfLibrary() {
-    const sections = new Map();
-    for (const entry of entries.filter(({ kind }) => kind !== "twin")) {
-        const title = entry.kind === "exercise" ? tr("Exercises") : entry.session > 0 ? tr("Session %1", entry.session) : tr("Lessons");
-        sections.set(title, [...sections.get(title) ?? [], entry]);
-    }
-    return [...sections];
+// `choices` are pairs of a label and what it does; Escape takes the last one.
+export function showFailure(error, choices = [[tr("Start again"), () => location.assign(location.pathname)]]) {
+    console.error(error);
+    const onclose = () => {
+        dialog.remove();
+        (choices[dialog.returnValue] ?? choices.at(-1))[1]();
+    };
+    const dialog = el("dialog", { id: "failure", role: "alertdialog", "aria-labelledby": "failed", onclose },
+        el("p", { id: "failed" }, tr("Glasslog has stopped: %1", error.message)),
+        el("div", { class: "chips" }, choices.map(([label], i) => button(`recover:${i}`, label, () => dialog.close(`${i}`)))));
+    document.body.append(dialog);
+    dialog.showModal();
 }
 
-// A text that cannot be opened leaves the dialog open, with its error.
-function pasteForm(open) {
-    const input = el("textarea", { rows: 3, maxlength: textLengthMax, "aria-label": tr("A link, or the text of a scenario") });
-    const error = el("p", { class: "bad", role: "status" });
-    const submit = (text) => { error.textContent = open(text); };
-    const onchange = async () => submit(await file.files[0].slice(0, textLengthMax + 1).text());
-    const file = el("input", { type: "file", hidden: true, onchange });
-    return [
-        el("h3", {}, tr("A link, or the text of a scenario")), input, error, file,
-        el("div", { class: "chips" }, button("paste", tr("Open"), () => submit(input.value)), button("file", tr("Open a file…"), () => file.click())),
-    ];
-}
-
-// `app` is the object of main.js.
-export function showLibrary(app) {
-    const current = entryOf(app.page.state?.text ?? "");
-    showDialog(tr("Lessons"), (close) => {
-        const open = (text) => (/^\s*\S+#\S+\s*$/.test(text) ? app.openLink(text) : app.open(text)) || (close(), "");
-        const item = (entry, title, note) => button(`open:${entry.name}`, [el("span", {}, title), note && el("small", {}, note)],
-            () => open(textOf(entry)), { class: "item", "aria-current": entry === current && "true" });
-        return [
-            item(sandbox, tr("Sandbox"), tr("Build a cluster, and break it")),
-            ...sectionsOfLibrary().flatMap(([title, members]) => [
-                el("h3", {}, title),
-                ...members.map((entry) => item(entry, titleOf(entry), entry.minutes > 0 && `${entry.minutes} min`)),
-            ]),
-            ...pasteForm(open),
-        ];
-    });
-}
-
-// Without HTTPS there is no navigator.clipboard.
-function copyButton(key, label, field, status) {
-    return button(key, label, () => {
-        field.select();
-        status.textContent = document.execCommand("copy") ? tr("Copied.") : "";
-    });
-}
-
-export function showShare(text) {
+export function showShare(text, { isCopied = false } = {}) {
     const link = linkOf(text);
     const code = qrCodeOf(link);
-    const name = `${entryOf(text)?.name.split("/").pop() ?? "sandbox"}.scenario`;
     const lines = el("textarea", { id: "lines", readonly: true, rows: Math.min(text.split("\n").length, 8), wrap: "off", "aria-label": tr("Text of the scenario") }, text);
     const address = el("input", { id: "link", readonly: true, value: link, "aria-label": tr("Link") });
-    const status = el("p", { role: "status" });
+    const status = el("p", { role: "status" }, isCopied && tr("The link is copied."));
+    const copyButton = (key, label, copied) => button(key, label, () => { status.textContent = copy(copied) ? tr("Copied.") : ""; });
     showDialog(tr("Share"), () => [
         el("p", {}, tr("These lines give the same run on every device, and in Glasslog's window.")), lines,
-        el("div", { class: "chips" }, copyButton("copy-text", tr("Copy the text"), lines, status), button("save", tr("Save as a file"), () => save(name, text))),
+        el("div", { class: "chips" }, copyButton("copy-text", tr("Copy the text"), text), button("save", tr("Save as a file"), () => save(fileNameOf(text), text))),
         address,
-        el("div", { class: "chips" }, copyButton("copy-link", tr("Copy the link"), address, status)),
+        el("div", { class: "chips" }, copyButton("copy-link", tr("Copy the link"), link)),
         status,
-        location.protocol === "file:" && el("p", { class: "note" }, tr("This page is a file on this device. On another one, paste the link under ☰.")),
+        location.protocol === "file:" && el("p", { class: "note" }, tr("This page is a file on this device. On another one, paste the link into the page, or open the saved file in the workshop.")),
         code ? el("img", { id: "code-image", src: code, alt: tr("QR code of the link") }) : el("p", { class: "note" }, tr("The link is too long for a QR code.")),
     ]);
 }

@@ -1,6 +1,6 @@
 // Elements and translations.
 
-// A tablet or a computer, not a phone. style.css has the same query.
+// A tablet or a computer, not a phone. debug/style.css has the same query.
 export const roomyScreen = matchMedia("(min-width: 700px) and (min-height: 560px)");
 
 // `portuguese` is the result of portuguese_json() in state.hpp.
@@ -54,4 +54,12 @@ export function fill(container, inputs, build) {
 // Assigns only a new value, because each assignment makes the browser lay out the page again.
 export function set(element, property, value) {
     if (element[property] !== value) element[property] = value;
+}
+
+// As set(), for attributes. Those that are null are removed.
+export function setAttributes(element, attributes) {
+    for (const [name, value] of Object.entries(attributes)) {
+        if (value === null) element.removeAttribute(name);
+        else if (element.getAttribute(name) !== `${value}`) element.setAttribute(name, value);
+    }
 }

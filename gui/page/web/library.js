@@ -1,18 +1,20 @@
-// The scenarios that `glasslog sim page` has put into the file, and the sandbox.
-
-import { language } from "./dom.js";
-import sandboxText from "./sandbox.scenario";
+// The scenarios that `glasslog sim page` has put into the file.
 
 export const entries = JSON.parse(document.getElementById("scenarios").textContent);
 
-export const sandbox = { name: "sandbox", kind: "sandbox", text: sandboxText };
+export const textLengthMax = 100_000;
+
+const played = entries.filter(({ kind }) => kind !== "twin");
 
 const fromLine = /^(?:[ \t]*(?:#.*)?\n)*from +([\w/-]+) *(?:#.*)?(?:\n|$)/;
 
 // The shortest text that means this entry.
 export const textOf = (entry) => (entry.is_installed ? `from ${entry.name}\n` : entry.text);
 
-export const titleOf = (entry) => (language.code === "pt" && entry.title_pt) || entry.title;
+export const entryNamed = (name) => entries.find((entry) => entry.name === name);
+
+// The course for course_in() of gui/page/input.hpp, which reads only texts and integers.
+export const courseJson = () => JSON.stringify({ entries: played.map((entry) => ({ ...entry, text: "", is_staged: entry.is_staged ? 1 : 0 })) });
 
 // The name in the `from` line; undefined without one.
 export const baseOf = (text) => fromLine.exec(text)?.[1];
@@ -35,11 +37,12 @@ export function shorten(text) {
     return entry && !baseOf(text) ? textOf(entry) + text.slice(entry.text.length) : text;
 }
 
-export const twinOf = (entry) => entries.find((other) => other.name === `twins/${entry?.name}`);
+export const fileNameOf = (text) => `${entryOf(text)?.name.split("/").pop() ?? "workshop"}.scenario`;
+
+export const twinOf = (entry) => entryNamed(`twins/${entry?.name}`);
 
 export function nextOf(entry) {
     const name = entry?.name.replace(/^twins\//, "");
-    const played = entries.filter((other) => other.kind !== "twin");
     const at = played.findIndex((other) => other.name === name);
     return at < 0 ? undefined : played[at + 1];
 }

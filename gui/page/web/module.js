@@ -1,4 +1,4 @@
-// The WebAssembly module (gui/page/module.cpp): how it is unpacked, and how it is called.
+// The WebAssembly module (gui/page/script.hpp): how it is unpacked, and how it is called.
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -40,13 +40,15 @@ export async function compile({ unpacker, packed, size }) {
 // One instance of a module. After an error its memory is undefined, and it must not be used again.
 export class Instance {
     reply = ""; // what the last call has replied
+    drawing = null; // the numbers and texts of the last Drawing; valid until the next call
     output = ""; // the text of a failed CHECK
 
-    // `imports` has the functions that module.cpp declares, as far as the calls need them.
+    // `imports` has the functions that the module declares, as far as the calls need them.
     static async of(module, imports = {}) {
         const self = new Instance();
         const known = {
             reply: (at, size) => { self.reply = self.textAt(at, size); },
+            drawing: (at, count) => { self.drawing = { numbers: new Float32Array(self.exports.memory.buffer, at, count), texts: self.reply }; },
             fd_write: (...args) => self.write(...args),
             clock_time_get: (clock, precision, at) => {
                 self.view().setBigUint64(at, BigInt(Math.round(performance.now() * 1e6)), true);

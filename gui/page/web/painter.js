@@ -1,15 +1,24 @@
 // Paints a Drawing (gui/page/drawing.hpp) on a canvas, as gui/window/paint/painter.cpp does with Qt.
 
-const [rectangle, ellipse, polygon, line, text] = [0, 1, 2, 3, 4];
+const [rectangle, ellipse, polygon, line, text, curve, path] = [0, 1, 2, 3, 4, 5, 6];
 const dashes = [[], [4, 3], [1, 2]];  // in line widths
-const densityMax = 2;                 // more pixels cost time, and are not seen
 
+// Colours come from the palette and outlines from the icons, so there are only a few of each.
+const outlines = new Map();
 const colors = new Map();
 
 function css(rgb) {
     if (!colors.has(rgb)) colors.set(rgb, "#" + rgb.toString(16).padStart(6, "0"));
     return colors.get(rgb);
 }
+
+// Takes a gui::Weight.
+export const cssWeightOf = (weight) => 400 + 100 * weight;
+
+const fontOf = (weight, pixels) => `${cssWeightOf(weight)} ${pixels}px "Glasslog Sans", "Glasslog Symbols", sans-serif`;
+
+// A canvas does not wait for its fonts.
+export const loadFonts = () => Promise.allSettled([...document.fonts].map((font) => font.load()));
 
 // Reads the records of one Drawing. It changes the state of the context only where necessary.
 class Painter {
@@ -27,6 +36,7 @@ class Painter {
     paint() {
         while (this.#at < this.numbers.length) {
             const shape = this.#next();
+            this.#use("globalAlpha", this.#next());
             if (shape === text) this.#paintText();
             else this.#paintShape(shape);
         }
@@ -41,26 +51,52 @@ class Painter {
     #paintText() {
         this.#use("fillStyle", css(this.#next()));
         const pixels = this.#next();
-        this.#use("font", `${this.#next() ? 700 : 400} ${pixels}px "Glasslog Sans", sans-serif`);
+        this.#use("font", fontOf(this.#next(), pixels));
         this.context.fillText(this.texts.next().value, this.#next(), this.#next());
     }
 
     #paintShape(shape) {
         const { context } = this;
         const fill = this.#next(), stroke = this.#next(), width = this.#next(), dash = this.#next();
-        context.beginPath();
-        if (shape === polygon || shape === line) this.#tracePoints(shape);
-        else this.#traceBox(shape);
-        if (fill >= 0) {
-            this.#use("fillStyle", css(fill));
-            context.fill();
-        }
-        if (stroke < 0) return;
-        this.#use("strokeStyle", css(stroke));
-        this.#use("lineWidth", width);
+        if (fill >= 0) this.#use("fillStyle", css(fill));
+        if (stroke >= 0) this.#usePen(stroke, width, shape === curve || shape === path);
         if (dash > 0) context.setLineDash(dashes[dash].map((length) => length * width));
-        context.stroke();
+        if (shape === path) this.#paintOutline(fill >= 0, stroke >= 0);
+        else this.#paintTraced(shape, fill >= 0, stroke >= 0);
         if (dash > 0) context.setLineDash([]);
+    }
+
+    #usePen(color, width, isRound) {
+        this.#use("strokeStyle", css(color));
+        this.#use("lineWidth", width);
+        this.#use("lineCap", isRound ? "round" : "butt");
+        this.#use("lineJoin", isRound ? "round" : "miter");
+    }
+
+    #paintOutline(isFilled, isStroked) {
+        const { context } = this;
+        const x = this.#next(), y = this.#next(), scale = this.#next();
+        const outline = this.texts.next().value;
+        if (!outlines.has(outline)) outlines.set(outline, new Path2D(outline));
+        context.save();
+        context.transform(scale, 0, 0, scale, x, y);
+        if (isFilled) context.fill(outlines.get(outline), "evenodd");  // as Qt
+        if (isStroked) context.stroke(outlines.get(outline));
+        context.restore();
+    }
+
+    #paintTraced(shape, isFilled, isStroked) {
+        this.context.beginPath();
+        if (shape === curve) this.#traceCurve();
+        else if (shape === polygon || shape === line) this.#tracePoints(shape);
+        else this.#traceBox(shape);
+        if (isFilled) this.context.fill();
+        if (isStroked) this.context.stroke();
+    }
+
+    #traceCurve() {
+        this.context.moveTo(this.#next(), this.#next());
+        this.context.bezierCurveTo(this.#next(), this.#next(), this.#next(), this.#next(), this.#next(), this.#next());
     }
 
     #tracePoints(shape) {
@@ -81,31 +117,23 @@ class Painter {
     }
 }
 
-// The picture gets this width in CSS pixels, and keeps its proportions. Returns its scale.
-export function paint(canvas, shownWidth, numbers, texts) {
-    const [width, height, paper, boxCount] = numbers;
-    const scale = shownWidth / width;
-    const factor = scale * Math.min(devicePixelRatio, densityMax);
-    const pixels = { width: Math.round(width * factor), height: Math.round(height * factor) };
-    if (canvas.width !== pixels.width || canvas.height !== pixels.height) {
-        Object.assign(canvas, pixels);
-        canvas.style.width = `${shownWidth}px`;
-        canvas.style.height = `${Math.floor(height * scale + 0.01)}px`;
-    }
-    const context = canvas.getContext("2d", { alpha: false });
+// `factor` is the number of pixels for a unit of the scene. The canvas begins `top` pixels down the scene.
+export function paint(context, { numbers, texts }, factor, top = 0) {
+    const [, , background, boxCount] = numbers;
     const recordsAt = 4 + 4 * boxCount;
     context.save();
+    context.translate(0, -top);
     context.beginPath();
     for (let at = 4; at < recordsAt; at += 4) {
         const [x, y, dx, dy] = numbers.subarray(at, at + 4).map((length) => length * factor);
         context.rect(Math.floor(x), Math.floor(y), Math.ceil(x + dx) - Math.floor(x), Math.ceil(y + dy) - Math.floor(y));
     }
     context.clip();
-    context.fillStyle = css(paper);
+    context.fillStyle = css(background);
     context.fill();
     context.scale(factor, factor);
-    context.miterLimit = 2;  // as Qt
+    context.miterLimit = 2;                        // as Qt
+    context.textRendering = "geometricPrecision";  // letters have the widths that the layouts assume
     new Painter(context, numbers, recordsAt, texts).paint();
     context.restore();
-    return scale;
 }

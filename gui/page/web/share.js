@@ -3,11 +3,13 @@
 
 import qrcode from "qrcode-generator";
 
+import { el } from "./dom.js";
+
 const qrBytesMax = 1500;  // a phone cannot read a larger code from another phone's screen
 
-export function linkOf(text) {
-    return `${location.href.split("#")[0]}#${new URLSearchParams({ s: text })}`;
-}
+export const bareAddress = () => location.href.split("#")[0];
+
+export const linkOf = (text) => `${bareAddress()}#${new URLSearchParams({ s: text })}`;
 
 // What the scenario in a link may be, the likeliest first; empty if it has no scenario. Messengers
 // append signs to a link, or encode it once more.
@@ -18,14 +20,20 @@ export function scenariosIn(link) {
     return texts.flatMap((text) => [text, text.replace(/\n(?:[.,;:!)\]>]+|\?.*)$/, "\n")]);
 }
 
-// Keeps `state` and the link for a reload. Some embedded pages may not change their address.
-export function remember(state, link = location.href) {
+// Some embedded pages may not change their address.
+function writeHistory(method, state, link) {
     try {
-        history.replaceState({ ...history.state, ...state }, "", link);
+        history[method]({ ...history.state, ...state }, "", link);
     } catch {
-        // Only a reload is affected.
+        // Only a reload and the Back button are affected.
     }
 }
+
+// Keeps `state` and the link for a reload.
+export const remember = (state, link = location.href) => writeHistory("replaceState", state, link);
+
+// As remember(), but the Back button returns to the present address.
+export const visit = (state, link) => writeHistory("pushState", state, link);
 
 // The address of an image; null if the link is too long.
 export function qrCodeOf(link) {
@@ -36,10 +44,21 @@ export function qrCodeOf(link) {
     return code.createDataURL(4, 16);
 }
 
-export function save(name, text) {
-    const link = document.createElement("a");
-    link.href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
-    link.download = name;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+// `content` is a text or a Blob.
+export function save(name, content) {
+    const href = URL.createObjectURL(new Blob([content], { type: content.type ?? "application/octet-stream" }));
+    el("a", { href, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+// Returns false if the browser has refused. Without HTTPS there is no navigator.clipboard.
+export function copy(text) {
+    const active = document.activeElement;
+    const field = el("textarea", { class: "unseen", readonly: true }, text);
+    (active.closest("dialog") ?? document.body).append(field);
+    field.select();
+    const isCopied = document.execCommand("copy");
+    field.remove();
+    active.focus({ preventScroll: true });
+    return isCopied;
 }

@@ -3,6 +3,8 @@ target_compile_options(player_test PRIVATE -O0)
 target_compile_definitions(player_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>")
 add_dependencies(player_test glasslog)
 
+glasslog_test(mirror_test LABEL gui SOURCES mirror_test.cpp DEPENDS gui_page)
+
 # page_test(NAME SCRIPT LABEL BROWSER). These need what `./run page --test` builds and installs.
 function(page_test name script label browser)
     add_test(NAME ${name} COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${script})

@@ -164,7 +164,7 @@ TEST_F(PlayerTest, IgnoresInvalidCommands) {
 TEST_F(PlayerTest, DrawsOnlyWhatHasChanged) {
     run("open\nfrom acks\n");
     const auto count = [this](Canvas canvas) {
-        const Drawing* const drawing = player_.draw(Pane::map, phone, gui::Theme::light, canvas);
+        const Drawing* const drawing = player_.draw(Pane::map, phone, canvas);
         return drawing == nullptr ? 0 : drawing->numbers.size();
     };
     const std::size_t all = count(Canvas::blank);

@@ -112,6 +112,8 @@ def test_page_has_the_whole_course_by_default(sim):
 
     assert len(entries) == len(list(LESSONS.rglob("*.scenario")))
     assert [e["name"] for e in entries[:2]] == ["restaurant", "twins/restaurant"]
+    assert (entries[0]["position"], entries[0]["is_staged"]) == (1, True)
+    assert (entries[-10]["position"], entries[-10]["is_staged"]) == (1, False)
     assert entries[-10:] == entries_of(sim, "exercises")
     assert (entries[-10]["name"], entries[-10]["kind"]) == ("exercises/one-copy", "exercise")
 
@@ -139,11 +141,11 @@ def test_page_keeps_the_old_page_if_a_scenario_is_invalid(sim, tmp_path):
 
 
 def test_page_reports_the_size_and_warns_about_a_large_page(sim, tmp_path):
-    done = page_of(sim, "acks", template="@SCENARIOS@" + " " * 3_000_000, out="out")
+    done = page_of(sim, "acks", template="@SCENARIOS@" + " " * 5_000_000, out="out")
 
     size = (tmp_path / "out").stat().st_size
     assert done.stdout == f"wrote out: 2 scenarios, {size} bytes\n"
-    assert "larger than 3000000 bytes" in done.stderr
+    assert "larger than 5000000 bytes" in done.stderr
 
 
 def test_page_needs_a_template_with_one_marker(sim):

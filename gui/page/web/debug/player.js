@@ -1,10 +1,10 @@
 // The Player of the module (gui/page/player.hpp), and the loop of frames around it.
 
-import { Instance } from "./module.js";
+import { Instance } from "../module.js";
 
 const frameMaxMs = 100;  // after a longer pause, the run does not jump
 
-export class Page {
+export class Player {
     state = null;         // gui/page/state.hpp
     onChange = () => {}; // called when the state changes
     onMove = () => {}; // called when only the time changes
@@ -14,7 +14,6 @@ export class Page {
     #handle;
     #runs = new Map();
     #runCount = 0;
-    #onDrawing;
     #lastFrame = null;
     #shown = null;  // the JSON of the state, without its clock
     #isFrameRequested = false;
@@ -22,16 +21,15 @@ export class Page {
 
     // `expand` replaces the `from` line of a scenario.
     static async of(module, workers, expand) {
-        const page = new Page();
-        const instance = page.#instance = await Instance.of(module, {
-            start_run: (at, size, pauseMs) => page.#start(workers, expand(instance.textAt(at, size)), pauseMs),
-            resume_run: (at, size, run) => page.#runs.get(run)?.resume(expand(instance.textAt(at, size))),
-            stop_run: (run) => page.#runs.get(run)?.cancel(),
-            drawing: (at, count) => page.#onDrawing(new Float32Array(instance.exports.memory.buffer, at, count), instance.reply),
+        const player = new Player();
+        const instance = player.#instance = await Instance.of(module, {
+            start_run: (at, size, pauseMs) => player.#start(workers, expand(instance.textAt(at, size)), pauseMs),
+            resume_run: (at, size, run) => player.#runs.get(run)?.resume(expand(instance.textAt(at, size))),
+            stop_run: (run) => player.#runs.get(run)?.cancel(),
         });
-        page.#handle = instance.exports.create();
-        page.portuguese = JSON.parse(instance.reply);
-        return page;
+        player.#handle = instance.exports.create();
+        player.portuguese = JSON.parse(instance.reply);
+        return player;
     }
 
     command(text) {
@@ -39,10 +37,10 @@ export class Page {
         this.#call("command", text);
     }
 
-    // The error of a scenario; empty if it is valid.
+    // The error is empty if the scenario is valid.
     check(text) {
-        this.#instance.call("check", text);
-        return this.#instance.reply;
+        const isStaged = this.#instance.call("check", text) !== 0;
+        return { error: this.#instance.reply, isStaged };
     }
 
     // The line and the message of a scenario's error. The message is empty if it is valid.
@@ -51,10 +49,10 @@ export class Page {
         return { line, message: this.#instance.reply };
     }
 
-    // Calls onDrawing(numbers, texts) if the picture has changed.
-    draw(pane, { width, height, isDark, isBlank }, onDrawing) {
-        this.#onDrawing = onDrawing;
-        this.#instance.exports.draw(this.#handle, pane, width, height, (isDark ? 1 : 0) + (isBlank ? 2 : 0));
+    // Returns the changes of the picture as a Drawing, or null.
+    drawing(pane, { width, height }, isBlank) {
+        const hasChanged = this.#instance.exports.draw(this.#handle, pane, width, height, isBlank);
+        return hasChanged ? this.#instance.drawing : null;
     }
 
     objects(pane) {

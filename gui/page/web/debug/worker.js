@@ -2,7 +2,7 @@
 // part of the trace, and at the end {report}, {error} or {isTooLong}. With a pause, it sends {isPaused}
 // there, and continues when it receives {text}.
 
-import { Instance } from "./module.js";
+import { Instance } from "../module.js";
 
 const keptBytesMax = 48 << 20;  // the memory of an instance never shrinks
 

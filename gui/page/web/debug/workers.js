@@ -1,6 +1,6 @@
 // Runs scenarios in workers, and keeps one worker for the next run.
 
-import { tr } from "./dom.js";
+import { tr } from "../dom.js";
 
 const silenceMaxMs = 60_000;
 

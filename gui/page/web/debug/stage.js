@@ -1,10 +1,10 @@
 // The pictures: their tabs, their canvases, and the timeline with its slider.
 
-import { button, el, fill, roomyScreen, set, tr } from "./dom.js";
-import { paint } from "./painter.js";
+import { button, el, fill, roomyScreen, set, tr } from "../dom.js";
+import { paint } from "../painter.js";
 
 const paneNumbers = { map: 0, details: 1, comparison: 2, timeline: 3 };  // gui/page/panes.hpp
-const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+const densityMax = 2;  // more pixels cost time, and are not seen
 const sliderSteps = 1000;
 const thumbPixels = 24;
 
@@ -16,48 +16,62 @@ class Pane {
     #scale = 1;
     #look = null;  // with which the canvas was painted
 
-    constructor(page, name) {
-        this.page = page;
+    constructor(player, name) {
+        this.player = player;
         this.number = paneNumbers[name];
         this.canvas = el("canvas", { "aria-hidden": "true", onclick: (event) => this.#tap(event) });
         this.objects = el("div", { class: "objects" });
         this.element = el("div", { id: name, class: "pane", role: "group", tabindex: name === "timeline" ? null : 0 }, this.canvas, this.objects);
         const repaint = () => {
             this.#look = null;
-            page.refresh();
+            player.refresh();
         };
         this.canvas.addEventListener("contextrestored", repaint);
         document.addEventListener("visibilitychange", repaint);  // a phone can clear the canvas of a hidden tab
         new ResizeObserver(([{ contentRect }]) => {
             this.room = { width: Math.floor(contentRect.width), height: Math.floor(contentRect.height) };
-            page.refresh();
+            player.refresh();
         }).observe(this.element);
     }
 
     update(state) {
         if (this.element.hidden || this.room.width === 0) return;
-        const look = `${this.room.width} ${darkScheme.matches} ${devicePixelRatio}`;
+        const look = `${this.room.width} ${devicePixelRatio}`;
         const isBlank = look !== this.#look;
         this.#look = look;
-        this.page.draw(this.number, { ...this.room, isDark: darkScheme.matches, isBlank }, (numbers, texts) => {
-            this.#scale = paint(this.canvas, this.room.width, numbers, texts);
-        });
+        const drawing = this.player.drawing(this.number, this.room, isBlank);
+        if (drawing) this.#paint(drawing);
         if (state.is_moving || state.is_loading) return;
-        const objects = this.page.objects(this.number);
+        const objects = this.player.objects(this.number);
         fill(this.objects, [objects, this.#scale], () => objects.map((object) => this.#buttonOf(object)));
         const top = objects.find(({ id }) => id === this.wanted)?.box[1];
         if (top !== undefined) this.element.scrollTop = Math.max(top * this.#scale - 12, 0);
         this.wanted = null;
     }
 
+    // The picture gets the width of the room, and keeps its proportions.
+    #paint(drawing) {
+        const { canvas } = this;
+        const [width, height] = drawing.numbers;
+        this.#scale = this.room.width / width;
+        const factor = this.#scale * Math.min(devicePixelRatio, densityMax);
+        const pixels = { width: Math.round(width * factor), height: Math.round(height * factor) };
+        if (canvas.width !== pixels.width || canvas.height !== pixels.height) {
+            Object.assign(canvas, pixels);
+            canvas.style.width = `${this.room.width}px`;
+            canvas.style.height = `${Math.floor(height * this.#scale + 0.01)}px`;
+        }
+        paint(canvas.getContext("2d", { alpha: false }), drawing, factor);
+    }
+
     #buttonOf({ id, name, box }) {
         const [left, top, width, height] = box.map((length) => Math.round(length * this.#scale));
         const style = `left:${left}px;top:${top}px;width:${width}px;height:${height}px`;
-        return button(id, "", () => this.page.command(`press ${id}`), { style, "aria-label": name });
+        return button(id, "", () => this.player.command(`press ${id}`), { style, "aria-label": name });
     }
 
     #tap({ offsetX, offsetY }) {
-        this.page.command(`press ${this.page.objectAt(this.number, offsetX / this.#scale, offsetY / this.#scale)}`);
+        this.player.command(`press ${this.player.objectAt(this.number, offsetX / this.#scale, offsetY / this.#scale)}`);
     }
 }
 
@@ -66,26 +80,25 @@ export class Stage {
     #tab = "map";
     #stop = null;
 
-    constructor(page, editor) {
-        this.page = page;
+    constructor(player, editor) {
+        this.player = player;
         this.editor = editor;
-        this.panes = Object.fromEntries(["map", "details", "comparison"].map((name) => [name, new Pane(page, name)]));
+        this.panes = Object.fromEntries(["map", "details", "comparison"].map((name) => [name, new Pane(player, name)]));
         this.tabs = el("div", { class: "tabs" });
         this.clock = el("span", { id: "clock" });
         this.room = el("div", { id: "panes" }, Object.values(this.panes).map((pane) => pane.element), editor.element);
         this.element = el("div", { id: "stage" }, el("div", { id: "top" }, this.tabs, this.clock), this.room);
-        for (const query of [roomyScreen, darkScheme]) query.addEventListener("change", () => page.refresh());
+        roomyScreen.addEventListener("change", () => player.refresh());
     }
 
     show(tab) {
         this.#tab = tab;
-        if (tab === "editor") this.page.command("pause");
-        this.page.refresh();
+        if (tab === "editor") this.player.command("pause");
+        this.player.refresh();
     }
 
-    // `editorLabel` is empty if the scenario cannot be edited now.
-    update(state, editorLabel) {
-        const tabs = this.#tabsOf(state, editorLabel);
+    update(state, isEditable) {
+        const tabs = this.#tabsOf(state, isEditable);
         this.#followStory(state);
         const tab = this.#tab in tabs ? this.#tab : Object.keys(tabs)[0];
         fill(this.tabs, [tabs, tab], () => Object.entries(tabs).map(([name, label]) =>
@@ -105,12 +118,12 @@ export class Stage {
         for (const pane of Object.values(this.panes)) pane.update(state);
     }
 
-    #tabsOf(state, editorLabel) {
+    #tabsOf(state, isEditable) {
         const tabs = {};
         if (state.has_map || !state.has_details) tabs.map = tr("Cluster");
         if (state.has_details && !(roomyScreen.matches && tabs.map)) tabs.details = tr("Logs");
         if (state.branches > 1) tabs.comparison = tr("Compare");
-        if (editorLabel) tabs.editor = editorLabel;
+        if (isEditable) tabs.editor = tr("Text");
         return tabs;
     }
 
@@ -128,9 +141,9 @@ export class Stage {
 export class Timeline {
     #clock = null;
 
-    constructor(page) {
-        this.page = page;
-        this.pane = new Pane(page, "timeline");
+    constructor(player) {
+        this.player = player;
+        this.pane = new Pane(player, "timeline");
         this.slider = el("input", { type: "range", id: "slider", min: 0, max: sliderSteps, oninput: () => this.#seek() });
         this.element = this.pane.element;
         this.element.append(this.slider);
@@ -140,7 +153,7 @@ export class Timeline {
         const { time, end, text } = this.#clock = state.clock;
         this.pane.update(state);
         const { slider } = this;
-        const [left, right] = [0, end].map((when) => Math.round(this.page.xOf(this.pane.room.width, when)));
+        const [left, right] = [0, end].map((when) => Math.round(this.player.xOf(this.pane.room.width, when)));
         set(slider.style, "left", `${left - thumbPixels / 2}px`);
         set(slider.style, "width", `${right - left + thumbPixels}px`);
         set(slider, "disabled", state.is_following);
@@ -152,6 +165,6 @@ export class Timeline {
 
     #seek() {
         const part = this.slider.valueAsNumber / sliderSteps;
-        this.page.command(`seek ${part === 1 ? Number.MAX_SAFE_INTEGER : Math.round(part * this.#clock.end)}`);
+        this.player.command(`seek ${part === 1 ? Number.MAX_SAFE_INTEGER : Math.round(part * this.#clock.end)}`);
     }
 }

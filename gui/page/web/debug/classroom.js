@@ -14,8 +14,8 @@
 //   full  there are too many students, and the connection is closed
 //   end   the teacher has ended the class
 
-import { tr } from "./dom.js";
-import { remember } from "./share.js";
+import { tr } from "../dom.js";
+import { remember } from "../share.js";
 
 const retryMinMs = 500;
 const retryMaxMs = 4000;
@@ -37,7 +37,7 @@ function studentId() {
     return made;
 }
 
-// `app` is the object of main.js.
+// `debug` is the object of debug.js.
 export class Classroom {
     #id = studentId();
     #socket = null;
@@ -50,8 +50,8 @@ export class Classroom {
     #timer = 0;
     #opened = null;         // the text of the run that the page shows
 
-    constructor(app) {
-        this.app = app;
+    constructor(debug) {
+        this.debug = debug;
         this.#connect();
         const probe = () => this.#phase === "open" && !document.hidden && this.#send("status");
         addEventListener("online", probe);
@@ -84,7 +84,7 @@ export class Classroom {
     }
 
     vote(choice) {
-        if (this.#view?.question && !this.app.page.state.is_loading) this.#send(this.#unanswered = `vote ${this.#view.question} ${choice}`);
+        if (this.#view?.question && !this.debug.player.state.is_loading) this.#send(this.#unanswered = `vote ${this.#view.question} ${choice}`);
     }
 
     handIn({ change, acts }) {
@@ -153,26 +153,26 @@ export class Classroom {
         if (message.type === "you") this.#you = message;
         if (wasFree && !this.isFree) this.#opened = null;
         if (message.type === "view") this.#follow(wasFree);
-        if (this.isOver) this.app.leaveClass();
+        if (this.isOver) this.debug.leaveClass();
         this.#show();
     }
 
     #show() {
-        this.app.page.refresh();
-        this.app.showHeader();
+        this.debug.player.refresh();
+        this.debug.showHeader();
     }
 
     #follow(wasFree) {
-        const { page } = this.app;
+        const { player } = this.debug;
         const { run, time, speed, selected } = this.#view;
         if (run !== this.#run?.run || !this.#run.text) return;
         const isNew = this.#opened !== this.#run.text;
         this.#opened = this.#run.text;
         const kept = this.isFree && history.state?.base === this.#run.text && history.state.text;
-        if (isNew) page.command(`open\n${kept || this.#run.text}`);
-        if (!this.isFree) return page.command(`follow ${time} ${speed} ${selected}`);
+        if (isNew) player.command(`open\n${kept || this.#run.text}`);
+        if (!this.isFree) return player.command(`follow ${time} ${speed} ${selected}`);
         if (wasFree && !isNew) return;
-        page.command("leave");
-        page.command(`seek ${time}`);
+        player.command("leave");
+        player.command(`seek ${time}`);
     }
 }

@@ -1,23 +1,19 @@
-// The text of the scenario, and beside it the settings of the sandbox.
+// The text of the scenario, and the search for a seed that fails.
 
-import { button, el, fill, set, plural, tr } from "./dom.js";
-import { expand, shorten } from "./library.js";
-import { isSandbox, settings, withChaos } from "./sandbox.js";
+import { button, el, fill, set, plural, tr } from "../dom.js";
+import { expand, shorten, textLengthMax } from "../library.js";
 import { Search, otherSeeds } from "./search.js";
-
-export const textLengthMax = 100_000;
 
 const faultLines = /^branch .*\n?/gm;
 
-// `app` is the object of main.js.
+// `debug` is the object of debug.js.
 export class Editor {
     #shown = null;  // the text of the run; the user may have changed it since
     #search = null;
     #found = "";
 
-    constructor(app) {
-        this.app = app;
-        this.settings = el("div", { id: "settings" });
+    constructor(debug) {
+        this.debug = debug;
         this.numbers = el("div", { id: "numbers", "aria-hidden": "true" });
         this.input = el("textarea", {
             id: "source", wrap: "off", spellcheck: "false", autocapitalize: "off", autocorrect: "off", maxlength: textLengthMax,
@@ -28,7 +24,7 @@ export class Editor {
         this.error = el("div", { id: "error", role: "status" });
         this.buttons = el("div", { class: "chips" });
         this.element = el("div", { id: "editor", hidden: true },
-            el("div", { id: "form" }, this.settings, el("div", { id: "code" }, this.numbers, this.input)), this.error, this.buttons);
+            el("div", { id: "code" }, this.numbers, this.input), this.error, this.buttons);
     }
 
     update(state) {
@@ -51,7 +47,7 @@ export class Editor {
 
     #refresh() {
         const text = this.input.value;
-        const { line, message: error } = this.app.page.findError(text);
+        const { line, message: error } = this.debug.player.findError(text);
         const count = text.split("\n").length;
         set(this.input, "ariaLabel", tr("Text of the scenario"));
         set(this.input, "ariaInvalid", `${error !== ""}`);
@@ -62,7 +58,6 @@ export class Editor {
         fill(this.error, [line, error, progress], () => error
             ? button("error", tr("Line %1: %2", line, error), () => this.#goTo(line), { class: "bad" })
             : progress && el("p", {}, progress));
-        this.#showSettings(text);
         this.#showButtons(text, error === "");
     }
 
@@ -72,16 +67,6 @@ export class Editor {
         this.input.focus();
         this.input.setSelectionRange(begin, begin + (lines[line - 1]?.length ?? 0));
         this.input.scrollTop = this.numbers.children[line - 1]?.offsetTop - this.numbers.offsetTop - 40;
-    }
-
-    #showSettings(text) {
-        const all = isSandbox(text) ? settings() : [];
-        const current = all.map((setting) => setting.read(text));
-        set(this.settings, "hidden", all.length === 0);
-        fill(this.settings, current, () => all.map(({ label, values, names = values, write }, row) =>
-            el("div", { role: "group", "aria-label": label, translate: "no" }, el("span", {}, label), values.map((value, i) =>
-                button(`setting:${row}:${value}`, names[i], () => this.#write(write(this.input.value, value)),
-                    { "aria-pressed": `${value === current[row]}` })))));
     }
 
     #showButtons(text, isValid) {
@@ -105,15 +90,12 @@ export class Editor {
         const at = line.findIndex((word, i) => word !== before[i]);
         const change = line.slice(Math.max(line[at]?.includes("=") ? at : at - 1, 0), at + 1).join(" ");
         this.#shown = null;
-        this.app.addRun(name ?? (change || tr("edited")), shorten(text), { then: "play" });
+        this.debug.addRun(name ?? (change || tr("edited")), shorten(text), "play");
     }
 
-    // Without faults, all seeds of the sandbox would hold.
     async #findSeed() {
-        const given = this.input.value;
-        if (isSandbox(given) && !/^(chaos|branch) /m.test(given)) this.#write(withChaos(given, true));
         const text = this.input.value;
-        const search = this.#search = new Search(this.app.workers, otherSeeds(text), () => this.#refresh());
+        const search = this.#search = new Search(this.debug.workers, otherSeeds(text), () => this.#refresh());
         this.#refresh();
         await search.done;
         this.#search = null;
@@ -123,6 +105,6 @@ export class Editor {
         if (!shortest || this.input.value !== text || this.element.hidden) return;
         this.input.value = shortest.text;
         this.#run(`seed ${shortest.seed}`);
-        this.app.announce(`${this.#found} ${tr("Seed %1 has the fewest faults.", shortest.seed)}`);
+        this.debug.announce(`${this.#found} ${tr("Seed %1 has the fewest faults.", shortest.seed)}`);
     }
 }

@@ -1,8 +1,6 @@
 // Runs many variants of a scenario, to find those that fail.
 
 const seedCount = 200;
-const momentCount = 12;
-const momentDistanceMs = 67;
 const workersMax = 4;
 const violated = 1;  // the exit code of `glasslog sim run`
 
@@ -13,12 +11,6 @@ export function otherSeeds(text) {
     const line = /^seed +\d+ *$(?![^]*\bseed +\d)/m;
     const withSeed = (seed) => (line.test(text) ? text.replace(line, `seed     ${seed}`) : `${text.trimEnd()}\nseed     ${seed}\n`);
     return Array.from({ length: seedCount }, (_, i) => withSeed(i + 1));
-}
-
-// Injects the same faults a little later, because one run that holds can be luck.
-export function laterMoments(text) {
-    return Array.from({ length: momentCount }, (_, i) =>
-        text.replace(/^(branch +at )(\d+)ms/gm, (_, before, ms) => `${before}${Number(ms) + momentDistanceMs * (i + 1)}ms`));
 }
 
 // Runs the texts, until stop() is called.

@@ -1,22 +1,22 @@
 // The texts beside the picture: the story with its question, an exercise, the verdict, or the
 // selected object; and the buttons that move the time.
 
-import { showDialog } from "./dialogs.js";
-import { button, el, fill, roomyScreen, set, tr } from "./dom.js";
+import { showDialog } from "../dialogs.js";
+import { button, el, fill, roomyScreen, set, tr } from "../dom.js";
 
 // Indexes of gui::speeds.
 const speeds = [[3, "1/100"], [6, "1/10"], [8, "1/2"], [9, "1"], [11, "5"]];
 
 const letterOf = (index) => String.fromCharCode(65 + index);
 
-// `app` is the object of main.js.
+// `debug` is the object of debug.js.
 export class Card {
     #selected = null;
     #suggestion = {};
 
-    constructor(app) {
-        this.app = app;
-        this.page = app.page;
+    constructor(debug) {
+        this.debug = debug;
+        this.player = debug.player;
         const part = (name, attributes) => (this[name] = el("div", { class: name, ...attributes }));
         this.story = el("div", {}, 
             part("verdict", { "aria-live": "polite" }), part("exercise"), part("narration", { "aria-live": "polite" }), part("question"), part("next"));
@@ -27,8 +27,8 @@ export class Card {
 
     update(state) {
         const { selection } = state;
-        const status = state.problem || this.app.status(state);
-        const classButton = this.app.classButton(state);
+        const status = state.problem || this.debug.status(state);
+        const classButton = this.debug.classButton(state);
         fill(this.status, [status, classButton?.dataset.key], () => [
             status && el("p", { class: state.problem ? "bad" : "note" }, status), classButton,
         ]);
@@ -43,7 +43,7 @@ export class Card {
     }
 
     #press(key, label, command, attributes) {
-        return button(key, label, () => this.page.command(command), attributes);
+        return button(key, label, () => this.player.command(command), attributes);
     }
 
     // A keyboard user continues at the selected object's buttons, and afterwards at the main button.
@@ -57,7 +57,7 @@ export class Card {
 
     #showStory(state) {
         const { stop, verdict, task, is_changed: isChanged } = state;
-        const question = verdict ? null : this.app.classroom?.withVotes(state.question) ?? state.question;
+        const question = verdict ? null : this.debug.classroom?.withVotes(state.question) ?? state.question;
         const isNarrated = stop !== null && !isChanged && !verdict;
         const hint = isNarrated || task || state.is_loading ? "" : this.#hint(state);
         const isNew = fill(this.narration, [isNarrated && stop, hint], () => [
@@ -70,8 +70,8 @@ export class Card {
         if (fill(this.verdict, [verdict, state.about], () => verdict && this.#verdictOf(state))) this.text.scrollTop = 0;
         // A suggestion stays while the student follows it.
         if (state.title !== this.#suggestion.title || stop?.suggestion) this.#suggestion = { title: state.title, text: stop?.suggestion };
-        const suggestion = state.is_following || this.app.isLed || (verdict && isChanged) ? "" : this.#suggestion.text;
-        const steps = this.app.nextSteps(state);
+        const suggestion = state.is_following || this.debug.isLed || (verdict && isChanged) ? "" : this.#suggestion.text;
+        const steps = this.debug.nextSteps(state);
         fill(this.next, [suggestion, state.heal, steps.map((step) => step.label)], () => [
             suggestion && el("p", { class: "note" }, tr("Try: %1", suggestion)),
             el("div", { class: "chips" }, steps.map(({ key, label, run }) => button(key, label, run))),
@@ -79,11 +79,11 @@ export class Card {
     }
 
     #hint(state) {
-        if (state.verdict) return this.app.luck(state);
+        if (state.verdict) return "";
         if (state.is_following) return tr("Following the teacher.");
-        if (this.app.isLed || /^chaos /m.test(state.text)) return "";
+        if (this.debug.isLed || /^chaos /m.test(state.text)) return "";
         if (state.is_changed) return tr("This is your own run. Watch, add another fault, or skip to the end.");
-        return tr("Can you lose an acknowledged record? Play, then tap a broker and crash it. ★ marks the leader.");
+        return tr("Play, then tap a broker and crash it. ★ marks the leader.");
     }
 
     #questionOf({ text, choices, prediction, right, votes }) {
@@ -94,7 +94,7 @@ export class Card {
             const sign = !isRevealed ? letterOf(index) : index === right ? "✓" : isChosen ? "✕" : letterOf(index);
             return button(`choice:${index}`, [
                 el("b", {}, sign), el("span", {}, choice), total > 0 && el("b", {}, `${votes[index] ?? 0}`),
-            ], () => this.app.choose(index), {
+            ], () => this.debug.choose(index), {
                 "aria-pressed": `${isChosen}`,
                 "aria-disabled": isRevealed && "true",
                 class: index === right ? "right" : isRevealed && isChosen ? "wrong" : null,
@@ -121,7 +121,7 @@ export class Card {
             el("b", {}, holds === undefined ? letterOf(index) : holds ? "✓" : "✕"), el("span", {}, text),
         ], () => {
             close();
-            this.page.command(`press offer:${index}`);
+            this.player.command(`press offer:${index}`);
         }, { "aria-pressed": `${isCurrent}`, disabled: isFollowing, class: holds === undefined ? null : holds ? "right" : "wrong" });
         return el("div", { class: "choices offers", translate: "no" }, offers.map(offerOf));
     }

@@ -1,0 +1,294 @@
+// The part of the WebAssembly module that hosts gui::App; gui/page/web/screens calls it. The App
+// has an instance of its own, which the script replaces if the workshop's simulation fails.
+
+#include "gui/app/app.hpp"
+#include "gui/page/input.hpp"
+#include "gui/page/mirror.hpp"
+#include "gui/page/script.hpp"
+#include "gui/workshop/workshop.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <memory>
+
+// The functions of gui/page/web/screens/platform.js, which are described in gui::Platform. A text
+// that they return ends with a zero, and is in memory from malloc().
+extern "C" {
+GLASSLOG_IMPORT("load") char* script_load(const char* key, std::size_t size);
+GLASSLOG_IMPORT("store")
+void script_store(const char* key, std::size_t key_size, const char* value, std::size_t size);
+GLASSLOG_IMPORT("course") char* script_course();
+GLASSLOG_IMPORT("lesson_text") char* script_lesson_text(const char* name, std::size_t size);
+GLASSLOG_IMPORT("debug_lesson") void script_debug_lesson(const char* name, std::size_t size);
+GLASSLOG_IMPORT("debug_scenario")
+void script_debug_scenario(const char* text, std::size_t size, double time_ns);
+GLASSLOG_IMPORT("open_scenario") void script_open_scenario();
+GLASSLOG_IMPORT("save_scenario") void script_save_scenario(const char* text, std::size_t size);
+GLASSLOG_IMPORT("share_scenario") void script_share_scenario(const char* text, std::size_t size);
+GLASSLOG_IMPORT("copy_text") void script_copy_text(const char* text, std::size_t size);
+GLASSLOG_IMPORT("export_picture") void script_export_picture();  // the Drawing of the last reply
+GLASSLOG_IMPORT("set_full_screen") void script_set_full_screen(bool is_full);
+}
+
+namespace glasslog::page {
+namespace {
+
+std::string take_from_script(char* text) {
+    const std::unique_ptr<char, decltype(&std::free)> owned(text, &std::free);
+    return owned.get();
+}
+
+class BrowserPlatform final : public gui::Platform {
+public:
+    std::string load(const std::string& key) override {
+        return take_from_script(script_load(key.data(), key.size()));
+    }
+
+    void store(const std::string& key, const std::string& value) override {
+        script_store(key.data(), key.size(), value.data(), value.size());
+    }
+
+    const std::vector<gui::CourseEntry>& course() override { return course_; }
+
+    Expected<std::string, Phrase> lesson_text(const std::string& name) override {
+        std::string text = take_from_script(script_lesson_text(name.data(), name.size()));
+        if (text.empty()) return Unexpected{phrase("This page does not have the lesson %1.", name)};
+        return text;
+    }
+
+    void debug_lesson(const std::string& name) override {
+        script_debug_lesson(name.data(), name.size());
+    }
+
+    void debug_scenario(const std::string& scenario, Instant time) override {
+        script_debug_scenario(scenario.data(), scenario.size(), double(time.nanoseconds()));
+    }
+
+    void open_scenario() override { script_open_scenario(); }
+
+    void save_scenario(const std::string& scenario) override {
+        script_save_scenario(scenario.data(), scenario.size());
+    }
+
+    void share_scenario(const std::string& scenario) override {
+        script_share_scenario(scenario.data(), scenario.size());
+    }
+
+    void copy_text(const std::string& text) override { script_copy_text(text.data(), text.size()); }
+
+    void export_picture(const gui::Scene& scene, gui::Theme theme) override {
+        const Drawing drawing = drawing_of(scene, theme);
+        reply(drawing);
+        script_export_picture();
+    }
+
+    void set_full_screen(bool is_full) override { script_set_full_screen(is_full); }
+
+    // A browser can neither start processes nor open a TCP connection.
+    void debug_cluster(const std::string& /*address*/) override {}
+
+    std::unique_ptr<gui::RealCluster> start_cluster() override { return nullptr; }
+
+    bool can_start_cluster() const override { return false; }
+
+private:
+    std::vector<gui::CourseEntry> course_ = course_in(take_from_script(script_course()));
+};
+
+gui::Appearance system_appearance(std::string_view language, bool is_dark, bool is_motion_reduced) {
+    return {gui::parse_language(language).value_or(gui::Language::english),
+            is_dark ? gui::Theme::dark : gui::Theme::light,
+            is_motion_reduced};
+}
+
+}  // namespace
+
+// What the instance of the App keeps between calls. The script names a panel by its index.
+struct Screens {
+    // What the browser has of one panel.
+    struct Hosted {
+        Picture picture;
+        ControlMirror controls;
+    };
+
+    explicit Screens(const gui::Appearance& usual)
+        : app(platform, stored_appearance(platform, usual)) {}
+
+    const gui::Panel& panel(std::size_t index) const { return app.frame().panels.at(index); }
+
+    BrowserPlatform platform;
+    gui::App app;
+    std::map<std::string, Hosted> hosted;  // by the id of the panel
+    gui::Point grabbed;
+};
+
+extern "C" {
+
+// --- appearance. The arguments are the preferences of the system, with a language such as "pt".
+
+// The screens live as long as the instance.
+GLASSLOG_EXPORT("screens_create")
+
+Screens* create_screens(const char* text, std::size_t size, bool is_dark, bool is_calm) {
+    return std::make_unique<Screens>(system_appearance({text, size}, is_dark, is_calm)).release();
+}
+
+GLASSLOG_EXPORT("screens_follow_system")
+
+void follow_system(const char* text, std::size_t size, Screens* self, bool is_dark, bool is_calm) {
+    self->app.follow_system(system_appearance({text, size}, is_dark, is_calm));
+}
+
+GLASSLOG_EXPORT("screens_set_language")
+
+void set_language(const char* text, std::size_t size, Screens* self) {
+    gui::Appearance appearance = self->app.appearance();
+    appearance.language = gui::parse_language({text, size}).value_or(appearance.language);
+    self->app.set_appearance(appearance);
+}
+
+// The reply has what the rest of the page must follow: {language, is_dark, colors}.
+GLASSLOG_EXPORT("screens_appearance") void reply_appearance(Screens* self) {
+    reply(appearance_json(self->app.appearance()));
+}
+
+// --- screens; see gui::App
+
+GLASSLOG_EXPORT("screens_open_start") void open_start(Screens* self) {
+    self->app.open_start();
+}
+
+GLASSLOG_EXPORT("screens_open_workshop") void open_workshop(Screens* self) {
+    self->app.resume_workshop();
+}
+
+GLASSLOG_EXPORT("screens_open_new_workshop") void open_new_workshop(Screens* self) {
+    self->app.open_workshop(gui::first_workshop_scenario());
+}
+
+GLASSLOG_EXPORT("screens_open_cluster") void open_cluster(Screens* self) {
+    self->app.open_cluster(nullptr);
+}
+
+GLASSLOG_EXPORT("screens_open_scenario")
+
+void open_in_workshop(const char* text, std::size_t size, Screens* self) {
+    self->app.open_workshop({text, size});
+}
+
+GLASSLOG_EXPORT("screens_open_lesson")
+
+void open_lesson(const char* text, std::size_t size, Screens* self) {
+    self->app.open_lesson({text, size});
+}
+
+GLASSLOG_EXPORT("screens_mark_finished")
+
+void mark_finished(const char* text, std::size_t size, Screens* self) {
+    self->app.mark_finished({text, size});
+}
+
+// The script has translated the sentence.
+GLASSLOG_EXPORT("screens_notify") void notify(const char* text, std::size_t size, Screens* self) {
+    self->app.notify({"%1", {{text, size}}});
+}
+
+// --- frames
+
+GLASSLOG_EXPORT("screens_resize") void resize(Screens* self, double width, double height) {
+    self->app.resize({width, height});
+}
+
+// Returns the milliseconds until the next call is needed, or -1 if nothing will move.
+GLASSLOG_EXPORT("screens_advance") double advance(Screens* self, double elapsed_ms) {
+    const Duration wait = self->app.advance(Duration::microseconds(std::int64_t(elapsed_ms * 1e3)));
+    return wait == Duration::max() ? -1 : double(wait.nanoseconds()) / 1e6;
+}
+
+// If it returns true, the reply is the new frame.
+GLASSLOG_EXPORT("screens_update") bool update(Screens* self) {
+    if (!self->app.update()) return false;
+    const gui::Frame& frame = self->app.frame();
+    std::erase_if(self->hosted, [&](const auto& hosted) {
+        return std::ranges::count(frame.panels, hosted.first, &gui::Panel::id) == 0;
+    });
+    reply(frame_json(frame));
+    return true;
+}
+
+// The canvas covers a part of the scene. If that has changed, it replies and returns true.
+GLASSLOG_EXPORT("screens_draw")
+
+bool draw_panel(Screens* self, std::size_t index, double top, double height, Canvas canvas) {
+    const gui::Panel& panel = self->panel(index);
+    const gui::Box part = gui::Box{0, top, panel.place.width, height}.grown(2);
+    const Drawing* const drawing =
+        self->hosted[panel.id].picture.show(panel.scene, self->app.frame().theme, part, canvas);
+    if (drawing != nullptr) reply(*drawing);
+    return drawing != nullptr;
+}
+
+// The reply is that of ControlMirror::changes().
+GLASSLOG_EXPORT("screens_controls") void reply_controls(Screens* self, std::size_t index) {
+    const gui::Panel& panel = self->panel(index);
+    reply(self->hosted[panel.id].controls.changes(panel.controls, self->app.frame().theme));
+}
+
+// --- input. The text is the id of a control, unless a comment says otherwise.
+
+// The reply is an id, or empty.
+GLASSLOG_EXPORT("screens_aimed_at")
+
+void reply_aimed_at(Screens* self, std::size_t index, double x, double y, double radius) {
+    const gui::Control* const control = aimed_at(self->panel(index).controls, {x, y}, radius);
+    reply(control == nullptr ? std::string() : control->id);
+}
+
+GLASSLOG_EXPORT("screens_hover") void hover(const char* text, std::size_t size, Screens* self) {
+    self->app.hover({text, size});
+}
+
+GLASSLOG_EXPORT("screens_focus")
+
+void focus(const char* text, std::size_t size, Screens* self, bool is_by_keyboard) {
+    self->app.focus({text, size},
+                    is_by_keyboard ? gui::Pointing::keyboard : gui::Pointing::pointer);
+}
+
+GLASSLOG_EXPORT("screens_press") void press(const char* text, std::size_t size, Screens* self) {
+    self->app.press({text, size});
+}
+
+// Takes the place where the pointer went down, for the drags that follow.
+GLASSLOG_EXPORT("screens_grab") void grab(Screens* self, double x, double y) {
+    self->grabbed = {x, y};
+}
+
+GLASSLOG_EXPORT("screens_drag")
+
+void drag(const char* text, std::size_t size, Screens* self, double x, double y) {
+    self->app.drag({text, size}, {self->grabbed, {x, y}});
+}
+
+GLASSLOG_EXPORT("screens_drop")
+
+void drop(const char* text, std::size_t size, Screens* self, double x, double y) {
+    self->app.drag({text, size}, {self->grabbed, {x, y}, true});
+}
+
+// The first line of the text is the id, and the rest is the new value.
+GLASSLOG_EXPORT("screens_edit") void edit(const char* text, std::size_t size, Screens* self) {
+    const std::string both(text, size);
+    const std::size_t end = both.find('\n');
+    self->app.edit(both.substr(0, end), both.substr(end + 1));
+}
+
+// The text is the name of a key. Returns false if it has no meaning.
+GLASSLOG_EXPORT("screens_key") bool key(const char* text, std::size_t size, Screens* self) {
+    const auto named = key_named({text, size});
+    return named && self->app.key(*named);
+}
+}
+
+}  // namespace glasslog::page

@@ -1,0 +1,76 @@
+// The browser as a gui::Platform: the functions that gui/page/screens_module.cpp imports.
+
+import { showShare } from "../dialogs.js";
+import { el } from "../dom.js";
+import { courseJson, entryNamed, fileNameOf, textLengthMax, textOf } from "../library.js";
+import { paint } from "../painter.js";
+import { copy, linkOf, save } from "../share.js";
+
+const exportDensity = 2;
+
+// Also keeps the values if the browser refuses to, so that a new instance finds them.
+export class Store {
+    #values = new Map();
+
+    load(key) {
+        try {
+            return this.#values.get(key) ?? localStorage.getItem(`glasslog/${key}`) ?? "";
+        } catch {
+            return "";
+        }
+    }
+
+    store(key, value) {
+        this.#values.set(key, value);
+        try {
+            localStorage.setItem(`glasslog/${key}`, value);
+        } catch {
+            // Only the next visit is affected.
+        }
+    }
+}
+
+function chooseFile(onText) {
+    const onchange = async () => onText(await input.files[0].slice(0, 4 * textLengthMax + 1).text());
+    const input = el("input", { type: "file", id: "file", hidden: true, onchange });
+    document.getElementById("file")?.remove();
+    document.body.append(input);
+    input.click();
+}
+
+function exportPicture(drawing) {
+    const [width, height] = drawing.numbers;
+    const canvas = el("canvas", { width: Math.round(width * exportDensity), height: Math.round(height * exportDensity) });
+    paint(canvas.getContext("2d"), drawing, exportDensity);
+    canvas.toBlob((picture) => save("glasslog.png", picture));
+}
+
+// An iPhone has no full screen for pages, and an embedded page may not be allowed to have one.
+function setFullScreen(isFull) {
+    if (Boolean(isFull) === Boolean(document.fullscreenElement)) return;
+    (isFull ? document.documentElement.requestFullscreen?.() : document.exitFullscreen())?.catch(() => {});
+}
+
+// instanceOf() returns the instance that calls. What may call it in turn waits until its call has ended.
+export function platformImports(instanceOf, store, site) {
+    const withText = (action) => (at, size, ...rest) => action(instanceOf().textAt(at, size), ...rest);
+    const later = (action) => withText((...args) => queueMicrotask(() => action(...args)));
+    const answer = (text) => instanceOf().copyIn(new TextEncoder().encode(`${text}\0`));
+    return {
+        load: withText((key) => answer(store.load(key))),
+        store: withText((key, at, size) => {
+            store.store(key, instanceOf().textAt(at, size));
+            site.onStore();
+        }),
+        course: () => answer(courseJson()),
+        lesson_text: withText((name) => answer(entryNamed(name)?.text ?? "")),
+        debug_lesson: later((name) => site.showDebug(textOf(entryNamed(name)))),
+        debug_scenario: later((text, time) => site.showDebug(text, `seek ${time}`)),
+        open_scenario: () => chooseFile((text) => site.openText(text)),
+        save_scenario: withText((text) => save(fileNameOf(text), text)),
+        share_scenario: later((text) => showShare(text, { isCopied: copy(linkOf(text)) })),
+        copy_text: later(copy),
+        export_picture: () => exportPicture(instanceOf().drawing),
+        set_full_screen: setFullScreen,
+    };
+}
