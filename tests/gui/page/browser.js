@@ -1,20 +1,26 @@
 // Opens the page in a headless browser, and uses it as a student does. GLASSLOG_PAGE names the file,
-// GLASSLOG_BROWSER the browser (chromium or firefox), GLASSLOG_PICTURES a directory for screenshots.
+// GLASSLOG_BINARY the program that it is compared with, GLASSLOG_BROWSER the browser (chromium or firefox),
+// and GLASSLOG_PICTURES a directory for screenshots.
 "use strict";
 
 const assert = require("node:assert/strict");
 const { execFileSync } = require("node:child_process");
 const fs = require("node:fs");
+const os = require("node:os");
 const path = require("node:path");
 const { pathToFileURL } = require("node:url");
 const puppeteer = require("puppeteer-core");
 
 const root = path.join(__dirname, "../../..");
 const file = process.env.GLASSLOG_PAGE ?? path.join(root, "build/glasslog.html");
+const glasslog = process.env.GLASSLOG_BINARY ?? path.join(root, "build/release/bin/glasslog");
 const browserName = process.env.GLASSLOG_BROWSER ?? "chromium";
 const waitMaxMs = 120_000;
 
+const resting = '#debug[data-activity="paused"]:not([hidden]), #screens[data-activity]:not([hidden])';
+
 const phone = { width: 360, height: 740 };
+const uprightPhone = { width: 390, height: 844 };
 const tablet = { width: 768, height: 1024 };
 const laptop = { width: 1280, height: 720 };
 
@@ -25,20 +31,23 @@ function launch() {
     return puppeteer.launch({ browser: isFirefox ? "firefox" : "chrome", executablePath, args: isFirefox ? [] : args, timeout: waitMaxMs });
 }
 
-const linkTo = (text) => `${pathToFileURL(file)}#${new URLSearchParams({ s: text })}`;
+const pageAddress = `${pathToFileURL(file)}`;
+const linkTo = (text) => `${pageAddress}#${new URLSearchParams({ s: text })}`;
 
 class Student {
     requests = []; // the requests that leave the page
     errors = [];
+    gestureCount = 0;  // on the screens
 
     // address: a link, or null to open it later.
     static async at(browser, address, size = phone) {
         const student = new Student();
         student.size = size;
-        student.context = await browser.createBrowserContext();
+        student.downloads = fs.mkdtempSync(path.join(os.tmpdir(), "glasslog-downloads-"));
+        student.context = await browser.createBrowserContext({ downloadBehavior: { policy: "allow", downloadPath: student.downloads } });
         const tab = student.tab = await student.context.newPage();
         tab.setDefaultTimeout(waitMaxMs);
-        await tab.setViewport({ ...size, deviceScaleFactor: size === phone ? 2 : 1, ...(browserName === "chromium" && { hasTouch: true, isMobile: size !== laptop }) });
+        await tab.setViewport({ ...size, deviceScaleFactor: size.width < 400 ? 2 : 1, ...(browserName === "chromium" && { hasTouch: true, isMobile: size !== laptop }) });
         tab.on("request", (request) => {
             const isInside = /^(data|blob):/.test(request.url()) || request.isNavigationRequest();
             if (!isInside) student.requests.push(request.url());
@@ -56,6 +65,7 @@ class Student {
 
     async leave() {
         await this.context.close();
+        fs.rmSync(this.downloads, { recursive: true });
         assert.deepEqual(this.errors, []);
         assert.deepEqual(this.requests, []);
     }
@@ -66,12 +76,12 @@ class Student {
         });
     }
 
-    // Waits until the run is paused.
+    // Waits until the layout Debug is paused, or until a screen is shown.
     async rest() {
         do {
-            await this.tab.waitForSelector('body[data-activity="paused"]');
+            await this.tab.waitForSelector(resting);
             await this.frames();
-        } while (await this.tab.evaluate(() => document.body.dataset.activity !== "paused"));
+        } while (await this.tab.evaluate((selector) => !document.querySelector(selector), resting));
     }
 
     has(key) {
@@ -130,6 +140,62 @@ class Student {
     // The key of the object on the map with this name: "broker b1".
     keyOf(name) { return this.tab.$eval(`#map [aria-label="${name}"]`, (element) => element.dataset.key); }
 
+    // --- the screens. `id` is that of a gui::Control.
+
+    // Waits for a control, and returns its element.
+    control(id) { return this.tab.waitForSelector(`#screens:not([hidden]) [data-id="${id}"]`); }
+
+    // Waits for a control whose name matches, and returns its id.
+    async idOf(pattern) {
+        const find = (source) => [...document.querySelectorAll("#screens [data-id]")]
+            .find((one) => new RegExp(source).test(one.getAttribute("aria-label") ?? one.textContent))?.dataset.id;
+        return (await this.tab.waitForFunction(find, {}, pattern.source)).jsonValue();
+    }
+
+    // Scrolls to a control, and returns its middle as soon as it stands still.
+    async reach(id) {
+        const middleOf = (element) => {
+            element.scrollIntoView({ block: "nearest" });
+            const { x, y, width, height } = element.getBoundingClientRect();
+            return { x: x + width / 2, y: y + height / 2 };
+        };
+        for (let before = null; ;) {
+            const middle = await (await this.control(id)).evaluate(middleOf);
+            if (middle.x === before?.x && middle.y === before.y) return middle;
+            before = middle;
+            await new Promise((resolve) => setTimeout(resolve, 250));
+        }
+    }
+
+    async press(id) {
+        const { x, y } = await this.reach(id);
+        await this.touch(x, y);
+        ++this.gestureCount;
+    }
+
+    // Replaces the text of a field.
+    async fill(id, text) {
+        await this.press(id);
+        await (await this.control(id)).evaluate((field) => field.select());
+        await this.tab.keyboard.type(text);
+        ++this.gestureCount;
+    }
+
+    async choose(menuEntry) {
+        await this.press("menu");
+        await this.press(`menu/${menuEntry}`);
+    }
+
+    // Waits for a download, and returns its path.
+    async downloaded(name) {
+        const saved = path.join(this.downloads, name);
+        for (const end = Date.now() + waitMaxMs; !fs.existsSync(saved);) {
+            assert.ok(Date.now() < end, `${name} is not saved`);
+            await new Promise((resolve) => setTimeout(resolve, 100));
+        }
+        return saved;
+    }
+
     // Checks the page with axe-core, and keeps a picture of it.
     async look(name) {
         await this.frames();
@@ -145,4 +211,4 @@ class Student {
     }
 }
 
-module.exports = { Student, browserName, file, laptop, launch, linkTo, phone, root, tablet };
+module.exports = { Student, browserName, file, glasslog, laptop, launch, linkTo, pageAddress, phone, root, tablet, uprightPhone };

@@ -74,7 +74,7 @@ test("phones follow, answer, play on their own, and see the branch of one of the
 
     press("shift+q");
     await bia.waitForText(".status", "The class has ended");
-    assert.ok(await bia.has("lessons"));
+    assert.ok(await bia.has("screens"));
     for (const student of [ana, bia]) await student.leave();
 });
 
@@ -102,5 +102,6 @@ test("a phone repeats a vote that the network has lost, and can leave a class th
     dropAllBytes();
     press("shift+q");
     await student.tap("leave");
-    assert.ok(await student.has("lessons"));
+    await student.tap("screens");
+    await student.control("build");
 });

@@ -2,11 +2,17 @@
 // goals of tests/results/page.tsv. Usage: node measure.js [MINUTES of the memory test, default 10]
 "use strict";
 
-const { Student, launch, linkTo } = require("./browser.js");
+const { Student, launch, linkTo, pageAddress } = require("./browser.js");
 
 const slowdown = Number(process.env.GLASSLOG_SLOWDOWN ?? 6);
-const lessons = ["restaurant", "power-loss", "group-sharing", "leader-crash", "acks"];
+const lessons = ["power-loss", "group-sharing", "leader-crash", "acks"];
 const repeats = 3;
+const busyWorkshop = `stage replicas
+cluster brokers 3
+topic orders partitions 3 replicas 3
+load shop produce orders rate 2/s keys ana, bia, caio
+load reader consume orders group billing
+`;
 
 const median = (numbers) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];
 
@@ -27,15 +33,15 @@ function prepare(factor) {
     const Plain = Blob;
     window.Blob = function (parts, options) { return new Plain([slow, ...parts], options); };
     window.changes = [];
-    new MutationObserver(() => changes.push([document.body.dataset.activity, performance.now()]))
+    new MutationObserver(([{ target }]) => changes.push([target.dataset.activity, performance.now()]))
         .observe(document, { subtree: true, attributeFilter: ["data-activity"] });
 }
 
-async function slowStudent(browser, lesson) {
+async function slowStudent(browser, address) {
     const student = await Student.at(browser, null);
     await student.tab.evaluateOnNewDocument(prepare, slowdown);
     await student.tab.emulateCPUThrottling(slowdown);
-    await student.open(linkTo(`from ${lesson}\n`));
+    await student.open(address);
     return student;
 }
 
@@ -44,10 +50,10 @@ async function framesPerSecond(student) {
     const rate = await student.tab.evaluate(async () => {
         const begin = await new Promise(requestAnimationFrame);
         let [count, now] = [0, begin];
-        for (; now - begin < 4000 && document.body.dataset.activity === "playing"; ++count) now = await new Promise(requestAnimationFrame);
+        for (; now - begin < 4000 && document.getElementById("debug").dataset.activity === "playing"; ++count) now = await new Promise(requestAnimationFrame);
         return 1000 * count / (now - begin);
     });
-    if (await student.tab.evaluate(() => document.body.dataset.activity === "playing")) await student.tap("main");
+    if (await student.tab.evaluate(() => document.getElementById("debug").dataset.activity === "playing")) await student.tap("main");
     return rate;
 }
 
@@ -60,18 +66,38 @@ async function branchMs(student, part) {
     return student.tab.evaluate(async () => {
         const begin = performance.now();
         document.querySelector(".actions button").click();
-        while (document.body.dataset.activity !== "playing") await new Promise(requestAnimationFrame);
+        while (document.getElementById("debug").dataset.activity !== "playing") await new Promise(requestAnimationFrame);
         return performance.now() - begin;
     });
 }
 
 async function measureLesson(browser, lesson) {
-    const student = await slowStudent(browser, lesson);
+    const student = await slowStudent(browser, linkTo(`from ${lesson}\n`));
     const first = await student.tab.evaluate(() => changes.find(([activity]) => activity === "paused")[1]);
     const rate = await framesPerSecond(student);
     const branch = await branchMs(student, 0.4);
     await student.leave();
     return [first, rate, branch];
+}
+
+// The third figure is the time from a gesture to its frame.
+async function measureScreen(browser, address, id) {
+    const student = await slowStudent(browser, address);
+    const first = await student.tab.evaluate(() => changes[0][1]);
+    const rate = await student.tab.evaluate(async () => {
+        const begin = await new Promise(requestAnimationFrame);
+        let [count, now] = [0, begin];
+        for (; now - begin < 8000; ++count) now = await new Promise(requestAnimationFrame);
+        return 1000 * count / (now - begin);
+    });
+    const gesture = await (await student.control(id)).evaluate(async (control) => {
+        const begin = performance.now();
+        control.click();
+        await new Promise(requestAnimationFrame);
+        return performance.now() - begin;
+    });
+    await student.leave();
+    return [first, rate, gesture];
 }
 
 // The private memory of the tab's process: module, workers, script and pictures.
@@ -84,7 +110,7 @@ async function memoryMb(browser) {
 
 // A branch every few seconds, in the lesson with the most events.
 async function measureMemory(browser, minutes) {
-    const student = await slowStudent(browser, "acks");
+    const student = await slowStudent(browser, linkTo("from acks\n"));
     let [count, most] = [0, 0];
     for (const end = Date.now() + minutes * 60_000; Date.now() < end; ++count) {
         await branchMs(student, 0.7 - 0.4 * (count % 20) / 20);
@@ -99,11 +125,16 @@ async function main(minutes = 10) {
     const browser = await launch();
     try {
         console.log(`slowed down ${slowdown} times, 360x740, median of ${repeats}\n`);
-        console.log("| lesson | first picture (goal: 2000 ms) | frames a second (50) | branch (200 ms) |\n|---|---|---|---|");
-        for (const lesson of lessons) {
+        console.log("| screen or lesson | first picture (goal: 2000 ms) | frames a second (50) | gesture or branch (200 ms) |\n|---|---|---|---|");
+        const rows = [
+            ["start", () => measureScreen(browser, pageAddress, "build")],
+            ["workshop", () => measureScreen(browser, linkTo(busyWorkshop), "add/broker")],
+            ...lessons.map((lesson) => [lesson, () => measureLesson(browser, lesson)]),
+        ];
+        for (const [name, measure] of rows) {
             const runs = [];
-            for (let i = 0; i < repeats; ++i) runs.push(await measureLesson(browser, lesson));
-            console.log(`| ${[lesson, ...[0, 1, 2].map((i) => median(runs.map((run) => run[i])).toFixed(0))].join(" | ")} |`);
+            for (let i = 0; i < repeats; ++i) runs.push(await measure());
+            console.log(`| ${[name, ...[0, 1, 2].map((i) => median(runs.map((run) => run[i])).toFixed(0))].join(" | ")} |`);
         }
         if (Number(minutes) > 0) await measureMemory(browser, Number(minutes));
     } finally {

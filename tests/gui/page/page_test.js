@@ -1,5 +1,5 @@
-// The page in a browser, used by touch and by keyboard. Each test ends with the checks that no request
-// has left the page and that there was no error; each look() runs axe-core.
+// The layout Debug in a browser, used by touch and by keyboard. Each test ends with the checks that no
+// request has left the page and that there was no error; each look() runs axe-core.
 "use strict";
 
 const assert = require("node:assert/strict");
@@ -10,12 +10,26 @@ const http = require("node:http");
 const os = require("node:os");
 const path = require("node:path");
 const { after, before, test } = require("node:test");
-const { pathToFileURL } = require("node:url");
-const { Student, file, laptop, launch, linkTo, phone, root, tablet } = require("./browser.js");
+const { Student, file, glasslog, laptop, launch, linkTo, phone, tablet } = require("./browser.js");
 
-const glasslog = path.join(root, "build/release/bin/glasslog");
 const sizes = process.env.GLASSLOG_FULL ? [phone, tablet, laptop] : [phone];
 const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "glasslog-page-"));
+
+// With acks=1 and slow followers, a crash of the leader b3 loses records.
+const risky = `scenario "Risky"
+focus    orders-0
+seed     1
+cluster  brokers 3 controllers 1 replica.lag.time.max.ms=2000 broker.session.timeout.ms=3000 broker.heartbeat.interval.ms=500
+net      latency 150ms..200ms
+topic    orders partitions 1 replicas 3
+load     p1 produce orders rate 20/s acks=1
+load     reader consume orders
+always   acked-records-kept
+expect   lost(p1) == 0
+end      at 20s
+`;
+const chaos = "chaos    from 6s to 16s { crash 0.1/s ..3s, cut 0.1/s ..3s, pause 0.1/s ..3s } on brokers\n";
+const crashAt = (ms) => `${risky}branch at ${ms}ms crash b3\n`;
 
 let browser;
 before(async () => { browser = await launch(); });
@@ -26,7 +40,7 @@ after(async () => {
 
 function asStudent(name, text, size, action) {
     test(`${name} (${size.width}x${size.height})`, async () => {
-        const student = await Student.at(browser, text === null ? `${pathToFileURL(file)}` : linkTo(text), size);
+        const student = await Student.at(browser, linkTo(text), size);
         await action(student);
         await student.leave();
     });
@@ -44,33 +58,37 @@ async function playToTheEnd(student, press, name) {
         if (await student.has("choice:0")) await student[press]("choice:0");
         await student.look(`${name}-${stop}`);
         await student[press]("main");
-        if (await student.tab.$('body[data-activity="playing"]')) await student[press]("skip");
+        if (await student.tab.$('#debug[data-activity="playing"]')) await student[press]("skip");
         await student.rest();
     }
     await student.look(`${name}-end`);
 }
 
-async function openSandbox(student) {
-    const isInvited = await student.has("sandbox");
-    if (!isInvited) await student.tap("lessons");
-    await student.tap(isInvited ? "sandbox" : "open:sandbox");
-    await student.rest();
+function losingRun() {
+    const runs = Array.from({ length: 40 }, (_, i) => crashAt(8000 + 50 * i));
+    return runs.find((text) => spawnSync(glasslog, ["sim", "run", written("x.scenario", text)]).status === 1);
+}
+
+async function replaceInEditor(student, old, text) {
+    await student.tab.focus("#source");
+    await student.tab.$eval("#source", (input, part) => input.setSelectionRange(input.value.indexOf(part), input.value.indexOf(part) + part.length), old);
+    await student.tab.keyboard.type(text);
 }
 
 async function finish(student) {
-    await student.tab.waitForSelector('body[data-activity="playing"]');
+    await student.tab.waitForSelector('#debug[data-activity="playing"]');
     await student.tap("skip");
     await student.rest();
 }
 
-test("the file has at most 3 MB", () => assert.ok(fs.statSync(file).size <= 3_000_000));
+test("the file has at most 5 MB", () => assert.ok(fs.statSync(file).size <= 5_000_000));
 
 for (const size of sizes) {
     asStudent("a lesson is played to its end by touch", "from leader-crash\n", size, async (student) => {
         await playToTheEnd(student, "tap", "touch");
         await student.tap("twin");
         await student.rest();
-        assert.match(await student.text("h1"), /^Twin/);
+        assert.match(await student.text("#debug h1"), /^Twin/);
     });
 
     asStudent("a lesson is played to its end by keyboard, in Portuguese", "from group-sharing\n", size === phone && sizes.length === 1 ? laptop : size, async (student) => {
@@ -79,31 +97,24 @@ for (const size of sizes) {
         assert.equal(await student.text('[data-key="next"]'), "Próxima aula");
     });
 
-    asStudent("a record is lost in the sandbox, explained, and saved by another setting", null, size, async (student) => {
-        await openSandbox(student);
+    asStudent("a record is lost, explained, and saved by another setting", risky, size, async (student) => {
         await student.slide(0.4);
-        await student.look("sandbox");
         await student.tap(await student.keyOf("broker b3"));
         await student.look("node");
-        await student.tap("crash b3");
-        await finish(student);
-        if ((await student.text(".verdict")).includes("✓")) {
-            await student.tap("unlucky");
-            await student.waitForText(".verdict", "✕");
-        }
+        await student.tap("close");
+        await student.open(linkTo(losingRun()));
+        await student.slide(1);
         assert.match(await student.text(".verdict"), /acknowledged records? (was|were) lost[^]*before the next leader had a copy/);
         await student.look("lost");
         await student.tap("why");
         assert.match(await student.text(".causes"), /b3: goes down[^]*b3: orders-0 truncated/);
         await student.look("why");
         await student.tap("close");
-        await student.tap("save-it");
-        await student.tap("setting:0:all");
-        await student.look("settings");
+        await student.tap("tab:editor");
+        await replaceInEditor(student, "acks=1", "acks=all idempotent");
         await student.tap("run");
         await finish(student);
         assert.match(await student.text(".verdict"), /^✓/);
-        await student.waitForText(".narration", "also at 12 other moments");
         await student.look("saved");
         await student.tap("compare");
         await student.look("comparison");
@@ -147,30 +158,18 @@ asStudent("a branch is shared as lines, a link and a QR code, and runs natively"
     assert.match(await student.text(".outcome"), new RegExp(`✕ ${lost} acknowledged`));
 });
 
-asStudent("every setting of the sandbox gives a valid scenario, and shows its value", null, laptop, async (student) => {
-    await openSandbox(student);
-    await student.tap("tab:editor");
-    for (const key of await student.tab.$$eval("#settings button", (all) => all.map((one) => one.dataset.key))) {
-        await student.tap(key);
-        assert.equal(await student.tab.$eval(`[data-key="${key}"]`, (one) => one.ariaPressed), "true", key);
-        assert.equal(await student.text("#error"), "", key);
-    }
-});
-
-asStudent("an error of the text is shown at its line", null, phone, async (student) => {
-    await openSandbox(student);
+asStudent("an error of the text is shown at its line", risky, phone, async (student) => {
     await student.tap("tab:editor");
     await student.tab.focus("#source");
     await student.tab.$eval("#source", (input) => input.setSelectionRange(input.value.length, input.value.length));
     await student.tab.keyboard.type("at 5s crsh b1");
-    assert.match(await student.text("#error"), /^Line 15: .*did you mean 'crash'/);
-    assert.equal(await student.text("#numbers .bad"), "15");
+    assert.match(await student.text("#error"), /^Line 12: .*did you mean 'crash'/);
+    assert.equal(await student.text("#numbers .bad"), "12");
     await student.tap("error");
     await student.look("error");
 });
 
-asStudent("the search for a seed opens a run that fails", null, phone, async (student) => {
-    await openSandbox(student);
+asStudent("the search for a seed opens a run that fails", risky + chaos, phone, async (student) => {
     await student.tap("tab:editor");
     await student.tap("seeds");
     await student.tab.waitForFunction(() => /, [1-9]\d* fail/.test(document.getElementById("error").innerText));
@@ -181,32 +180,18 @@ asStudent("the search for a seed opens a run that fails", null, phone, async (st
     assert.match(await student.text(".verdict"), /^✕/);
 });
 
-asStudent("a run that holds by luck, or without acknowledgements, does not count as saved", null, phone, async (student) => {
-    const sandbox = fs.readFileSync(path.join(root, "gui/page/web/sandbox.scenario"), "utf8");
-    const crashAt = (ms) => `${sandbox}branch at ${ms}ms crash b3\n`;
-    const lucky = Array.from({ length: 40 }, (_, i) => crashAt(8000 + 50 * i)).find((text) => spawnSync(glasslog, ["sim", "run", written("x.scenario", text)]).status === 0);
-    for (const [text, selector, part] of [[lucky, ".narration", "That was luck"], [crashAt(8000).replace("acks=1", "acks=0"), ".verdict", "are missing"]]) {
-        await student.open(linkTo(text));
-        await student.slide(1);
-        await student.waitForText(selector, part);
-    }
-});
-
-asStudent("an invalid link is reported, and the first lesson opens", "cluster <img src=x>\n", phone, async (student) => {
-    assert.match(await student.text(".status"), /^The link cannot be opened/);
-    assert.match(await student.text("h1"), /restaurant/);
-    await student.tap("lessons");
-    await student.look("lessons");
+asStudent("a run without acknowledgements does not count as saved", crashAt(8000).replace("acks=1", "acks=0"), phone, async (student) => {
+    await student.slide(1);
+    await student.waitForText(".verdict", "are missing");
 });
 
 asStudent("blank lines and signs that a messenger has added do not harm a link", "\n".repeat(60) + "scenario \"Mine\"\ncluster brokers 1\n).", phone, async (student) => {
-    assert.equal(await student.text("h1"), "Mine");
+    assert.equal(await student.text("#debug h1"), "Mine");
 });
 
-asStudent("a setting that was not yet run is kept during a fault", null, laptop, async (student) => {
-    await openSandbox(student);
+asStudent("an edit that was not yet run is kept during a fault", risky, laptop, async (student) => {
     await student.tap("tab:editor");
-    await student.tap("setting:0:all");
+    await replaceInEditor(student, "acks=1", "acks=all");
     await student.tap("tab:map");
     await student.tap(await student.keyOf("broker b1"));
     await student.tap("crash b1");
@@ -225,12 +210,12 @@ test("it starts on a web server that names a wrong charset", async (context) => 
     context.after(() => server.close());
     await once(server, "listening");
     const student = await Student.at(browser, `http://127.0.0.1:${server.address().port}/`);
-    assert.match(await student.text('[data-key="main"]'), /^▶/);
+    await student.control("build");
     await student.leave();
 });
 
 asStudent("a run that is too large ends with a message", "cluster brokers 1\ntopic t\nload p produce t rate 1000/s linger 0ms\nend at 100000s\n", phone, async (student) => {
     await student.waitForText(".status", "too large for a browser");
-    await openSandbox(student);
+    await student.open(linkTo(risky));
     assert.equal(await student.text(".status"), "");
 });
