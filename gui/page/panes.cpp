@@ -2,6 +2,7 @@
 
 #include "gui/scene/map/map_layout.hpp"
 #include "gui/scene/page_layout.hpp"
+#include "gui/scene/space_time/space_time_layout.hpp"
 
 #include <algorithm>
 
@@ -15,6 +16,7 @@ constexpr double details_width_min = 420;
 constexpr double compared_width = 480;  // on a phone, so that both runs are visible
 constexpr double details_height_max = 1600;
 constexpr double phone_width_max = 600;
+constexpr Size diagram_size_min{340, 400};
 
 // Returns a size with the proportions of `room` that is at least as large as `least`. Where there
 // is plenty of room, it is smaller than the room, so that it is shown enlarged.
@@ -88,6 +90,8 @@ Scene layout_pane(const gui::Session& session, Pane pane, Size room, PaneHeights
             return layout_comparison(session, room, heights);
         case Pane::timeline:
             return layout_timeline(session, room);
+        case Pane::diagram:
+            return layout_space_time(session.diagram_view(fitted(room, diagram_size_min)));
     }
     return Scene();
 }

@@ -9,7 +9,7 @@
 namespace glasslog::page {
 
 // The script has the same numbers.
-enum class Pane : std::uint8_t { map, details, comparison, timeline };
+enum class Pane : std::uint8_t { map, details, comparison, timeline, diagram };
 
 // The height that the details have needed so far at one width. It only grows, so that the picture
 // does not jump while time passes.
@@ -18,7 +18,7 @@ struct PaneHeights {
     double details = 0;
 };
 
-// The scene is scaled to the width of the room. The map has the proportions of the room. Details
+// The scene is scaled to the width of the room. Map and diagram have its proportions. Details
 // and comparison can be higher than the room, and are then scrolled; the timeline has the height of
 // its rows.
 gui::Scene layout_pane(const gui::Session& session,

@@ -29,6 +29,10 @@ Instant time_in(std::string_view nanoseconds) {
     return Instant::from_nanoseconds(number_in(nanoseconds));
 }
 
+double thousandths_in(std::string_view text) {
+    return std::clamp(parse_number<int>(text).value_or(0), -1'000, 1'000) / 1e3;
+}
+
 int speed_in(std::string_view index) {
     return int(std::min<std::int64_t>(number_in(index), std::ssize(gui::speeds) - 1));
 }
@@ -60,6 +64,7 @@ void Player::run(std::string_view command) {
         {"seek", [](Player& p, Session&, Text ns) { p.wanted_ = time_in(ns); }},
         {"begin", [](Player& p, Session&, Text) { p.wanted_ = beginning; }},
         {"speed", [](Player&, Session& s, Text index) { s.set_speed(speed_in(index)); }},
+        {"scroll", [](Player&, Session& s, Text by) { s.scroll_diagram(thousandths_in(by)); }},
         {"press", [](Player& p, Session&, Text id) { p.press(id); }},
         {"act", [](Player& p, Session&, Text steps) { p.act(gui::split(steps, '\n')); }},
         {"undo", [](Player&, Session& s, Text) { s.undo(); }},

@@ -174,6 +174,7 @@ std::string state_json(Session& session, Activity activity) {
         .value("is_finished", is_lesson_finished(session))
         .value("is_branching", session.is_branching())
         .value("has_map", shows("map"))
+        .value("has_diagram", session.has_diagram())
         .value("has_details",
                shows("logs") || shows("groups") || shows("transactions") || shows("quorum") ||
                    shows("zookeeper") || shows("failover"))

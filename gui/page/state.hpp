@@ -32,7 +32,7 @@ struct Activity {
 //   branches   their number
 //
 // It also has title, about, task, change, problem, can_undo, is_changed, is_finished, is_branching,
-// has_map, has_details, and the members of Activity.
+// has_map, has_diagram, has_details, and the members of Activity.
 std::string state_json(gui::Session& session, Activity activity);
 
 // Returns {"texts": {"English": "Portuguese", "FORM:English": "Portuguese", …}, "forms": […]}.

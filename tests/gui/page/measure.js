@@ -128,7 +128,7 @@ async function main(minutes = 10) {
         console.log("| screen or lesson | first picture (goal: 2000 ms) | frames a second (50) | gesture or branch (200 ms) |\n|---|---|---|---|");
         const rows = [
             ["start", () => measureScreen(browser, pageAddress, "build")],
-            ["workshop", () => measureScreen(browser, linkTo(busyWorkshop), "add/broker")],
+            ["workshop", () => measureScreen(browser, linkTo(busyWorkshop), "add-broker")],
             ...lessons.map((lesson) => [lesson, () => measureLesson(browser, lesson)]),
         ];
         for (const [name, measure] of rows) {

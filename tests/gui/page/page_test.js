@@ -109,6 +109,8 @@ for (const size of sizes) {
         await student.tap("why");
         assert.match(await student.text(".causes"), /b3: goes down[^]*b3: orders-0 truncated/);
         await student.look("why");
+        await student.tap("tab:diagram");
+        await student.look("diagram");
         await student.tap("close");
         await student.tap("tab:editor");
         await replaceInEditor(student, "acks=1", "acks=all idempotent");

@@ -2,30 +2,36 @@
 "use strict";
 
 const path = require("node:path");
-const { Student, launch, linkTo, root } = require("./browser.js");
+const { Student, launch, linkTo, pageAddress, root, uprightPhone } = require("./browser.js");
+
+const workshop = `stage replicas
+cluster brokers 3
+topic orders partitions 2 replicas 2
+load shop produce orders rate 1/s count 6 keys ana, bia, caio
+load reader consume orders group billing work 2s
+`;
+
+const wait = (seconds) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
 
 async function main() {
     const browser = await launch();
-    const student = await Student.at(browser, linkTo("from leader-crash\n"));
+    const student = await Student.at(browser, pageAddress, uprightPhone);
     const shots = [];
     const shoot = async () => shots.push(await student.tab.screenshot({ encoding: "base64" }));
-    await student.tap("main");
-    await student.rest();
-    await student.tap("choice:1");
+    await student.control("node/farm");
+    await wait(8);
     await shoot();
-    await student.tap("lessons");
-    await student.tap("open:sandbox");
-    await student.rest();
-    await student.slide(0.4);
-    await student.tap(await student.keyOf("broker b3"));
+    await student.open(linkTo("from restaurant\n"));
+    await wait(4);
+    await student.press("continue");
+    await wait(6);
     await shoot();
-    await student.tap("crash b3");
-    await student.tap("finish");
-    await student.rest();
-    await student.tap("tab:details");
+    await student.open(linkTo(workshop));
+    await wait(12);
+    await student.reach("node/b2");
     await shoot();
     const sheet = await browser.newPage();
-    await sheet.setViewport({ width: 1200, height: 790 });
+    await sheet.setViewport({ width: 1200, height: 830 });
     const images = shots.map((data) => `<img src="data:image/png;base64,${data}" width=360 style="border:6px solid #222;border-radius:22px">`);
     await sheet.setContent(`<body style="display:flex;justify-content:space-evenly;margin:19px 0">${images.join("")}`);
     await sheet.screenshot({ path: path.join(root, "docs/images/page.png") });

@@ -3,10 +3,11 @@
 import { button, el, fill, roomyScreen, set, tr } from "../dom.js";
 import { paint } from "../painter.js";
 
-const paneNumbers = { map: 0, details: 1, comparison: 2, timeline: 3 };  // gui/page/panes.hpp
+const paneNumbers = { map: 0, details: 1, comparison: 2, timeline: 3, diagram: 4 };  // gui/page/panes.hpp
 const densityMax = 2;  // more pixels cost time, and are not seen
 const sliderSteps = 1000;
 const thumbPixels = 24;
+const tapDistanceMax = 8;
 
 // One picture. Its objects are also buttons, for the keyboard and for screen readers.
 class Pane {
@@ -75,6 +76,27 @@ class Pane {
     }
 }
 
+// The space-time diagram. The wheel and a drag move it through time.
+class DiagramPane extends Pane {
+    #y = 0;  // that of the pointer
+    #distance = 0;
+
+    constructor(player, name) {
+        super(player, name);
+        const scroll = (pixels) => player.command(`scroll ${Math.round(1000 * pixels / this.room.height)}`);
+        const { element } = this;
+        element.addEventListener("wheel", ({ deltaY }) => scroll(deltaY), { passive: true });
+        element.addEventListener("pointerdown", ({ clientY }) => { [this.#y, this.#distance] = [clientY, 0]; });
+        element.addEventListener("pointermove", ({ buttons, clientY }) => {
+            if (buttons === 0) return;
+            scroll(this.#y - clientY);
+            this.#distance += Math.abs(this.#y - clientY);
+            this.#y = clientY;
+        });
+        element.addEventListener("click", (event) => this.#distance > tapDistanceMax && event.stopPropagation(), { capture: true });
+    }
+}
+
 // Map and details are shown together if there is room; else each has a tab.
 export class Stage {
     #tab = "map";
@@ -84,6 +106,7 @@ export class Stage {
         this.player = player;
         this.editor = editor;
         this.panes = Object.fromEntries(["map", "details", "comparison"].map((name) => [name, new Pane(player, name)]));
+        this.panes.diagram = new DiagramPane(player, "diagram");
         this.tabs = el("div", { class: "tabs" });
         this.clock = el("span", { id: "clock" });
         this.room = el("div", { id: "panes" }, Object.values(this.panes).map((pane) => pane.element), editor.element);
@@ -105,7 +128,7 @@ export class Stage {
             button(`tab:${name}`, label, () => this.show(name), { "aria-pressed": `${name === tab}` })));
         const shown = [tab];
         if (roomyScreen.matches && tab === "map" && state.has_details) shown.push("details");
-        const labels = { map: tr("Cluster"), details: tr("Logs"), comparison: tr("Comparison") };
+        const labels = { map: tr("Cluster"), details: tr("Logs"), comparison: tr("Comparison"), diagram: tr("Messages") };
         for (const [name, pane] of Object.entries(this.panes)) {
             set(pane.element, "hidden", !shown.includes(name));
             set(pane.element, "ariaLabel", labels[name]);
@@ -122,6 +145,7 @@ export class Stage {
         const tabs = {};
         if (state.has_map || !state.has_details) tabs.map = tr("Cluster");
         if (state.has_details && !(roomyScreen.matches && tabs.map)) tabs.details = tr("Logs");
+        if (state.has_diagram) tabs.diagram = tr("Messages");
         if (state.branches > 1) tabs.comparison = tr("Compare");
         if (isEditable) tabs.editor = tr("Text");
         return tabs;
