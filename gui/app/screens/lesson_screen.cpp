@@ -253,7 +253,7 @@ void LessonScreen::add_commands(Surface& surface, Box box) {
     if (spare() < 0) {
         buttons[0].second.pixels = 16;
         buttons[1].second = {ButtonStyle::band_plain, Icon::undo, ""};
-        buttons[2].second = {ButtonStyle::band_plain, {}, tr("Play"), 16};
+        buttons[2].second = {ButtonStyle::band_plain, {}, tr("Try it"), 16};
     }
     const double extra = std::clamp(spare() / 3, -8.0, 24.0);
     for (auto& [control, face] : buttons) {
