@@ -19,6 +19,8 @@ namespace kinds = trace::kinds;
 constexpr std::size_t marks_max = 2'000;
 constexpr std::size_t election_marks_max = 200;  // for partitions other than the focus
 constexpr std::size_t stops_max = 1'000;
+constexpr Duration index_delay_min = Duration::milliseconds(250);
+constexpr Duration index_delay_max = Duration::seconds(4);
 
 template <typename... Kinds>
 bool is_one_of(const trace::Event& event) {
@@ -90,10 +92,8 @@ bool Run::append(std::vector<trace::Event> events) {
             note_mark(event, trace::decode(event));
         if (is_one_of<kinds::TransactionalBatch>(event)) has_transactions_ = true;
         if (has_transactions_ && is_one_of<kinds::RecordConsumed>(event)) note_read(event);
-        if (const Passage* const delivered = traffic_.note(event))
-            elections_.note_delivery(*delivered);
-        elections_.note(event);
-        landmarks_.note(event);
+        if (indexed_count_ > 0 && event.time < this->events()[indexed_count_ - 1].time)
+            discard_index();
     }
     const bool has_verdict = std::ranges::any_of(events, is_one_of<kinds::Verdict>);
     std::vector<trace::Event> sessions;
@@ -102,7 +102,30 @@ bool Run::append(std::vector<trace::Event> events) {
     for (const trace::Event& event : sessions)
         note_expiry(event);
     if (has_verdict) loss_reason_ = explain_loss(*this);
+    index_until(edge() - index_delay_);
     return true;
+}
+
+// The index needs the events in order, but those of real nodes overtake each other. After a late
+// one it begins again, and stays further behind the newest event so that this is rare.
+void Run::discard_index() {
+    traffic_ = {};
+    elections_ = {};
+    landmarks_ = {};
+    indexed_count_ = 0;
+    index_delay_ = std::clamp(index_delay_ * 2, index_delay_min, index_delay_max);
+}
+
+bool Run::index_until(Instant time) {
+    const std::size_t first = indexed_count_;
+    for (const std::size_t end = timeline_.count_at(time); indexed_count_ < end; ++indexed_count_) {
+        const trace::Event& event = events()[indexed_count_];
+        if (const Passage* const delivered = traffic_.note(event))
+            elections_.note_delivery(*delivered);
+        elections_.note(event);
+        landmarks_.note(event);
+    }
+    return indexed_count_ > first;
 }
 
 void Run::expect_nodes_of(const Run& other) {

@@ -81,6 +81,10 @@ public:
     // Returns false, and adds nothing, beyond Timeline::events_max.
     [[nodiscard]] bool append(std::vector<trace::Event> events);
 
+    // Call it when no further events are expected for now; true if it has changed anything. Until
+    // then, traffic(), elections() and landmarks() may lack the last moments of a real cluster.
+    bool settle() { return index_until(Instant::never()); }
+
     // Gives the nodes of another run a place in all(), even if they never start in this one.
     void expect_nodes_of(const Run& other);
 
@@ -147,6 +151,8 @@ private:
     void note_expiry(const trace::Event& event);
     void note_mark(const trace::Event& event, const trace::AnyKind& kind);
     void note_read(const trace::Event& event);
+    void discard_index();
+    bool index_until(Instant time);
     Stop& stop_at(Instant time);
 
     std::optional<trace::TraceHeader> header_;
@@ -158,6 +164,8 @@ private:
     Traffic traffic_;
     Elections elections_;
     Landmarks landmarks_;
+    std::size_t indexed_count_ = 0;  // these three have seen this many events
+    Duration index_delay_;
     bool has_transactions_ = false;
     std::map<Instant, std::vector<std::string>> panes_;
     std::optional<trace::EventId> violation_;

@@ -50,6 +50,7 @@ bool Branch::receive(std::chrono::milliseconds budget) {
         last_news_ = Steady::now();
         if (last_news_ >= deadline) break;
     }
+    if ((is_ended() || is_quiet()) && run_.settle()) has_changed = true;
     return has_changed;
 }
 

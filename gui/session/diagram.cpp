@@ -9,6 +9,7 @@
 namespace glasslog::gui {
 namespace {
 
+constexpr Duration even_window_length = Duration::seconds(4);  // in playing time
 constexpr double diagram_zoom_step = 1.6;
 constexpr double playing_cursor_part = 0.8;  // the diagram scrolls to keep the cursor above it
 
@@ -24,7 +25,7 @@ constexpr int spread_intervals_shown = 32;
 std::optional<Election> Session::next_election() const {
     const auto widened = [](const Election& one) {
         const Duration length = one.end - one.begin;
-        return Election{one.begin - length / 2, one.end + length};
+        return Election{one.begin - length * 2 / 3, one.end + length};
     };
     const std::vector<Election>& won = run().elections().won();
     auto next = std::ranges::upper_bound(won, time_, {}, &Election::end);
@@ -80,7 +81,7 @@ void Session::fit_diagram_to_causes() {
 }
 
 void Session::show_even_time() {
-    window_ = usual_window();
+    window_ = TimeWindow(Instant(), Instant() + scaled(even_window_length));
     window_.place(time_, is_playing_ ? playing_cursor_part : 0.5);
 }
 

@@ -264,10 +264,6 @@ private:
     std::optional<Election> next_election() const;
     std::optional<Election> next_slow_election() const;
 
-    static TimeWindow usual_window() {
-        return {Instant(), Instant() + Duration::milliseconds(400)};
-    }
-
     Duration scaled(Duration elapsed) const { return elapsed * speed() / 1000; }
 
     // The last moment that can be shown while playing. For a running cluster it is a little in the
@@ -291,7 +287,7 @@ private:
     bool is_hurried_ = false;        // until the next stop
     std::optional<Instant> reveal_;  // no stop before it pauses
 
-    TimeWindow window_ = usual_window();
+    TimeWindow window_{Instant(), Instant() + Duration::milliseconds(400)};
     Instant followed_;  // the time to which the diagram has last scrolled
     bool is_window_chosen_ = false;
 

@@ -33,10 +33,10 @@ constexpr Arrangement arrangements[] = {
        {23, "lesson metrics inspector faults narration events"}}},
      "events space-time",
      ""},
-    {{{{40, "map space-time"},
-       {37,
+    {{{{38, "map space-time"},
+       {36,
         "comparison browser quorum zookeeper failover groups transactions logs metrics message"},
-       {23, "lesson faults narration events inspector"}}},
+       {26, "lesson faults narration events inspector"}}},
      "lesson",
      "metrics inspector"},
     {{{{34, "map space-time"},
@@ -205,8 +205,11 @@ void Docks::refresh() {
 
 // A pane that needs a certain height gets it; the others of its column share the rest.
 void Docks::apply_sizes() {
+    // For its title, Qt replaces a font that equals that of the application by the system's.
+    QFont font = window_.font();
+    font.setStyleHint(QFont::SansSerif);
     for (const auto& [name, one] : docks_)
-        one->setFont(window_.font());
+        one->setFont(font);
     window_.layout()->activate();
     const PaneColumns columns = panes_in_columns(layout_, host_.session().branch().is_live());
     QList<QDockWidget*> firsts;

@@ -243,7 +243,7 @@ void MainWindow::show_failure_once() {
 
 void MainWindow::load_until(Instant time) {
     session_->wait_for(time);
-    if (time == Instant::never() && input_.seed) show_failure_once();
+    if (time == Instant::never() && (input_.seed || !input_.is_scenario())) show_failure_once();
     is_failure_wanted_ = false;
     if (session_->selected.empty()) session_->seek(time);
     if (session_->time() < time && time < Instant::never())

@@ -73,6 +73,7 @@ picture present --lesson high-watermark --stop 3 --layout present
 picture print --lesson acks --stop 4 --layout print
 picture portuguese --lesson member-crash --stop 3 --lang pt_BR
 picture dark --lesson unclean-election --stop 5 --layout debug --theme dark --select log:orders-0
+picture space-time scenarios/lessons/twins/acks.scenario --seed 21
 picture quorum --lesson controller-failover --stop 4
 picture zombie --lesson zombie --stop 4
 picture zookeeper --lesson two-controllers --stop 3

@@ -50,10 +50,12 @@ void Elections::note_delivery(const Passage& passage) {
     if (found == voters_.end()) return;
     Voter& voter = found->second;
     voter.last_delivery = passage.ended;
+    has_arrivals_ = has_arrivals_ || passage.ended > passage.sent;
     if (!passage.is_response || !passage.is_of_quorum || passage.error != 0) return;
     const bool is_from_leader =
         voter.state.role == QuorumRole::follower && voter.state.leader == passage.from;
     if (is_from_leader && passage.is_fetch()) {
+        has_fetches_ = true;
         end_wait(voter, passage.ended, false);
         begin_wait(voter, passage.ended);
     }
@@ -67,11 +69,12 @@ void Elections::note_role(NodeId node, const kinds::QuorumRoleChanged& next, Ins
     if (next.role == QuorumRole::observer) return note_end(node, time);
     Voter& voter = voters_[node];
     const kinds::QuorumRoleChanged last = voter.state;
-    // These roles also end without a timeout, but then a message arrives at the same instant.
+    // These changes also happen without a timeout, but then a message arrives at the same instant.
+    const bool is_unprompted = has_arrivals_ && voter.last_delivery != time;
     const bool has_given_up = last.role.is_one_of(QuorumRole::prospective, QuorumRole::resigned) &&
-                              next.role != QuorumRole::candidate && voter.last_delivery != time;
+                              next.role != QuorumRole::candidate && is_unprompted;
     const bool has_fired = next.role == QuorumRole::prospective || has_given_up ||
-                           (next.role == QuorumRole::candidate && voter.last_delivery != time &&
+                           (next.role == QuorumRole::candidate && is_unprompted &&
                             last.role != QuorumRole::prospective);
     // Losing the leader or a pre-vote does not restart the timer, but a new vote does.
     const bool has_new_vote =
@@ -126,10 +129,8 @@ void Elections::begin_wait(Voter& voter, Instant time) {
     const auto leader = voters_.find(voter.state.leader);
     const bool is_following = voter.state.role == QuorumRole::follower && leader != voters_.end() &&
                               !leader->second.has_stepped_down;
-    // The clocks of real nodes disagree a little, and the waits must stay sorted.
-    const Instant begin = voter.waits.empty() ? time : std::max(time, voter.waits.back().end);
     voter.waits.push_back(
-        {.begin = begin, .timeout = is_following ? Timeout::fetch : Timeout::election});
+        {.begin = time, .timeout = is_following ? Timeout::fetch : Timeout::election});
     voter.was_paused = false;
 }
 
@@ -137,7 +138,7 @@ void Elections::begin_wait(Voter& voter, Instant time) {
 void Elections::end_wait(Voter& voter, Instant time, bool has_fired) {
     if (voter.waits.empty() || voter.waits.back().end != Instant::never()) return;
     Wait& wait = voter.waits.back();
-    wait.end = std::max(time, wait.begin);
+    wait.end = time;
     wait.has_fired = has_fired;
     const Duration length = wait.end - wait.begin;
     if (wait.timeout != Timeout::fetch || voter.was_paused || length < longest_fetch_wait_) return;
@@ -148,6 +149,7 @@ void Elections::end_wait(Voter& voter, Instant time, bool has_fired) {
 std::span<const Wait> Elections::waits_of(NodeId voter, Instant begin, Instant end) const {
     const auto found = voters_.find(voter);
     if (found == voters_.end()) return {};
+    if (!has_fetches_ && !has_arrivals_) return {};
     const std::vector<Wait>& waits = found->second.waits;
     const auto first = std::ranges::upper_bound(waits, begin, {}, &Wait::end);
     return {first, std::ranges::upper_bound(first, waits.end(), end, {}, &Wait::begin)};

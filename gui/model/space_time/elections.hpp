@@ -56,7 +56,8 @@ struct Election {
     Instant end;
 };
 
-// Collects waits and votes while the events of a run arrive. It has at most one for each event.
+// Collects waits and votes from the events of a run, in their order. It has at most one for each
+// event.
 class Elections {
 public:
     void note(const trace::Event& event);
@@ -109,6 +110,8 @@ private:
     std::vector<Election> won_;
     Duration longest_fetch_wait_;
     std::optional<Duration> fetch_timeout_;
+    bool has_fetches_ = false;   // without them, the trace does not show when a timer restarts
+    bool has_arrivals_ = false;  // a real network does not report when a response arrives
 };
 
 }  // namespace glasslog::gui

@@ -46,8 +46,7 @@ std::span<const Landmark> Landmarks::between(Instant begin, Instant end) const {
 }
 
 void Landmarks::add(const trace::Event& event, LandmarkSort sort) {
-    const auto place = std::ranges::upper_bound(landmarks_, event.time, {}, &Landmark::time);
-    landmarks_.insert(place, {event.time, event.id, event.node, sort});
+    landmarks_.push_back({event.time, event.id, event.node, sort});
 }
 
 void Landmarks::note_process(const trace::Event& event, const trace::AnyKind& kind) {

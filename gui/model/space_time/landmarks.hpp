@@ -45,7 +45,7 @@ struct Outage {
 // True for a violation, and for the verdict of a run that has failed.
 bool is_failure(const trace::Event& event);
 
-// Collects both while the events of a run arrive.
+// Collects both from the events of a run, in their order.
 class Landmarks {
 public:
     void note(const trace::Event& event);

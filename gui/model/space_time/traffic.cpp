@@ -109,21 +109,14 @@ std::uint32_t Traffic::add(Passage passage, std::int64_t connection) {
     passage.is_routine = is_routine_api(passage.api_key) && !has_failed;
     const auto position = std::uint32_t(passages_.size());
     passages_.push_back(passage);
-    insert(all_, position);
-    if (!passage.is_routine) insert(notable_, position);
+    all_.push_back(position);
+    if (!passage.is_routine) notable_.push_back(position);
     return position;
 }
 
-// The place is at or near the end, because events arrive almost in the order of their times.
-void Traffic::insert(std::vector<std::uint32_t>& order, std::uint32_t position) {
-    auto place = order.end();
-    while (place != order.begin() && passages_[*(place - 1)].sent > passages_[position].sent)
-        --place;
-    order.insert(place, position);
-}
-
 void Traffic::make_notable(std::uint32_t position) {
-    if (std::exchange(passages_[position].is_routine, false)) insert(notable_, position);
+    if (!std::exchange(passages_[position].is_routine, false)) return;
+    notable_.insert(std::ranges::upper_bound(notable_, position), position);
 }
 
 void Traffic::note_sent(const trace::Event& event) {

@@ -36,7 +36,8 @@ struct Passage {
     bool is_fetch() const;
 };
 
-// Collects the passages while the events of a run arrive. It has at most one for each event.
+// Collects the passages from the events of a run, in their order. It has at most one for each
+// event.
 class Traffic {
 public:
     // The positions of passages, by the time of their sending.
@@ -73,7 +74,7 @@ private:
     };
 
     std::uint32_t add(Passage passage, std::int64_t connection);
-    void insert(std::vector<std::uint32_t>& order, std::uint32_t position);
+
     void make_notable(std::uint32_t position);
     void note_sent(const trace::Event& event);
     const Passage* note_end(const trace::Event& event, const trace::MessageKey& key, Fate fate);

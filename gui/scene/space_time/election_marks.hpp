@@ -14,7 +14,7 @@ void add_timer_bar(Scene& scene, Box box, const TimerReading& timer);
 // Draws a dot for each voter: filled if it has granted its vote, crossed if it has refused.
 void add_ballots(Scene& scene, Point center, const Tally& tally, std::size_t voter_count);
 
-// Returns "fires in 12 ms", or "waiting for 0.3 s" if the deadline is unknown.
+// Returns "fires in 12 ms", or "started 300 ms ago" if the deadline is unknown.
 std::string timer_text(const TimerReading& timer, Translator tr);
 
 // Returns a text such as "2 of 3 pre-votes".

@@ -30,10 +30,12 @@ std::int64_t round_step_ns(Duration span) {
 
 // Returns seconds, with the decimals that a step of this size needs.
 std::string tick_text(Instant time, std::int64_t step_ns) {
-    int decimals = 0;
-    for (std::int64_t unit = 1'000'000'000; unit > step_ns && decimals < 6; unit /= 10)
-        ++decimals;
-    const std::string text = fmt::format("{:.{}f}", double(time.nanoseconds()) / 1e9, decimals);
+    constexpr std::int64_t second = 1'000'000'000;
+    std::string text =
+        fmt::format("{}.{:09}", time.nanoseconds() / second, time.nanoseconds() % second);
+    for (std::int64_t unit = 10; unit <= std::min(step_ns, second); unit *= 10)
+        text.pop_back();
+    if (text.ends_with('.')) text.pop_back();
     return text.size() > 6 ? text : text + " s";
 }
 
@@ -149,7 +151,8 @@ void add_time_cursor(Scene& scene, const DiagramView& diagram, const DiagramFram
     scene.rectangle(tag, Look::solid(Color::ink, 5));
     const Letters letters{Color::paper, sizes::small, Weight::semibold, Align::centre};
     const bool is_short = diagram.view.time < Instant() + Duration::seconds(100);
-    scene.text(tag, tick_text(diagram.view.time, is_short ? 1'000'000 : 100'000'000), letters);
+    const Duration step = Duration::milliseconds(is_short ? 1 : 100);
+    scene.text(tag, tick_text(diagram.view.time, step.nanoseconds()), letters);
 }
 
 void add_lane_names(Scene& scene, const DiagramView& diagram, const DiagramFrame& frame) {

@@ -171,7 +171,8 @@ std::string SpaceTimeLayout::text_of(const trace::Event& event) const {
 
 void SpaceTimeLayout::draw_lanes() {
     for (const NodeId id : frame_.lanes()) {
-        const Box lane = span_box(frame_.x_of(id).value(), 2, Instant(), end_);
+        const double top = frame_.clamped_y_of(Instant());
+        const Box lane(frame_.x_of(id).value() - 1, top, 2, frame_.clamped_y_of(run_.edge()) - top);
         if (lane.height > 0) scene_.rectangle(lane, Look::solid(Color::faint));
         if (diagram_.view.voters.size() > 1) draw_timers(id);
     }

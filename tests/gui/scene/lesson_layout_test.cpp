@@ -107,7 +107,7 @@ TEST(LettersTest, WrapsAtSpacesThenAtHyphensThenAnywhere) {
     EXPECT_EQ(join(letters.wrap("one two three", 50), "|"), "one two|three");
     EXPECT_EQ(join(letters.wrap("console-producer", 70), "|"), "console-|producer");
     EXPECT_EQ(join(letters.wrap("ããã", 1), "|"), "ã|ã|ã");
-    EXPECT_EQ(letters.elide("partição", 46), "partiç…");
+    EXPECT_EQ(letters.elide("partição", letters.width("partiç…")), "parti…");
     EXPECT_EQ(letters.wrap("\xF0\xFF", 100).size(), 1U);
 }
 

@@ -124,6 +124,25 @@ TEST(SpaceTimeTest, ARealTraceHasArrowsForTheRequestsThatItsServersReport) {
     EXPECT_THAT(scene.words(), HasSubstr("NOT_LEADER_OR_FOLLOWER"));
 }
 
+TEST(SpaceTimeTest, TheTraceOfAClientMayArriveAfterThatOfItsServer) {
+    trace::EventScript script = two_nodes();
+    script.add(1, trace::producer, kinds::ConnectionOpened{7, trace::producer, no_node, "", ""});
+    script.add(2, trace::broker, kinds::ConnectionOpened{7, no_node, trace::broker, "", ""});
+    script.add(3, trace::broker, kinds::ClientNamed{7, "shop"});
+    script.add(100, trace::broker, kinds::RequestReceived{7, 1, 0, 9, 50});
+    gui::Run run;
+
+    for (const NodeId node : {trace::broker, trace::producer}) {
+        std::vector<trace::Event> file = script.events();
+        std::erase_if(file, [node](const trace::Event& event) { return event.node != node; });
+        ASSERT_TRUE(run.append(std::move(file)));
+    }
+    run.settle();
+
+    ASSERT_EQ(run.traffic().all().size(), 1U);
+    EXPECT_EQ(run.traffic()[0].from, trace::producer);
+}
+
 TEST(SpaceTimeTest, HidingTheRoutineKeepsTheFetchesThatBringRecords) {
     Session session = lesson_session("high-watermark");
     session.seek(at_ms(2'000));
