@@ -1,0 +1,97 @@
+#include "tests/gui/workshop/bench.hpp"
+
+#include <gmock/gmock.h>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+TEST(WorkshopText, KeepsTheUsersLinesAndCommentsAndPutsTheGesturesInOrder) {
+    Bench bench(R"(# Mine.
+cluster brokers b1   controllers 1
+# Later.
+branch at 2s restart b1   # again
+topic t
+branch at 1000500us crash b1
+load p produce t rate 0/s
+# The end.
+end at 3s # enough
+always acked-records-kept
+)");
+
+    bench.make(gestures::Send{"p", "a#b", "c, d"});
+
+    EXPECT_EQ(bench->text(), R"(# Mine.
+stage    replicas
+cluster brokers b1   controllers 1
+topic t
+load p produce t rate 0/s
+
+branch at 1000500us crash b1
+# Later.
+branch at 2s restart b1   # again
+branch   at 2.001s send p key "a#b" value "c, d"
+# The end.
+end at 2.001s # enough
+always acked-records-kept
+)");
+    EXPECT_EQ(bench.difference_from_saved_run(), "");
+}
+
+TEST(WorkshopText, RandomFaultsDoNotDependOnWhenTheTextIsSaved) {
+    Bench bench(
+        "cluster brokers 2 controllers 1\ntopic t replicas 2\nload p produce t rate 2/s\n"
+        "chaos from 1s to 9s { crash 1/s } on brokers\nchaos at 20s crash b1 for 1s\n"
+        "end at 2s\n");
+
+    bench->rewind(bench.play(Duration::seconds(12))->now());
+
+    EXPECT_EQ(bench.catch_up().difference_from_saved_run(), "");
+}
+
+TEST(WorkshopText, ChangingTheQuorumAlsoChangesTheLinesThatChangeTheCluster) {
+    Bench bench(
+        "cluster brokers 2 ensemble za zb zc tickTime=400 num.partitions=2 coordination "
+        "zookeeper\nchange cluster coordination zookeeper\ntopic t\nload p produce t\n");
+
+    bench.make(gestures::SetQuorum{false, 3});
+
+    EXPECT_THAT(bench->text(),
+                HasSubstr("cluster brokers 2   controllers 3 num.partitions=2\ntopic"));
+}
+
+TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
+    const std::tuple<const char*, int, const char*> cases[] = {
+        {"seed 2\ncluster ensemble 3\n", 2, "only ZooKeeper"},
+        {"cluster brokers b1\n\nuse something\n", 3, "no extensions"},
+        {"cluster brokers b1\nbranch at 100000s crash b1\n", 2, "later than"},
+        {"cluster brokers b1\ntopic t partitions many\n", 2, "many"},
+        {"", 1, "no cluster line"}};
+
+    for (const auto& [text, line, words] : cases) {
+        const std::optional<InputError> error = Workshop::error_in(text);
+
+        ASSERT_TRUE(error) << text;
+        EXPECT_EQ(error->line, line);
+        EXPECT_THAT(error->message(), HasSubstr(words));
+        EXPECT_FALSE(Workshop::open(text));
+    }
+}
+
+TEST(WorkshopText, ColorsKeywordsNumbersTextsAndComments) {
+    EXPECT_THAT(scenario_colors(R"(branch at 2s send p key "a#" # why)"),
+                ElementsAre(ColoredSpan{0, 6, Color::accent},
+                            ColoredSpan{10, 12, Color::warning},
+                            ColoredSpan{13, 17, Color::accent},
+                            ColoredSpan{24, 28, Color::good},
+                            ColoredSpan{29, 34, Color::text_soft}));
+    EXPECT_THAT(scenario_colors(R"(  set t a=b c= "open)"),
+                ElementsAre(ColoredSpan{2, 5, Color::accent},
+                            ColoredSpan{10, 11, Color::warning},
+                            ColoredSpan{15, 20, Color::good}));
+}
+
+}  // namespace
+}  // namespace glasslog::gui
