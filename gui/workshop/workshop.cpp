@@ -110,7 +110,7 @@ Expected<void, Phrase> Workshop::Parts::change_quorum(workshop::Script script,
                                                       gestures::SetQuorum quorum) {
     const Instant time = std::max(now(), script.last_move_time());
     auto changed = workshop::with_quorum(script, quorum);
-    if (!changed) return Unexpected{phrase("That is not possible: %1", changed.error().message())};
+    if (!changed) return Unexpected{workshop::refused_by_simulator(changed.error().message())};
     revise(history.rewrite({std::move(*changed), time, time}, now()));
     return {};
 }
@@ -181,8 +181,7 @@ std::optional<Phrase> Workshop::refusal_of(const Gesture& gesture) const {
     const Parts& p = *parts_;
     if (p.last_picture) return phrase("The run is catching up. Try again in a moment.");
     if (const auto& obstacle = p.playback->simulation().obstacle()) return obstacle;
-    if (p.history.script().moves.size() >= workshop::gestures_max)
-        return phrase("This run has reached its limit. Go back in time, or begin a new one.");
+    if (p.history.script().moves.size() >= workshop::gestures_max) return workshop::run_is_full();
     if (!p.history.has_room_at(now())) {
         return phrase("The workshop has room for %1 branches. Go on at the end of one of them.",
                       workshop::branches_max);

@@ -1,18 +1,14 @@
 #include "gui/workshop/gestures/inventory.hpp"
 
-#include "core/base/text/parse.hpp"
 #include "core/config/settings/groups.hpp"
 #include "core/config/values.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 
 #include <algorithm>
-#include <string_view>
 
 namespace glasslog::gui::workshop {
 namespace {
-
-constexpr std::string_view cut_label_prefix = "link-";
 
 bool has_name(const std::vector<std::string>& names, const std::string& name) {
     return std::ranges::find(names, name) != names.end();
@@ -53,9 +49,7 @@ Inventory::Inventory(sim::Run& run, const sim::Scenario& written)
 void Inventory::note(const sim::Step& step) {
     if (const sim::FaultStep* const cut = as_named_cut(step)) {
         cuts_.push_back(*cut);
-        const std::size_t digits = std::min(cut->label.size(), cut_label_prefix.size());
-        const auto number = parse_number<std::int16_t>(cut->label.substr(digits));
-        label_count_ = std::max<int>(label_count_, number.value_or(0));
+        used_labels_.insert(cut->label);
     }
     if (const auto* heal = std::get_if<sim::HealStep>(&step))
         std::erase_if(cuts_, [&](const sim::FaultStep& cut) { return cut.label == heal->label; });
@@ -109,10 +103,6 @@ int Inventory::running_broker_count() const {
                                      [&](const std::string& name) { return is_running(name); }));
 }
 
-int Inventory::offsets_replica_count() const {
-    return offsets_replica_count_;
-}
-
 std::optional<std::string> Inventory::own_cut(const std::string& one,
                                               const std::string& other) const {
     for (const sim::FaultStep& cut : cuts_) {
@@ -141,7 +131,10 @@ std::optional<std::string> Inventory::cut_to_heal(const std::string& one,
 }
 
 std::string Inventory::new_cut_label() const {
-    return std::string(cut_label_prefix) + std::to_string(label_count_ + 1);
+    for (std::size_t number = used_labels_.size() + 1;; ++number) {
+        const std::string label = "link-" + std::to_string(number);
+        if (!used_labels_.contains(label)) return label;
+    }
 }
 
 bool Inventory::is_taken(const std::string& name) const {

@@ -6,6 +6,7 @@
 #include "sim/run/run.hpp"
 
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -53,7 +54,7 @@ public:
     int running_broker_count() const;
 
     // The number of replicas that __consumer_offsets has, or gets when it is created.
-    int offsets_replica_count() const;
+    int offsets_replica_count() const { return offsets_replica_count_; }
 
     // Returns the name of the fault with which a gesture has cut this link.
     std::optional<std::string> own_cut(const std::string& one, const std::string& other) const;
@@ -75,7 +76,7 @@ private:
     sim::Scenario planned_;  // with all that the blocks add, also in the future
     std::vector<KnownGroup> groups_;
     std::vector<sim::FaultStep> cuts_;  // by gestures, and not healed
-    int label_count_ = 0;
+    std::set<std::string> used_labels_;
     int offsets_replica_count_ = 1;
 };
 

@@ -231,4 +231,12 @@ std::optional<Phrase> refusal_of(const Gesture& gesture, const Inventory& cluste
     return std::visit([&](const auto& one) { return check(one, cluster); }, gesture);
 }
 
+Phrase run_is_full() {
+    return phrase("This run has reached its limit. Go back in time, or begin a new one.");
+}
+
+Phrase refused_by_simulator(const std::string& reason) {
+    return phrase("That is not possible: %1", reason);
+}
+
 }  // namespace glasslog::gui::workshop

@@ -11,4 +11,9 @@ namespace glasslog::gui::workshop {
 // setting.
 std::optional<Phrase> refusal_of(const Gesture& gesture, const Inventory& cluster);
 
+Phrase run_is_full();
+
+// The simulator gives its reasons only in English.
+Phrase refused_by_simulator(const std::string& reason);
+
 }  // namespace glasslog::gui::workshop

@@ -18,6 +18,18 @@ constexpr Duration arrears_max = Duration::milliseconds(500);
 // While only the clock runs, the next record can be this late on the screen.
 constexpr Duration idle_wait = Duration::milliseconds(80);
 
+// A cluster that has not started by then is shown as it is.
+constexpr Duration start_up_max = Duration::seconds(5);
+
+bool has_all_leaders(const StageModel& model, const sim::TopicSpec& topic) {
+    std::int32_t count = 0;
+    for (const StageBroker& broker : model.brokers) {
+        for (const StageLog& log : broker.logs)
+            count += log.partition.topic == topic.name && log.role == ReplicaRole::leader ? 1 : 0;
+    }
+    return count >= topic.partitions;
+}
+
 double share_of(Duration part, Duration whole) {
     return whole <= Duration() ? 0 : double(part.nanoseconds()) / double(whole.nanoseconds());
 }
@@ -70,14 +82,31 @@ void Playback::see(const trace::Event& event) {
 
 void Playback::expect_move() {
     has_moved_ = true;
+    is_ready_ = true;
     active_ = simulation_.now();
     if (!goal_) director_.hurry();
+}
+
+// The clients begin when the controller has the topics, and the brokers follow a little later.
+bool Playback::has_started_up() {
+    if (simulation_.now() >= Instant() + start_up_max) return true;
+    const Inventory& cluster = simulation_.inventory();
+    const auto is_running = [&](const sim::LoadSpec& load) {
+        return cluster.is_running(load.client);
+    };
+    const std::vector<sim::LoadSpec>& loads = cluster.setup().loads;
+    if (!loads.empty() && std::ranges::none_of(loads, is_running)) return false;
+    director_.advance(Duration());
+    const StageModel& model = director_.model();
+    return std::ranges::all_of(cluster.setup().topics, [&](const sim::TopicSpec& topic) {
+        return has_all_leaders(model, topic);
+    });
 }
 
 bool Playback::is_at_goal() const {
     if (simulation_.obstacle() || (goal_->stop && stop_count_ > *goal_->stop)) return true;
     return simulation_.now() >= goal_->time && !simulation_.has_move_until(goal_->time) &&
-           simulation_.is_ready();
+           is_ready_;
 }
 
 void Playback::catch_up(Budget budget) {
@@ -87,8 +116,10 @@ void Playback::catch_up(Budget budget) {
         const std::size_t stops_before = stop_count_;
         simulation_.run_slice(now < goal_->time ? goal_->time : now + tick,
                               [&] { return stop_count_ > stops_before; });
+        if (!is_ready_) is_ready_ = has_started_up();
     }
     goal_.reset();
+    is_ready_ = true;
     due_ = simulation_.now();
     director_.reach(due_);
     director_.set_instant(false);

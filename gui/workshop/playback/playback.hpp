@@ -57,6 +57,7 @@ public:
 private:
     void see(const trace::Event& event) override;
     void expect_move() override;
+    bool has_started_up();
     bool is_at_goal() const;
     Demand demand(Instant edge) const;
     void run_slice(Instant limit);
@@ -74,6 +75,7 @@ private:
     std::set<std::string> introduced_;
     bool has_news_ = false;   // in the present slice
     bool has_moved_ = false;  // since the model was last completed
+    bool is_ready_ = false;   // the start-up of the cluster is over
     bool passes_stops_ = false;
     Simulation simulation_;  // last, because it calls see() while it is constructed
 };

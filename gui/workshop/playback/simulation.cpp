@@ -3,6 +3,7 @@
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
 #include "core/trace/kinds/stage.hpp"
+#include "gui/workshop/gestures/refusals.hpp"
 #include "gui/workshop/limits.hpp"
 #include "gui/workshop/text/whole_time.hpp"
 
@@ -16,9 +17,6 @@ namespace {
 // Without optimization, a slice takes about a millisecond.
 constexpr std::uint64_t slice_event_count = 24;
 constexpr std::uint64_t all_events = UINT64_MAX;
-
-// A cluster that has not started by then is shown as it is.
-constexpr Duration start_up_max = Duration::seconds(5);
 
 // Nobody waits for a longer timer than this, and the margin covers the broker's periodic checks.
 constexpr Duration awaited_timer_max = Duration::seconds(600);
@@ -115,7 +113,7 @@ void Simulation::take_stock() {
             "The run has stopped, because a server has broken one of its own rules. "
             "The layout Debug shows which.");
     } else if (is_full || now_ >= Instant() + run_max) {
-        obstacle_ = phrase("This run has reached its limit. Go back in time, or begin a new one.");
+        obstacle_ = run_is_full();
     }
 }
 
@@ -123,7 +121,7 @@ Expected<sim::Step, Phrase> Simulation::read_step(const std::string& text) {
     auto step = run_.parse_step(text);
     const std::optional<std::string> reason =
         step ? run_.refusal_of(*step) : std::optional(step.error().message());
-    if (reason) return Unexpected{phrase("That is not possible: %1", *reason)};
+    if (reason) return Unexpected{refused_by_simulator(*reason)};
     return std::move(*step);
 }
 
@@ -144,13 +142,6 @@ Expected<MovePtr, Phrase> Simulation::make_move(const std::vector<std::string>& 
     }
     take_stock();
     return MovePtr(std::make_shared<const Move>(std::move(move)));
-}
-
-bool Simulation::is_ready() const {
-    return now_ >= Instant() + start_up_max ||
-           std::ranges::any_of(outline_->scenario.loads, [&](const sim::LoadSpec& load) {
-               return inventory_.is_running(load.client);
-           });
 }
 
 Instant Simulation::timers_end(Instant idle_since) const {

@@ -37,9 +37,6 @@ public:
     // error in the first step, nothing has changed. Further steps are left out if they do not fit.
     Expected<MovePtr, Phrase> make_move(const std::vector<std::string>& steps);
 
-    // True once the topics exist and the clients begin.
-    bool is_ready() const;
-
     // Returns the time up to which timers of the scenario may have an effect, if the cluster has
     // been idle since `idle_since`.
     Instant timers_end(Instant idle_since) const;

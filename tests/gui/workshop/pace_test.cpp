@@ -153,9 +153,10 @@ TEST(WorkshopLesson, EveryLessonOpensOrSaysWhyNot) {
         bench->go_to_stop(0);
         EXPECT_TRUE(bench.settle()->is_at_stop());
         bench->leave_lesson();
-        bench.catch_up().make(gestures::AddTopic{}).play(Duration::milliseconds(200));
+        bench.catch_up().make(gestures::SetSetting{{}, "message.max.bytes", "900000"});
+        bench.play(Duration::milliseconds(200));
 
-        EXPECT_THAT(bench.steps(), HasSubstr("add topic"));
+        EXPECT_THAT(bench.steps(), HasSubstr("set cluster"));
         ++opened_count;
     }
     EXPECT_GE(opened_count, 40);
