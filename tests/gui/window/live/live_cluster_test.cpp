@@ -98,8 +98,9 @@ TEST_F(LocalClusterTest, EachKcatHasItsOwnCard) {
     if (QStandardPaths::findExecutable("kcat").isEmpty()) GTEST_SKIP() << "kcat is not installed";
     start_kcat("-G billing orders -o beginning");
     start_kcat("-G billing orders -o beginning");
-    start_kcat("-C -t orders -p 0");
     ASSERT_TRUE(has_members(2));
+    start_kcat("-C -t orders -p 0");
+    ASSERT_TRUE(until([this] { return consumers().size() == 3; }));
 
     QProcess& producer = start_kcat("-P -t orders -p 0 -K:");
     producer.write("ana:pão\n");
@@ -111,7 +112,6 @@ TEST_F(LocalClusterTest, EachKcatHasItsOwnCard) {
     const auto has_read = [](const StageConsumer& one) { return one.processed_count == 1; };
     EXPECT_TRUE(until([&] { return std::ranges::count_if(consumers(), has_read) == 2; }))
         << PrintToString(flights);
-    EXPECT_EQ(consumers().size(), 3U);
 }
 
 TEST_F(LocalClusterTest, AGroupThatStartsLateReadsTheOldRecords) {

@@ -27,7 +27,8 @@ public:
 
     bool start() {
         cluster = start_local_cluster(GLASSLOG_BINARY, first_port);
-        return runs();
+        const auto has_all_logs = [](const StageBroker& broker) { return broker.logs.size() == 3; };
+        return runs() && until([&] { return std::ranges::all_of(model().brokers, has_all_logs); });
     }
 
     bool runs() {
