@@ -15,7 +15,7 @@ const root = path.join(__dirname, "../../..");
 const file = process.env.GLASSLOG_PAGE ?? path.join(root, "build/glasslog.html");
 const glasslog = process.env.GLASSLOG_BINARY ?? path.join(root, "build/release/bin/glasslog");
 const browserName = process.env.GLASSLOG_BROWSER ?? "chromium";
-const waitMaxMs = 120_000;
+const waitMaxMs = Number(process.env.GLASSLOG_WAIT_MS ?? 120_000);
 
 const resting = '#debug[data-activity="paused"]:not([hidden]), #screens[data-activity]:not([hidden])';
 
@@ -176,7 +176,6 @@ class Student {
     // Replaces the text of a field.
     async fill(id, text) {
         await this.press(id);
-        await (await this.control(id)).evaluate((field) => field.select());
         await this.tab.keyboard.type(text);
         ++this.gestureCount;
     }

@@ -4,6 +4,9 @@
 import { el, setAttributes } from "../dom.js";
 import { Editor, Field } from "./typing.js";
 
+// Chromium takes a fast drag for a fling, and would then use the next tap to stop it.
+const keepFromBrowser = (event) => event.cancelable && event.preventDefault();
+
 // Any control without a text to edit. The App's own handling of Space must not click it as well.
 class Plain {
     constructor({ id, role }) {
@@ -19,6 +22,8 @@ class Plain {
             if (this.element.textContent !== name) this.element.textContent = name;
             return setAttributes(this.element, { style });
         }
+        if (isDraggable) this.element.addEventListener("touchmove", keepFromBrowser, { passive: false });
+        else this.element.removeEventListener("touchmove", keepFromBrowser);
         const isChecked = role === "toggle" || role === "option";
         setAttributes(this.element, {
             style,

@@ -26,6 +26,7 @@ export class Panel {
     #isBlank = true;
     #hovered = "";
     #aimed = null;    // the id at which the pointer went down
+    #focusedAtDown = "";
     #dragged = null;  // the id of the control, that of the pointer, and its first and last point
 
     constructor(screens, id) {
@@ -139,6 +140,7 @@ export class Panel {
         if (event.button !== 0 || this.#dragged) return;
         const isCovered = target.dataset.id && document.elementFromPoint(event.clientX, event.clientY) !== target;
         const id = this.#aimed = isCovered ? target.dataset.id : this.#idAt(event);
+        this.#focusedAtDown = document.activeElement.dataset.id;
         this.screens.isByKeyboard = false;
         if (!this.controls.isDraggable(id) || (event.pointerType === "touch" && !this.controls.isDraggable(target.dataset.id))) return;
         const point = this.#pointOf(event);
@@ -174,5 +176,12 @@ export class Panel {
         if (!id) return;
         this.screens.focus(id);
         if (!this.controls.isTyped(id)) this.screens.act("press", id);
+        else if (id !== this.#focusedAtDown) this.#selectField(id);
+    }
+
+    // A field may suggest a text, which typing then replaces.
+    #selectField(id) {
+        const field = this.controls.elementOf(id);
+        if (field?.matches("input")) field.select();
     }
 }
