@@ -57,6 +57,7 @@ export function copy(text) {
     const field = el("textarea", { class: "unseen", readonly: true }, text);
     (active.closest("dialog") ?? document.body).append(field);
     field.select();
+    field.setSelectionRange(0, text.length);  // for an iPhone
     const isCopied = document.execCommand("copy");
     field.remove();
     active.focus({ preventScroll: true });

@@ -1,6 +1,6 @@
 // Opens the page in a headless browser, and uses it as a student does. GLASSLOG_PAGE names the file,
 // GLASSLOG_BINARY the program that it is compared with, GLASSLOG_BROWSER the browser (chromium or firefox),
-// and GLASSLOG_PICTURES a directory for screenshots.
+// GLASSLOG_PICTURES a directory for screenshots, and GLASSLOG_WAIT_MS how long to wait for an element.
 "use strict";
 
 const assert = require("node:assert/strict");

@@ -92,7 +92,6 @@ asStudent("the keyboard builds, sends and undoes", pageAddress, laptop, async (s
     await tabTo(student, "value/shop");
     await keyboard.type("pão de queijo");
     await keyboard.press("Enter");
-    await student.control("add-broker");
     await tabTo(student, "add-broker");
     await keyboard.press("Space");
     await student.control("switch/b2");
