@@ -9,6 +9,7 @@ namespace glasslog::gui {
 
 void add_sheet(Composer& composer, const Sheet& sheet, const Composer::Draw& content) {
     constexpr double head_height = 56;
+    constexpr double footer_height = 68;
     const Box room = composer.room();
     const bool is_below = composer.is_narrow();
     const Box place = is_below
@@ -32,7 +33,19 @@ void add_sheet(Composer& composer, const Sheet& sheet, const Composer::Draw& con
                    {ButtonStyle::link, Icon::cross, ""});
         return size.height;
     });
-    const Box body = place.adjusted(0, head_height, 0, 0);
+    const Box body = place.adjusted(0, head_height, 0, sheet.footer ? -footer_height : 0);
+    if (sheet.footer) {
+        const Box footer{body.x, body.bottom(), body.width, footer_height};
+        composer.add({"sheet/footer", sheet.title, footer},
+                     Color::card,
+                     [&](Surface& surface, Size size) {
+                         draw_rule(surface.scene, {0, 0, size.width, 1});
+                         if (!is_below) draw_rule(surface.scene, {0, 0, 1, size.height});
+                         sheet.footer(surface,
+                                      {sheet_margin, 14, size.width - 2 * sheet_margin, 40});
+                         return size.height;
+                     });
+    }
     composer.add({sheet.id, sheet.title, body}, Color::card, [&](Surface& surface, Size size) {
         const double height = content(surface, size);
         if (!is_below) draw_rule(surface.scene, {0, 0, 1, std::max(height, size.height)});

@@ -18,6 +18,9 @@ struct Sheet {
     std::function<void()> close;
     double width = 360;
     double narrow_share = 0.5;  // the part of a phone's height that it takes
+
+    // Draws one row of buttons, which stays below the content.
+    std::function<void(Surface& surface, Box row)> footer = {};
 };
 
 void add_sheet(Composer& composer, const Sheet& sheet, const Composer::Draw& content);

@@ -3,6 +3,7 @@
 #include "gui/app/parts/top_bar.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
+#include "gui/model/objects.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -23,6 +24,67 @@ Letters letters_to_fill(Letters letters, const std::string& text, Box box, int p
     while (letters.pixels > pixels_min && height() > box.height)
         --letters.pixels;
     return letters;
+}
+
+// Returns the names of the nodes and topics that a stop points at.
+std::vector<std::string> highlighted_names(const StageModel& model,
+                                           const std::vector<std::string>& ids,
+                                           const Translator& tr) {
+    std::vector<std::string> names;
+    const auto add = [&](const StageNode& node) {
+        if (std::ranges::count(ids, node_id(node.id)) > 0)
+            names.push_back(model.cast.name_of(node.name, tr));
+    };
+    for (const StageProducer& producer : model.producers)
+        add(producer.node);
+    for (const StageBroker& broker : model.brokers)
+        add(broker.node);
+    for (const StageGroup& group : model.groups) {
+        for (const StageConsumer& consumer : group.consumers)
+            add(consumer.node);
+    }
+    for (const std::string& id : ids) {
+        if (const auto partition = partition_in(id))
+            names.push_back(model.cast.name_of(partition->topic, tr));
+    }
+    return names;
+}
+
+// Draws a wrapped sentence in which the names stand out, as the things that they name do on the
+// stage. Returns the y below it.
+double add_sentence(Surface& surface,
+                    Box box,
+                    const std::string& sentence,
+                    const Letters& letters,
+                    const std::vector<std::string>& names) {
+    std::vector<bool> is_name(sentence.size());
+    const std::string folded = in_lower_case(sentence);
+    for (const std::string& name : names) {
+        const std::string wanted = in_lower_case(name);
+        for (auto at = folded.find(wanted); at != folded.npos && !wanted.empty();
+             at = folded.find(wanted, at + 1))
+            std::fill_n(is_name.begin() + std::ptrdiff_t(at), wanted.size(), true);
+    }
+    const Letters strong{Color::key_4, letters.pixels, Weight::semibold};
+    Point at(box.x, box.y + letters.line_height() / 2);
+    std::size_t begin = 0;
+    for (const std::string& line : letters.wrap(sentence, box.width)) {
+        begin = sentence.find(line, begin);
+        for (const std::size_t line_end = begin + line.size(); begin < line_end;) {
+            std::size_t end = begin;
+            while (end < line_end && is_name[end] == is_name[begin])
+                ++end;
+            at.x = draw_runs(
+                surface.scene,
+                at,
+                {{sentence.substr(begin, end - begin), is_name[begin] ? strong : letters}});
+            begin = end;
+        }
+        at = {box.x, at.y + letters.line_height()};
+    }
+    box.height = at.y - letters.line_height() / 2 - box.y;
+    describe(surface, "sentence", box, sentence);
+    return box.bottom();
 }
 
 }  // namespace
@@ -205,25 +267,20 @@ double LessonScreen::add_band(Surface& surface, Size size) {
     const bool has_question = narration != nullptr && narration->question;
     const std::string& sentence = surface.tr(narration == nullptr ? entry_.about : narration->text);
     const Letters letters{Color::on_band, 29, Weight::medium};
+    const std::vector<std::string> names =
+        narration == nullptr ? std::vector<std::string>()
+                             : highlighted_names(run_->model(), narration->highlights, surface.tr);
     if (size.width < two_column_band_width) {
         Box box{16, 14, size.width - 32, lesson_button_height};
-        box.y = add_paragraph(surface,
-                              "sentence",
-                              box,
-                              sentence,
-                              {Color::on_band, 17, Weight::medium}) +
-                12;
+        box.y =
+            add_sentence(surface, box, sentence, {Color::on_band, 17, Weight::medium}, names) + 12;
         if (has_question) box.y = add_question(surface, {box.x, box.y, box.width, 0}, 15) + 4;
         add_commands(surface, box);
         return box.bottom() + 14;
     }
     const double question_x = std::round(size.width * 0.556);
     const Box text{40, 26, has_question ? question_x - 76 : std::min(size.width - 80, 1100.0), 128};
-    add_paragraph(surface,
-                  "sentence",
-                  text,
-                  sentence,
-                  letters_to_fill(letters, sentence, text, 18));
+    add_sentence(surface, text, sentence, letters_to_fill(letters, sentence, text, 18), names);
     if (has_question)
         add_question(surface, {question_x, 20, size.width - 32 - question_x, size.height - 40}, 20);
     add_commands(

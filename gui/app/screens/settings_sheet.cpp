@@ -12,15 +12,9 @@ namespace {
 // A broker has hundreds of settings, so the list grows by this many on request.
 constexpr std::size_t settings_page = 10;
 
-bool has_words(const Setting& setting, std::string query) {
-    const auto lower = [](std::string& text) {
-        for (char& letter : text)
-            letter = letter >= 'A' && letter <= 'Z' ? char(letter - 'A' + 'a') : letter;
-    };
-    std::string text = setting.key + " " + setting.sentence;
-    lower(text);
-    lower(query);
-    return std::ranges::all_of(split(query, ' '), [&](const std::string& word) {
+bool has_words(const Setting& setting, const std::string& query) {
+    const std::string text = in_lower_case(setting.key + " " + setting.sentence);
+    return std::ranges::all_of(split(in_lower_case(query), ' '), [&](const std::string& word) {
         return text.find(word) != text.npos;
     });
 }
@@ -44,38 +38,37 @@ void SettingsSheet::lay_out(Composer& composer, const Workshop& workshop) {
     revision_ = workshop.revision();
     const Translator& tr = composer.tr();
     const bool is_cluster = part_->kind == Part::Kind::cluster;
-    add_sheet(composer,
-              {.id = "settings/" + part_->name,
-               .icon = Icon::settings,
-               .title = is_cluster ? tr("Settings of the cluster")
-                                   : workshop.model().cast.name_of(part_->name, tr),
-               .close = [this] { close(); },
-               .width = 380,
-               .narrow_share = 0.7},
-              [&](Surface& surface, Size size) {
-                  return add_content(surface,
-                                     {sheet_margin, 4, size.width - 2 * sheet_margin, 38},
-                                     workshop);
-              });
+    Sheet sheet{.id = "settings/" + part_->name,
+                .icon = Icon::settings,
+                .title = is_cluster ? tr("Settings of the cluster")
+                                    : workshop.model().cast.name_of(part_->name, tr),
+                .close = [this] { close(); },
+                .width = 380,
+                .narrow_share = 0.7};
+    if (!is_cluster)
+        sheet.footer = [&](Surface& surface, Box box) { add_removal(surface, box, workshop); };
+    add_sheet(composer, sheet, [&](Surface& surface, Size size) {
+        return add_content(surface, {sheet_margin, 4, size.width - 2 * sheet_margin, 38});
+    });
 }
 
-double SettingsSheet::add_content(Surface& surface, Box box, const Workshop& workshop) {
+void SettingsSheet::add_removal(Surface& surface, Box box, const Workshop& workshop) {
+    const gestures::Remove removal{*part_};
+    const std::optional<Phrase> refusal = workshop.refusal_of(removal);
+    add_button(surface,
+               {.id = "remove",
+                .box = box,
+                .name = surface.tr("Remove from the cluster"),
+                .refusal = refusal ? surface.tr(*refusal) : "",
+                .press =
+                    [this, removal] {
+                        if (stage_.apply(removal)) close();
+                    }},
+               {ButtonStyle::plain, Icon::bin});
+}
+
+double SettingsSheet::add_content(Surface& surface, Box box) {
     const Translator& tr = surface.tr;
-    if (part_->kind != Part::Kind::cluster) {
-        const gestures::Remove removal{*part_};
-        const std::optional<Phrase> refusal = workshop.refusal_of(removal);
-        add_button(surface,
-                   {.id = "remove",
-                    .box = box,
-                    .name = tr("Remove from the cluster"),
-                    .refusal = refusal ? tr(*refusal) : "",
-                    .press =
-                        [this, removal] {
-                            if (stage_.apply(removal)) close();
-                        }},
-                   {ButtonStyle::plain, Icon::bin});
-        box.y += 50;
-    }
     if (settings_.size() > settings_page) {
         add_field(surface,
                   {.id = "settings/search",

@@ -20,7 +20,8 @@ public:
     void lay_out(Composer& composer, const Workshop& workshop);
 
 private:
-    double add_content(Surface& surface, Box box, const Workshop& workshop);
+    void add_removal(Surface& surface, Box box, const Workshop& workshop);
+    double add_content(Surface& surface, Box box);
     double add_setting(Surface& surface, Box box, const Setting& setting);
     void add_value_field(Surface& surface, Box box, const Setting& setting);
     void set(const std::string& key, const std::string& value);

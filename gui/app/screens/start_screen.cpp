@@ -69,7 +69,7 @@ void StartScreen::lay_out_body(Composer& composer) {
             Box box{std::round(margin), 24, size.width - 2 * std::round(margin), restaurant_height};
             if (size.width >= side_by_side_width) {
                 box.height = std::clamp(std::round(size.height - 350), restaurant_height, 430.0);
-                Box left{box.x + 4, box.center().y - 160, headline_width, 0};
+                Box left{box.x, box.center().y - 154, headline_width, 0};
                 left.y = add_headline(surface, left) + 24;
                 const double bottom = add_first_steps(surface, left);
                 box.y =

@@ -15,6 +15,12 @@ namespace {
 constexpr const char* stored_scenario_key = "workshop";
 constexpr double wide_bar_width = 900;
 
+// The stage holds the whole cluster for each of these, which would otherwise look like an outage.
+bool is_part_of_failover(const Moment& moment) {
+    return moment.kind == MomentKind::switched_off || moment.kind == MomentKind::detected ||
+           moment.kind == MomentKind::elected || moment.kind == MomentKind::quorum_elected;
+}
+
 }  // namespace
 
 WorkshopScreen::WorkshopScreen(Navigator& navigator)
@@ -102,8 +108,11 @@ void WorkshopScreen::save() {
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {
     if (dragged_time_) return {tr("Go to %1", seconds_text(*dragged_time_, 1, tr)), Color::accent};
     if (workshop_->catching_up()) return {tr("Running again from the start…"), Color::accent};
-    if (std::string sentence = stage_.moment_sentence(tr); !sentence.empty())
-        return {sentence, Color::text};
+    if (const std::optional<Moment>& moment = workshop_->model().moment) {
+        const std::string sentence = stage_.moment_sentence(tr);
+        return {is_part_of_failover(*moment) ? tr("Slow motion: %1", sentence) : sentence,
+                Color::text};
+    }
     if (const auto problem = workshop_->problem()) return {tr(*problem), Color::harm};
     if (stage_.view.is_cutting)
         return {tr("Choose a link to cut it. Choose it again to heal it."), Color::accent};

@@ -25,7 +25,7 @@ std::string label_of(const Moment& moment, const Cast& cast, const Translator& t
         case MomentKind::removed:
             return tr("%1 removed", node);
         case MomentKind::detected:
-            return tr("%1 missed", node);
+            return tr("failure noticed");
         case MomentKind::elected:
             return tr("%1 leads", node);
         case MomentKind::first_record:

@@ -114,7 +114,7 @@ TEST_F(AppTest, TheEditorShowsEachGestureAndAnErrorAtItsLine) {
     EXPECT_EQ(control("editor")->typing.error_line, 3);
     EXPECT_NE(control("editor/run")->refusal, "");
 
-    type_into("editor", "cluster brokers 4\ntopic news\n");
+    type_into("editor", "cluster brokers 4 controllers 1\ntopic news\n");
     press("editor/run");
     ASSERT_TRUE(rest());
     EXPECT_THAT(words(), HasSubstr("Broker 4"));
