@@ -62,10 +62,10 @@ std::string ProducerCard::draw_status(Point at, int pixels, double room) const {
     if (!one.node.is_up())
         return draw_as({canvas_.state_of(one.node)}, Color::harm, Weight::semibold);
     const std::string waiting = tr_("%1 waiting", one.waiting_count);
-    if (is_story() && (card_.confirmed_height > 0 || one.confirmed_count == 0)) {
+    if (is_story() && canvas_.view.layer != Layer::records &&
+        (card_.confirmed_height > 0 || one.confirmed_count == 0)) {
         constexpr const char* levels[] = {"acks=0", "acks=1", "acks=all"};
-        const bool has_acks = one.acks && canvas_.view.layer != Layer::records;
-        const std::string acks = has_acks ? std::string(" · ") + levels[int(*one.acks)] : "";
+        const std::string acks = one.acks ? std::string(" · ") + levels[int(*one.acks)] : "";
         return draw_as({tr_("producer") + acks, tr_("producer")}, Color::text_soft);
     }
     if (!is_for_building(canvas_.view.tools)) {

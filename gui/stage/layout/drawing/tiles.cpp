@@ -195,7 +195,8 @@ Box TileRow::note_box() const {
     double x = end_x_;
     for (const Marker& marker : markers_)
         x = std::max(x, marker.x - 3);
-    x += strip.right() - x > 150 ? 14 : doomed_.empty() ? 7 : 11;
+    if (x > strip.x || !markers_.empty())
+        x += strip.right() - x > 150 ? 14 : doomed_.empty() ? 7 : 11;
     const Box line{x, strip.y, strip.right() - x, strip.height};
     if (density_.style != RowStyle::beside || !row_.is_large() || strip.height >= 34) return line;
     // Beside low tiles, a second line fits only if no flag is in the way.
@@ -256,6 +257,7 @@ void TileRow::draw_empty_hint() const {
     Box box = row_.strip.adjusted(markers_.empty() ? 0 : 8, 0, 0, 0);
     const Letters letters{Color::text_soft, std::clamp(face_.pixels - 3, 14, 17)};
     if (!is_first) {
+        if (density_.style == RowStyle::beside) box.y = row_.box.center().y - box.height / 2;
         draw_note(scene_, box, {tr_("no records yet")}, letters);
         return;
     }

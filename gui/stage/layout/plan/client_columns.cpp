@@ -25,15 +25,19 @@ const StageProducer* open_producer(const StageModel& model, const StageView& vie
     return is_real || model.producers.empty() ? nullptr : &model.producers.front();
 }
 
-ProducerPlan sized_producer(const StageProducer& producer, ProducerStyle style, Tools tools) {
+ProducerPlan sized_producer(const StageProducer& producer,
+                            ProducerStyle style,
+                            const StageView& view) {
     ProducerPlan card{&producer, style};
     const bool is_story = style == ProducerStyle::story;
     if (style != ProducerStyle::line) {
-        if (is_story && !producer.confirmed.empty()) card.confirmed_height = 82;
+        // The first layer has not explained yet what a confirmation is.
+        const bool has_confirmed = view.layer != Layer::records && !producer.confirmed.empty();
+        if (is_story && has_confirmed) card.confirmed_height = 82;
         if (producer.lost_count > 0) card.lost_height = is_story ? 118 : 44;
         if (!producer.queued.empty()) card.queue_height = is_story ? 48 : 36;
     }
-    const bool has_options = tools == Tools::workshop;
+    const bool has_options = view.tools == Tools::workshop;
     const auto set = [&](double height, double port) {
         card.box.height = height + card.confirmed_height + card.lost_height + card.queue_height;
         card.body_height = height;
@@ -78,7 +82,7 @@ double size_producers(Plan& plan, const StageModel& model, const StageView& view
         plan.producers.clear();
         for (const StageProducer& producer : model.producers) {
             const ProducerStyle style = &producer == open ? styles.open : styles.others;
-            plan.producers.push_back(sized_producer(producer, style, view.tools));
+            plan.producers.push_back(sized_producer(producer, style, view));
         }
         if (plan.has_producers_abreast || height_of(plan.producers, gap) <= column.height) break;
     }
