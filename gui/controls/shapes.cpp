@@ -5,7 +5,7 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr double run_margin = 2;  // Letters::width() adds this much
+constexpr double text_run_margin = 2;  // Letters::width() adds this much
 
 void draw_translucent(Scene& scene, Box box, const Look& look, double opacity) {
     scene.rectangle(box, look);
@@ -15,9 +15,9 @@ void draw_translucent(Scene& scene, Box box, const Look& look, double opacity) {
 }  // namespace
 
 double width_of(std::initializer_list<TextRun> runs) {
-    double width = run_margin;
+    double width = text_run_margin;
     for (const TextRun& run : runs)
-        width += run.letters.width(run.text) - run_margin;
+        width += run.letters.width(run.text) - text_run_margin;
     return width;
 }
 
@@ -32,7 +32,7 @@ Box draw_text(
 
 double draw_runs(Scene& scene, Point at, std::initializer_list<TextRun> runs) {
     for (const TextRun& run : runs)
-        at.x = draw_text(scene, at, run.text, run.letters).right() - run_margin;
+        at.x = draw_text(scene, at, run.text, run.letters).right() - text_run_margin;
     return at.x;
 }
 

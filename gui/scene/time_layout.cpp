@@ -9,7 +9,7 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr double narrow_width = 500;
+constexpr double narrow_timeline_width = 500;
 constexpr double axis_margin = 30;
 constexpr double ticks_height = 18;
 constexpr double branch_height = 33;
@@ -137,7 +137,7 @@ double TimeLayout::draw_outcome(const TimeRow& row, double y) {
     if (!row.run->all().scenario->is_held || !is_known) return right;
     const Color color = has_bad_outcome(*row.run) ? Color::trouble : Color::ink;
     const Letters letters = Letters::small(color, true);
-    const bool is_narrow = view_.size.width < narrow_width;  // only its sign
+    const bool is_narrow = view_.size.width < narrow_timeline_width;  // only its sign
     const std::string text = is_narrow ? (color == Color::trouble ? "✕" : "✓")
                                        : letters.elide(outcome, view_.size.width / 3);
     const Point pole(axis_.x_of(row.run->edge()), y);

@@ -12,7 +12,7 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-struct LostRecord {
+struct MissingRecord {
     std::string producer;
     trace::PartitionName partition;
     Offset offset;
@@ -50,7 +50,7 @@ struct Leadership {
 // Receives the events in order, and collects the copies of a record and the leaders of its log.
 class RecordHistory {
 public:
-    RecordHistory(LostRecord record, trace::Snapshot names)
+    RecordHistory(MissingRecord record, trace::Snapshot names)
         : record_(std::move(record)), names_(std::move(names)) {}
 
     void see(const trace::Event& event);
@@ -66,7 +66,7 @@ private:
     std::vector<BatchCopy> lost_copies() const;
     Bilingual removal_text(const BatchCopy& copy, const std::vector<BatchCopy>& all) const;
 
-    LostRecord record_;
+    MissingRecord record_;
     trace::Snapshot names_;
     bool is_acknowledged_ = false;
     std::vector<BatchCopy> copies_;

@@ -10,7 +10,6 @@
 namespace glasslog::gui {
 namespace {
 
-using trace::Outcome;
 using trace::ReplicaPicture;
 using trace::TransactionalPicture;
 
@@ -72,8 +71,8 @@ std::vector<TransactionalPicture> joined_batches(const ReplicaPicture& log, Offs
 }
 
 void draw_bracket(Scene& scene, const TransactionalPicture& run, Box box) {
-    const bool is_open = run.outcome == Outcome::open;
-    const Color color = run.outcome == Outcome::aborted ? Color::secondary : Color::produce;
+    const bool is_open = run.outcome == trace::Outcome::open;
+    const Color color = run.outcome == trace::Outcome::aborted ? Color::secondary : Color::produce;
     const Look look = Look::stroke(color, 1.6, is_open ? Dash::dashed : Dash::solid);
     const double y = box.top() + 5;
     const double left = box.left() + 2;
@@ -89,8 +88,8 @@ std::string bracket_text(const View& view, const TransactionalPicture& run, doub
     const std::string word = outcome_word(run.outcome, view.tr);
     const std::string named = view.now.node_name(run.writer) + ": " + word;
     if (run.writer != no_node && letters.width(named) <= width) return named;
-    if (run.outcome == Outcome::open || letters.width(word) <= width) return word;
-    const std::string verb = run.outcome == Outcome::committed ? "commit" : "abort";
+    if (run.outcome == trace::Outcome::open || letters.width(word) <= width) return word;
+    const std::string verb = run.outcome == trace::Outcome::committed ? "commit" : "abort";
     return letters.width(verb) <= width ? verb : std::string();
 }
 
@@ -154,11 +153,12 @@ CellState refined_state(const ReplicaPicture& log, Offset first, Offset last, Ce
     if (log.is_removed(first, last)) return CellState::removed;
     const TransactionalPicture* const batch = log.transactional_at(first);
     if (batch == nullptr) return plain;
-    const Outcome outcome = log.outcome_of(*batch);
+    const trace::Outcome outcome = log.outcome_of(*batch);
     if (batch->is_marker())
-        return outcome == Outcome::committed ? CellState::commit_marker : CellState::abort_marker;
-    if (plain == CellState::above || outcome == Outcome::committed) return plain;
-    return outcome == Outcome::open ? CellState::open : CellState::aborted;
+        return outcome == trace::Outcome::committed ? CellState::commit_marker
+                                                    : CellState::abort_marker;
+    if (plain == CellState::above || outcome == trace::Outcome::committed) return plain;
+    return outcome == trace::Outcome::open ? CellState::open : CellState::aborted;
 }
 
 Offset end_of_refined_state(const ReplicaPicture& log, Offset from, Offset end) {
