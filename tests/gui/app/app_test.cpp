@@ -157,6 +157,35 @@ TEST_F(AppTest, ANewClusterKeepsTheLastOneInTheMenu) {
     EXPECT_THAT(words(), HasSubstr("Broker 2"));
 }
 
+TEST_F(AppTest, AWrittenScenarioFromTheLastVisitStaysInTheMenu) {
+    platform_.stored["workshop"] = "cluster brokers 4 controllers 1\ntopic news\n";
+    app_.resume_workshop();
+    play(frame_time);
+
+    press("menu");
+    press("menu/new");
+    press("menu");
+    press("menu/last");
+    press("script");
+
+    EXPECT_THAT(control("editor")->value, HasSubstr("topic news"));
+}
+
+TEST_F(AppTest, TheLastClusterComesBackWithItsEditedText) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("script");
+    type_into("editor", "cluster half written");
+
+    press("menu");
+    press("menu/new");
+    EXPECT_NE(control("editor")->value, "cluster half written");
+    press("menu");
+    press("menu/last");
+
+    EXPECT_EQ(control("editor")->value, "cluster half written");
+}
+
 TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {
     press("menu");
     press("theme/1");
