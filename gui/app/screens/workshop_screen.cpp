@@ -47,14 +47,25 @@ void WorkshopScreen::resume() {
     if (workshop_) return;
     const std::string stored = navigator_.platform().load(stored_scenario_key);
     if (stored.empty()) return;
-    open(stored);
-    last_visit_.clear();
+    restore({stored});
+    last_work_ = {};
+}
+
+void WorkshopScreen::restore(const Work& work) {
+    open(work.scenario);
+    is_restored_ = true;
+    if (!work.draft) return;
+    editor_.open();
+    editor_.edit(*work.draft);
 }
 
 // The scenario that is replaced stays in the menu, so that no work is lost.
 void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
-    if (!workshop_) last_visit_ = navigator_.platform().load(stored_scenario_key);
-    if (workshop_ && workshop_->can_undo()) last_visit_ = workshop_->text();
+    if (!workshop_)
+        last_work_ = {navigator_.platform().load(stored_scenario_key)};
+    else if (is_restored_ || workshop_->can_undo() || editor_.draft())
+        last_work_ = {workshop_->text(), editor_.draft()};
+    is_restored_ = false;
     workshop_ = std::move(workshop);
     workshop_->pass_stops();
     stored_revision_ = workshop_->revision();
@@ -286,9 +297,9 @@ std::vector<MenuEntry> WorkshopScreen::menu(const Translator& tr) {
     entries.push_back({"new", Icon::plus, tr("Begin a new cluster"), [this] {
                            open(first_workshop_scenario());
                        }});
-    if (!last_visit_.empty())
+    if (!last_work_.scenario.empty())
         entries.push_back({"last", Icon::clock, tr("Go back to the last cluster"), [this] {
-                               open(std::string(last_visit_));
+                               restore(Work(last_work_));
                            }});
     entries.push_back(
         {"open", Icon::folder, tr("Open a scenario…"), [&platform] { platform.open_scenario(); }});

@@ -37,6 +37,13 @@ public:
     StagePane& stage() override { return stage_; }
 
 private:
+    // A scenario of the user, with the text in the editor if that was not run.
+    struct Work {
+        std::string scenario;
+        std::optional<std::string> draft = {};
+    };
+
+    void restore(const Work& work);
     void add_wide_bar(Surface& surface, Size size);
     void add_narrow_bar(Surface& surface, Size size);
     double add_time_controls(Surface& surface, Point at, bool has_speeds);
@@ -53,7 +60,8 @@ private:
     StagePane stage_;
     SettingsSheet settings_;
     EditorSheet editor_;
-    std::string last_visit_;  // the scenario that the last visit has stored
+    Work last_work_;            // what was replaced last, or else what the last visit has stored
+    bool is_restored_ = false;  // the scenario is the user's, even if it has nothing to undo
     std::uint64_t stored_revision_ = 0;
     std::vector<Moment> moments_;  // those after a rewind stay on the timeline
     std::size_t moments_branch_ = 0;
