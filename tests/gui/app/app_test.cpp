@@ -186,6 +186,25 @@ TEST_F(AppTest, TheLastClusterComesBackWithItsEditedText) {
     EXPECT_EQ(control("editor")->value, "cluster half written");
 }
 
+TEST_F(AppTest, TheSettingsFollowTheTime) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("menu");
+    press("menu/settings");
+    type_into("settings/search", "log.retention.ms");
+    type_into("setting/log.retention.ms", "90000");
+    press("setting/log.retention.ms/apply");
+
+    app_.drag("time", {.from = {}, .to = {}, .is_done = true});
+    play(frame_time);
+    ASSERT_TRUE(rest());
+    EXPECT_EQ(control("setting/log.retention.ms")->value, "");
+
+    press("play");
+    ASSERT_TRUE(rest());
+    EXPECT_EQ(control("setting/log.retention.ms")->value, "90000");
+}
+
 TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {
     press("menu");
     press("theme/1");
