@@ -24,6 +24,7 @@ bool has_words(const Setting& setting, const std::string& query) {
 void SettingsSheet::open(const Part& part) {
     part_ = part;
     revision_.reset();
+    settings_.clear();
     query_.clear();
     typed_.clear();
     shown_max_ = settings_page;
@@ -34,8 +35,12 @@ void SettingsSheet::set(const std::string& key, const std::string& value) {
 }
 
 void SettingsSheet::lay_out(Composer& composer, const Workshop& workshop) {
-    if (revision_ != workshop.revision()) settings_ = workshop.settings_of(*part_);
-    revision_ = workshop.revision();
+    // In the past, settings also change without a new revision.
+    if (workshop.catching_up() || workshop.now() < workshop.edge()) revision_.reset();
+    if (!workshop.catching_up() && revision_ != workshop.revision()) {
+        settings_ = workshop.settings_of(*part_);
+        if (workshop.now() >= workshop.edge()) revision_ = workshop.revision();
+    }
     const Translator& tr = composer.tr();
     const bool is_cluster = part_->kind == Part::Kind::cluster;
     Sheet sheet{.id = "settings/" + part_->name,
