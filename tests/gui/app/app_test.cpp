@@ -205,6 +205,19 @@ TEST_F(AppTest, TheSettingsFollowTheTime) {
     EXPECT_EQ(control("setting/log.retention.ms")->value, "90000");
 }
 
+TEST_F(AppTest, ADragOfTheTimelineEndsWithItsRun) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    app_.drag("time", {});
+    play(frame_time);
+    ASSERT_THAT(words(), HasSubstr("Go to 0.0 s"));
+
+    app_.open_workshop("cluster brokers 1\n");
+    ASSERT_TRUE(rest());
+
+    EXPECT_THAT(words(), Not(HasSubstr("Go to 0.0 s")));
+}
+
 TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {
     press("menu");
     press("theme/1");
