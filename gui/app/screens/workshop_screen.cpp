@@ -79,7 +79,10 @@ Progress WorkshopScreen::advance(Duration elapsed) {
     const bool was_catching_up = workshop_->catching_up().has_value();
     workshop_->ignore_real_time(navigator_.platform().is_scripted());
     Progress progress = workshop_->advance(elapsed);
-    if (was_catching_up) progress.has_changed = true;
+    if (was_catching_up) {
+        progress.has_changed = true;
+        dragged_time_.reset();  // The timeline is gone meanwhile, so its drag has no end.
+    }
     const bool is_revised = stored_revision_ != workshop_->revision();
     if (is_revised) navigator_.platform().store(stored_scenario_key, workshop_->text());
     stored_revision_ = workshop_->revision();
