@@ -221,6 +221,17 @@ TEST_F(ShellTest, TheEditorKeepsItsCursorWhenItsTextGrows) {
     EXPECT_EQ(editor.textCursor().position(), 1);
 }
 
+TEST_F(ShellTest, ANewTextInTheEditorIsNotSelected) {
+    const QPlainTextEdit& editor = open_editor();
+    EXPECT_FALSE(editor.textCursor().hasSelection());
+    key(Qt::Key_End, Qt::ControlModifier);
+    const std::string longer = control("editor").value + "# one more line\n";
+
+    screens().act([&](App& app) { app.edit("editor", longer); });
+
+    EXPECT_FALSE(editor.textCursor().hasSelection());
+}
+
 TEST_F(ShellTest, TabLeavesTheEditor) {
     const QPlainTextEdit& editor = open_editor();
     const QString text = editor.toPlainText();
