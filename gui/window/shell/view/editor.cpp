@@ -111,6 +111,7 @@ void Editor::replace_text(const std::string& text) {
     changed.insertText(after.mid(head, after.size() - tail - head));
     document()->clearUndoRedoStacks();
     kept.setKeepPositionOnInsert(false);
+    kept.clearSelection();  // Its anchor has moved, and the next key would replace the new text.
     setTextCursor(kept);
     verticalScrollBar()->setValue(scrolled);
 }
