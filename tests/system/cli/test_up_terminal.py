@@ -109,3 +109,22 @@ def test_the_table_is_redrawn_in_place_and_ctrl_c_stops_all_nodes(up, tmp_path):
     assert sum(line.startswith("NODE ") for line in stands) == 1, stands
     left = processes_with(str(tmp_path / "cluster"))
     assert not left, f"left: {left}"
+
+
+def test_ctrl_c_reaches_a_temporary_cluster_that_a_script_has_started(programs, tmp_path):
+    terminal, inner = pty.openpty()
+    port = free_port([0, 1000])
+    command = ["setsid", "--ctty", "bash", "-c", '"$@"; true', "bash", programs["glasslog"], "up", "--temporary",
+               "--nodes", "1", "--program", programs["fake_node"], "--port", str(port)]
+    environment = os.environ | {"TMPDIR": str(tmp_path), "XDG_RUNTIME_DIR": str(tmp_path)}
+    deadline = time.monotonic() + LIMIT_S
+    with subprocess.Popen(command, stdin=inner, stdout=inner, stderr=inner, env=environment):
+        os.close(inner)
+        try:
+            seen = read_until(terminal, b"Ctrl-C stops all nodes", b"", deadline)
+            assert list(tmp_path.glob("glasslog-cluster*"))
+            os.write(terminal, CTRL_C)
+            read_until(terminal, None, seen, deadline)
+        finally:
+            os.close(terminal)
+    assert not list(tmp_path.glob("glasslog-cluster*"))
