@@ -191,9 +191,11 @@ std::optional<std::int32_t> free_port(const PlanWish& wish) {
 }
 
 // It must outlive the program that has started it, in order to clean up. So it leaves the process
-// group of that program, and goes on without a reader of its output.
+// group of that program, and goes on without a reader of its output. On a terminal it stays in the
+// group, because Ctrl-C would not reach it otherwise.
 ExitCode run_temporary(UpFlags flags) {
-    ignore(::setsid(), "a job of a shell leads its own group already");
+    if (::isatty(STDIN_FILENO) == 0)
+        ignore(::setsid(), "a job of a shell leads its own group already");
     os::survive_closed_output();
     const auto directory = os::make_temporary_directory("glasslog-cluster");
     if (!directory) return complain("up", "--temporary: " + directory.error().text());
