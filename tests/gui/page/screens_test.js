@@ -105,6 +105,17 @@ asStudent("the keyboard builds, sends and undoes", pageAddress, laptop, async (s
     await student.tab.waitForSelector('[data-id="switch/b2"]', { hidden: true });
 });
 
+asStudent("Ctrl+S saves the scenario while the user types", workshop, laptop, async (student) => {
+    const { keyboard } = student.tab;
+    await tabTo(student, "value/shop");
+
+    await keyboard.down("Control");
+    await keyboard.press("s");
+    await keyboard.up("Control");
+
+    assert.match(fs.readFileSync(await student.downloaded("workshop.scenario"), "utf8"), /shop produce orders/);
+});
+
 asStudent("a finger drags a bookmark back", linkTo(reading), uprightPhone, async (student) => {
     if (browserName === "firefox") return;  // see touch() in browser.js
     const id = "bookmark/billing/orders-0";
