@@ -240,7 +240,8 @@ export class Screens {
         this.isByKeyboard = true;
         const isShortcut = event.ctrlKey || event.metaKey;
         const name = isShortcut ? `Control+${event.shiftKey ? "Shift+" : ""}${key.toLowerCase()}` : key;
-        if (isTyping(target) && name !== "Escape" && !(name === "Enter" && target.matches("input"))) return;
+        const isPassedWhileTyping = name === "Escape" || name === "Control+s" || (name === "Enter" && target.matches("input"));
+        if (isTyping(target) && !isPassedWhileTyping) return;
         if (target.matches("[role=slider]") && name.startsWith("Arrow")) this.focus(target.dataset.id);
         if (this.act("key", name)) event.preventDefault();
         else if (/^(Arrow|Page|Home$|End$| $)/.test(name) && target === document.body) this.#scrollingPanel()?.element.focus();
