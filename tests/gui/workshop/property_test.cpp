@@ -16,17 +16,29 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr int quick_seed_count = 12;
+constexpr int quick_seed_count = 24;
 constexpr int full_seed_count = 1'000;
 constexpr int action_count = 16;
+
+// A sequence ends early after this many events of the simulator, since a few large clusters with
+// many rewinds would otherwise take most of the time.
+constexpr std::uint64_t sequence_events_max = 30'000;
 
 // What the bars leave to the stage at 1366x768, at 1920x1080 (enlarged by a fifth) and on a phone.
 constexpr Size property_rooms[] = {workshop_room, {1600, 764}, phone_room};
 
+// What the sequences have tried, which shows that they test something.
+struct SequenceTally {
+    int gesture_count = 0;
+    int picture_count = 0;
+    int tile_count = 0;
+};
+
 class GestureSequence {
 public:
-    explicit GestureSequence(int seed)
-        : dice_(std::uint64_t(seed) << 32),
+    GestureSequence(int seed, SequenceTally& tally)
+        : tally_(tally),
+          dice_(std::uint64_t(seed) << 32),
           bench_(fmt::format("seed {}\n{}", seed, first_workshop_scenario())) {}
 
     // Returns the first thing that is wrong, or an empty text.
@@ -34,10 +46,12 @@ public:
         const int growth_count = dice_.one_in(8) ? 30 : dice_.below(10);
         for (int i = 0; i < growth_count; ++i)
             try_gesture(random_growth(bench_.model(), dice_));
-        bench_.play(Duration::seconds(dice_.below(4)));
-        for (int i = 0; i < action_count && flaw_.empty(); ++i) {
+        play(dice_.below(100));
+        for (int i = 0; i < action_count && flaw_.empty() && has_events_left(); ++i) {
             act();
-            bench_.catch_up().play(bench_frame * dice_.below(dice_.one_in(4) ? 100 : 20));
+            count_events();
+            bench_.catch_up();
+            play(dice_.below(dice_.one_in(4) ? 100 : 20));
             look();
         }
         if (flaw_.empty()) conclude();
@@ -46,17 +60,33 @@ public:
 
     std::string text() const { return bench_->text(); }
 
-    int tile_count() const { return tile_count_; }
-
 private:
     void note(const std::string& flaw) {
         if (flaw_.empty() && !flaw.empty()) flaw_ = fmt::format("at {}: {}", bench_->now(), flaw);
+    }
+
+    bool has_events_left() const { return event_count_ < sequence_events_max; }
+
+    // The count of the run begins at 0 when it is repeated.
+    void count_events() {
+        const std::uint64_t count = bench_->run().world().event_count();
+        event_count_ += count >= counted_ ? count - counted_ : count;
+        counted_ = count;
+    }
+
+    void play(int frame_count) {
+        count_events();
+        for (int frame = 0; frame < frame_count && has_events_left(); ++frame) {
+            bench_->advance(bench_frame);
+            count_events();
+        }
     }
 
     void try_gesture(const Gesture& gesture) {
         const std::string before = bench_->text();
         const bool is_refused = !bench_.refusal(gesture).empty();
         if (is_refused != (bench_->text() == before)) note("a gesture and its text disagree");
+        if (!is_refused) ++tally_.gesture_count;
     }
 
     void act() {
@@ -104,6 +134,7 @@ private:
         stage.view.is_cutting = dice_.one_in(8);
         stage.refusal_of = [this](const Gesture& gesture) { return bench_->refusal_of(gesture); };
         const std::string flaws = stage.show().flaws();
+        ++tally_.picture_count;
         if (flaws.empty()) return;
         note(fmt::format("{} wide, in {}, layer {}, topic {}{}:\n{}",
                          room.width,
@@ -130,7 +161,7 @@ private:
             const auto record = std::ranges::find(records, tile.offset, &sim::StoredRecord::offset);
             const bool is_there = record != records.end() && record->leader_epoch == tile.epoch;
             if (!is_there && !is_up_to_date) continue;
-            ++tile_count_;
+            ++tally_.tile_count;
             if (is_there && record->key == tile.content.key && record->value == tile.content.value)
                 continue;
             note(fmt::format("{} shows {}={} at {} of {}, but its disk has {}",
@@ -143,11 +174,13 @@ private:
         }
     }
 
+    SequenceTally& tally_;
     Dice dice_;
     Bench bench_;
     Layer layer_ = Layer::replicas;
     std::string flaw_;
-    int tile_count_ = 0;
+    std::uint64_t event_count_ = 0;
+    std::uint64_t counted_ = 0;
 };
 
 // Returns the first and the last seed.
@@ -161,20 +194,25 @@ std::pair<int, int> property_seeds() {
 
 TEST(WorkshopProperties, RandomGesturesKeepTheStageReadableTrueAndRepeatable) {
     const auto [first, last] = property_seeds();
-    int tile_count = 0;
+    SequenceTally tally;
 
     for (int seed = first; seed <= last; ++seed) {
         fmt::print(stderr, "seed {}\n", seed);  // in case of a crash
-        GestureSequence sequence(seed);
+        GestureSequence sequence(seed, tally);
         const std::string flaw = sequence.run();
         EXPECT_TRUE(flaw.empty()) << "GLASSLOG_SEEDS=" << seed << " fails " << flaw << "\n"
                                   << sequence.text();
-        tile_count += sequence.tile_count();
     }
 
-    if (last - first + 1 >= quick_seed_count) {
-        EXPECT_GT(tile_count, 10 * (last - first));
-    }
+    const int count = last - first + 1;
+    fmt::print("{} sequences, {} gestures, {} pictures, {} tiles\n",
+               count,
+               tally.gesture_count,
+               tally.picture_count,
+               tally.tile_count);
+    if (count < quick_seed_count) return;
+    EXPECT_GT(tally.gesture_count, 10 * count);
+    EXPECT_GT(tally.tile_count, 10 * count);
 }
 
 }  // namespace
