@@ -55,14 +55,14 @@ struct Bounds {
 // Returns an error message if a value that has the right type and is within its bounds is invalid.
 using Check = std::optional<std::string> (*)(std::string_view key, std::string_view value);
 
-// Text for people. It is empty in WebAssembly, where no one asks for it and every byte counts.
+// Text for people, such as the sentence of a setting.
 struct Prose {
-#ifdef __wasm__
-    constexpr Prose(const char* /*words*/) {}
-#else
+    // It is implicit, so that a declaration can give a plain literal. The page has these texts
+    // too, although each of its bytes counts, because its workshop shows the sentence of every
+    // setting.
     constexpr Prose(const char* words) : text(words) {}
-#endif
 
+    // It refers to a literal, so it is always valid.
     std::string_view text;
 };
 
