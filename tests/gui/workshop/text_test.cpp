@@ -62,6 +62,14 @@ TEST(WorkshopText, ChangingTheQuorumAlsoChangesTheLinesThatChangeTheCluster) {
                 HasSubstr("cluster brokers 2   controllers 3 num.partitions=2\ntopic"));
 }
 
+TEST(WorkshopText, AClaimStaysBelowTheBranchThatAddsItsSubject) {
+    Bench bench(
+        "cluster brokers b1\ntopic t\nbranch at 1s add load c consume t group g\n"
+        "expect processed(g) == 0\nend at 2s\n");
+
+    EXPECT_FALSE(Workshop::error_in(bench->text())) << bench->text();
+}
+
 TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
     const std::tuple<const char*, int, const char*> cases[] = {
         {"seed 2\ncluster ensemble 3\n", 2, "only ZooKeeper"},
