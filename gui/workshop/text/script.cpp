@@ -4,6 +4,7 @@
 #include "gui/workshop/text/pieces.hpp"
 #include "gui/workshop/text/whole_time.hpp"
 #include "sim/checkers/parse.hpp"
+#include "sim/language/parser/property_parser.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
 #include <fmt/format.h>
@@ -70,22 +71,31 @@ public:
 private:
     std::string& rest() { return outline.before_end.empty() ? outline.above : outline.after_end; }
 
+    // A claim can name what a branch adds only if it stands below a branch.
+    std::string& place_of(const SplitLine& line) {
+        const std::string_view keyword = line.word(0);
+        const auto time = keyword == "branch" ? sim::to_duration(line.word(2)) : std::nullopt;
+        if (time) return moves[*time].lines;
+        const bool is_claim = std::ranges::count(sim::property_words(), keyword) > 0;
+        return is_claim && !moves.empty() && outline.before_end.empty() ? late_claims_ : rest();
+    }
+
     void take(const SplitLine& line) {
         comments_.append(line.text) += '\n';
         if (line.is_comment()) return;
-        const auto time = line.word(0) == "branch" ? sim::to_duration(line.word(2)) : std::nullopt;
-        (time ? moves[*time].lines : rest()) += comments_;
+        place_of(line) += comments_;
         comments_.clear();
     }
 
     void take_end(const SplitLine& line) {
         const Piece& time = line.pieces[line.word(1) == "at" ? 2 : 1];
-        outline.before_end = std::exchange(comments_, {});
+        outline.before_end = late_claims_ + std::exchange(comments_, {});
         outline.before_end += line.text.substr(0, time.begin);
         outline.after_end = std::string(line.text.substr(time.end())) + '\n';
     }
 
     std::string comments_;
+    std::string late_claims_;  // between the first branch and the `end` line
 };
 
 }  // namespace
