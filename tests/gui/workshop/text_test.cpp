@@ -70,6 +70,16 @@ TEST(WorkshopText, AClaimStaysBelowTheBranchThatAddsItsSubject) {
     EXPECT_FALSE(Workshop::error_in(bench->text())) << bench->text();
 }
 
+TEST(WorkshopText, AGestureDoesNotMoveTheEndAwayFromAGoal) {
+    Bench bench(
+        "cluster brokers b1\ntopic t\nload p produce t rate 0/s\n"
+        "eventually within 5s of 100s acked(p) == 1\nend at 100s\n");
+
+    bench.make(gestures::Send{"p", "ana", ""});
+
+    EXPECT_FALSE(Workshop::error_in(bench->text())) << bench->text();
+}
+
 TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
     const std::tuple<const char*, int, const char*> cases[] = {
         {"seed 2\ncluster ensemble 3\n", 2, "only ZooKeeper"},
