@@ -138,7 +138,8 @@ Instant Script::last_move_time() const {
 
 // A run plans a `chaos at` line only if it lies before the end, and planning changes the trace.
 Instant Script::steps_end() const {
-    const bool has_steps = !scenario().blocks.empty() || !scenario().chaos.empty();
+    const bool has_steps =
+        !scenario().blocks.empty() || !scenario().chaos.empty() || !scenario().eventually.empty();
     Instant time = has_steps ? end : Instant();
     for (const sim::TimedFault& fault : scenario().timed_faults)
         time = std::max(time, Instant() + fault.time);

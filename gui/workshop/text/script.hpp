@@ -44,7 +44,7 @@ struct Script {
     // Returns the first whole millisecond at which all moves have been made.
     Instant last_move_time() const;
 
-    // Returns the time up to which blocks and chaos lines may act, or 0 without any.
+    // Returns the time up to which blocks, chaos lines and goals may act, or 0 without any.
     Instant steps_end() const;
 
     // Drops the moves after this time.
