@@ -80,6 +80,16 @@ TEST(WorkshopText, AGestureDoesNotMoveTheEndAwayFromAGoal) {
     EXPECT_FALSE(Workshop::error_in(bench->text())) << bench->text();
 }
 
+TEST(WorkshopText, TheQuorumCanChangeAlthoughAnActorIsAddedByABranch) {
+    Bench bench(
+        "cluster brokers b1 controllers 1\ntopic t\nactor p \"Farm\"\n"
+        "branch at 1s add load p produce t rate 0/s\n");
+
+    bench.make(gestures::SetQuorum{false, 3});
+
+    EXPECT_THAT(bench->text(), HasSubstr("controllers 3"));
+}
+
 TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
     const std::tuple<const char*, int, const char*> cases[] = {
         {"seed 2\ncluster ensemble 3\n", 2, "only ZooKeeper"},
