@@ -75,6 +75,13 @@ std::string replace_quorum(const Outline& outline,
     return out;
 }
 
+std::string cluster_line_in(const std::string& text) {
+    for (const SplitLine& line : split_lines(text)) {
+        if (line.word(0) == "cluster") return std::string(line.text);
+    }
+    return {};
+}
+
 // The label of a fault that is dropped vanishes too, and takes its `heal` step with it.
 bool names_vanished(const Move& move, NameSet& vanished) {
     bool is_found = false;
@@ -106,17 +113,18 @@ bool is_part_of_block(const SplitLine& line) {
 
 Expected<Script, InputError> with_quorum(const Script& script, const gestures::SetQuorum& quorum) {
     const auto rewritten = [&](const Script& old) {
-        return Script::read(replace_quorum(*old.outline, old.text(old.last_move_time()), quorum));
+        return replace_quorum(*old.outline, old.text(old.last_move_time()), quorum);
     };
     Script kept{script.outline, {}, script.end};
-    const Script without_moves = TRY(rewritten(kept));
+    // Other lines may name what a move adds, so they cannot be read without the moves.
+    const Script bare = TRY(Script::read(cluster_line_in(rewritten(kept))));
     NameSet vanished = voters_of(script.scenario());
-    for (const std::string& name : voters_of(without_moves.scenario()))
+    for (const std::string& name : voters_of(bare.scenario()))
         vanished.erase(name);
     for (const MovePtr& move : script.moves) {
         if (!names_vanished(*move, vanished)) kept.moves.push_back(move);
     }
-    return rewritten(kept);
+    return Script::read(rewritten(kept));
 }
 
 Expected<Script, InputError> with_first_blocks(const Script& script, std::size_t block_count) {
