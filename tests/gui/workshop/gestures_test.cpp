@@ -198,6 +198,17 @@ TEST(WorkshopGestures, RefusalsSayWhatToDoAndChangeNothing) {
     EXPECT_EQ(bench->run().world().hash(), hash);
 }
 
+TEST(WorkshopGestures, ANewConsumerTakesThePresentAssignorOfItsGroup) {
+    Bench bench;
+    bench.make(gestures::AddGroup{"orders"}).settle();
+    bench.make(gestures::SetSetting{{Part::Kind::consumer, "consumer-1"}, "assignor", "sticky"});
+
+    bench.make(gestures::AddConsumer{"billing"});
+
+    EXPECT_THAT(bench.steps(),
+                HasSubstr("consumer-2 consume orders group billing assignor sticky"));
+}
+
 TEST(WorkshopGestures, ChangingTheQuorumRepeatsTheGesturesExceptThoseOnVanishedServers) {
     Bench bench;
     bench.make(gestures::SetLink{"b1", "c1", true}).make(gestures::SetLink{"b1", "c1", false});
