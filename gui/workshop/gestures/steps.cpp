@@ -84,7 +84,13 @@ StepTexts write(const gestures::AddGroup& gesture, const Inventory& cluster) {
 
 StepTexts write(const gestures::AddConsumer& gesture, const Inventory& cluster) {
     const sim::LoadSpec& first = cluster.find_group(gesture.group)->first_member;
-    return {add_member_step(first.topic, std::get<sim::MemberLoad>(first.work), cluster)};
+    // The settings of the first member may have changed since it was added.
+    const sim::MemberLoad* peer = &std::get<sim::MemberLoad>(first.work);
+    for (const sim::LoadSpec& load : cluster.setup().loads) {
+        const auto* const member = std::get_if<sim::MemberLoad>(&load.work);
+        if (member != nullptr && member->group == gesture.group) peer = member;
+    }
+    return {add_member_step(first.topic, *peer, cluster)};
 }
 
 StepTexts write(const gestures::Remove& gesture, const Inventory& cluster) {
