@@ -190,6 +190,8 @@ TEST(WorkshopGestures, RefusalsSayWhatToDoAndChangeNothing) {
         {gestures::SetQuorum{false, 0}, "At least one"},
         {gestures::SetSetting{the_orders, "retention.ms", "soon"}, "retention.ms"},
         {gestures::SetSetting{the_shop, "acks", "2"}, "0, 1, all"},
+        {gestures::SetSetting{the_shop, "rate", "100000/s"}, "0 to 100 records"},
+        {gestures::SetSetting{the_shop, "every", "1ms"}, "0 to 100 records"},
         {gestures::SetSetting{{}, "node.id", "7"}, "cannot change"}};
 
     for (const auto& [gesture, words] : refused)
