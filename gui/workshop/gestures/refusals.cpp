@@ -2,6 +2,7 @@
 
 #include "gui/workshop/limits.hpp"
 #include "sim/language/load_options.hpp"
+#include "sim/language/parser/token_reader.hpp"
 #include "sim/language/setup.hpp"
 
 #include <algorithm>
@@ -39,6 +40,17 @@ int partition_count(const sim::Scenario& setup) {
 
 Phrase too_many_partitions() {
     return phrase("The workshop has room for %1 partitions.", partitions_max);
+}
+
+Phrase rate_out_of_range() {
+    return phrase("Choose from 0 to %1 records a second.", rate_per_second_max);
+}
+
+// The parser refuses a value that is neither a rate nor a time.
+bool is_too_fast(const gestures::SetSetting& gesture) {
+    if (gesture.key == "rate") return sim::to_rate(gesture.value).value_or(0) > rate_per_second_max;
+    const auto every = gesture.key == "every" ? sim::to_duration(gesture.value) : std::nullopt;
+    return every && *every < Duration::milliseconds(1'000 / rate_per_second_max);
 }
 
 Refusal check_room_for_consumer(const Inventory& cluster) {
@@ -175,7 +187,7 @@ Refusal check(const gestures::SetAcks& gesture, const Inventory& cluster) {
 
 Refusal check(const gestures::SetRate& gesture, const Inventory& cluster) {
     if (gesture.rate_per_second < 0 || gesture.rate_per_second > rate_per_second_max)
-        return phrase("Choose from 0 to %1 records a second.", rate_per_second_max);
+        return rate_out_of_range();
     return check_load<sim::ProduceLoad>(gesture.producer, cluster);
 }
 
@@ -222,6 +234,8 @@ Refusal check(const gestures::SetSetting& gesture, const Inventory& cluster) {
         !gesture.key.empty() && gesture.key.find_first_of(" =#") == std::string::npos;
     if (!is_word || gesture.part.kind == Part::Kind::group)
         return phrase("There is no such setting.");
+    if (gesture.part.kind == Part::Kind::producer && is_too_fast(gesture))
+        return rate_out_of_range();
     return check_text(gesture.key + gesture.value);
 }
 
