@@ -47,9 +47,10 @@ const std::vector<Lesson>& CourseFiles::lessons() {
     lessons_ = listing_->take();
     listing_.reset();
     for (const Lesson& lesson : *lessons_) {
+        // The sentence about an exercise gives its answer away.
         entries_.push_back({.name = lesson.name.toStdString(),
                             .title = lesson.title,
-                            .about = lesson.about,
+                            .about = lesson.is_exercise ? Bilingual() : lesson.about,
                             .part = lesson.session,
                             .position = lesson.position,
                             .minutes = lesson.minutes,

@@ -60,9 +60,20 @@ def use_window(program):
         assert window.wait(SECONDS_MAX) == 0
         window = subprocess.Popen([program, "--lesson", "leader-crash"])
         named("Começar (Espaço)", pyatspi.ROLE_PUSH_BUTTON)
+        window.kill()
+        window.wait()
+        window = subprocess.Popen([program, "--lang", "en"])
+        press(named("Build your own cluster", pyatspi.ROLE_PUSH_BUTTON))
+        press(named("Undo", pyatspi.ROLE_PUSH_BUTTON))
+        named("There is nothing to undo.", pyatspi.ROLE_NOTIFICATION)
+        press(wait_for("an enabled Add a broker", lambda: [
+            item for item in [named("Add a broker", pyatspi.ROLE_PUSH_BUTTON)]
+            if item.getState().contains(pyatspi.STATE_ENABLED)])[0])
+        wait_for("a running broker", lambda: named("Power of Broker 2", pyatspi.ROLE_CHECK_BOX)
+                 .getState().contains(pyatspi.STATE_CHECKED))
     finally:
         window.kill()
-    print("a screen reader can select and crash a broker; the language is remembered")
+    print("a screen reader can crash a broker and add one; the language is remembered")
 
 
 use_window(sys.argv[1])

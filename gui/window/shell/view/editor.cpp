@@ -102,17 +102,22 @@ void Editor::replace_text(const std::string& text) {
     while (head + tail < std::min(before.size(), after.size()) &&
            before[before.size() - 1 - tail] == after[after.size() - 1 - tail])
         ++tail;
-    QTextCursor kept = textCursor();
-    kept.setKeepPositionOnInsert(true);
+    const auto kept = [&](qsizetype position) {
+        const bool is_in_tail = position > head && position >= before.size() - tail;
+        return int(is_in_tail ? position + after.size() - before.size()
+                              : std::min(position, after.size() - tail));
+    };
+    const int anchor = kept(textCursor().anchor());
+    const int position = kept(textCursor().position());
     const int scrolled = verticalScrollBar()->value();
     QTextCursor changed(document());
     changed.setPosition(int(head));
     changed.setPosition(int(before.size() - tail), QTextCursor::KeepAnchor);
     changed.insertText(after.mid(head, after.size() - tail - head));
     document()->clearUndoRedoStacks();
-    kept.setKeepPositionOnInsert(false);
-    kept.clearSelection();  // Its anchor has moved, and the next key would replace the new text.
-    setTextCursor(kept);
+    changed.setPosition(anchor);
+    changed.setPosition(position, QTextCursor::KeepAnchor);
+    setTextCursor(changed);
     verticalScrollBar()->setValue(scrolled);
 }
 

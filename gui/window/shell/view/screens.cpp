@@ -62,7 +62,8 @@ bool is_passed_while_typing(Key key) {
 Screens::Screens(App& app) : app_(app), announcer_(new Announcer(this)) {
     install_panel_access();
     QApplication::setCursorFlashTime(0);  // A blinking cursor would keep a timer running.
-    setFocusPolicy(Qt::StrongFocus);
+    setFocusPolicy(
+        Qt::TabFocus);  // A click must not take the focus from a field behind the App's back.
     timer_.setSingleShot(true);
     timer_.setTimerType(Qt::PreciseTimer);
     connect(&timer_, &QTimer::timeout, this, &Screens::tick);

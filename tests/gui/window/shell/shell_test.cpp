@@ -25,6 +25,12 @@ namespace {
 
 using ::testing::HasSubstr;
 
+// Listing the lessons is most of the time of a test, so all tests share the list.
+CourseFiles& listed_course() {
+    static CourseFiles course{Simulator(GLASSLOG_BINARY)};
+    return course;
+}
+
 class ShellTest : public ::testing::Test {
 protected:
     ShellTest() {
@@ -104,7 +110,7 @@ protected:
         return int(count) + (screens().is_resting() ? 0 : 1);
     }
 
-    CourseFiles course_{Simulator(GLASSLOG_BINARY)};
+    CourseFiles& course_ = listed_course();
     Settings settings_{Memory::transient};
     Shell shell_{course_, settings_};
 };
@@ -176,7 +182,7 @@ TEST_F(ShellTest, TheWheelScrollsAPanelUpToItsTop) {
 }
 
 TEST_F(ShellTest, TypingReplacesTheTextOfAField) {
-    ASSERT_EQ(play("search=old,key=Escape"), "");
+    ASSERT_EQ(play("search=old,key=Tab"), "");
 
     click("search");
     QTest::keyClicks(shell_.focusWidget(), "the leader");
@@ -184,6 +190,29 @@ TEST_F(ShellTest, TypingReplacesTheTextOfAField) {
     EXPECT_EQ(control("search").value, "the leader");
     key(Qt::Key_Tab);
     EXPECT_EQ(shell_.findChild<QLineEdit*>(), nullptr);
+}
+
+TEST_F(ShellTest, ASecondClickLeavesTheFocusInAField) {
+    click("search");
+    click("search");
+
+    EXPECT_EQ(shell_.focusWidget(), shell_.findChild<QLineEdit*>());
+}
+
+TEST_F(ShellTest, DraggingASliderMovesIt) {
+    ASSERT_EQ(play("tab/1,focus=send/shop"), "");
+    const std::string before = control("rate/shop").value;
+    PanelView* const view = screens().view_with("rate/shop");
+    const QRect rail = place("rate/shop");
+    QMouseEvent move(QEvent::MouseMove, rail.center(), QPoint(), {}, Qt::LeftButton, {});
+
+    QTest::mousePress(view, Qt::LeftButton, {}, {rail.left() + 3, rail.center().y()});
+    QApplication::sendEvent(view, &move);
+    QTest::mouseRelease(view, Qt::LeftButton, {}, rail.center());
+    ASSERT_EQ(play("wait=1s"), "");
+
+    EXPECT_NE(control("rate/shop").value, before);
+    EXPECT_EQ(control("undo").refusal, "");
 }
 
 TEST_F(ShellTest, AFieldCountsBytes) {
@@ -219,6 +248,7 @@ TEST_F(ShellTest, TheEditorKeepsItsCursorWhenItsTextGrows) {
 
     EXPECT_EQ(editor.toPlainText().toStdString(), longer);
     EXPECT_EQ(editor.textCursor().position(), 1);
+    EXPECT_FALSE(editor.textCursor().hasSelection());
 }
 
 TEST_F(ShellTest, ANewTextInTheEditorIsNotSelected) {
@@ -300,7 +330,8 @@ TEST_F(ShellTest, DebugTakesTheAppearanceAndBringsItBack) {
 TEST_F(ShellTest, ALessonThatEndsInDebugCountsAsFinished) {
     shell_.debug_lesson("leader-crash");
     settle();
-    shell_.debug()->load_until(Instant() + Duration::seconds(1));
+    shell_.debug()->session().wait_for(Instant::never());
+    shell_.debug()->refresh();
     settle();
     EXPECT_EQ(shell_.load("finished"), "");
 
