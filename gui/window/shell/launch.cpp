@@ -55,7 +55,7 @@ QString unknown_stop(std::size_t stop, std::size_t count) {
     return QString("--stop %1: the run has %2 stops").arg(stop + 1).arg(count);
 }
 
-Outcome check_staged_stop(const Lesson& lesson, std::size_t stop, CourseFiles& course) {
+Success check_staged_stop(const Lesson& lesson, std::size_t stop, CourseFiles& course) {
     const auto text = course.read(lesson.path);
     if (!text) return Unexpected{shown(text.error().text())};
     const auto workshop = Workshop::open(*text);
@@ -134,7 +134,7 @@ void show_shell(Shell& shell, const Request& request, const Settings& settings) 
     shell.showMaximized();
 }
 
-Outcome start_class(MainWindow& window, std::optional<std::uint16_t> port) {
+Success start_class(MainWindow& window, std::optional<std::uint16_t> port) {
     TRY(open_class(window, port));
     std::puts(window.classroom().url(os::network_interfaces().front().address).c_str());
     std::fflush(stdout);
@@ -142,7 +142,7 @@ Outcome start_class(MainWindow& window, std::optional<std::uint16_t> port) {
 }
 
 // Shows the moment of the layout Debug that the command line names.
-Outcome go_to_first_moment(MainWindow& window, const Request& request) {
+Success go_to_first_moment(MainWindow& window, const Request& request) {
     Session& session = window.session();
     const bool is_scripted = request.is_for_file() || request.stop ||
                              !request.branch_steps.isEmpty() || !request.script.isEmpty();
@@ -166,7 +166,7 @@ Outcome go_to_first_moment(MainWindow& window, const Request& request) {
     return {};
 }
 
-Outcome open_first(Opening opening,
+Success open_first(Opening opening,
                    Shell& shell,
                    const Request& request,
                    const Settings& settings) {
@@ -184,7 +184,7 @@ Outcome open_first(Opening opening,
     return go_to_first_moment(*shell.debug(), request);
 }
 
-Outcome play_script(Shell& shell, const Request& request) {
+Success play_script(Shell& shell, const Request& request) {
     Export wanted = request.wanted;
     wanted.theme = shell.appearance.theme;
     wanted.tr = shell.appearance.language;
@@ -198,7 +198,7 @@ Outcome play_script(Shell& shell, const Request& request) {
 
 }  // namespace
 
-Outcome launch(const Request& request, bool has_display) {
+Success launch(const Request& request, bool has_display) {
     CourseFiles course(find_simulator());
     Opening opening = TRY(opening_of(request, course));
     if (!has_display && request.is_interactive())

@@ -8,6 +8,6 @@
 namespace glasslog::gui {
 
 // Returns when the window is closed, or when the files are written.
-Outcome launch(const Request& request, bool has_display);
+Success launch(const Request& request, bool has_display);
 
 }  // namespace glasslog::gui

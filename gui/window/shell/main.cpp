@@ -26,7 +26,7 @@ Expected<std::string, QString> self_description(const QCommandLineParser& parser
     return Unexpected{QString("--completion '%1': expected bash, zsh or fish").arg(shell)};
 }
 
-Outcome run(bool has_display) {
+Success run(bool has_display) {
     QCommandLineParser parser;
     add_options(parser, command_line());
     if (!parser.parse(QApplication::arguments())) return Unexpected{parser.errorText()};

@@ -90,7 +90,7 @@ void measure_frame_rate(Shell& shell, const Screens& screens) {
     print_figure("CPU time of a frame", fmt::format("{:.1f} ms", cpu));
 }
 
-Outcome measure_clicks(Shell& shell, const Screens& screens, const std::string& id) {
+Success measure_clicks(Shell& shell, const Screens& screens, const std::string& id) {
     std::vector<double> delays;
     for (int i = 0; i < measured_clicks; ++i) {
         PanelView* const view = screens.view_with(id);
@@ -136,7 +136,7 @@ void measure_rest(Screens& screens) {
 
 }  // namespace
 
-Outcome measure_screens(Shell& shell, const std::string& switch_id) {
+Success measure_screens(Shell& shell, const std::string& switch_id) {
     if (shell.debug() != nullptr) return Unexpected{QString("--measure needs the stage")};
     Screens& screens = shell.show_screens();
     measure_frame_rate(shell, screens);

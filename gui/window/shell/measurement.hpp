@@ -9,6 +9,6 @@ namespace glasslog::gui {
 
 // Prints the frames in each second, the time until a click on a switch shows its result, the
 // memory, and the CPU time after Space has paused the run. It takes about half a minute.
-Outcome measure_screens(Shell& shell, const std::string& switch_id);
+Success measure_screens(Shell& shell, const std::string& switch_id);
 
 }  // namespace glasslog::gui

@@ -1,7 +1,6 @@
 #include "gui/window/shell/script.hpp"
 
 #include "core/os/process.hpp"
-#include "gui/controls/easing.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/window/paint/painter.hpp"
 
@@ -22,13 +21,13 @@ constexpr Duration script_wait_max = Duration::seconds(3'600);
 constexpr int slider_steps_max = 100;
 constexpr double picture_lines = 768;
 
-Outcome save_picture_of(QWidget& widget, const QString& path) {
+Success save_picture_of(QWidget& widget, const QString& path) {
     if (widget.grab().save(path)) return {};
     return Unexpected{"cannot write " + path +
                       "; its directory must exist, and its name end with .png"};
 }
 
-Outcome run_debug_command(MainWindow& window, const QString& name) {
+Success run_debug_command(MainWindow& window, const QString& name) {
     window.refresh();
     auto* const action = window.findChild<QAction*>(name);
     if (action == nullptr) {
@@ -45,7 +44,7 @@ Outcome run_debug_command(MainWindow& window, const QString& name) {
     return {};
 }
 
-Outcome press_key(QWidget& window, const QString& name) {
+Success press_key(QWidget& window, const QString& name) {
     const QKeySequence keys(name, QKeySequence::PortableText);
     if (keys.count() != 1 || keys[0].key() == Qt::Key_unknown)
         return Unexpected{
@@ -86,7 +85,7 @@ Screens& Script::screens() {
     return shell_.show_screens();
 }
 
-Outcome Script::play(const QStringList& steps) {
+Success Script::play(const QStringList& steps) {
     for (const QString& step : steps) {
         const bool has_value = step.contains('=');
         const auto value = has_value ? std::optional(step.section('=', 1)) : std::nullopt;
@@ -103,7 +102,7 @@ Outcome Script::play(const QStringList& steps) {
     return {};
 }
 
-Outcome Script::play_on_screens(const QString& name, const std::optional<QString>& value) {
+Success Script::play_on_screens(const QString& name, const std::optional<QString>& value) {
     if (name == "film" && !value) {
         if (!wanted_.path.ends_with('/'))
             return Unexpected{QString("--press film needs --export with a directory: frames/")};
@@ -129,7 +128,7 @@ Outcome Script::play_on_screens(const QString& name, const std::optional<QString
     return {};
 }
 
-Outcome Script::use_control(const std::string& id, const std::optional<QString>& value) {
+Success Script::use_control(const std::string& id, const std::optional<QString>& value) {
     TRY(wait_for_control(id));
     const Control& control = *screens().control(id);
     const bool takes_text = control.edit != nullptr;
@@ -148,7 +147,7 @@ Outcome Script::use_control(const std::string& id, const std::optional<QString>&
     return {};
 }
 
-Outcome Script::wait_for_control(const std::string& id) {
+Success Script::wait_for_control(const std::string& id) {
     const auto is_ready = [&] {
         const Control* const control = screens().control(id);
         return control != nullptr && control->refusal.empty();
@@ -162,15 +161,15 @@ Outcome Script::wait_for_control(const std::string& id) {
     return {};
 }
 
-// Only the last frames are laid out, which is enough for all glides to arrive.
-Outcome Script::wait(Duration time) {
+// Only the last second is laid out, which is enough for all glides to arrive.
+Success Script::wait(Duration time) {
     for (Duration rest = time; rest > Duration(); rest = rest - film_frame)
-        TRY(pass_frame(rest <= Easing::glide + film_frame * 2));
+        TRY(pass_frame(rest <= Duration::seconds(1)));
     has_just_waited_ = true;
     return {};
 }
 
-Outcome Script::settle(Duration longest) {
+Success Script::settle(Duration longest) {
     if (shell_.debug() != nullptr) return {};
     is_moving_ = true;
     for (Duration waited; is_moving_ && waited < longest; waited = waited + film_frame)
@@ -178,7 +177,7 @@ Outcome Script::settle(Duration longest) {
     return {};
 }
 
-Outcome Script::pass_frame(bool is_shown) {
+Success Script::pass_frame(bool is_shown) {
     if (shell_.has_real_cluster()) run_event_loop(film_frame);
     is_moving_ = screens().advance(film_frame) == Duration();
     if (is_shown || is_filming()) screens().refresh();
@@ -187,12 +186,12 @@ Outcome Script::pass_frame(bool is_shown) {
 }
 
 // A script that ends with `wait` has chosen its moment.
-Outcome Script::settle_for_picture() {
+Success Script::settle_for_picture() {
     if (has_just_waited_) return {};
     return wait(Duration::seconds(shell_.has_real_cluster() ? 4 : 1));
 }
 
-Outcome Script::write_export() {
+Success Script::write_export() {
     if (MainWindow* const debug = shell_.debug()) {
         wanted_.time = debug->session().time();
         const auto written = gui::write_export(debug->session().run(), wanted_);
@@ -216,7 +215,7 @@ Outcome Script::write_export() {
 }
 
 // The panes of the layout Debug that work on their own get time to finish.
-Outcome Script::write_screenshot(const QString& path) {
+Success Script::write_screenshot(const QString& path) {
     if (MainWindow* const debug = shell_.debug()) {
         const bool is_slow =
             debug->docks().is_shown("message") || debug->docks().is_shown("browser");

@@ -11,7 +11,7 @@
 namespace glasslog::gui {
 
 // The error is a sentence for the user of the command line.
-using Outcome = Expected<void, QString>;
+using Success = Expected<void, QString>;
 
 // A film has 25 frames in each second of the screen.
 inline constexpr Duration film_frame = Duration::milliseconds(40);
@@ -33,23 +33,23 @@ public:
     Script(Shell& shell, Export wanted);
     ~Script();
 
-    Outcome play(const QStringList& steps);
+    Success play(const QStringList& steps);
 
     // Lets time pass until nothing moves, but at most for `longest`.
-    Outcome settle(Duration longest);
+    Success settle(Duration longest);
 
-    Outcome write_export();
+    Success write_export();
 
     // An open dialog is shown instead of the window.
-    Outcome write_screenshot(const QString& path);
+    Success write_screenshot(const QString& path);
 
 private:
-    Outcome play_on_screens(const QString& name, const std::optional<QString>& value);
-    Outcome use_control(const std::string& id, const std::optional<QString>& value);
-    Outcome wait_for_control(const std::string& id);
-    Outcome wait(Duration time);
-    Outcome pass_frame(bool is_shown);
-    Outcome settle_for_picture();
+    Success play_on_screens(const QString& name, const std::optional<QString>& value);
+    Success use_control(const std::string& id, const std::optional<QString>& value);
+    Success wait_for_control(const std::string& id);
+    Success wait(Duration time);
+    Success pass_frame(bool is_shown);
+    Success settle_for_picture();
     Screens& screens();
 
     bool is_filming() const { return frames_written_.value_or(INT_MAX) < wanted_.frame_count; }

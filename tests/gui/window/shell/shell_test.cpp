@@ -52,7 +52,7 @@ protected:
 
     // Returns the error, or "".
     std::string play(const QString& steps) {
-        const Outcome outcome = Script(shell_, {}).play(steps.split(','));
+        const Success outcome = Script(shell_, {}).play(steps.split(','));
         shell_.use_own_clock(false);
         settle();
         return outcome ? "" : outcome.error().toStdString();
