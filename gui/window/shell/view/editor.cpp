@@ -103,7 +103,8 @@ void Editor::replace_text(const std::string& text) {
            before[before.size() - 1 - tail] == after[after.size() - 1 - tail])
         ++tail;
     const auto kept = [&](qsizetype position) {
-        const bool is_in_tail = position > head && position >= before.size() - tail;
+        const bool is_in_tail =
+            before.isEmpty() || (position > head && position >= before.size() - tail);
         return int(is_in_tail ? position + after.size() - before.size()
                               : std::min(position, after.size() - tail));
     };
