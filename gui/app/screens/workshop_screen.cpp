@@ -21,6 +21,17 @@ bool is_part_of_failover(const Moment& moment) {
            moment.kind == MomentKind::elected || moment.kind == MomentKind::quorum_elected;
 }
 
+// Returns what a beginner can do with the first few records; empty before and after these.
+std::string first_hint(const StageModel& model, const Translator& tr) {
+    constexpr std::int64_t hinted_records_max = 3;
+    std::int64_t count = 0;
+    for (const StageProducer& producer : model.producers)
+        count += producer.confirmed_count;
+    if (count == 0 || count > hinted_records_max) return {};
+    if (model.groups.empty()) return tr("Choose a record to follow it.");
+    return tr("Choose a record to follow it, or drag a bookmark back to read again.");
+}
+
 }  // namespace
 
 WorkshopScreen::WorkshopScreen(Navigator& navigator)
@@ -121,7 +132,7 @@ void WorkshopScreen::save() {
 
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {
     if (dragged_time_) return {tr("Go to %1", seconds_text(*dragged_time_, 1, tr)), Color::accent};
-    if (workshop_->catching_up()) return {tr("Running again from the start…"), Color::accent};
+    if (workshop_->catching_up()) return {tr("Going to that moment…"), Color::accent};
     if (const std::optional<Moment>& moment = workshop_->model().moment) {
         const std::string sentence = stage_.moment_sentence(tr);
         return {is_part_of_failover(*moment) ? tr("Slow motion: %1", sentence) : sentence,
@@ -134,7 +145,9 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
         return {
             tr("This is the past. Play to see it again, or change something to begin a branch."),
             Color::accent};
-    return {};
+    if (std::string outage = stage_.outage_sentence(tr); !outage.empty())
+        return {outage, Color::harm};
+    return {has_selected_ ? "" : first_hint(workshop_->model(), tr), Color::accent};
 }
 
 void WorkshopScreen::lay_out_bars(Composer& composer) {

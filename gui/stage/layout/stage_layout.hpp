@@ -26,7 +26,7 @@ inline constexpr const char* own_producer = tr_later("you");
 // What is typed into the form of a producer.
 struct Draft {
     std::string key = "ana";
-    std::string value;
+    std::string value = "2 pizzas";
 };
 
 // A bookmark in the user's hand. It is drawn at `to.offset`, but the group has not moved yet.

@@ -120,9 +120,10 @@ StepTexts write(const gestures::Switch& gesture, const Inventory& cluster) {
 
 // Without a value, the producer takes the next one of its own.
 StepTexts write(const gestures::Send& gesture, const Inventory& /*cluster*/) {
-    std::string step = fmt::format("send {} key \"{}\"", gesture.producer, gesture.key);
-    if (!gesture.value.empty()) step += fmt::format(" value \"{}\"", gesture.value);
-    return {step};
+    return {fmt::format(R"(send {} key "{}" value "{}")",
+                        gesture.producer,
+                        gesture.key,
+                        gesture.value)};
 }
 
 // Kafka's idempotence needs acks=all.

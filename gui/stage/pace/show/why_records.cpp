@@ -129,6 +129,11 @@ std::string record_summary(Answer& a,
         return tr("The leader has deleted it, as the settings of its topic allow.");
     if (place.offset >= partition.high_watermark)
         return wait_for_copies(a, partition, place.offset);
+    if (partition.leader == no_node || !a.facts.is_up(partition.leader))
+        return tr(
+            "It is stored at offset %1, but nobody can read it until its partition has a running "
+            "leader.",
+            place.offset);
     if (record.reads.empty())
         return tr("It is stored at offset %1, and any consumer can read it.", place.offset);
     return tr("It has been read, and stays at offset %1. Reading does not remove a record.",
