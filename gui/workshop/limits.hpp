@@ -26,10 +26,10 @@ inline constexpr std::size_t branches_max = 12;
 inline constexpr std::size_t rewrites_max = 20;  // undo forgets older texts of a branch
 inline constexpr std::size_t scenario_bytes_max = 4 << 20;
 
-// The simulated disks are in memory, and the checkers remember each record. An hour with 40 records
-// a second fits.
+// The simulated disks are in memory, and the checkers remember each record. With three replicas and
+// a group, a record takes about 2 kB. An hour with 20 records a second fits into a browser.
 inline constexpr Duration run_max = Duration::seconds(24 * 3600);
-inline constexpr std::int64_t records_max = 150'000;
-inline constexpr std::uint64_t disk_bytes_max = 128 << 20;
+inline constexpr std::int64_t records_max = 75'000;
+inline constexpr std::uint64_t disk_bytes_max = 64 << 20;
 
 }  // namespace glasslog::gui::workshop
