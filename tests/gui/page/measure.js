@@ -8,7 +8,7 @@ const slowdown = Number(process.env.GLASSLOG_SLOWDOWN ?? 6);
 const lessons = ["power-loss", "group-sharing", "leader-crash", "acks"];
 const repeats = 3;
 const busyWorkshop = `stage replicas
-cluster brokers 3
+cluster brokers 3 controllers 1
 topic orders partitions 3 replicas 3
 load shop produce orders rate 2/s keys ana, bia, caio
 load reader consume orders group billing

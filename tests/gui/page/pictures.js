@@ -5,7 +5,7 @@ const path = require("node:path");
 const { Student, launch, linkTo, pageAddress, root, uprightPhone } = require("./browser.js");
 
 const workshop = `stage replicas
-cluster brokers 3
+cluster brokers 3 controllers 1
 topic orders partitions 2 replicas 2
 load shop produce orders rate 1/s count 6 keys ana, bia, caio
 load reader consume orders group billing work 2s
@@ -18,7 +18,7 @@ async function main() {
     const student = await Student.at(browser, pageAddress, uprightPhone);
     const shots = [];
     const shoot = async () => shots.push(await student.tab.screenshot({ encoding: "base64" }));
-    await student.control("node/farm");
+    await student.control("send/farm");
     await wait(8);
     await shoot();
     await student.open(linkTo("from restaurant\n"));
@@ -28,7 +28,7 @@ async function main() {
     await shoot();
     await student.open(linkTo(workshop));
     await wait(12);
-    await student.reach("node/b2");
+    await student.reach("switch/b2");
     await shoot();
     const sheet = await browser.newPage();
     await sheet.setViewport({ width: 1200, height: 830 });
