@@ -90,6 +90,23 @@ TEST(WorkshopText, TheQuorumCanChangeAlthoughAnActorIsAddedByABranch) {
     EXPECT_THAT(bench->text(), HasSubstr("controllers 3"));
 }
 
+TEST(WorkshopText, AGestureThatFitsOnlyAfterAStepOfABlockIsRefused) {
+    Bench bench(
+        "cluster brokers b1 controllers 1\ntopic t\nload c consume t group g\n"
+        "at 1s set cluster group.min.session.timeout.ms=1000\n"
+        "branch at 2s set c batch=1\n");
+    const std::string steps = bench.steps();
+
+    EXPECT_THAT(bench.refusal(gestures::SetSetting{{Part::Kind::consumer, "c"}, "session", "4s"}),
+                HasSubstr("could not be saved"));
+    EXPECT_EQ(bench.steps(), steps);
+
+    bench.make(
+        gestures::SetSetting{{Part::Kind::cluster, ""}, "group.min.session.timeout.ms", "2000"});
+    bench.make(gestures::SetSetting{{Part::Kind::consumer, "c"}, "session", "4s"});
+    EXPECT_EQ(bench.difference_from_saved_run(), "");
+}
+
 TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
     const std::tuple<const char*, int, const char*> cases[] = {
         {"seed 2\ncluster ensemble 3\n", 2, "only ZooKeeper"},
