@@ -6,6 +6,7 @@
 #include "gui/workshop/gestures/refusals.hpp"
 #include "gui/workshop/limits.hpp"
 #include "gui/workshop/text/whole_time.hpp"
+#include "sim/language/setup.hpp"
 
 #include <algorithm>
 #include <map>
@@ -49,6 +50,7 @@ Simulation::Simulation(const Script& script, Audience& audience)
     : audience_(audience),
       outline_(script.outline),
       moves_(script.moves.begin(), script.moves.end()),
+      parsed_setup_(sim::with_additions(outline_->scenario)),
       run_(without_end(outline_->scenario), outline_->scenario.seed, run_options()),
       inventory_(run_, outline_->scenario) {}
 
@@ -93,6 +95,7 @@ void Simulation::add_step(const sim::Step& step) {
     if (!run_.refusal_of(step)) inventory_.note(step);
     if (const auto* fault = std::get_if<sim::FaultStep>(&step))
         faults_end_ = std::max(faults_end_, now_ + fault->lasting.value_or(Duration()));
+    sim::change_setup(parsed_setup_, step);
     run_.add_branch(step);
 }
 
@@ -122,6 +125,12 @@ Expected<sim::Step, Phrase> Simulation::read_step(const std::string& text) {
     const std::optional<std::string> reason =
         step ? run_.refusal_of(*step) : std::optional(step.error().message());
     if (reason) return Unexpected{refused_by_simulator(*reason)};
+    if (const auto conflict = sim::setup_conflict(parsed_setup_, *step)) {
+        return Unexpected{
+            phrase("That depends on a step of the scenario, so it could not be saved. Without the "
+                   "step: %1",
+                   *conflict)};
+    }
     return std::move(*step);
 }
 

@@ -63,6 +63,11 @@ private:
     Audience& audience_;
     std::shared_ptr<const Outline> outline_;
     std::deque<MovePtr> moves_;  // that are still to be made
+
+    // The set-up by which the parser judges the next `branch` line. It has all that the blocks add,
+    // but nothing that they set or remove, because a branch may run before them.
+    sim::Scenario parsed_setup_;
+
     Instant now_;
     Instant faults_end_;  // of the moves that have a duration
     std::int64_t offered_count_ = 0;
