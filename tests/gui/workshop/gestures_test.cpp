@@ -165,6 +165,20 @@ TEST(WorkshopGestures, RemovingABrokerKeepsItsRecords) {
     EXPECT_EQ(bench.make(gestures::Send{"shop", "bia", ""}).settle().keys_on("b2"), "ana bia");
 }
 
+TEST(WorkshopGestures, AClientThatWouldNeedALoginIsRefused) {
+    const std::string cluster =
+        "cluster brokers b1 controllers 1\ntopic t\nload c consume t group g\nsecurity ";
+
+    for (const char* const security : {"sasl", "tls acls"}) {
+        Bench bench(cluster + security + "\nuser ana\nlogin c as ana\n");
+
+        EXPECT_THAT(bench.refusal(gestures::AddProducer{"t"}), HasSubstr("login line"));
+        EXPECT_THAT(bench.refusal(gestures::AddGroup{"t"}), HasSubstr("login line"));
+        EXPECT_THAT(bench.refusal(gestures::AddConsumer{"g"}), HasSubstr("login line"));
+    }
+    Bench(cluster + "tls\n").make(gestures::AddProducer{"t"});
+}
+
 TEST(WorkshopGestures, RefusalsSayWhatToDoAndChangeNothing) {
     Bench bench;
     bench.make(gestures::SetPartitions{"orders", 2}).make(gestures::AddProducer{"orders"}).settle();
