@@ -53,7 +53,17 @@ bool is_too_fast(const gestures::SetSetting& gesture) {
     return every && *every < Duration::milliseconds(1'000 / rate_per_second_max);
 }
 
-Refusal check_room_for_consumer(const Inventory& cluster) {
+// A `login` line can name only the load of a `load` line.
+Refusal check_access_of_new_client(const Inventory& cluster) {
+    const sim::SecuritySpec& security = cluster.setup().security;
+    if (!security.has_sasl && !security.has_acls) return std::nullopt;
+    return phrase(
+        "In this cluster, a client has to log in. Add it to the text of the scenario, with a load "
+        "line and a login line.");
+}
+
+Refusal check_new_consumer(const Inventory& cluster) {
+    if (Refusal refusal = check_access_of_new_client(cluster)) return refusal;
     if (std::ranges::count_if(cluster.setup().loads, is_consumer) < consumers_max)
         return std::nullopt;
     return phrase("The workshop has room for %1 consumers.", consumers_max);
@@ -106,7 +116,7 @@ Refusal check(const gestures::AddProducer& gesture, const Inventory& cluster) {
         return phrase("A producer writes to a topic. Add a topic first.");
     if (std::ranges::count_if(cluster.setup().loads, is_producer) >= producers_max)
         return phrase("The workshop has room for %1 producers.", producers_max);
-    return std::nullopt;
+    return check_access_of_new_client(cluster);
 }
 
 Refusal check(const gestures::AddGroup& gesture, const Inventory& cluster) {
@@ -114,14 +124,14 @@ Refusal check(const gestures::AddGroup& gesture, const Inventory& cluster) {
         return phrase("A group reads a topic. Add a topic first.");
     if (std::ssize(cluster.groups()) >= groups_max)
         return phrase("The workshop has room for %1 groups.", groups_max);
-    return check_room_for_consumer(cluster);
+    return check_new_consumer(cluster);
 }
 
 Refusal check(const gestures::AddConsumer& gesture, const Inventory& cluster) {
     const KnownGroup* const group = cluster.find_group(gesture.group);
     if (group == nullptr) return phrase("A new consumer joins a group. Add a group first.");
     if (!sim::is_plain(group->first_member)) return is_fixed();
-    return check_room_for_consumer(cluster);
+    return check_new_consumer(cluster);
 }
 
 Refusal check(const gestures::Remove& gesture, const Inventory& cluster) {
