@@ -7,6 +7,20 @@ namespace glasslog::gui {
 namespace {
 
 using ::testing::HasSubstr;
+using ::testing::Not;
+
+constexpr const char* lines_about_a_branch = R"(cluster brokers b1 controllers 1
+topic t
+load p produce t rate 0/s
+actor p "Farm"
+actor c "Cook"
+branch at 1s send p key "ana"
+branch at 2s add load c consume t group g
+eventually within 5s of 2s processed(g) == 1
+expect acked(p) == 1
+end at 3s
+expect processed(g) == 1
+)";
 
 // Sends a record, and returns the time at which it has been stored.
 Instant send_and_wait(Bench& bench, const std::string& key) {
@@ -116,6 +130,32 @@ TEST(WorkshopHistory, ASavedTextOpensWithItsGesturesWhichCanBeUndone) {
     EXPECT_EQ(second.steps(), one_gesture);
     second->undo();
     EXPECT_FALSE(second->can_undo());
+}
+
+TEST(WorkshopHistory, UndoTakesAlongTheLinesAboutWhatABranchAddsAndRedoRestoresThem) {
+    Bench bench(lines_about_a_branch);
+    const std::string text = bench->text();
+
+    bench->undo();
+    EXPECT_EQ(bench.catch_up().difference_from_saved_run(), "");
+    EXPECT_THAT(bench->text(), Not(HasSubstr("Cook")));
+    EXPECT_THAT(bench->text(), HasSubstr("Farm"));
+    EXPECT_THAT(bench->text(), HasSubstr("expect acked(p) == 1"));
+
+    bench->redo();
+    EXPECT_EQ(bench.catch_up()->text(), text);
+}
+
+TEST(WorkshopHistory, AGestureBeforeABranchDropsTheLinesAboutWhatItAdds) {
+    Bench bench(lines_about_a_branch);
+    const std::string text = bench->text();
+    bench->rewind(Instant() + Duration::milliseconds(1'500));
+
+    bench.catch_up().make(gestures::AddTopic{}).catch_up();
+    EXPECT_EQ(bench.difference_from_saved_run(), "");
+
+    bench->undo();
+    EXPECT_EQ(bench.catch_up()->text(), text);
 }
 
 TEST(WorkshopHistory, ReplacingTheTextCanBeUndoneAndAnErrorChangesNothing) {
