@@ -60,6 +60,7 @@ struct Workshop::Parts {
     void revise(Instant time);
     Expected<void, Phrase> change_quorum(workshop::Script script, gestures::SetQuorum quorum);
     Expected<void, Phrase> add_second_broker();
+    Expected<void, Phrase> make_move(const Gesture& gesture);
 
     workshop::History history;
     std::unique_ptr<workshop::Playback> playback;
@@ -88,7 +89,7 @@ void Workshop::Parts::keep_picture() {
 void Workshop::Parts::restart(workshop::Goal goal) {
     keep_picture();
     playback.reset();  // two runs need not fit into the memory
-    playback = std::make_unique<workshop::Playback>(history.script(), goal);
+    playback = std::make_unique<workshop::Playback>(history.script().without_orphans(), goal);
     playback->director().set_layer(layer);
     if (passes_stops) playback->pass_stops();
     wanted_time = goal.stop ? Instant() : goal.time;
@@ -124,6 +125,20 @@ Expected<void, Phrase> Workshop::Parts::add_second_broker() {
     script.cut_after(now());
     script.moves.push_back(std::make_shared<const workshop::Move>(std::move(move)));
     return change_quorum(std::move(script), {.is_zookeeper = false, .count = 1});
+}
+
+// A new branch may lose claims with the later moves. Claims take part in the run, so it then begins
+// again.
+Expected<void, Phrase> Workshop::Parts::make_move(const Gesture& gesture) {
+    const Instant time = now();
+    const bool begins_branch = time < history.edge();
+    workshop::MovePtr move = TRY(playback->make_move(workshop::steps_of(gesture, inventory())));
+    history.add(std::move(move), time);
+    ++revision;
+    const workshop::Script& script = history.script();
+    if (begins_branch && script.without_orphans().outline != script.outline)
+        restart({history.edge()});
+    return {};
 }
 
 Workshop::Workshop(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
@@ -199,10 +214,7 @@ Expected<void, Phrase> Workshop::apply(const Gesture& gesture) {
     } else if (is_alone && std::holds_alternative<gestures::AddBroker>(gesture)) {
         TRY(p.add_second_broker());
     } else {
-        const Instant time = now();
-        workshop::MovePtr move = TRY(p.playback->make_move(steps_of(gesture, p.inventory())));
-        p.history.add(std::move(move), time);
-        ++p.revision;
+        TRY(p.make_move(gesture));
     }
     pass_stops();
     play(true);

@@ -14,6 +14,7 @@
 #include <optional>
 #include <span>
 #include <utility>
+#include <variant>
 
 namespace glasslog::gui::workshop {
 namespace {
@@ -49,6 +50,36 @@ std::optional<InputError> obstacle_to_staging(const sim::Scenario& scenario,
     return std::nullopt;
 }
 
+bool is_claim_keyword(std::string_view keyword) {
+    return std::ranges::count(sim::property_words(), keyword) > 0;
+}
+
+bool adds_names(const sim::Step& step) {
+    return std::holds_alternative<sim::AddBrokerStep>(step) ||
+           std::holds_alternative<sim::AddTopicStep>(step) ||
+           std::holds_alternative<sim::AddLoadStep>(step) ||
+           std::holds_alternative<sim::GrowStep>(step);
+}
+
+// Returns false, and changes nothing, unless the line with this number is an actor or a claim.
+bool erase_orphan(std::string& text, std::int32_t number) {
+    const std::vector<SplitLine> lines = split_lines(text);
+    if (number < 1 || number > std::ssize(lines)) return false;
+    const SplitLine& line = lines[std::size_t(number - 1)];
+    if (line.word(0) != "actor" && !is_claim_keyword(line.word(0))) return false;
+    text.erase(std::size_t(line.text.data() - text.data()), line.text.size() + 1);
+    return true;
+}
+
+std::string text_with_orphans(const Script& script, Instant edge) {
+    const Outline& outline = *script.outline;
+    std::string out = outline.above;
+    for (const MovePtr& move : script.moves)
+        out += move->lines;
+    const Instant time = std::max({edge, script.end, script.steps_end()});
+    return out + outline.before_end + script_time(time) + outline.after_end;
+}
+
 // Separates the lines of the moves from the others. A comment belongs to the line below it.
 class ScriptDivider {
 public:
@@ -76,7 +107,7 @@ private:
         const std::string_view keyword = line.word(0);
         const auto time = keyword == "branch" ? sim::to_duration(line.word(2)) : std::nullopt;
         if (time) return moves[*time].lines;
-        const bool is_claim = std::ranges::count(sim::property_words(), keyword) > 0;
+        const bool is_claim = is_claim_keyword(keyword);
         return is_claim && !moves.empty() && outline.before_end.empty() ? late_claims_ : rest();
     }
 
@@ -126,6 +157,10 @@ Expected<Script, InputError> Script::read(const std::string& text) {
         move.time = Instant() + time;
         script.moves.push_back(std::make_shared<const Move>(std::move(move)));
     }
+    std::vector<MovePtr>& needed = divided.outline.needed_moves;
+    needed = script.moves;
+    while (!needed.empty() && std::ranges::none_of(needed.back()->steps, adds_names))
+        needed.pop_back();
     script.end = Instant() + scenario.end;
     divided.outline.scenario = std::move(scenario);
     script.outline = std::make_shared<const Outline>(std::move(divided.outline));
@@ -151,12 +186,25 @@ void Script::cut_after(Instant time) {
         moves.pop_back();
 }
 
+// The parser finds the orphans. It sees no later gesture, which may use a dropped name again.
+Script Script::without_orphans() const {
+    const std::vector<MovePtr>& needed = outline->needed_moves;
+    const auto first_dropped = std::ranges::mismatch(needed, moves).in1;
+    if (first_dropped == needed.end()) return *this;
+    const std::vector<MovePtr> kept(needed.begin(), first_dropped);
+    std::string rest = text_with_orphans({outline, kept, end}, Instant());
+    auto reread = read(rest);
+    if (reread) return *this;
+    while (!reread && erase_orphan(rest, reread.error().line))
+        reread = read(rest);
+    if (!reread) return *this;
+    Outline smaller = *reread->outline;
+    smaller.needed_moves = kept;
+    return {std::make_shared<const Outline>(std::move(smaller)), moves, end};
+}
+
 std::string Script::text(Instant edge) const {
-    std::string out = outline->above;
-    for (const MovePtr& move : moves)
-        out += move->lines;
-    const Instant time = std::max({edge, end, steps_end()});
-    return out + outline->before_end + script_time(time) + outline->after_end;
+    return text_with_orphans(without_orphans(), edge);
 }
 
 }  // namespace glasslog::gui::workshop

@@ -32,6 +32,9 @@ struct Outline {
     std::string above;       // the lines above the moves
     std::string before_end;  // up to the time of the `end` line
     std::string after_end;
+
+    // The moves with which it was read, up to the last that adds what an actor or a claim can name.
+    std::vector<MovePtr> needed_moves;
 };
 
 struct Script {
@@ -50,7 +53,11 @@ struct Script {
     // Drops the moves after this time.
     void cut_after(Instant time);
 
-    // Returns the scenario. It ends at `edge`, unless `end` is later.
+    // Leaves out the orphans: `actor` lines and claims about something that a dropped move has
+    // added. Without any, the result has the same outline.
+    Script without_orphans() const;
+
+    // Returns the scenario without its orphans. It ends at `edge`, unless `end` is later.
     std::string text(Instant edge) const;
 
     std::shared_ptr<const Outline> outline;
