@@ -125,8 +125,8 @@ std::string reading_summary(Answer& a,
     a.rule(
         tr("The lag grows while records arrive faster than the consumer works. They wait in "
            "the log, and the producer is not slowed down."));
-    return tr(plural("Its lag is %1: it has not finished one readable record yet.",
-                     "Its lag is %1: it has not finished that many readable records yet.",
+    return tr(plural("Its lag is %1: it still has to finish one readable record.",
+                     "Its lag is %1: it still has to finish that many readable records.",
                      lag));
 }
 
