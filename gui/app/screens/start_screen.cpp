@@ -77,8 +77,8 @@ void StartScreen::lay_out_body(Composer& composer) {
                              add_restaurant(surface, box.adjusted(headline_width + 32, 0, 0, 0)));
             } else {
                 box.y = add_headline(surface, box.translated(0, -8)) + 16;
-                box.y = add_restaurant(surface, box) + 16;
-                box.y = add_first_steps(surface, box) + 12;
+                box.y = add_first_steps(surface, box) + 16;
+                box.y = add_restaurant(surface, box) + 12;
             }
             return list_.lay_out(surface, box.translated(0, 19)) + 16;
         });
@@ -88,12 +88,14 @@ double StartScreen::add_headline(Surface& surface, Box box) {
     const Translator& tr = surface.tr;
     const std::string first = tr("See Kafka work.");
     const std::string second = tr("Then break it.");
-    Letters letters{Color::text, 39, Weight::bold};
+    const bool is_phone = surface.scene.size().width < narrow_width;
+    Letters letters{Color::text, is_phone ? 28 : 39, Weight::bold};
     while (std::max(letters.width(first), letters.width(second)) > box.width && letters.pixels > 20)
         --letters.pixels;
-    const Box top = draw_text(surface.scene, {box.x, box.y + 26}, first, letters);
+    const Box top =
+        draw_text(surface.scene, {box.x, box.y + letters.line_height() / 2}, first, letters);
     draw_text(surface.scene,
-              {box.x, box.y + 26 + letters.line_height() - 2},
+              {box.x, box.y + letters.line_height() * 1.5 - 2},
               second,
               letters.in(Color::accent));
     describe(surface, "headline", top, first + " " + second, Role::heading);
@@ -101,7 +103,7 @@ double StartScreen::add_headline(Surface& surface, Box box) {
     const std::string text =
         tr("A real broker runs behind this. Click the farm to deliver a tomato, or switch the "
            "pantry off.");
-    return add_paragraph(surface, "invitation", box, text, {Color::text_soft, 18});
+    return add_paragraph(surface, "invitation", box, text, {Color::text_soft, is_phone ? 16 : 18});
 }
 
 double StartScreen::add_first_steps(Surface& surface, Box box) {

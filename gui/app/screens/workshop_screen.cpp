@@ -87,6 +87,7 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
 }
 
 Progress WorkshopScreen::advance(Duration elapsed) {
+    if (stage_.view.selected) has_selected_ = true;
     const bool was_catching_up = workshop_->catching_up().has_value();
     workshop_->ignore_real_time(navigator_.platform().is_scripted());
     Progress progress = workshop_->advance(elapsed);

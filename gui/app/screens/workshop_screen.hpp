@@ -66,6 +66,7 @@ private:
     std::vector<Moment> moments_;  // those after a rewind stay on the timeline
     std::size_t moments_branch_ = 0;
     std::optional<Instant> dragged_time_;
+    bool has_selected_ = false;  // the user has found out that things can be selected
 };
 
 }  // namespace glasslog::gui

@@ -91,6 +91,22 @@ TEST_F(AppTest, TheKeyboardAloneAddsABroker) {
     EXPECT_THAT(words(), HasSubstr("Broker 2"));
 }
 
+TEST_F(AppTest, APartitionWithoutAnotherCopySaysWhyNoBrokerTakesOver) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("add-broker");
+    press("send/shop");
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(words(), HasSubstr("Choose a record to follow it"));
+
+    press("switch/b1");
+    ASSERT_TRUE(rest());
+    press("tile/b1/orders-0/0");
+
+    EXPECT_THAT(words(), HasSubstr("Partition 0 waits for Broker 1, which has its only copy"));
+    EXPECT_THAT(words(), HasSubstr("nobody can read it until"));
+}
+
 TEST_F(AppTest, ADisabledControlSaysWhy) {
     app_.open_workshop();
     ASSERT_TRUE(rest());
