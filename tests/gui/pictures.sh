@@ -62,7 +62,7 @@ schemas() {
 }
 
 picture start --press wait=11s
-picture workshop --workshop tests/gui/shop.scenario --press wait=15.4s
+picture workshop --workshop tests/gui/shop.scenario --press wait=15.24s
 film
 picture before-crash --lesson leader-crash --stop 2 --press predict-0
 picture during-crash --lesson leader-crash --at 3.99s
