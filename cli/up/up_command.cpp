@@ -226,7 +226,10 @@ std::optional<UpOrder> order_of(const UpFlags& flags) {
 
 ExitCode run(UpFlags flags) {
     flags.wish.directory = os::absolute_path(flags.wish.directory);
-    if (const auto order = order_of(flags)) return carry_out(*order);
+    const auto order = order_of(flags);
+    if (order && flags.is_temporary)
+        return complain("up", "--temporary starts a cluster; to control one, name it with --data");
+    if (order) return carry_out(*order);
     return flags.is_temporary ? run_temporary(flags) : run_cluster(flags);
 }
 
