@@ -14,7 +14,7 @@ TEST(StageFitTest, RandomClustersHaveNoFlawsInAnyRoom) {
                               phone_room,
                               {1600, 764},
                               {1000, 632},
-                              {960, 560},
+                              {860, 560},
                               {780, 420},
                               {768, 900},
                               {360, 560},

@@ -77,6 +77,26 @@ TEST(StageMarksTest, ASelectedRecordStaysInViewInAllReplicas) {
     EXPECT_EQ(stage.control("tile/b2/orders-0/2").box.x, stage.control("tile/b1/orders-0/2").box.x);
 }
 
+TEST(StageMarksTest, ARowCountsTheRecordsThatItHides) {
+    ShownStage stage(cluster_of({.brokers = 3, .partitions = 3, .replicas = 3, .records = 20}),
+                     Tools::workshop,
+                     workshop_room);
+
+    EXPECT_THAT(stage.show().scene.words(), HasSubstr("+13"));
+    EXPECT_TRUE(stage.has("tile/b1/orders-0/13"));
+    EXPECT_FALSE(stage.has("tile/b1/orders-0/12"));
+}
+
+TEST(StageMarksTest, ConsumersStandInTheOrderOfTheirLogs) {
+    ShownStage stage(textbook_model(), Tools::workshop, workshop_room);
+    std::vector<StageConsumer>& consumers = stage.model.groups[0].consumers;
+    std::swap(consumers[0].partitions, consumers[2].partitions);
+
+    stage.show();
+
+    EXPECT_LT(stage.control("node/consumer-3").box.y, stage.control("node/consumer-1").box.y);
+}
+
 TEST(StageMarksTest, AFlightLandsExactlyOnItsPlace) {
     for (const Size room : {workshop_room, phone_room}) {
         for (const auto& [kind, from, to] :

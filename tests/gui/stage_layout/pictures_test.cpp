@@ -108,6 +108,7 @@ Cases typical_cases() {
     add_workshops(cases, "workshop-", workshop_room);
     add_workshops(cases, "large-", {1600, 764});
     add_workshops(cases, "beside-panel-", {1000, 632});
+    add_workshops(cases, "beside-editor-", {900, 632});
     add_workshops(cases, "tablet-", {768, 900});
     add_workshops(cases, "phone-", phone_room);
     cases.try_emplace("start", restaurant_model(), Tools::playful, start_room, Layer::records);

@@ -36,15 +36,13 @@ Offset readable_end(const StageLog& log) {
     return tile == log.tiles.end() ? log.end : tile->offset;
 }
 
-// Above the tiles, a label hides offsets. It is shown where there are none, or where it is needed.
+// Above the tiles, a label hides offsets. So it is shown only where it is needed.
 bool wants_label(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
     const std::string id = bookmark_id(row, *marker.bookmark);
     const Surface& surface = canvas.surface;
-    const std::vector<Tile>& tiles = row.log->tiles;
-    const bool is_last =
-        !tiles.empty() && marker.offset > tiles.back().offset && row.partition->lost.empty();
+
     return canvas.plan.density.style == RowStyle::shelf || row.partition->bookmarks.size() > 1 ||
-           is_last || double(marker.offset.value()) < row.first - 0.5 || surface.focused == id ||
+           double(marker.offset.value()) < row.first - 0.5 || surface.focused == id ||
            surface.hovered == id || surface.hovered == id + "/flag" ||
            canvas.view.selected == subject_of(row, *marker.bookmark);
 }
@@ -168,6 +166,12 @@ void add_marker_controls(const Canvas& canvas, const RowPlan& row, const Marker&
 void draw_pole(Scene& scene, const RowPlan& row, const Marker& marker) {
     const Look look = Look::solid(Color::accent, 1.5);
     const Box flag = marker.flag;
+    if (!flag.empty() && flag.y > row.strip.y) {
+        const double left = std::min(marker.x - 1.5, flag.right() - 6);
+        scene.rectangle({marker.x - 1.5, row.strip.y - 2, 3, flag.y + 8 - row.strip.y}, look);
+        scene.rectangle({left, flag.y + 3, std::max(marker.x + 1.5, flag.x + 6) - left, 3}, look);
+        return;
+    }
     double top = flag.empty() ? row.strip.y - 1 : flag.bottom() - 6;
     const double foot =
         flag.empty() ? marker.x : std::clamp(marker.x, flag.x + 1.5, flag.right() - 1.5);
@@ -200,6 +204,21 @@ void draw_flag(Scene& scene, const Marker& marker, const Letters& letters) {
                   Look::solid(Color::accent));
 }
 
+// After the newest tile there are no offsets, so there the only pennant of a row has its name.
+void draw_name_of_pennant(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
+    const std::vector<Tile>& tiles = row.log->tiles;
+    if (!marker.label.empty() || marker.flag.empty() || row.partition->bookmarks.size() > 1) return;
+    if (tiles.empty() || !row.partition->lost.empty() ||
+        marker.x < row.place_of(double(tiles.back().offset.value())).right())
+        return;
+    const Point at(marker.flag.right() + 4, marker.flag.bottom() - 10);
+    draw_fitting(canvas.scene,
+                 at,
+                 {canvas.name_of_group(marker.bookmark->group)},
+                 {Color::accent, 14, Weight::semibold},
+                 row.box.right() - 4 - at.x);
+}
+
 }  // namespace
 
 std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, double labels_left) {
@@ -224,7 +243,12 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     const double bottom = row.strip.y - (style == RowStyle::shelf    ? 12
                                          : style == RowStyle::banner ? 4
                                                                      : 1);
-    const Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
+    Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
+    // Where the title of a shelf is in the way, the flags hang below the tiles.
+    if (style == RowStyle::shelf && !markers.empty() && markers.front().x < labels_left &&
+        row.partition->lost.empty() &&
+        (row.log->tiles.empty() || row.log->tiles.back().state != TileState::doomed))
+        line = {row.box.x + 2, row.strip.bottom() + 3, row.box.width - 4, 22};
     using enum FlagWording;
     for (const FlagWording wording : {sentence, name, short_name, none}) {
         for (Marker& marker : markers)
@@ -242,6 +266,7 @@ void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Ma
         draw_pole(scene, row, marker);
     for (const Marker& marker : markers) {
         if (!marker.flag.empty()) draw_flag(scene, marker, flag_letters(canvas.plan.density));
+        draw_name_of_pennant(canvas, row, marker);
         if (canvas.view.selected == subject_of(row, *marker.bookmark))
             draw_selection_ring(scene, (marker.flag.empty() ? marker.grip : marker.flag).grown(1));
         add_marker_controls(canvas, row, marker);

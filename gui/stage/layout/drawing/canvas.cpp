@@ -77,7 +77,7 @@ std::string Canvas::state_of(const StageNode& node) const {
 
 bool Canvas::has_room_for_badge(const StageNode& node, Box card) const {
     const Letters smallest{Color::text, type::pixels_min, Weight::bold};
-    return card.width >= std::clamp(smallest.width(name_of(node.name)) + 70, 140.0, 200.0);
+    return card.width >= std::clamp(smallest.width(name_of(node.name)) + 73, 140.0, 200.0);
 }
 
 bool Canvas::is_highlighted(const std::string& id) const {
@@ -317,7 +317,9 @@ void draw_selection_ring(Scene& scene, Box tile) {
 }
 
 void draw_highlight_ring(Scene& scene, Box box, double corner) {
-    draw_frame(scene, box.grown(3.5), Color::ring, 3, corner + 3.5);
+    draw_frame(scene, box.grown(4), Color::accent, 6, corner + 4);
+    scene.fade(scene.drawables().size() - 1, 0.2);
+    draw_frame(scene, box, Color::accent, 2.5, corner);
 }
 
 }  // namespace glasslog::gui::staging

@@ -41,7 +41,7 @@ private:
     std::string draw_progress(Point at, int pixels, double room) const;
 
     Box draw_lag(Point right, int pixels) const;
-    Box add_speed(Box line, bool has_text) const;
+    Box add_speed(Box line, bool has_room) const;
     void draw_last_line(Box line) const;
 
     void draw_plain(bool is_story) const;
@@ -68,7 +68,8 @@ Box ConsumerCard::draw_own_name(Box line, int pixels) const {
     const std::string name = canvas_.name_of(node_.name);
     Letters letters{color, pixels, Weight::bold};
     // With one large step, names that differ only in their number get the same size.
-    if (letters.width(name) > line.width) letters.pixels = std::max(pixels - 2, type::pixels_min);
+    if (pixels <= 16 && letters.width(name) > line.width)
+        letters.pixels = std::max(pixels - 2, type::pixels_min);
     return draw_name(scene_, {line.x, line.center().y}, name, letters, line.width);
 }
 
@@ -136,13 +137,16 @@ Box ConsumerCard::draw_lag(Point right, int pixels) const {
 }
 
 // Adds the button at the left end of the line, and returns the rest of the line.
-Box ConsumerCard::add_speed(Box line, bool has_text) const {
+Box ConsumerCard::add_speed(Box line, bool has_room) const {
     if (!canvas_.is_workshop()) return line;
     const bool is_slow = consumer_.work.value_or(fast_work) >= slow_work_min;
     const Color color = is_slow ? Color::warning : Color::text_soft;
     const Letters letters{color, 14, is_slow ? Weight::semibold : Weight::medium};
-    const double text = std::max(letters.width(tr_("slow")), letters.width(tr_("fast")));
-    const Box box{line.x, line.y, has_text ? text + 32 : line.height, line.height};
+    const bool has_text = has_room && is_slow;
+    const Box box{line.x,
+                  line.y,
+                  has_text ? letters.width(tr_("slow")) + 32 : line.height,
+                  line.height};
     const Control& control = canvas_.surface.add(
         canvas_.doing({.id = "slow/" + node_.name,
                        .role = Role::toggle,
@@ -153,7 +157,7 @@ Box ConsumerCard::add_speed(Box line, bool has_text) const {
                       gestures::SetWork{node_.name, is_slow ? fast_work : slow_work}));
     const Box chip = Box::around(box.center(), {box.width, std::min(box.height, 22.0)});
     const bool is_hovered = canvas_.surface.hovered == control.id;
-    if (has_text || is_slow || is_hovered)
+    if (has_room || is_slow || is_hovered)
         scene_.rectangle(chip,
                          Look::framed(is_slow ? Color::warning_bar : Color::none,
                                       1.3,
@@ -164,11 +168,7 @@ Box ConsumerCard::add_speed(Box line, bool has_text) const {
               has_text ? Point(chip.x + 13, chip.center().y) : chip.center(),
               color,
               16);
-    if (has_text)
-        draw_text(scene_,
-                  {chip.x + 24, chip.center().y},
-                  is_slow ? tr_("slow") : tr_("fast"),
-                  letters);
+    if (has_text) draw_text(scene_, {chip.x + 24, chip.center().y}, tr_("slow"), letters);
     return line.adjusted(box.width + 8, 0, 0, 0);
 }
 
@@ -206,7 +206,7 @@ void ConsumerCard::draw_plain(bool is_story) const {
     const double x = box_.x + (has_badge ? 60 : 14);
     const double y = box_.y + (is_story ? 34 : 25);
     if (has_badge) draw_badge(scene_, icon(), {box_.x + 32, is_story ? y : y + 11});
-    draw_own_name({x, y - 12, box_.right() - 6 - x, 24}, is_story ? 21 : 18);
+    draw_own_name({x, y - 12, box_.right() - 9 - x, 24}, is_story ? 21 : 18);
     const std::string state = is_story ? draw_progress({box_.x + 16, y + 40}, 17, box_.width - 22)
                                        : draw_progress({x, y + 23}, 15, box_.right() - 4 - x);
     canvas_.add_node(node_, box_, state);

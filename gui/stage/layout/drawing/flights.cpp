@@ -31,14 +31,26 @@ std::optional<Berth> berth_of(const Plan& plan, NodeId broker, const RecordId& r
     return std::nullopt;
 }
 
-void draw_flying_tile(const Canvas& canvas, Scene& sky, const Flight& flight, Box box) {
+// A tile in the air is smaller than a stored one, and casts a shadow. `height` is 0 where it lands,
+// and 1 in the air.
+void draw_flying_tile(
+    const Canvas& canvas, Scene& sky, const Flight& flight, Box box, double height) {
+    const double scale = 1 - 0.2 * height;
+    box = Box::around(box.center(),
+                      {std::max(box.width * scale, std::min(box.width, 38.0)),
+                       std::max(box.height * scale, std::min(box.height, 22.0))});
     const int pixels = box.height < 34 ? type::pixels_min : canvas.plan.density.tile_pixels;
     const TileFace face{canvas.model.cast.icon_of(flight.record.partition.topic),
                         TileStyle::solid,
                         pixels};
     box.x = std::clamp(box.x, canvas.plan.room.x + 3, canvas.plan.room.right() - box.width - 3);
+    for (const double spread : {3 * height, height}) {
+        sky.rectangle(box.grown(spread).translated(0, 5 * height),
+                      Look::solid(Color::shadow, 8 + spread));
+        sky.fade(sky.drawables().size() - 1, 0.09 * height);
+    }
     draw_record(sky, box, flight.content, face);
-    if (face.icon && flight.kind == FlightKind::produce) draw_frame(sky, box, Color::accent, 2, 8);
+    if (face.icon) draw_frame(sky, box, Color::accent, 2, 8);
     const RecordId* const selected = canvas.selected_record();
     if (selected != nullptr && *selected == flight.record) draw_selection_ring(sky, box);
 }
@@ -49,14 +61,20 @@ void fly_copy(const Canvas& canvas, Scene& sky, const Flight& flight) {
     const auto to = berth_of(canvas.plan, flight.to, flight.record);
     if (!from || !to) return;
     const double part = ease_in_out(flight.progress);
-    const Point swing(std::clamp(from->card->box.right() - from->box.right(), 30.0, 80.0), 0);
+    // A curve reaches three quarters of the way to its handles.
+    const double middle = (from->box.center().x + to->box.center().x) / 2;
+    const Point swing(std::max(canvas.plan.copy_lane - middle, 30.0) / 0.75, 0);
     const Curve curve{from->box.center(),
                       from->box.center() + swing,
                       to->box.center() + swing,
                       to->box.center()};
     const Size size{std::lerp(from->box.width, to->box.width, part),
                     std::lerp(from->box.height, to->box.height, part)};
-    draw_flying_tile(canvas, sky, flight, Box::around(curve.at(part), size));
+    draw_flying_tile(canvas,
+                     sky,
+                     flight,
+                     Box::around(curve.at(part), size),
+                     std::min(5 * std::min(part, 1 - part), 1.0));
 }
 
 // Returns the opacity of the tile. It appears at its producer, and vanishes into its consumer.
@@ -65,21 +83,24 @@ double fly_record(const Canvas& canvas, Scene& sky, const Flight& flight) {
     const auto berth = berth_of(canvas.plan, is_read ? flight.from : flight.to, flight.record);
     if (!berth) return 0;
     const Point place = berth->box.center();
+    const Box card = berth->card->box;
     Route route;
     if (const Anchor* const client =
             find_anchor(canvas.anchors, is_read ? flight.to : flight.from)) {
         route = route_to_log(canvas.plan, *client, *berth->card, *berth->row);
         route.extend_to(place);
     } else {
-        const Box card = berth->card->box;
         route = {{Curve::across({is_read ? card.right() + 40 : card.x - 40, place.y}, place)}};
     }
     const double from_client = is_read ? 1 - flight.progress : flight.progress;
-    const double shown = std::min(from_client / flight_fading, 1.0);
-    const double scale = 0.75 + 0.25 * shown;
-    const Size size{berth->box.width * scale, berth->box.height * scale};
-    draw_flying_tile(canvas, sky, flight, Box::around(route.at(ease_in_out(from_client)), size));
-    return shown;
+    Point at = route.at(ease_in_out(from_client));
+    // Inside the card it flies above the row, so that it does not look like one of the log's tiles.
+    const double height = std::min(Line{at, place}.length() / 40, 1.0);
+    const double depth =
+        std::min({at.x - card.x, card.right() - at.x, at.y - card.y, card.bottom() - at.y});
+    at.y -= height * std::clamp(depth / 30, 0.0, 1.0) * berth->box.height * 0.45;
+    draw_flying_tile(canvas, sky, flight, Box::around(at, berth->box.size()), height);
+    return std::min(from_client / flight_fading, 1.0);
 }
 
 // Returns the opacity of the pill. A request is solid, a response is outlined.
@@ -95,9 +116,13 @@ double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
     const std::string text = api_name(flight.api_key);
     const Route route = route_between(canvas.plan, *from, *to);
     // The way does not fade with its message, because it would have to be painted in each frame.
-    for (const Curve& curve : route.curves)
-        canvas.scene.curve(curve, Look::stroke(Color::wire, 1.2), flight_id);
+    draw_route(canvas.scene, route, Look::stroke(Color::wire, 1.2), true);
     Box box = Box::around(route.at(part), {letters.width(text) + 16, 22});
+    if (!canvas.plan.is_upright && !canvas.plan.brokers.empty()) {
+        const Box brokers = canvas.plan.brokers.front().box;
+        box.x = box.center().x < brokers.center().x ? std::min(box.x, brokers.x - box.width - 3)
+                                                    : std::max(box.x, brokers.right() + 3);
+    }
     box.x =
         std::max(std::min(box.x, canvas.plan.room.right() - box.width - 2), canvas.plan.room.x + 2);
     Look look = Look::framed(color, 1.3, is_request ? color : Color::card, 11);

@@ -79,7 +79,7 @@ void ProducerForm::add_key(Box box) const {
     const Color color = color_of_key(draft_.key);
     Box chip = box.grown(-5);
     if (canvas_.surface.focused == id)
-        return scene.rectangle({chip.x - 1, chip.y, 5, chip.height}, Look::solid(color, 2.5));
+        return scene.rectangle({chip.x - 2, chip.y, 4, chip.height}, Look::solid(color, 2));
     const Letters letters{Color::on_key, 14, Weight::bold, Align::centre};
     chip.width = std::min(std::max(letters.width(draft_.key) + 16, 46.0), chip.width);
     scene.rectangle(chip, Look::solid(color, 7));

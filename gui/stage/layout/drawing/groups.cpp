@@ -38,7 +38,7 @@ void draw_group_title(const Canvas& canvas, const GroupPlan& frame) {
     const Letters letters{group.is_rebalancing ? Color::warning : Color::text_soft,
                           14,
                           Weight::semibold};
-    const double taken = state.empty() ? 0 : std::min(letters.width(state) + 8, line.width - 56);
+    const double taken = state.empty() ? 0 : std::min(letters.width(state) + 8, line.width - 68);
     const TextRun name{canvas.name_of(group.name), {Color::text, is_tight ? 15 : 17, Weight::bold}};
     const double end =
         draw_kind_and_name(canvas.scene, {line.x, y}, tr("group"), name, line.width - taken - 2);

@@ -17,7 +17,8 @@ public:
           role_(role_of(canvas, card, row)),
           number_(std::to_string(row.partition->name.partition.value())),
           has_topics_(canvas.model.topics.size() > 1),
-          color_(card.broker->node.is_up() ? Color::text : Color::text_soft) {}
+          is_up_(card.broker->node.is_up()),
+          color_(is_up_ ? Color::text : Color::text_soft) {}
 
     // Each returns the box of the label.
     Box draw_above() const;
@@ -40,13 +41,16 @@ private:
     TextRun role_;
     std::string number_;
     bool has_topics_;
+    bool is_up_;
     Color color_;
 };
 
 void LogLabel::draw_sign(Point center, double size) const {
-    if (row_.log->role == ReplicaRole::leader)
-        return draw_icon(scene_, Icon::crown, center, Color::text, size);
-    draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
+    if (row_.log->role == ReplicaRole::follower)
+        return draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
+    const std::size_t first = canvas_.drawn_count();
+    draw_icon(scene_, Icon::crown, center, Color::text, size);
+    if (!is_up_) scene_.fade(first, 0.28);
 }
 
 // Draws "orders · 2". Only the name of the topic may be shortened.
@@ -119,7 +123,14 @@ Box LogLabel::draw_leader() const {
 
 Box LogLabel::draw_follower() const {
     const Density& density = canvas_.plan.density;
-    const Point at(row_.box.x + (density.label_width < 120 ? 8 : 38), row_.strip.center().y);
+    const bool is_narrow = density.label_width < 120;
+    const Point at(row_.box.x + (!is_narrow             ? 38
+                                 : row_.log->is_in_sync ? 8
+                                                        : 24),
+                   row_.strip.center().y);
+    // A full row has no room for the words "out of sync".
+    if (!row_.log->is_in_sync)
+        draw_icon(scene_, Icon::warning, at - Point(is_narrow ? 11 : 18, 0), Color::warning, 17);
     const double room = row_.strip.x - at.x - 6;
     const Letters letters{role_.letters.color, density.tile_pixels > 14 ? 15 : 14};
     if (has_topics_) {
@@ -142,7 +153,11 @@ Box LogLabel::draw_thin() const {
     if (has_topics_) {
         draw_topic_and_number(at, letters, row_.strip.x - at.x - 6);
     } else {
-        draw_fitting(scene_, at, {number_}, letters, row_.strip.x - at.x);
+        draw_fitting(scene_,
+                     at - Point(2, 0),
+                     {"P" + number_, number_},
+                     letters,
+                     row_.strip.x - at.x);
     }
     return left_of_tiles().adjusted(0, 0, 9, 0);
 }
@@ -164,6 +179,7 @@ TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row
         if (!row.log->is_in_sync) return {tr("out of sync"), special(Color::warning)};
         return {tr("follower"), type::note};
     }
+    if (!card.broker->node.is_up()) return {tr("was leader"), type::note};
     if (!is_chosen) return {tr("old leader"), special(Color::warning)};
     if (row.log->is_new_leader) return {tr("new leader"), special(Color::accent)};
     return {tr("leader"), type::note};
@@ -201,8 +217,7 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) 
                                Look::solid(is_aimed ? Color::accent_pale : Color::well, corner));
         if (!card.broker->node.is_up()) canvas.scene.fade(first, 0.6);
     }
-    if (is_row_highlighted(canvas, row))
-        draw_highlight_ring(canvas.scene, well.grown(-3), corner - 3);
+    if (is_row_highlighted(canvas, row)) draw_highlight_ring(canvas.scene, well, corner);
 
     const LogLabel label(canvas, card, row);
     const Box box = style == RowStyle::shelf  ? label.draw_above()

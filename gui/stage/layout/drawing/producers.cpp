@@ -144,9 +144,19 @@ void ProducerCard::draw_confirmed(Box part) const {
                  {Color::text, 18, Weight::semibold},
                  part.width);
     describe(canvas_.surface, "confirmed/" + producer_.node.name, part, count);
-    const std::size_t shown =
-        std::min(producer_.confirmed.size(), std::size_t((part.width + 4) / pitch));
+    const auto places = std::size_t((part.width + 4) / pitch);
+    const std::int64_t kept = producer_.confirmed_count - producer_.lost_count;
+    const bool has_more = kept > std::int64_t(places);
+    const std::size_t shown = std::min(producer_.confirmed.size(), places - (has_more ? 1 : 0));
     Box tile{part.x, part.y + 36, pitch - 4, 36};
+    if (has_more) {
+        draw_fitting(canvas_.scene,
+                     tile.center(),
+                     {"+" + std::to_string(kept - std::int64_t(shown)), "…"},
+                     type::soft.centred(),
+                     tile.width);
+        tile.x += pitch;
+    }
     for (const Content& content : std::span(producer_.confirmed).last(shown)) {
         draw_record(canvas_.scene, tile, content, {icon_, TileStyle::outlined, 15});
         draw_check_mark(canvas_.scene, tile);

@@ -67,17 +67,16 @@ void draw_voter_card(const Canvas& canvas, const VoterPlan& card) {
     line = canvas.add_node_switch(node, Anchor::Kind::voter, line);
     if (!canvas.chosen_for_cutting.empty())
         line = canvas.add_node_tool(node, Part::Kind::cluster, line);
-    const Point sign(line.x + 9, line.center().y);
-    draw_icon(canvas.scene,
-              is_leading(*card.voter) ? Icon::crown : Icon::controller,
-              sign,
-              Color::text_soft,
-              18);
-    draw_name(canvas.scene,
-              sign + Point(15, 0),
-              canvas.name_of(node.name),
-              {Color::text, 15, Weight::bold},
-              line.width - 26);
+    const std::string name = canvas.name_of(node.name);
+    const Letters letters{Color::text, 15, Weight::bold};
+    const double sign = letters.width(name) + 22 <= line.width ? 24 : 0;
+    if (sign > 0)
+        draw_icon(canvas.scene,
+                  is_leading(*card.voter) ? Icon::crown : Icon::controller,
+                  {line.x + 9, line.center().y},
+                  Color::text_soft,
+                  18);
+    draw_name(canvas.scene, {line.x + sign, line.center().y}, name, letters, line.width - sign);
     const std::string role =
         draw_voter_role(canvas, *card.voter, {line.x, card.box.y + 35}, card.box.width - 14);
     canvas.add_node(node,
@@ -149,7 +148,7 @@ void add_quorum_options(const Canvas& canvas, Box box) {
     add(box.adjusted(box.width - counts, 0, 0, 0),
         {.id = "voters",
          .name = canvas.tr("Number of voters"),
-         .texts = {"1", "3"},
+         .texts = {"×1", "×3"},
          .chosen = count > 1 ? 1U : 0U},
         {is_zookeeper, 1},
         {is_zookeeper, 3});

@@ -33,7 +33,7 @@ public:
                 style_of(log_),
                 row.strip.height < 34 ? std::min(density_.tile_pixels, 15) : density_.tile_pixels},
           path_(broker_.name + "/" + log_.partition.text() + "/"),
-          end_x_(row.strip.x) {}
+          end_x_(row.strip.x + row.indent) {}
 
     void draw();
 
@@ -46,6 +46,7 @@ private:
     void draw_missing(const LostRecord& lost);
     void draw_offset(Offset offset, Box place, bool is_arriving) const;
     void add_tile_control(Control control, const RecordId& record);
+    void draw_stub() const;
     void draw_losses() const;
     void draw_remark() const;
     void draw_unreadable_remark(Box box, const Letters& letters) const;
@@ -188,6 +189,19 @@ void TileRow::draw_missing(const LostRecord& lost) {
                      lost.id);
 }
 
+// Says how many older records are at the left of the visible ones.
+void TileRow::draw_stub() const {
+    const std::int64_t count =
+        std::min<std::int64_t>(std::llround(row_.first), log_.end.value()) - log_.start.value();
+    if (count <= 0 || row_.indent < 24) return;
+    const Box box{row_.strip.x - 3, row_.strip.y, row_.indent - 3, row_.strip.height};
+    draw_fitting(scene_,
+                 box.center(),
+                 {"+" + std::to_string(count), "…"},
+                 type::label.centred(),
+                 box.width + 3);
+}
+
 // A note follows the last tile and the bookmarks, or stands below the tiles of a banner.
 Box TileRow::note_box() const {
     const Box& strip = row_.strip;
@@ -201,7 +215,7 @@ Box TileRow::note_box() const {
     if (density_.style != RowStyle::beside || !row_.is_large() || strip.height >= 34) return line;
     // Beside low tiles, a second line fits only if no flag is in the way.
     const Box high{x, row_.box.y + 5, line.width, row_.box.height - 8};
-    const auto is_in_the_way = [&](const Marker& marker) { return marker.flag.right() > x; };
+    const auto is_in_the_way = [&](const Marker& marker) { return marker.flag.right() + 10 > x; };
     return std::ranges::any_of(markers_, is_in_the_way) ? line : high;
 }
 
@@ -248,7 +262,10 @@ void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
     }
     draw_note(scene_,
               box,
-              {reason, tr_("not readable yet"), tr_("not yet readable"), tr_("not ready")},
+              {reason,
+               tr_("not readable yet"),
+               tr_("not yet readable"),
+               tr_.in_context("record", "not ready")},
               letters);
 }
 
@@ -305,8 +322,11 @@ void TileRow::draw_remark() const {
     } else if (!log_.is_in_sync && density_.style == RowStyle::beside) {
         draw_note(scene_, box, {tr_("out of sync"), tr_("behind")}, letters.in(Color::warning));
     } else if (copy != canvas_.model.flights.end()) {
-        draw_note(scene_, box, {tr_("fetched from %1", canvas_.name_of(copy->from))}, letters);
-    } else if (end_x_ == row_.strip.x && log_.end > log_.start) {
+        // The copy arrives along this row, so its caption leaves before that.
+        if (copy->progress < 0.75 || density_.style == RowStyle::banner ||
+            canvas_.surface.easing.is_reduced)
+            draw_note(scene_, box, {tr_("fetched from %1", canvas_.name_of(copy->from))}, letters);
+    } else if (end_x_ == row_.strip.x + row_.indent && log_.end > log_.start) {
         draw_note(scene_, box, {"‹ " + tr_("ends at offset %1", log_.end - 1), "‹"}, letters);
     } else if (log_.tiles.empty() && log_.end == log_.start && row_.is_large()) {
         draw_empty_hint();
@@ -314,6 +334,7 @@ void TileRow::draw_remark() const {
 }
 
 void TileRow::draw() {
+    draw_stub();
     for (const Tile& tile : log_.tiles)
         draw_one(tile);
     if (row_.is_main) {

@@ -81,6 +81,15 @@ void WireList::add_wires_of(const BrokerPlan& card, const RowPlan& row) {
     }
 }
 
+bool is_in_use(const StageModel& model, const StageWire& wire) {
+    const NodeId client = wire.client->node->id;
+    const NodeId broker = wire.card->broker->node.id;
+    return wire.is_accented || std::ranges::any_of(model.flights, [&](const Flight& flight) {
+               return (flight.from == client && flight.to == broker) ||
+                      (flight.from == broker && flight.to == client);
+           });
+}
+
 }  // namespace
 
 void draw_route(Scene& scene, const Route& route, const Look& look, bool has_arrow) {
@@ -95,7 +104,12 @@ void draw_wires(const Canvas& canvas) {
     if (canvas.view.is_cutting) return;
     std::vector<StageWire> wires = WireList(canvas).wires;
     std::ranges::stable_partition(wires, [](const StageWire& wire) { return !wire.is_accented; });
-    const double width = wires.size() > 16 ? 1.5 : canvas.plan.is_upright ? 2 : 2.5;
+    // Among many wires on one side of the brokers, only those in use stand out.
+    const auto is_read = [](const StageWire& wire) {
+        return wire.client->kind == Anchor::Kind::consumer;
+    };
+    const auto reading = std::size_t(std::ranges::count_if(wires, is_read));
+    const double width = wires.size() > 14 ? 1.7 : canvas.plan.is_upright ? 2 : 2.5;
     for (const StageWire& wire : wires) {
         const StageNode& broker = wire.card->broker->node;
         const bool is_working = wire.client->node->is_up() && broker.is_up() &&
@@ -105,12 +119,10 @@ void draw_wires(const Canvas& canvas) {
         if (!is_working) look = Look::stroke(Color::wire, std::min(width, 2.0), Dash::dashed);
         const Route route = route_to_log(canvas.plan, *wire.client, *wire.card, *wire.row);
         const std::size_t first = canvas.drawn_count();
-        draw_route(canvas.scene,
-                   wire.client->kind == Anchor::Kind::consumer ? route.reversed() : route,
-                   look,
-                   true);
-        if (wires.size() > 16 && !wire.is_accented && !canvas.plan.is_upright)
-            canvas.scene.fade(first, 0.7);
+        draw_route(canvas.scene, is_read(wire) ? route.reversed() : route, look, true);
+        const bool is_mesh =
+            !canvas.plan.is_upright && (is_read(wire) ? reading : wires.size() - reading) > 9;
+        if (is_mesh && !is_in_use(canvas.model, wire)) canvas.scene.fade(first, 0.22);
         const bool is_shared = canvas.plan.density.style == RowStyle::thin;
         canvas.fade_in(first,
                        "wire/" + wire.client->node->name + "/" + broker.name +

@@ -55,6 +55,17 @@ void list_replicas(std::vector<BrokerPlan>& cards, RowPlan row, Layer layer) {
     }
 }
 
+// Topics are in the order of their producers, so that the wires do not cross.
+std::vector<const StageTopic*> ordered_topics(const StageModel& model) {
+    std::vector<const StageTopic*> topics;
+    for (const StageTopic& topic : model.topics)
+        topics.push_back(&topic);
+    std::ranges::stable_sort(topics, {}, [&](const StageTopic* topic) {
+        return std::ranges::find(model.producers, topic->name, &StageProducer::topic);
+    });
+    return topics;
+}
+
 // Chooses a density for the cards of the brokers, and places their rows.
 class BrokerColumn {
 public:
@@ -62,9 +73,9 @@ public:
         : plan_(plan), model_(model), view_(view), column_(column) {
         for (const StageBroker& broker : model.brokers)
             plan.brokers.push_back({&broker});
-        for (const StageTopic& topic : model.topics) {
-            for (const StagePartition& partition : topic.partitions)
-                list_replicas(plan.brokers, {&topic, &partition}, view.layer);
+        for (const StageTopic* topic : ordered_topics(model)) {
+            for (const StagePartition& partition : topic->partitions)
+                list_replicas(plan.brokers, {topic, &partition}, view.layer);
         }
         for (const BrokerPlan& card : plan.brokers) {
             const auto large = std::size_t(std::ranges::count_if(card.rows, &RowPlan::is_large));

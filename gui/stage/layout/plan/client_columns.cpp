@@ -1,6 +1,7 @@
 #include "gui/stage/layout/plan/columns.hpp"
 
 #include <algorithm>
+#include <map>
 #include <numeric>
 
 namespace glasslog::gui::staging {
@@ -332,6 +333,32 @@ double plan_groups(Plan& plan, const StageModel& model, const StageView& view, B
     }
     plan.add_group = {column.x, end + 10, column.width, ghost};
     return plan.add_group.bottom();
+}
+
+// A consumer without partitions keeps its place.
+void untangle_consumers(Plan& plan) {
+    std::map<PartitionName, double> levels;
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            if (row.is_main) levels[row.partition->name] = row.box.y;
+        }
+    }
+    for (GroupPlan& frame : plan.groups) {
+        std::vector<ConsumerPlan*> places;
+        std::multimap<double, const StageConsumer*> readers;
+        for (ConsumerPlan& card : frame.consumers) {
+            const std::vector<PartitionName>& partitions = card.consumer->partitions;
+            if (partitions.empty()) continue;
+            double sum = 0;
+            for (const PartitionName& partition : partitions)
+                sum += levels[partition];
+            places.push_back(&card);
+            readers.emplace(sum / double(partitions.size()), card.consumer);
+        }
+        auto place = places.begin();
+        for (const auto& [level, consumer] : readers)
+            (*place++)->consumer = consumer;
+    }
 }
 
 void align_clients(Plan& plan, Box producers, Box groups) {

@@ -21,6 +21,9 @@ double plan_groups(Plan& plan, const StageModel& model, const StageView& view, B
 // True if each group has one consumer and nothing can be added, so that groups need no frames.
 bool has_plain_consumers(const StageModel& model, const StageView& view);
 
+// Exchanges the places of the consumers of each group, so that their wires cross less.
+void untangle_consumers(Plan& plan);
+
 // Moves each client to the height of its logs, as far as the others and its column allow.
 void align_clients(Plan& plan, Box producers, Box groups);
 

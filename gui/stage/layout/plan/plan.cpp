@@ -7,7 +7,7 @@
 namespace glasslog::gui::staging {
 namespace {
 
-constexpr double building_width_min = 960;  // narrower rooms are upright
+constexpr double building_width_min = 860;  // narrower rooms are upright
 constexpr double watching_width_min = 780;
 constexpr double brokers_width_max = 980;
 constexpr double upright_width_max = 720;
@@ -89,13 +89,14 @@ double topic_bar_height(double width, bool is_upright) {
 
 void plan_for_building(Plan& plan, const StageModel& model, const StageView& view) {
     const double part = std::clamp((plan.room.width - 1000) / 366, 0.0, 1.3);
-    const double gap_min = view.is_cutting ? 70 : 0;
+    const double lack = std::max(1000 - plan.room.width, 0.0) / (1000 - building_width_min);
+    const double gap_min = view.is_cutting ? 70 - 20 * lack : 0;
     const auto [left, middle, right] = columns_of(plan.room.adjusted(0, 58, 0, -18),
-                                                  {16 + 8 * part,
-                                                   246 + 22 * part,
-                                                   std::max(50 + 58 * part, gap_min),
-                                                   std::max(42 + 36 * part, gap_min),
-                                                   226 + 38 * part});
+                                                  {16 + 8 * part - 6 * lack,
+                                                   246 + 22 * part - 26 * lack,
+                                                   std::max(50 + 58 * part - 18 * lack, gap_min),
+                                                   std::max(42 + 36 * part - 12 * lack, gap_min),
+                                                   226 + 38 * part - 4 * lack});
     const double top = plan.room.y + 16;
     plan.producers_heading = {left.x, top, left.width, 32};
     plan.consumers_heading = {right.x + 12, top, right.width - 12, 32};
@@ -114,7 +115,7 @@ void plan_for_building(Plan& plan, const StageModel& model, const StageView& vie
 
 // Returns the width of a plain card that has room for the name of this node.
 double plain_width(const StageModel& model, const StageNode& node, const Translator& tr) {
-    return std::min(72 + type::name.width(model.cast.name_of(node.name, tr)), 216.0);
+    return std::min(75 + type::name.width(model.cast.name_of(node.name, tr)), 216.0);
 }
 
 Widths widths_for_watching(double width,
@@ -189,7 +190,7 @@ void plan_upright(Plan& plan, const StageModel& model, const StageView& view) {
     plan.has_consumers_abreast =
         has_plain_consumers(model, view) && is_abreast(model.groups.size());
     const bool has_lanes = !plan.has_producers_abreast || !plan.has_consumers_abreast;
-    const double gutter = has_handles ? 36 : has_lanes ? 24 : 12;
+    const double gutter = has_handles ? 36 : has_lanes ? 28 : 12;
     const double width = std::min(plan.room.width - 2 * gutter, upright_width_max);
     double y = plan.room.y + (is_building ? 2 : 16);
     const auto next = [&](double height) {
@@ -238,6 +239,7 @@ Plan make_plan(Box room, const StageModel& model, const StageView& view, const T
     } else {
         plan_for_watching(plan, model, view, tr);
     }
+    if (!plan.is_upright && plan.density.style != RowStyle::thin) untangle_consumers(plan);
     // A sum of fractions must not make the caller scroll by a hair.
     if (plan.bottom < room.bottom() + 0.5) plan.bottom = room.bottom();
     return plan;

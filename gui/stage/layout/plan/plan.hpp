@@ -52,6 +52,7 @@ struct RowPlan {
     Box strip = {};  // as high as a tile, and as wide as all tiles and the note after them
     double tile_width = 0;
     double pitch = 0;
+    double indent = 0;  // the room before the first tile, for the number of hidden ones
     int place_count = 0;
     double first = 0;  // the offset at the left of the strip; a fraction while the row glides
 
@@ -145,6 +146,9 @@ struct Plan {
     // In an upright plan, these clients stand side by side and have straight wires.
     bool has_producers_abreast = false;
     bool has_consumers_abreast = false;
+
+    // The x at which copies pass the newest tiles of all logs. It is set by settle().
+    double copy_lane = 0;
 
     Box producers_heading;
     Box brokers_heading;

@@ -7,7 +7,7 @@
 namespace glasslog::gui::staging {
 namespace {
 
-constexpr double lane_distance = 17;  // from the cards of an upright stage
+constexpr double lane_distance = 16;  // from the cards of an upright stage
 
 Curve straight(Point from, Point to) {
     const Line line{from, to};

@@ -11,8 +11,9 @@ struct Extent {
     std::int64_t start = INT64_MAX;
     std::int64_t end = 0;
     std::int64_t oldest_tile = INT64_MAX;
-    bool has_trouble = false;     // a row has a label that must not be left out
-    bool is_waiting = false;      // the leader must say for which broker it waits
+    bool has_trouble = false;  // a row has a label that must not be left out
+    bool is_waiting = false;   // the leader must say for which broker it waits
+    double indent = 0;
     std::optional<double> first;  // chosen by the first row that is settled
 };
 
@@ -28,7 +29,7 @@ void include(Extent& extent, const RowPlan& row) {
     const StageLog& log = *row.log;
     extent.start = std::min(extent.start, log.start.value());
     extent.end = std::max(extent.end, log.end.value());
-    if (!log.is_in_sync) extent.has_trouble = true;
+
     if (row.is_main) {
         for (const LostRecord& lost : row.partition->lost)
             extent.end = std::max(extent.end, lost.id.offset.value() + 1);
@@ -46,8 +47,7 @@ double note_room(RowStyle style, double strip_width, const Extent& extent) {
     if (style == RowStyle::thin || style == RowStyle::banner) return 0;
     if (extent.is_waiting) return is_wide ? 150 : 80;
     if (style == RowStyle::shelf) return 0;
-    if (extent.has_trouble) return is_wide ? 96 : 80;
-    return is_wide ? 66 : 0;
+    return extent.has_trouble ? 80 : 0;
 }
 
 // The newest tiles are visible, unless the user follows an older record or drags a bookmark.
@@ -62,6 +62,23 @@ std::int64_t first_visible(const Extent& extent, const RowPlan& row, const Stage
     if (view.dragged_bookmark && view.dragged_bookmark->to.partition == partition)
         first = std::min(first, view.dragged_bookmark->to.offset.value());
     return first;
+}
+
+// Fills the strip with places. If older tiles do not fit, some room is kept to say so.
+void choose_places(RowPlan& row,
+                   const Extent& extent,
+                   const Density& density,
+                   const StageView& view) {
+    constexpr double stub_width = 30;
+    row.strip = strip_of(row, density);
+    row.tile_width = density.tile.width;
+    row.pitch = density.pitch;
+    const double room = row.strip.width - note_room(density.style, row.strip.width, extent) +
+                        row.pitch - row.tile_width;
+    row.place_count = std::max(int(room / row.pitch), 1);
+    if (density.style == RowStyle::thin || first_visible(extent, row, view) == extent.start) return;
+    row.indent = stub_width;
+    row.place_count = std::max(int((room - stub_width) / row.pitch), 1);
 }
 
 // Lets boxes glide up and down. Widths follow at once, so that nothing leaves the room.
@@ -124,7 +141,7 @@ void glide_cards(Glider& glider, Plan& plan) {
 }  // namespace
 
 Box RowPlan::place_of(double offset) const {
-    return {strip.x + (offset - first) * pitch, strip.y, tile_width, strip.height};
+    return {strip.x + indent + (offset - first) * pitch, strip.y, tile_width, strip.height};
 }
 
 Box RowPlan::place_near(Offset offset) const {
@@ -147,15 +164,16 @@ void settle(Plan& plan, const StageModel& model, const StageView& view, Easing& 
     for (BrokerPlan& card : plan.brokers) {
         for (RowPlan& row : card.rows) {
             Extent& extent = extents[row.partition];
-            row.strip = strip_of(row, density);
-            row.tile_width = density.tile.width;
-            row.pitch = density.pitch;
-            const double room = row.strip.width - note_room(density.style, row.strip.width, extent);
-            row.place_count = std::max(int((room + row.pitch - row.tile_width) / row.pitch), 1);
-            if (!extent.first)
-                extent.first = glider.of("first/" + row.partition->name.text(),
-                                         double(first_visible(extent, row, view)));
+            choose_places(row, extent, density, view);
+            if (!extent.first) {
+                const std::string name = row.partition->name.text();
+                extent.first = glider.of("first/" + name, double(first_visible(extent, row, view)));
+                extent.indent = glider.of("indent/" + name, row.indent);
+            }
             row.first = *extent.first;
+            row.indent = extent.indent;
+            const double lane = row.place_near(Offset(extent.end - 1)).center().x + row.pitch;
+            plan.copy_lane = std::max(plan.copy_lane, lane);
         }
     }
 }
