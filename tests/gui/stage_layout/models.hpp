@@ -10,7 +10,7 @@ namespace glasslog::gui {
 
 struct ClusterSize {
     int brokers = 1;
-    int partitions = 1;  // of each topic
+    int partitions = 1;  // each topic has this many
     int replicas = 1;
     int consumers = 0;  // shared out among the groups
     int groups = 1;

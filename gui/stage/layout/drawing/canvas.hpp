@@ -20,7 +20,7 @@ struct Ghost {
 
 // How a record looks, wherever it is.
 struct TileFace {
-    std::optional<Icon> icon;  // of its topic
+    std::optional<Icon> icon;  // its topic may have one
     TileStyle style = TileStyle::solid;
     int pixels = type::pixels_min;
 };

@@ -38,7 +38,7 @@ Control replica_control(const Canvas& canvas, const BrokerPlan& card, const RowP
 struct Marker {
     const Bookmark* bookmark = nullptr;
     Offset offset;           // differs from that of the bookmark while it is dragged
-    double x = 0;            // of its pole
+    double x = 0;            // where its pole stands
     Box grip = {};           // on the pole
     Box flag = {};           // empty in a thin row
     std::string label = {};  // empty for a small pennant

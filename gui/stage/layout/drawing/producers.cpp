@@ -50,7 +50,7 @@ private:
     const Translator& tr_;
     const ProducerPlan& card_;
     const StageProducer& producer_;
-    std::optional<Icon> icon_;  // of its records
+    std::optional<Icon> icon_;  // its records show this in place of their key
 };
 
 std::string ProducerCard::draw_status(Point at, int pixels, double room) const {
