@@ -18,20 +18,25 @@
 // Functions of the script. They copy the bytes before they return.
 extern "C" {
 // Receives the next bytes of the trace.
-GLASSLOG_IMPORT("trace") void send_trace(const std::uint8_t* bytes, std::size_t size);
+[[clang::import_module("page"), clang::import_name("trace")]]
+void send_trace(const std::uint8_t* bytes, std::size_t size);
 
 // Ends the call, and the instance with it, because the run has more events than the page can keep.
-GLASSLOG_IMPORT("give_up") void give_up();
+[[clang::import_module("page"), clang::import_name("give_up")]]
+void give_up();
 
 // Starts a worker with the scenario, and returns the number of that run for feed() and end_run().
 // pause_ms: the time at which it waits for resume_run(); -1: it runs to the end.
-GLASSLOG_IMPORT("start_run") int start_run(const char* scenario, std::size_t size, double pause_ms);
+[[clang::import_module("page"), clang::import_name("start_run")]]
+int start_run(const char* scenario, std::size_t size, double pause_ms);
 
 // Continues with a scenario that has further `branch` lines after the pause.
-GLASSLOG_IMPORT("resume_run") void resume_run(const char* scenario, std::size_t size, int run);
+[[clang::import_module("page"), clang::import_name("resume_run")]]
+void resume_run(const char* scenario, std::size_t size, int run);
 
 // Ends the worker if it still runs.
-GLASSLOG_IMPORT("stop_run") void stop_run(int run);
+[[clang::import_module("page"), clang::import_name("stop_run")]]
+void stop_run(int run);
 }
 
 namespace glasslog::page {
@@ -181,14 +186,16 @@ extern "C" {
 // --- the simulator
 
 // The reply is the error of the scenario; empty if it is valid. Returns true if it is staged.
-GLASSLOG_EXPORT("check") bool check_scenario(const char* text, std::size_t size) {
+[[clang::export_name("check")]]
+bool check_scenario(const char* text, std::size_t size) {
     const auto scenario = parse({text, size});
     return scenario && scenario->stage;
 }
 
 // Returns the line of the scenario's error, and replies with its message. The reply is empty if the
 // scenario is valid.
-GLASSLOG_EXPORT("find_error") std::int32_t find_error(const char* text, std::size_t size) {
+[[clang::export_name("find_error")]]
+std::int32_t find_error(const char* text, std::size_t size) {
     const auto scenario = sim::parse_scenario({text, size}, "scenario");
     reply(scenario ? "" : shortened(scenario.error()).message());
     return scenario ? 0 : scenario.error().line;
@@ -196,7 +203,7 @@ GLASSLOG_EXPORT("find_error") std::int32_t find_error(const char* text, std::siz
 
 // Returns null if the scenario is invalid, with the reply of check(). seed: -1 for that of the
 // scenario. has_trace: the run calls trace().
-GLASSLOG_EXPORT("begin")
+[[clang::export_name("begin")]]
 
 Simulation* begin_run(const char* text, std::size_t size, std::int64_t seed, bool has_trace) {
     const auto scenario = parse({text, size});
@@ -213,14 +220,16 @@ Simulation* begin_run(const char* text, std::size_t size, std::int64_t seed, boo
     return made.release();
 }
 
-GLASSLOG_EXPORT("run_until") void run_until(Simulation* simulation, double time_ms) {
+[[clang::export_name("run_until")]]
+void run_until(Simulation* simulation, double time_ms) {
     simulation->run->run_until(Instant() + Duration::milliseconds(std::int64_t(time_ms)));
     simulation->run->flush();
 }
 
 // Runs to the end with the branches of this text, and frees the simulation. Returns true with the
 // report of `glasslog sim run --json` as the reply, or false with the reply of check().
-GLASSLOG_EXPORT("finish") bool finish_run(const char* text, std::size_t size, Simulation* given) {
+[[clang::export_name("finish")]]
+bool finish_run(const char* text, std::size_t size, Simulation* given) {
     const std::unique_ptr<Simulation> simulation(given);
     auto scenario = parse({text, size});
     if (!scenario) return false;
@@ -234,35 +243,39 @@ GLASSLOG_EXPORT("finish") bool finish_run(const char* text, std::size_t size, Si
 // --- the Player; see player.hpp
 
 // The page lives as long as the instance. The reply is the table of translations.
-GLASSLOG_EXPORT("create") Page* create() {
+[[clang::export_name("create")]]
+Page* create() {
     reply(portuguese_json());
     return std::make_unique<Page>().release();
 }
 
-GLASSLOG_EXPORT("feed")
+[[clang::export_name("feed")]]
 
 void feed(const std::uint8_t* bytes, std::size_t size, Page* page, int run) {
     if (page->workers.contains(run)) page->workers[run]->feed({bytes, size});
 }
 
 // The text is the problem; empty if the run is complete.
-GLASSLOG_EXPORT("end_run") void end_run(const char* text, std::size_t size, Page* page, int run) {
+[[clang::export_name("end_run")]]
+void end_run(const char* text, std::size_t size, Page* page, int run) {
     if (page->workers.contains(run)) page->workers[run]->end({text, size});
 }
 
-GLASSLOG_EXPORT("command") void command(const char* text, std::size_t size, Page* page) {
+[[clang::export_name("command")]]
+void command(const char* text, std::size_t size, Page* page) {
     page->player.run({text, size});
 }
 
 // If it returns true, the reply is the state.
-GLASSLOG_EXPORT("tick") bool tick(Page* page, int elapsed_us) {
+[[clang::export_name("tick")]]
+bool tick(Page* page, int elapsed_us) {
     if (!page->player.tick(Duration::microseconds(elapsed_us))) return false;
     reply(page->player.state());
     return true;
 }
 
 // Returns false if the picture has not changed.
-GLASSLOG_EXPORT("draw")
+[[clang::export_name("draw")]]
 
 bool draw(Page* page, Pane pane, double width, double height, Canvas canvas) {
     const Drawing* const drawing = page->player.draw(pane, {width, height}, canvas);
@@ -271,16 +284,19 @@ bool draw(Page* page, Pane pane, double width, double height, Canvas canvas) {
     return true;
 }
 
-GLASSLOG_EXPORT("objects") void objects(Page* page, Pane pane) {
+[[clang::export_name("objects")]]
+void objects(Page* page, Pane pane) {
     reply(page->player.objects(pane));
 }
 
-GLASSLOG_EXPORT("object_at") void object_at(Page* page, Pane pane, double x, double y) {
+[[clang::export_name("object_at")]]
+void object_at(Page* page, Pane pane, double x, double y) {
     reply(page->player.object_at(pane, {x, y}));
 }
 
 // The x of a time on a timeline of this width, for the slider.
-GLASSLOG_EXPORT("x_of") double x_of(Page* page, double width, double time_ns) {
+[[clang::export_name("x_of")]]
+double x_of(Page* page, double width, double time_ns) {
     const gui::TimeAxis axis(page->player.session().time_view({width, 0}));
     return axis.x_of(Instant::from_nanoseconds(std::int64_t(time_ns)));
 }

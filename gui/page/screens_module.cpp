@@ -15,20 +15,30 @@
 // The functions of gui/page/web/screens/platform.js, which are described in gui::Platform. A text
 // that they return ends with a zero, and is in memory from malloc().
 extern "C" {
-GLASSLOG_IMPORT("load") char* script_load(const char* key, std::size_t size);
-GLASSLOG_IMPORT("store")
+[[clang::import_module("page"), clang::import_name("load")]]
+char* script_load(const char* key, std::size_t size);
+[[clang::import_module("page"), clang::import_name("store")]]
 void script_store(const char* key, std::size_t key_size, const char* value, std::size_t size);
-GLASSLOG_IMPORT("course") char* script_course();
-GLASSLOG_IMPORT("lesson_text") char* script_lesson_text(const char* name, std::size_t size);
-GLASSLOG_IMPORT("debug_lesson") void script_debug_lesson(const char* name, std::size_t size);
-GLASSLOG_IMPORT("debug_scenario")
+[[clang::import_module("page"), clang::import_name("course")]]
+char* script_course();
+[[clang::import_module("page"), clang::import_name("lesson_text")]]
+char* script_lesson_text(const char* name, std::size_t size);
+[[clang::import_module("page"), clang::import_name("debug_lesson")]]
+void script_debug_lesson(const char* name, std::size_t size);
+[[clang::import_module("page"), clang::import_name("debug_scenario")]]
 void script_debug_scenario(const char* text, std::size_t size, double time_ns);
-GLASSLOG_IMPORT("open_scenario") void script_open_scenario();
-GLASSLOG_IMPORT("save_scenario") void script_save_scenario(const char* text, std::size_t size);
-GLASSLOG_IMPORT("share_scenario") void script_share_scenario(const char* text, std::size_t size);
-GLASSLOG_IMPORT("copy_text") void script_copy_text(const char* text, std::size_t size);
-GLASSLOG_IMPORT("export_picture") void script_export_picture();  // the Drawing of the last reply
-GLASSLOG_IMPORT("set_full_screen") void script_set_full_screen(bool is_full);
+[[clang::import_module("page"), clang::import_name("open_scenario")]]
+void script_open_scenario();
+[[clang::import_module("page"), clang::import_name("save_scenario")]]
+void script_save_scenario(const char* text, std::size_t size);
+[[clang::import_module("page"), clang::import_name("share_scenario")]]
+void script_share_scenario(const char* text, std::size_t size);
+[[clang::import_module("page"), clang::import_name("copy_text")]]
+void script_copy_text(const char* text, std::size_t size);
+[[clang::import_module("page"), clang::import_name("export_picture")]]
+void script_export_picture();  // the Drawing of the last reply
+[[clang::import_module("page"), clang::import_name("set_full_screen")]]
+void script_set_full_screen(bool is_full);
 }
 
 namespace glasslog::page {
@@ -128,19 +138,19 @@ extern "C" {
 // --- appearance. The arguments are the preferences of the system, with a language such as "pt".
 
 // The screens live as long as the instance.
-GLASSLOG_EXPORT("screens_create")
+[[clang::export_name("screens_create")]]
 
 Screens* create_screens(const char* text, std::size_t size, bool is_dark, bool is_calm) {
     return std::make_unique<Screens>(system_appearance({text, size}, is_dark, is_calm)).release();
 }
 
-GLASSLOG_EXPORT("screens_follow_system")
+[[clang::export_name("screens_follow_system")]]
 
 void follow_system(const char* text, std::size_t size, Screens* self, bool is_dark, bool is_calm) {
     self->app.follow_system(system_appearance({text, size}, is_dark, is_calm));
 }
 
-GLASSLOG_EXPORT("screens_set_language")
+[[clang::export_name("screens_set_language")]]
 
 void set_language(const char* text, std::size_t size, Screens* self) {
     gui::Appearance appearance = self->app.appearance();
@@ -149,65 +159,74 @@ void set_language(const char* text, std::size_t size, Screens* self) {
 }
 
 // The reply has what the rest of the page must follow: {language, is_dark, colors}.
-GLASSLOG_EXPORT("screens_appearance") void reply_appearance(Screens* self) {
+[[clang::export_name("screens_appearance")]]
+void reply_appearance(Screens* self) {
     reply(appearance_json(self->app.appearance()));
 }
 
 // --- screens; see gui::App
 
-GLASSLOG_EXPORT("screens_open_start") void open_start(Screens* self) {
+[[clang::export_name("screens_open_start")]]
+void open_start(Screens* self) {
     self->app.open_start();
 }
 
-GLASSLOG_EXPORT("screens_open_workshop") void open_workshop(Screens* self) {
+[[clang::export_name("screens_open_workshop")]]
+void open_workshop(Screens* self) {
     self->app.resume_workshop();
 }
 
-GLASSLOG_EXPORT("screens_open_new_workshop") void open_new_workshop(Screens* self) {
+[[clang::export_name("screens_open_new_workshop")]]
+void open_new_workshop(Screens* self) {
     self->app.open_workshop(gui::first_workshop_scenario());
 }
 
-GLASSLOG_EXPORT("screens_open_cluster") void open_cluster(Screens* self) {
+[[clang::export_name("screens_open_cluster")]]
+void open_cluster(Screens* self) {
     self->app.open_cluster(nullptr);
 }
 
-GLASSLOG_EXPORT("screens_open_scenario")
+[[clang::export_name("screens_open_scenario")]]
 
 void open_in_workshop(const char* text, std::size_t size, Screens* self) {
     self->app.open_workshop({text, size});
 }
 
-GLASSLOG_EXPORT("screens_open_lesson")
+[[clang::export_name("screens_open_lesson")]]
 
 void open_lesson(const char* text, std::size_t size, Screens* self) {
     self->app.open_lesson({text, size});
 }
 
-GLASSLOG_EXPORT("screens_mark_finished")
+[[clang::export_name("screens_mark_finished")]]
 
 void mark_finished(const char* text, std::size_t size, Screens* self) {
     self->app.mark_finished({text, size});
 }
 
 // The script has translated the sentence.
-GLASSLOG_EXPORT("screens_notify") void notify(const char* text, std::size_t size, Screens* self) {
+[[clang::export_name("screens_notify")]]
+void notify(const char* text, std::size_t size, Screens* self) {
     self->app.notify({"%1", {{text, size}}});
 }
 
 // --- frames
 
-GLASSLOG_EXPORT("screens_resize") void resize(Screens* self, double width, double height) {
+[[clang::export_name("screens_resize")]]
+void resize(Screens* self, double width, double height) {
     self->app.resize({width, height});
 }
 
 // Returns the milliseconds until the next call is needed, or -1 if nothing will move.
-GLASSLOG_EXPORT("screens_advance") double advance(Screens* self, double elapsed_ms) {
+[[clang::export_name("screens_advance")]]
+double advance(Screens* self, double elapsed_ms) {
     const Duration wait = self->app.advance(Duration::microseconds(std::int64_t(elapsed_ms * 1e3)));
     return wait == Duration::max() ? -1 : double(wait.nanoseconds()) / 1e6;
 }
 
 // If it returns true, the reply is the new frame.
-GLASSLOG_EXPORT("screens_update") bool update(Screens* self) {
+[[clang::export_name("screens_update")]]
+bool update(Screens* self) {
     if (!self->app.update()) return false;
     const gui::Frame& frame = self->app.frame();
     std::erase_if(self->hosted, [&](const auto& hosted) {
@@ -218,7 +237,7 @@ GLASSLOG_EXPORT("screens_update") bool update(Screens* self) {
 }
 
 // The canvas covers a part of the scene. If that has changed, it replies and returns true.
-GLASSLOG_EXPORT("screens_draw")
+[[clang::export_name("screens_draw")]]
 
 bool draw_panel(Screens* self, std::size_t index, double top, double height, Canvas canvas) {
     const gui::Panel& panel = self->panel(index);
@@ -230,7 +249,8 @@ bool draw_panel(Screens* self, std::size_t index, double top, double height, Can
 }
 
 // The reply is that of ControlMirror::changes().
-GLASSLOG_EXPORT("screens_controls") void reply_controls(Screens* self, std::size_t index) {
+[[clang::export_name("screens_controls")]]
+void reply_controls(Screens* self, std::size_t index) {
     const gui::Panel& panel = self->panel(index);
     reply(self->hosted[panel.id].controls.changes(panel.controls, self->app.frame().theme));
 }
@@ -238,54 +258,59 @@ GLASSLOG_EXPORT("screens_controls") void reply_controls(Screens* self, std::size
 // --- input. The text is the id of a control, unless a comment says otherwise.
 
 // The reply is an id, or empty.
-GLASSLOG_EXPORT("screens_aimed_at")
+[[clang::export_name("screens_aimed_at")]]
 
 void reply_aimed_at(Screens* self, std::size_t index, double x, double y, double radius) {
     const gui::Control* const control = aimed_at(self->panel(index).controls, {x, y}, radius);
     reply(control == nullptr ? std::string() : control->id);
 }
 
-GLASSLOG_EXPORT("screens_hover") void hover(const char* text, std::size_t size, Screens* self) {
+[[clang::export_name("screens_hover")]]
+void hover(const char* text, std::size_t size, Screens* self) {
     self->app.hover({text, size});
 }
 
-GLASSLOG_EXPORT("screens_focus")
+[[clang::export_name("screens_focus")]]
 
 void focus(const char* text, std::size_t size, Screens* self, bool is_by_keyboard) {
     self->app.focus({text, size},
                     is_by_keyboard ? gui::Pointing::keyboard : gui::Pointing::pointer);
 }
 
-GLASSLOG_EXPORT("screens_press") void press(const char* text, std::size_t size, Screens* self) {
+[[clang::export_name("screens_press")]]
+void press(const char* text, std::size_t size, Screens* self) {
     self->app.press({text, size});
 }
 
 // Takes the place where the pointer went down, for the drags that follow.
-GLASSLOG_EXPORT("screens_grab") void grab(Screens* self, double x, double y) {
+[[clang::export_name("screens_grab")]]
+void grab(Screens* self, double x, double y) {
     self->grabbed = {x, y};
 }
 
-GLASSLOG_EXPORT("screens_drag")
+[[clang::export_name("screens_drag")]]
 
 void drag(const char* text, std::size_t size, Screens* self, double x, double y) {
     self->app.drag({text, size}, {self->grabbed, {x, y}});
 }
 
-GLASSLOG_EXPORT("screens_drop")
+[[clang::export_name("screens_drop")]]
 
 void drop(const char* text, std::size_t size, Screens* self, double x, double y) {
     self->app.drag({text, size}, {self->grabbed, {x, y}, true});
 }
 
 // The first line of the text is the id, and the rest is the new value.
-GLASSLOG_EXPORT("screens_edit") void edit(const char* text, std::size_t size, Screens* self) {
+[[clang::export_name("screens_edit")]]
+void edit(const char* text, std::size_t size, Screens* self) {
     const std::string both(text, size);
     const std::size_t end = both.find('\n');
     self->app.edit(both.substr(0, end), both.substr(end + 1));
 }
 
 // The text is the name of a key. Returns false if it has no meaning.
-GLASSLOG_EXPORT("screens_key") bool key(const char* text, std::size_t size, Screens* self) {
+[[clang::export_name("screens_key")]]
+bool key(const char* text, std::size_t size, Screens* self) {
     const auto named = key_named({text, size});
     return named && self->app.key(*named);
 }

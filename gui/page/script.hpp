@@ -10,20 +10,14 @@
 #include <cstddef>
 #include <string_view>
 
-#if defined(__wasm__)
-#define GLASSLOG_IMPORT(name) [[clang::import_module("page"), clang::import_name(name)]]
-#define GLASSLOG_EXPORT(name) [[clang::export_name(name)]]
-#else
-#define GLASSLOG_IMPORT(name)
-#define GLASSLOG_EXPORT(name)
-#endif
-
 extern "C" {
 // Receives the text that the current call returns.
-GLASSLOG_IMPORT("reply") void send_reply(const char* text, std::size_t size);
+[[clang::import_module("page"), clang::import_name("reply")]]
+void send_reply(const char* text, std::size_t size);
 
 // Receives the numbers of a Drawing, after its texts were sent as the reply.
-GLASSLOG_IMPORT("drawing") void send_drawing(const float* numbers, std::size_t count);
+[[clang::import_module("page"), clang::import_name("drawing")]]
+void send_drawing(const float* numbers, std::size_t count);
 }
 
 namespace glasslog::page {

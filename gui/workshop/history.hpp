@@ -54,7 +54,7 @@ public:
 private:
     struct Rewrite {
         Version before;
-        std::size_t move_count = 0;  // of the script that has replaced it
+        std::size_t move_count = 0;  // how many moves the script that replaced it had
     };
 
     struct Branch {

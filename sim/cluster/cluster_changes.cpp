@@ -116,18 +116,18 @@ void ScenarioCluster::start_added_load(const LoadSpec& load) {
 // A broker would create it with as many replicas as the cluster had brokers at its start, and fail
 // if fewer are left.
 void ScenarioCluster::create_offsets_topic() {
-    using namespace settings;
     const broker::Properties file = server_properties(scenario_, scenario_.brokers.front());
     const auto running_count =
         static_cast<std::int32_t>(std::ranges::count(brokers(), true, &Broker::is_running));
-    const std::int32_t replicas = config::value_in(file, offsets_topic_replication_factor);
-    const std::int32_t bytes = config::value_in(file, offsets_topic_segment_bytes);
+    const std::int32_t replicas =
+        config::value_in(file, settings::offsets_topic_replication_factor);
+    const std::int32_t bytes = config::value_in(file, settings::offsets_topic_segment_bytes);
     const TopicSpec topic{std::string(offsets_topic),
-                          config::value_in(file, offsets_topic_num_partitions),
+                          config::value_in(file, settings::offsets_topic_num_partitions),
                           std::clamp(running_count, 1, replicas),
-                          {{cleanup_policy.key, "compact"},
-                           {compression_type.key, "producer"},
-                           {segment_bytes.key, std::to_string(bytes)}}};
+                          {{settings::cleanup_policy.key, "compact"},
+                           {settings::compression_type.key, "producer"},
+                           {settings::segment_bytes.key, std::to_string(bytes)}}};
     queue().push("create " + topic.name, changes::CreateTopic{topic});
 }
 

@@ -373,29 +373,29 @@ std::vector<std::string> servers_of(const Scenario& setup, const SetBrokerStep& 
 }
 
 bool is_fixed_setting(const std::string& key) {
-    using namespace settings;
-    static const std::vector<std::string> keys{node_id.key,
-                                               broker_id.key,
-                                               process_roles.key,
-                                               log_dirs.key,
-                                               log_dir.key,
-                                               metadata_log_dir.key,
-                                               glasslog_reactors.key,
-                                               listeners.key,
-                                               advertised_listeners.key,
-                                               listener_security_protocol_map.key,
-                                               inter_broker_listener_name.key,
-                                               security_inter_broker_protocol.key,
-                                               controller_listener_names.key,
-                                               controller_quorum_bootstrap_servers.key,
-                                               controller_quorum_voters.key,
-                                               zookeeper_connect.key,
-                                               reserved_broker_max_id.key,
-                                               authorizer_class_name.key,
-                                               remote_log_storage_system_enable.key,
-                                               offsets_topic_num_partitions.key,
-                                               transaction_state_log_num_partitions.key,
-                                               share_coordinator_state_topic_num_partitions.key};
+    static const std::vector<std::string> keys{
+        settings::node_id.key,
+        settings::broker_id.key,
+        settings::process_roles.key,
+        settings::log_dirs.key,
+        settings::log_dir.key,
+        settings::metadata_log_dir.key,
+        settings::glasslog_reactors.key,
+        settings::listeners.key,
+        settings::advertised_listeners.key,
+        settings::listener_security_protocol_map.key,
+        settings::inter_broker_listener_name.key,
+        settings::security_inter_broker_protocol.key,
+        settings::controller_listener_names.key,
+        settings::controller_quorum_bootstrap_servers.key,
+        settings::controller_quorum_voters.key,
+        settings::zookeeper_connect.key,
+        settings::reserved_broker_max_id.key,
+        settings::authorizer_class_name.key,
+        settings::remote_log_storage_system_enable.key,
+        settings::offsets_topic_num_partitions.key,
+        settings::transaction_state_log_num_partitions.key,
+        settings::share_coordinator_state_topic_num_partitions.key};
     return lists_name(keys, key);
 }
 

@@ -68,8 +68,8 @@ private:
     client::GroupConsumer consumer_;
     client::PartitionSet unread_;  // unread since they were assigned
     std::deque<client::ConsumedRecord> unprocessed_;
-    std::optional<Instant>
-        processing_since_;  // of the first unprocessed record, while it has a timer
+    // When work on the first unprocessed record began. It is set while that record has a timer.
+    std::optional<Instant> processing_since_;
     client::GroupOffsets uncommitted_;
     std::set<std::uint64_t> seeks_;  // those whose commit has no response yet
     bool is_hurried_ = false;

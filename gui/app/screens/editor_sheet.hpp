@@ -33,9 +33,9 @@ private:
     std::function<void(const std::string&)> run_;
     bool is_open_ = false;
     std::string text_;
-    std::optional<std::uint64_t> revision_;  // of the workshop, when `text_` was read
+    std::optional<std::uint64_t> revision_;  // the workshop's revision when `text_` was read
     std::optional<std::string> draft_;
-    std::optional<InputError> error_;  // of the draft
+    std::optional<InputError> error_;  // what is wrong with the draft
 };
 
 }  // namespace glasslog::gui

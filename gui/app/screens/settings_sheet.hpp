@@ -29,7 +29,7 @@ private:
     StagePane& stage_;
     std::optional<Part> part_;
     std::vector<Setting> settings_;
-    std::optional<std::uint64_t> revision_;  // of the workshop, when `settings_` were read
+    std::optional<std::uint64_t> revision_;  // the workshop's revision when `settings_` were read
     std::string query_;
     std::size_t shown_max_ = 0;
     std::map<std::string, std::string> typed_;  // by key; values that are not applied yet

@@ -67,7 +67,7 @@ private:
     struct Recent {
         trace::EventId delivery;
         std::uint32_t delivered = 0;
-        std::int16_t error = 0;  // of the response that it sends next
+        std::int16_t error = 0;  // the error code of its next response
         Ballot asked = Ballot::none;
         Ballot answered = Ballot::none;
         bool is_granted = false;

@@ -42,7 +42,7 @@ enum class Color : std::uint8_t {
     track,   // behind options, and the rail of a slider
     raised,  // the chosen option
     edge,
-    edge_strong,  // of fields, empty places and switches that are off
+    edge_strong,  // outlines fields, empty places and switches that are off
     wire,
     shadow,
     text,

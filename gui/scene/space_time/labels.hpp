@@ -12,7 +12,7 @@ struct Callout {
     std::string text;
     Color color = Color::ink;
     std::string id;
-    int number = 0;          // of a cause; a label that is not beside its anchor repeats it
+    int number = 0;          // numbers a cause; a label away from its anchor repeats it
     bool is_strong = false;  // moves further away from its anchor rather than being left out
 };
 

@@ -13,7 +13,7 @@ namespace glasslog::gui {
 namespace {
 
 constexpr double outage_width = 12;
-constexpr double wedge_width = 11;        // of a timer that has just started
+constexpr double wedge_width = 11;        // when its timer has just started
 constexpr double wedge_height_min = 8;    // shorter ones are left out
 constexpr double landmark_distance = 10;  // on one lane
 constexpr std::size_t landmarks_in_band_max = 32;
@@ -108,7 +108,7 @@ private:
     DiagramFrame frame_;
     Box plot_;
     Instant begin_;
-    Instant end_;  // of what is drawn, which can be above the bottom
+    Instant end_;  // where the drawing ends, which can be above the bottom
     Scene scene_;
     DiagramLabels labels_;
 };

@@ -179,7 +179,7 @@ enum class MomentKind : std::uint8_t {
     removed,
     detected,      // the controller or the coordinator has noticed that `node` is gone
     elected,       // `node` is the new leader of `partition`, and perhaps of others
-    first_record,  // of the new leader `node`
+    first_record,  // the new leader `node` has stored its first record
     quorum_elected,
     joined,  // the consumer `node` has its partitions
     lost,    // records of `partition`
@@ -189,11 +189,11 @@ enum class MomentKind : std::uint8_t {
 
 struct Moment {
     MomentKind kind = MomentKind::started;
-    Instant time;  // of the run
+    Instant time;  // when it happened in the run
     std::string node;
     std::string other = {};  // also the former leader, or the group of a consumer
     PartitionName partition = {};
-    trace::NodeRole role = trace::NodeRole::broker;  // of `node`
+    trace::NodeRole role = trace::NodeRole::broker;  // what kind of node `node` is
 };
 
 struct StageModel {
@@ -206,7 +206,7 @@ struct StageModel {
     std::vector<CutLink> cuts;
     std::vector<Flight> flights;
     std::optional<Moment> moment;  // during its second, and a little longer
-    Instant time;                  // of the newest event that is shown
+    Instant time;                  // when the newest shown event happened
 };
 
 }  // namespace glasslog::gui

@@ -11,7 +11,7 @@ struct Subject {
         record,    // `record`, in all its places; also if it is unreadable or lost
         queued,    // the records that wait at the producer `name`
         replica,   // the crown or the label of the log of `record.partition` on the broker `name`
-        bookmark,  // of the group `name` in `record.partition`
+        bookmark,  // the position of the group `name` in `record.partition`
         node,      // `name`: its state, its partitions and its lag
         group,     // `name`
         topic,     // `name`

@@ -60,7 +60,7 @@ struct Director::Parts {
     std::size_t expected_stops = 0;
     Instant reached;
     Instant active;                // when there was last something to see
-    Instant effect_awaited_until;  // of the last gesture
+    Instant effect_awaited_until;  // how long the last gesture may take to show
     pace::ScreenTime shown_by;     // when that will be over on the screen
 };
 

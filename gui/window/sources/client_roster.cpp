@@ -1,6 +1,6 @@
 #include "gui/window/sources/client_roster.hpp"
 
-#include "core/protocol/api_list.hpp"
+#include "core/client/preparation.hpp"
 #include "core/timeline/snapshot/replica_picture.hpp"
 #include "core/trace/kinds/metadata.hpp"
 #include "gui/model/flights.hpp"
@@ -37,14 +37,8 @@ NodeId node_of_client(std::string_view name) {
 }
 
 // Consumers and nodes send these too, so they say nothing about a client.
-bool is_preparation(std::int16_t api_key) {
-    constexpr protocol::ApiKey keys[] = {protocol::ApiVersionsRequest::key,
-                                         protocol::SaslHandshakeRequest::key,
-                                         protocol::SaslAuthenticateRequest::key,
-                                         protocol::DescribeClusterRequest::key,
-                                         protocol::FindCoordinatorRequest::key,
-                                         protocol::OffsetForLeaderEpochRequest::key};
-    return is_routine(api_key) || std::ranges::count(keys, protocol::ApiKey(api_key)) > 0;
+bool tells_no_role(std::int16_t api_key) {
+    return is_routine(api_key) || client::is_preparation(protocol::ApiKey(api_key));
 }
 
 }  // namespace
@@ -123,7 +117,7 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     } else if (family == Family::group) {
         if (is_routine(request.api_key))
             give_seat(*found, find_seat(*link.client_id, Role::member, lacks_heartbeats));
-    } else if (!is_preparation(request.api_key)) {
+    } else if (!tells_no_role(request.api_key)) {
         Seat* const seat =
             find_seat(*link.client_id, Role::other, [](const Seat&) { return true; });
         give_seat(*found, seat == nullptr ? add_seat(*link.client_id, Role::other) : seat);

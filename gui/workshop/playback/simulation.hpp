@@ -69,10 +69,10 @@ private:
     sim::Scenario parsed_setup_;
 
     Instant now_;
-    Instant faults_end_;  // of the moves that have a duration
+    Instant faults_end_;  // when the last move that has a duration ends
     std::int64_t offered_count_ = 0;
     std::int64_t stored_count_ = 0;
-    std::int64_t weighed_count_ = 0;  // of stored records, when the disks were last measured
+    std::int64_t weighed_count_ = 0;  // `stored_count_` when the disks were last measured
     bool has_step_run_ = false;
     std::optional<Phrase> obstacle_;
     sim::Run run_;  // it emits events while it is constructed

@@ -38,24 +38,28 @@ std::string topic_changed_by(const changes::Any& change) {
 }
 
 bool is_outdated_by(const changes::Any& older, const changes::Any& newer) {
-    using namespace changes;
     const auto* const seek = std::get_if<SeekStep>(&older);
-    const auto* const configure = std::get_if<Configure>(&older);
+    const auto* const configure = std::get_if<changes::Configure>(&older);
     const bool has_same_topic = topic_changed_by(older) == topic_changed_by(newer);
     return std::visit(
-        overloaded{
-            [&](const DeleteTopic&) { return has_same_topic; },
-            [&](const Place&) { return has_same_topic && std::holds_alternative<Place>(older); },
-            [&](const Grow&) { return has_same_topic && std::holds_alternative<Grow>(older); },
-            [&](const DeleteGroup& c) { return seek != nullptr && seek->group == c.group; },
-            [&](const SeekStep& c) {
-                return seek != nullptr && has_same_topic && seek->group == c.group &&
-                       seek->partition == c.partition;
-            },
-            [&](const Retire& c) {
-                return configure != nullptr && configure->resource.broker == c.broker;
-            },
-            [](const auto&) { return false; }},
+        overloaded{[&](const changes::DeleteTopic&) { return has_same_topic; },
+                   [&](const changes::Place&) {
+                       return has_same_topic && std::holds_alternative<changes::Place>(older);
+                   },
+                   [&](const changes::Grow&) {
+                       return has_same_topic && std::holds_alternative<changes::Grow>(older);
+                   },
+                   [&](const changes::DeleteGroup& c) {
+                       return seek != nullptr && seek->group == c.group;
+                   },
+                   [&](const SeekStep& c) {
+                       return seek != nullptr && has_same_topic && seek->group == c.group &&
+                              seek->partition == c.partition;
+                   },
+                   [&](const changes::Retire& c) {
+                       return configure != nullptr && configure->resource.broker == c.broker;
+                   },
+                   [](const auto&) { return false; }},
         newer);
 }
 

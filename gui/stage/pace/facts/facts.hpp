@@ -38,7 +38,7 @@ struct RecordFacts {
     Content content;
     NodeId producer = no_node;
     std::int64_t number = -1;  // as in record_offered
-    int partition_count = 0;   // of its topic, when it was stored
+    int partition_count = 0;   // how many its topic had when it was stored
     bool has_left_producer = false;
     bool is_unanswered = false;  // its producer counts it as written without a response (acks=0)
     std::optional<Instant> offered;

@@ -29,7 +29,7 @@ private:
 
     struct Link {
         ScreenTime free;            // when the last message lands
-        std::int16_t api_key = -1;  // of the last request
+        std::int16_t api_key = -1;  // what the last request asked for
         std::optional<std::pair<std::int64_t, std::int32_t>> awaited;  // connection, correlation
     };
 

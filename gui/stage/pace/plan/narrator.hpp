@@ -31,7 +31,7 @@ private:
 
     std::deque<Narration> stops_;
     bool has_reached_ = false;
-    std::optional<Instant> time_;  // of the newest stop
+    std::optional<Instant> time_;  // when the newest stop was reached
     Narration draft_;              // the steps before the next `say`
     std::size_t count_ = 0;
 };

@@ -173,7 +173,7 @@ private:
     Facts facts_;
     Layer layer_ = Layer::replicas;
     bool is_instant_ = false;
-    Origin at_;  // of the event that is being planned
+    Origin at_;  // where the event that is being planned comes from
     Instant startup_end_ = Instant::never();
     Instant hurried_until_;
     Instant loss_shown_until_;

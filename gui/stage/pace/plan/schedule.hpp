@@ -79,7 +79,7 @@ public:
     // there.
     std::optional<Cue> take(ScreenTime limit);
 
-    // Returns the time of the next cue, or now() if there is none.
+    // Returns the time of the next cue, or now() if no cue waits.
     ScreenTime next_due() const { return cues_.empty() ? now_ : cues_.begin()->first; }
 
     // Makes all that is planned end within this time. The caller must apply the result to the

@@ -42,7 +42,7 @@ private:
 
     Facts facts_;
     StageModel model_;
-    std::map<PartitionName, std::uint64_t> revisions_;  // of the logs in `model_`
+    std::map<PartitionName, std::uint64_t> revisions_;  // what `model_` shows of each log
     std::vector<Moment> moments_;
     ScreenTime moment_end_;
     bool is_stale_ = false;

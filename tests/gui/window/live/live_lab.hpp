@@ -79,21 +79,26 @@ public:
         EXPECT_EQ(client.exitCode(), 0) << client.readAllStandardError().toStdString();
     }
 
+    static std::set<std::string> tiles_of(const StageBroker& broker, const StageLog& log) {
+        std::set<std::string> readable;
+        for (const Tile& tile : log.tiles) {
+            if (tile.state != TileState::readable) continue;
+            readable.insert(fmt::format("{} {}@{} {}={}",
+                                        broker.node.name,
+                                        log.partition.text(),
+                                        tile.offset,
+                                        tile.content.key,
+                                        tile.content.value));
+        }
+        return readable;
+    }
+
     // Returns the readable tiles of all replicas, as in "b1 orders-0@0 ana=pizza".
     std::set<std::string> tiles() const {
         std::set<std::string> all;
         for (const StageBroker& broker : model().brokers) {
-            for (const StageLog& log : broker.logs) {
-                for (const Tile& tile : log.tiles) {
-                    if (tile.state != TileState::readable) continue;
-                    all.insert(fmt::format("{} {}@{} {}={}",
-                                           broker.node.name,
-                                           log.partition.text(),
-                                           tile.offset,
-                                           tile.content.key,
-                                           tile.content.value));
-                }
-            }
+            for (const StageLog& log : broker.logs)
+                all.merge(tiles_of(broker, log));
         }
         return all;
     }

@@ -24,27 +24,27 @@ std::string printed_shop(const std::string& lines) {
 }
 
 TEST(WorkshopParserTest, PrintsLinesAsTheyWereWritten) {
-    for (
-        const std::string line :
-        {"stage    protocol",
-         R"(actor    shop "Shop" "Loja" icon barn)",
-         R"(actor    billing "Billing")",
-         R"(branch   at 1s beat "Deliveries" "Entregas")",
-         "branch   at 1s add broker b3",
-         "branch   at 1s add topic payments partitions 2 replicas 2 retention.ms=5",
-         R"(branch   at 1s add load till produce orders rate 0/s size 100 acks=1 linger 5ms keys "1", "ana" values "2 pizzas, #1" delivery-timeout 600s)",
-         "branch   at 1s remove b2",
-         "branch   at 1s remove topic orders",
-         "branch   at 1s remove group billing",
-         "branch   at 1s send shop",
-         R"(branch   at 1s send shop key "zoë" value "")",
-         "branch   at 1s spread __consumer_offsets replicas 2",
-         "branch   at 1s seek billing orders-0 to 3",
-         R"(branch   at 1s set shop acks=1 rate=0/s keys="ana, bia")",
-         "branch   at 1s set clerk work=2s commit=auto",
-         R"(branch   at 1s set orders cleanup.policy="compact,delete")",
-         "branch   at 1s set cluster log.retention.ms=5",
-         "branch   at 1s set b2 broker.rack=north"}) {
+    for (const std::string line :
+         {"stage    protocol",
+          R"(actor    shop "Shop" "Loja" icon barn)",
+          R"(actor    billing "Billing")",
+          R"(branch   at 1s beat "Deliveries" "Entregas")",
+          "branch   at 1s add broker b3",
+          "branch   at 1s add topic payments partitions 2 replicas 2 retention.ms=5",
+          R"(branch   at 1s add load till produce orders rate 0/s size 100 acks=1 linger 5ms )"
+          R"(keys "1", "ana" values "2 pizzas, #1" delivery-timeout 600s)",
+          "branch   at 1s remove b2",
+          "branch   at 1s remove topic orders",
+          "branch   at 1s remove group billing",
+          "branch   at 1s send shop",
+          R"(branch   at 1s send shop key "zoë" value "")",
+          "branch   at 1s spread __consumer_offsets replicas 2",
+          "branch   at 1s seek billing orders-0 to 3",
+          R"(branch   at 1s set shop acks=1 rate=0/s keys="ana, bia")",
+          "branch   at 1s set clerk work=2s commit=auto",
+          R"(branch   at 1s set orders cleanup.policy="compact,delete")",
+          "branch   at 1s set cluster log.retention.ms=5",
+          "branch   at 1s set b2 broker.rack=north"}) {
         const std::string printed = printed_shop(line);
         EXPECT_THAT(printed, HasSubstr("\n" + line + "\n"));
         const auto again = parse_scenario(printed, "printed");
