@@ -13,15 +13,15 @@ using trace::GroupPicture;
 using trace::MemberPicture;
 using trace::NodePicture;
 
-constexpr double margin = 16;
-constexpr double padding = 10;
+constexpr double groups_margin = 16;
+constexpr double group_padding = 10;
 constexpr double group_height = 106;  // with the gap below
 constexpr double member_height = 40;
 constexpr double member_width_min = 96;
 constexpr double member_width_max = 220;
-constexpr double more_width = 76;  // "+12 more"
-constexpr double line_height = 19;
-constexpr double name_width_min = 90;  // for a group's name beside its offset
+constexpr double more_members_width = 76;  // "+12 more"
+constexpr double offset_line_height = 19;
+constexpr double group_name_width_min = 90;  // for a group's name beside its offset
 constexpr std::size_t shown_groups_max = 3;
 constexpr std::size_t shown_offsets_max = 4;  // under one log
 constexpr double queue_height = 46;
@@ -55,9 +55,9 @@ public:
     }
 
 private:
-    double left() const { return box_.left() + padding; }
+    double left() const { return box_.left() + group_padding; }
 
-    double right() const { return box_.right() - padding; }
+    double right() const { return box_.right() - group_padding; }
 
     Point add_text(Point at, double limit, const std::string& text, const Letters& letters);
     const NodePicture* node_named(const std::string& name) const;
@@ -79,7 +79,7 @@ Point GroupBox::add_text(Point at, double limit, const std::string& text, const 
     const double width = std::min(letters.width(text), limit - at.x);
     if (width <= 0) return at;
     scene_.text({at.x, at.y - 9, width, 18}, text, letters);
-    return at + Point(width + padding, 0);
+    return at + Point(width + group_padding, 0);
 }
 
 const NodePicture* GroupBox::node_named(const std::string& name) const {
@@ -92,9 +92,9 @@ const NodePicture* GroupBox::node_named(const std::string& name) const {
 void GroupBox::draw_header(const std::string& name, std::int64_t lag) {
     const Letters strong = Letters::strong(Color::ink);
     const std::string lag_text = view_.tr("lag %1", lag);
-    const double limit = right() - strong.width(lag_text) - padding;
+    const double limit = right() - strong.width(lag_text) - group_padding;
     Point at(left(), box_.top() + 15);
-    scene_.text_at({limit + padding, at.y}, lag_text, strong);
+    scene_.text_at({limit + group_padding, at.y}, lag_text, strong);
     at = add_text(at, box_.center().x, name, strong);
     if (is_rebalancing(group_))
         at = add_text(at, limit, view_.tr("↻ rebalance"), Letters::strong(Color::quorum));
@@ -120,11 +120,11 @@ void GroupBox::draw_members() {
         members.push_back(&member);
     std::ranges::stable_sort(members, {}, &MemberPicture::client);
     const bool is_full = member_width_min * double(members.size()) > right() - left();
-    const double room = right() - left() - (is_full ? more_width : 0);
+    const double room = right() - left() - (is_full ? more_members_width : 0);
     const double slot = std::clamp(room / std::max(1.0, double(members.size())),
                                    member_width_min,
                                    member_width_max);
-    Box box(left(), box_.top() + 30, slot - padding, member_height);
+    Box box(left(), box_.top() + 30, slot - group_padding, member_height);
     std::size_t drawn = 0;
     for (; drawn < members.size() && box.right() <= left() + room; box.translate(slot, 0))
         draw_member(*members[drawn++], box);
@@ -276,7 +276,7 @@ double groups_height(const trace::Snapshot& all) {
     double queues = 0;
     for (const auto& [name, group] : *all.groups)
         queues = std::min(queues + queues_height(*group), 2 * shown_queues_max * queue_height);
-    return boxes * group_height + queues + (count > shown_groups_max ? line_height : 0);
+    return boxes * group_height + queues + (count > shown_groups_max ? offset_line_height : 0);
 }
 
 Scene layout_groups(const View& view) {
@@ -284,7 +284,7 @@ Scene layout_groups(const View& view) {
     Scene scene(view.size);
     const Letters letters = Letters::small(Color::secondary);
     if (now.groups->empty()) {
-        scene.text_at({margin, 20}, view.tr("No groups yet."), letters);
+        scene.text_at({groups_margin, 20}, view.tr("No groups yet."), letters);
         return scene;
     }
     std::vector<std::string> names;
@@ -297,7 +297,7 @@ Scene layout_groups(const View& view) {
         return names.size() <= shown_groups_max ||
                std::ranges::count(view.highlights, "group:" + name) > 0;
     });
-    Box box(margin, 6, view.size.width - 2 * margin, group_height - 10);
+    Box box(groups_margin, 6, view.size.width - 2 * groups_margin, group_height - 10);
     std::size_t drawn = 0;
     for (; drawn < std::min(names.size(), shown_groups_max); ++drawn) {
         const GroupPicture& group = *now.groups->at(names[drawn]);
@@ -310,7 +310,9 @@ Scene layout_groups(const View& view) {
         box.translate(0, group_height + queues_height(group));
     }
     if (drawn < names.size())
-        scene.text_at({margin, box.top() + 6}, view.tr("+%1 more", names.size() - drawn), letters);
+        scene.text_at({groups_margin, box.top() + 6},
+                      view.tr("+%1 more", names.size() - drawn),
+                      letters);
     scene.highlight(view.highlights);
     return scene;
 }
@@ -332,17 +334,17 @@ double draw_committed_offsets(Scene& scene,
             return view.tr("%1: committed offset %2 · lag %3", shown, offset, lag);
         };
         const Point at(x_of(offset), top + 5);
-        const double room = std::max(at.x, scene.size().width - margin - at.x) - 14;
-        const std::string text =
-            label(letters.elide(name, std::max(name_width_min, room - letters.width(label("")))));
+        const double room = std::max(at.x, scene.size().width - groups_margin - at.x) - 14;
+        const std::string text = label(
+            letters.elide(name, std::max(group_name_width_min, room - letters.width(label("")))));
         const Point across(6, 0);
         const Point down(0, 7);
         scene.polygon(Polygon({at - down, at + across, at + down, at - across}),
                       Look::framed(Color::ink, 1.6, Color::owning));
         const double width = letters.width(text);
-        const bool fits = at.x + 12 + width < scene.size().width - margin;
+        const bool fits = at.x + 12 + width < scene.size().width - groups_margin;
         scene.text_at({fits ? at.x + 11 : std::max(2.0, at.x - 11 - width), at.y}, text, letters);
-        top += line_height;
+        top += offset_line_height;
     }
     return top;
 }

@@ -17,16 +17,16 @@ using trace::NodeState;
 using trace::QuorumPicture;
 using trace::ReplicaPicture;
 
-constexpr double margin = 16;
-constexpr double head_height = 56;  // the sentence, and the ruler of epochs
-constexpr double row_height = 58;
-constexpr double legend_height = 62;
+constexpr double quorum_margin = 16;
+constexpr double quorum_head_height = 56;  // the sentence, and the ruler of epochs
+constexpr double voter_row_height = 58;
+constexpr double quorum_legend_height = 62;
 constexpr double hexagon_width = 78;
 constexpr double hexagon_height = 42;
-constexpr double gutter = 44;  // for the votes, right of the hexagons
-constexpr double words_width = 158;
+constexpr double votes_gutter = 44;  // for the votes, right of the hexagons
+constexpr double voter_words_width = 158;
 constexpr double timer_width = 40;
-constexpr double end_width = 56;  // right of the cells: "end 1234"
+constexpr double voter_end_width = 56;  // right of the cells: "end 1234"
 
 // Pre-votes and refusals have no lasting effect, so their arrows disappear after this time.
 constexpr Duration answer_shown = Duration::milliseconds(600);
@@ -100,7 +100,7 @@ public:
     }
 
 private:
-    static constexpr double left = margin + hexagon_width + gutter + words_width;
+    static constexpr double left = quorum_margin + hexagon_width + votes_gutter + voter_words_width;
 
     const NodePicture& node(NodeId id) const {
         static const NodePicture absent;
@@ -130,7 +130,9 @@ private:
 
     std::string name_of(NodeId id) const { return view_.all.node_name(id); }
 
-    double top_of(std::size_t row) const { return head_height + row_height * double(row); }
+    double top_of(std::size_t row) const {
+        return quorum_head_height + voter_row_height * double(row);
+    }
 
     // The left edge of the cell of `offset`.
     double x_of(Offset offset) const {
@@ -183,7 +185,7 @@ void QuorumLayout::choose_columns() {
     }
     const double widest = Letters::small(Color::ink).width(std::to_string(end.value()));
     cell_width_ = std::max(cell_width_, widest + 6);
-    const double width = view_.size.width - left - end_width - margin;
+    const double width = view_.size.width - left - voter_end_width - quorum_margin;
     const auto room = std::max<std::int64_t>(4, std::int64_t(width / cell_width_));
     first_ = std::max(Offset(0), end - room);
     columns_ = end - first_;
@@ -270,7 +272,7 @@ void QuorumLayout::draw_head() {
     Letters letters{.color = is_led ? Color::ink : Color::trouble, .weight = Weight::bold};
     letters.pixels = sizes::title;
     const std::string text = head_text();
-    const Box line(margin, 2, view_.size.width - 2 * margin, 24);
+    const Box line(quorum_margin, 2, view_.size.width - 2 * quorum_margin, 24);
     scene_.paragraph(line, text, letters.fitted(text, line.width));
 }
 
@@ -278,24 +280,26 @@ void QuorumLayout::draw_row(std::size_t row) {
     const NodeId id = voters_[row];
     const NodePicture& one = node(id);
     const double y = top_of(row);
-    const double middle = y + row_height / 2 - 4;
+    const double middle = y + voter_row_height / 2 - 4;
     if (row > 0) {
         const double line = y - 4;
-        scene_.line({margin, line}, {view_.size.width - margin, line}, Look::stroke(Color::grid));
+        scene_.line({quorum_margin, line},
+                    {view_.size.width - quorum_margin, line},
+                    Look::stroke(Color::grid));
     }
     draw_hexagon(one, id, middle);
-    const double x = margin + hexagon_width + gutter;
+    const double x = quorum_margin + hexagon_width + votes_gutter;
     const bool is_first = &one == leader();
     const Color color = is_down(one) ? Color::trouble : Color::ink;
     const Letters role{.color = color, .weight = bold_if(is_first || is_down(one))};
-    scene_.text({x, middle - 24, words_width - 4, 18},
+    scene_.text({x, middle - 24, voter_words_width - 4, 18},
                 role_text(one),
-                role.fitted(role_text(one), words_width - 4));
+                role.fitted(role_text(one), voter_words_width - 4));
     const Letters plain = Letters::small(Color::secondary);
-    scene_.text({x, middle - 7, words_width - 4, 16}, vote_text(one), plain);
+    scene_.text({x, middle - 7, voter_words_width - 4, 16}, vote_text(one), plain);
     if (const auto timer = reading_of(id).timer) {
         add_timer_bar(scene_, {x + 1, middle + 13, timer_width, 7}, *timer);
-        scene_.text({x + timer_width + 6, middle + 8, words_width - timer_width - 8, 16},
+        scene_.text({x + timer_width + 6, middle + 8, voter_words_width - timer_width - 8, 16},
                     timer_text(*timer, view_.tr),
                     timer->left ? plain.in(Color::ink) : plain);
         has_open_timer_ = has_open_timer_ || !timer->left;
@@ -307,7 +311,7 @@ void QuorumLayout::draw_row(std::size_t row) {
 // thin grey one is not a voter.
 void QuorumLayout::draw_hexagon(const NodePicture& one, NodeId id, double middle) {
     const Box box =
-        Box::around({margin + hexagon_width / 2, middle}, {hexagon_width, hexagon_height});
+        Box::around({quorum_margin + hexagon_width / 2, middle}, {hexagon_width, hexagon_height});
     const std::string scene_id = node_id(id);
     if (view_.selected == scene_id) scene_.polygon(hexagon(box.grown(5)), Look::solid(Color::halo));
     const bool is_first = &one == leader();
@@ -369,7 +373,7 @@ void QuorumLayout::draw_end(const ReplicaPicture& its, double y) {
     for (const BatchPicture& batch : its.lost) {
         if (batch.last >= first_) at.x = std::max(at.x, x_of(batch.last + 1) + 10);
     }
-    if (at.x + letters.width(text) > view_.size.width - margin)
+    if (at.x + letters.width(text) > view_.size.width - quorum_margin)
         at = {left + 10, y + sizes::cell_height + 14};
     scene_.text_at(at, text, letters);
 }
@@ -418,11 +422,11 @@ void QuorumLayout::draw_ruler() {
     for (const auto& [epoch, begin] : begins_) {
         const double x = x_of(begin);
         const Look dotted = Look::stroke(Color::quorum, 1.6, Dash::dotted);
-        if (begin > first_) scene_.line({x, head_height - 14}, {x, bottom}, dotted);
+        if (begin > first_) scene_.line({x, quorum_head_height - 14}, {x, bottom}, dotted);
         const std::string text = view_.tr("epoch %1", epoch.value());
         const Letters letters = Letters::small(Color::quorum, true);
         if (x < free_from) continue;
-        scene_.text_at({x + 2, head_height - 12}, text, letters);
+        scene_.text_at({x + 2, quorum_head_height - 12}, text, letters);
         free_from = x + letters.width(text) + 8;
     }
 }
@@ -454,11 +458,11 @@ void QuorumLayout::draw_arrows() {
 
 // From the hexagon of the voter to that of the candidate; each arrow has its own track.
 void QuorumLayout::draw_arrow(const Arrow& arrow, std::size_t track) {
-    const double edge = margin + hexagon_width - 2;
-    const double x = edge + 12 + std::min<double>(double(track) * 9, gutter - 22);
+    const double edge = quorum_margin + hexagon_width - 2;
+    const double x = edge + 12 + std::min<double>(double(track) * 9, votes_gutter - 22);
     const double shift = double(track % 3) * 5 - 5;
-    const double from = top_of(arrow.from) + row_height / 2 - 4 + shift;
-    const double to = top_of(arrow.to) + row_height / 2 - 4 + shift;
+    const double from = top_of(arrow.from) + voter_row_height / 2 - 4 + shift;
+    const double to = top_of(arrow.to) + voter_row_height / 2 - 4 + shift;
     const Color color = arrow.is_granted ? Color::quorum : Color::trouble;
     const Look look = Look::stroke(color, 2, arrow.is_pre_vote ? Dash::dashed : Dash::solid);
     scene_.line({edge, from}, {x, from}, look);
@@ -472,7 +476,7 @@ void QuorumLayout::draw_arrow(const Arrow& arrow, std::size_t track) {
 }
 
 void QuorumLayout::draw_legend() {
-    Legend legend(scene_, margin, top_of(voters_.size()) + 12);
+    Legend legend(scene_, quorum_margin, top_of(voters_.size()) + 12);
     const auto explain = [&](const Look& look, const std::string& text) {
         const Point at = legend.add(24, text);
         add_epoch_cell(scene_, {at.x, at.y - 7, 20, 14}, look, {}, {});
@@ -513,7 +517,7 @@ bool has_quorum(const trace::Snapshot& all) {
 }
 
 int quorum_height(std::size_t voters) {
-    return int(head_height + row_height * double(voters) + legend_height);
+    return int(quorum_head_height + voter_row_height * double(voters) + quorum_legend_height);
 }
 
 Scene layout_quorum(const View& view) {

@@ -22,11 +22,12 @@ using trace::ClientPicture;
 using trace::LogState;
 using trace::ReplicaPicture;
 
-constexpr double margin = 16;
-constexpr double label_width = 84;
-constexpr double end_width = 64;  // right of the cells: "end 1234"
+constexpr double lanes_margin = 16;
+constexpr double lane_label_width = 84;
+constexpr double lane_end_width = 64;  // right of the cells: "end 1234"
 constexpr double legend_height_min = 54;
-constexpr std::int64_t context_cells = 4;  // shown before the high watermark and the synced offset
+constexpr std::int64_t lane_context_cells =
+    4;  // shown before the high watermark and the synced offset
 
 // The records of one cell; last is inclusive. batch: null when the trace does not have its append.
 struct Cell {
@@ -76,10 +77,10 @@ public:
     const std::set<CellState>& states() const { return states_; }
 
 private:
-    double left() const { return margin + label_width; }
+    double left() const { return lanes_margin + lane_label_width; }
 
     std::int64_t room() const {
-        const double width = view_.size.width - left() - end_width - margin;
+        const double width = view_.size.width - left() - lane_end_width - lanes_margin;
         return std::max<std::int64_t>(4, static_cast<std::int64_t>(width / cell_width_));
     }
 
@@ -147,7 +148,7 @@ void Lane::choose_cells() {
     cell_width_ = std::max({cell_width_, widest + 6, width_of_values(view_, log_.name)});
     Offset interesting = view_.has_disks ? std::min(log_.synced, log_.log_end) : log_.log_end;
     if (log_.is_high_watermark_known) interesting = std::min(interesting, log_.high_watermark);
-    is_by_batch_ = end - interesting + context_cells > room();
+    is_by_batch_ = end - interesting + lane_context_cells > room();
     const Offset begin = std::max(log_.log_start, end - room());
     const auto add = [&](const BatchPicture& batch, Offset from, std::vector<Cell>& cells) {
         if (is_by_batch_) return cells.push_back({batch.base, batch.last, &batch});
@@ -164,7 +165,7 @@ void Lane::choose_cells() {
         add(batch, batch.base, lost_);
     const auto is_beyond = [&](const Cell& cell) { return cell.first >= log_.log_end; };
     const auto all = ssize(cells_) + std::count_if(lost_.begin(), lost_.end(), is_beyond);
-    const auto spare = std::max(ssize(cells_) - context_cells, std::int64_t(0));
+    const auto spare = std::max(ssize(cells_) - lane_context_cells, std::int64_t(0));
     cells_.erase(cells_.begin(),
                  cells_.begin() + std::ptrdiff_t(std::clamp(all - room(), std::int64_t(0), spare)));
 }
@@ -200,7 +201,7 @@ std::string Lane::state_text() const {
 void Lane::draw_header() {
     const std::string name = log_.name.text();
     const std::string id = log_id(log_.name);
-    const Box box(margin, y_, Letters::strong(Color::ink).width(name), 20);
+    const Box box(lanes_margin, y_, Letters::strong(Color::ink).width(name), 20);
     if (view_.selected == id)
         scene_.rectangle(box.adjusted(-6, 0, 6, 0), Look::solid(Color::halo, 4));
     scene_.text(box, name, Letters::strong(Color::ink), id);
@@ -216,9 +217,9 @@ void Lane::draw_header() {
     }
     const Letters letters = Letters::small(Color::secondary);
     const std::string text = header_text();
-    if (at.x + letters.width(text) > view_.size.width - margin) {
+    if (at.x + letters.width(text) > view_.size.width - lanes_margin) {
         y_ += 20;
-        at = {margin, y_ + 10};
+        at = {lanes_margin, y_ + 10};
     }
     scene_.text_at(at, text, letters);
     y_ += 24;
@@ -228,7 +229,7 @@ void Lane::draw_flag() {
     const std::string text = view_.tr("HW %1", watermark_text(log_));
     const Letters letters = Letters::small(Color::paper, true);
     if (!log_.is_high_watermark_known) {  // it has no position
-        scene_.text_at({margin, y_ + 11.5}, text, Letters::small(Color::secondary, true));
+        scene_.text_at({lanes_margin, y_ + 11.5}, text, Letters::small(Color::secondary, true));
     } else if (is_shown(log_.high_watermark)) {
         const double x = x_of(log_.high_watermark);
         scene_.rectangle({x - 1, y_ + 3, letters.width(text) + 9, 17},
@@ -258,7 +259,7 @@ void Lane::draw_row() {
     const std::string name = (is_leader ? "★ " : "") + view_.now.node_name(log_.node);
     const std::string end = view_.tr("end %1", log_.log_end.value());
     const double middle = y_ + sizes::cell_height / 2;
-    const Box box(margin, y_, label_width - 14, sizes::cell_height);
+    const Box box(lanes_margin, y_, lane_label_width - 14, sizes::cell_height);
     scene_.text(box, name, Letters::strong(Color::ink).fitted(name, box.width));
     if (!cells_.empty() && cells_.front().first > log_.log_start)
         scene_.text_at({left() - 14, middle}, "…", Letters::strong(Color::secondary));
@@ -277,7 +278,7 @@ void Lane::draw_synced() {
     const double end = x_of(log_.log_end);
     const double synced = x_of(std::min(log_.synced, log_.log_end));
     const Color tail = log_.is_unsure ? Color::trouble : Color::secondary;
-    scene_.text_at({margin, y}, view_.tr("disk"), Letters::small(Color::secondary));
+    scene_.text_at({lanes_margin, y}, view_.tr("disk"), Letters::small(Color::secondary));
     scene_.line({std::min(x_of(log_.local_start), synced), y},
                 {synced, y},
                 Look::stroke(Color::ink, 4));
@@ -308,12 +309,13 @@ void Lane::draw_lost() {
     }
     const Letters letters = Letters::small(Color::trouble, true);
     const double middle = y_ + sizes::cell_height / 2;
-    const double next = scene_.text_at({margin, middle}, label, Letters::strong(Color::trouble)).x;
+    const double next =
+        scene_.text_at({lanes_margin, middle}, label, Letters::strong(Color::trouble)).x;
     double x = is_aligned() ? x_of(first) : next + 10;
     std::int64_t hidden = is_by_batch_ ? ssize(log_.lost) : records;
     for (const Cell& cell : lost_) {
         const double more = hidden > 1 ? 46 : 0;  // "… +12"
-        if (x + cell_width_ + more > view_.size.width - margin) break;
+        if (x + cell_width_ + more > view_.size.width - lanes_margin) break;
         const bool is_torn = cell.batch->fate == BatchFate::torn;
         draw_cell(cell, x, is_torn ? CellState::torn : CellState::lost);
         x += cell_width_;
@@ -328,7 +330,10 @@ void Lane::draw_lost() {
         text += view_.tr(plural(" · an incomplete batch of %1 byte was removed",
                                 " · an incomplete batch of %1 bytes was removed",
                                 log_.cut_bytes));
-    const Box below{left(), y_ + sizes::cell_height + 3, view_.size.width - left() - margin, 0};
+    const Box below{left(),
+                    y_ + sizes::cell_height + 3,
+                    view_.size.width - left() - lanes_margin,
+                    0};
     y_ = scene_.paragraph(below, text, letters) + 8;
 }
 
@@ -369,7 +374,7 @@ double legend_height_of(const View& view) {
 }
 
 void draw_legend(Scene& scene, const View& view, std::set<CellState> states, bool has_more) {
-    Legend legend(scene, margin, scene.size().height - legend_height_of(view) + 12);
+    Legend legend(scene, lanes_margin, scene.size().height - legend_height_of(view) + 12);
     const bool has_ids = !view.all.transactions->empty();
     const bool has_table = std::ranges::any_of(*view.all.clients, [](const auto& entry) {
         return entry.second->table.has_value();
@@ -458,7 +463,7 @@ Scene layout_lanes(const View& view) {
         states.merge(used);
     }
     if (logs.empty()) {
-        scene.text_at({margin, 20},
+        scene.text_at({lanes_margin, 20},
                       view.tr("No partitions yet."),
                       Letters::small(Color::secondary));
     }

@@ -15,12 +15,12 @@ using trace::BatchPicture;
 using trace::LogState;
 using trace::ReplicaPicture;
 
-constexpr double margin = 16;
-constexpr double name_width = 92;
-constexpr double end_width = 72;  // right of the cells: "end 1234", and "56 behind" below
-constexpr double row_height = 38;
-constexpr double cell_height = 24;
-constexpr std::int64_t context_cells = 4;  // shown before the high watermark
+constexpr double replicas_margin = 16;
+constexpr double replica_name_width = 92;
+constexpr double replica_end_width = 72;  // right of the cells: "end 1234", and "56 behind" below
+constexpr double replica_line_height = 38;
+constexpr double replica_cell_height = 24;
+constexpr std::int64_t replica_context_cells = 4;  // shown before the high watermark
 
 // Returns where the lost records of a log begin. `lost` has only the newest batches.
 Offset first_lost(const ReplicaPicture& log) {
@@ -85,7 +85,7 @@ public:
     const std::set<CellState>& states() const { return states_; }
 
 private:
-    static constexpr double left = margin + name_width;
+    static constexpr double left = replicas_margin + replica_name_width;
 
     // The offset may be in the middle of a cell.
     double x_of(Offset offset) const {
@@ -149,9 +149,9 @@ void ReplicatedLog::choose_columns() {
         interesting = std::min(interesting, newest_->local_start);
     const double widest = Letters::small(Color::ink).width(std::to_string(end_.value()));
     cell_width_ = std::max({cell_width_, widest + 6, width_of_values(view_, newest_->name)});
-    const double width = view_.size.width - left - end_width - margin;
+    const double width = view_.size.width - left - replica_end_width - replicas_margin;
     const auto room = std::max<std::int64_t>(6, std::int64_t(width / cell_width_));
-    for (int i = 0; (end_ - interesting) / per_cell_ + context_cells > room; ++i)
+    for (int i = 0; (end_ - interesting) / per_cell_ + replica_context_cells > room; ++i)
         per_cell_ = i % 3 == 1 ? per_cell_ / 2 * 5 : per_cell_ * 2;  // 1, 2, 5, 10, 20, …
     const std::int64_t columns = (end_.value() + per_cell_ - 1) / per_cell_;
     first_ = Offset(std::max<std::int64_t>(0, columns - room) * per_cell_);
@@ -184,7 +184,7 @@ std::string ReplicatedLog::header_text() const {
 void ReplicatedLog::draw_header() {
     const std::string name = newest_->name.text();
     const std::string id = log_id(newest_->name);
-    const Box box(margin, y_, Letters::strong(Color::ink).width(name), 20);
+    const Box box(replicas_margin, y_, Letters::strong(Color::ink).width(name), 20);
     if (view_.selected == id)
         scene_.rectangle(box.adjusted(-6, 0, 6, 0), Look::solid(Color::halo, 4));
     scene_.text(box, name, Letters::strong(Color::ink), id);
@@ -218,7 +218,7 @@ void ReplicatedLog::draw_name(const ReplicaPicture& log) {
     const bool is_bad = log.state != LogState::open || log.is_offline;
     const Color color = is_bad ? Color::trouble : Color::ink;
     const std::string name = (is_leader ? "★ " : std::string()) + name_of(log.node);
-    const Box box(margin, y_ - 4, name_width - 4, 16);
+    const Box box(replicas_margin, y_ - 4, replica_name_width - 4, 16);
     const std::string id = node_id(log.node);
     const Letters letters =
         Letters{.color = color, .weight = bold_if(is_leader || is_bad)}.fitted(name, box.width);
@@ -234,7 +234,7 @@ void ReplicatedLog::draw_row(const ReplicaPicture& log) {
     draw_name(log);
     draw_cells(log);
     draw_truncated(log);
-    const double bottom = y_ + cell_height;
+    const double bottom = y_ + replica_cell_height;
     if (log.log_end >= first_) add_bracket(scene_, x_of(log.log_end), y_, bottom);
     const double synced = x_of(std::min(log.synced, log.log_end));
     const double begin = x_of(std::max(log.log_start, log.local_start));
@@ -246,7 +246,7 @@ void ReplicatedLog::draw_row(const ReplicaPicture& log) {
                        Look::framed(Color::ink, 1, Color::paper));
     }
     draw_end(log);
-    y_ += row_height;
+    y_ += replica_line_height;
 }
 
 // Returns the first offset between `from` and `end` at which the state of the records changes.
@@ -266,7 +266,7 @@ void ReplicatedLog::draw_cells(const ReplicaPicture& log) {
             const CellState state = refined_state(log, from, upto - 1, state_of(log, upto - 1));
             states_.insert(state);
             const double x = x_of(from);
-            const Box box(x, y_, x_of(upto) - x, cell_height);
+            const Box box(x, y_, x_of(upto) - x, replica_cell_height);
             const bool is_wide = box.width > cell_width_ * 0.8;
             const std::string text = is_wide ? std::to_string(cell.value()) : std::string();
             const std::string id = batch_id(log, from);
@@ -287,7 +287,7 @@ void ReplicatedLog::draw_truncated(const ReplicaPicture& log) {
         states_.insert(CellState::lost);
         const std::string text =
             upto - at == per_cell_ ? std::to_string(at.value()) : std::string();
-        add_cell(scene_, {x, y_, x_of(upto) - x, cell_height}, CellState::lost, text, {});
+        add_cell(scene_, {x, y_, x_of(upto) - x, replica_cell_height}, CellState::lost, text, {});
         at = upto;
     }
 }
@@ -299,14 +299,14 @@ void ReplicatedLog::draw_truncation_note(const ReplicaPicture& log) {
                                       name_of(log.node),
                                       first_lost(log).value(),
                                       log.lost.back().last.value());
-    const Box box{margin, y_ + 3, view_.size.width - 2 * margin, 0};
+    const Box box{replicas_margin, y_ + 3, view_.size.width - 2 * replicas_margin, 0};
     y_ = scene_.paragraph(box, text, Letters::strong(Color::trouble)) + 2;
 }
 
 void ReplicatedLog::draw_end(const ReplicaPicture& log) {
     const Offset longest = leader_ == nullptr ? log.log_end : leader_->log_end;
     const bool is_behind = log.log_end < longest;
-    const Point at(x_of(end_) + 12, y_ + cell_height / 2 - (is_behind ? 6 : 0));
+    const Point at(x_of(end_) + 12, y_ + replica_cell_height / 2 - (is_behind ? 6 : 0));
     scene_.text_at(at, view_.tr("end %1", log.log_end), Letters::small(Color::ink, true));
     if (!is_behind) return;
     const Letters letters =

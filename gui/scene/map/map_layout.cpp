@@ -27,19 +27,19 @@ using trace::MessagePicture;
 using trace::NodePicture;
 using trace::NodeState;
 
-constexpr double margin = 12;
-constexpr double title_height = 26;  // for the title of a zone
+constexpr double map_margin = 12;
+constexpr double zone_title_height = 26;  // for the title of a zone
 constexpr double client_height = 62;
 constexpr double client_slot = 100;  // with less room clients are placed in two rows
 constexpr double controller_height = 48;
-constexpr double gap_min = 66;         // between brokers and clients
-constexpr double side = 14;            // distance of messages from their link, to the right
+constexpr double zone_gap_min = 66;    // between brokers and clients
+constexpr double message_side = 14;    // distance of messages from their link, to the right
 constexpr double lost_side = 34;       // their distance if they are lost
 constexpr int exact_max = 40;          // beyond it, a link shows the number of messages
 constexpr std::size_t links_max = 36;  // beyond it, the map is crowded
 constexpr int labelled_max = 4;        // beyond it, messages have no names
 
-const Letters title_letters{
+const Letters zone_title_letters{
     .color = Color::ink, .pixels = sizes::title, .weight = Weight::bold, .align = Align::centre};
 
 using Messages = std::vector<const MessagePicture*>;
@@ -180,7 +180,7 @@ private:
     void place();
     void place_row(const std::vector<NodeId>& ids, Box zone, Size wanted, double step);
     Line link(Pair pair) const;
-    Line way(NodeId from, NodeId to, double aside = side) const;
+    Line way(NodeId from, NodeId to, double aside = message_side) const;
     std::string state_text(const NodePicture& node) const;
 
     void draw_links();
@@ -229,7 +229,7 @@ void MapLayout::place() {
         if (is_shown(*log)) ++replicas[key.node];
         replicas_most = std::max(replicas_most, replicas[key.node]);
     }
-    const double width = view_.size.width - 2 * margin;
+    const double width = view_.size.width - 2 * map_margin;
     const bool has_two_rows = width < client_slot * double(clients.size());
     if (has_two_rows || view_.is_compact) links_height_ = 26;
     if (width < 540) legend_height_ = 72;
@@ -237,9 +237,9 @@ void MapLayout::place() {
     double top = 2;
     if (!controllers.empty()) {
         const double below = controllers.size() > 1 ? links_height_ : 12;
-        controllers_ = {margin, top, width, title_height + controller_height + below};
+        controllers_ = {map_margin, top, width, zone_title_height + controller_height + below};
         place_row(controllers,
-                  controllers_.adjusted(0, title_height, 0, 0),
+                  controllers_.adjusted(0, zone_title_height, 0, 0),
                   {has_zookeeper_ ? 100.0 : 190.0, controller_height},
                   0);
         top = controllers_.bottom() + links_height_ * 0.65;
@@ -247,16 +247,16 @@ void MapLayout::place() {
     const double bottom = view_.size.height - legend_height_;
     const double step = has_two_rows ? client_height + 6 : 0;
     const double clients_height = client_height + step + 36;
-    clients_ = {margin, bottom - clients_height, width, clients_height};
-    if (has_zookeeper_ && clients.empty()) clients_ = {margin, bottom, 0, 0};
+    clients_ = {map_margin, bottom - clients_height, width, clients_height};
+    if (has_zookeeper_ && clients.empty()) clients_ = {map_margin, bottom, 0, 0};
     const double below = brokers.size() > 1 ? links_height_ : 12;
-    const double room = clients_.top() - top - title_height - below;
+    const double room = clients_.top() - top - zone_title_height - below;
     const double wanted = replicas_top() + 6 + replica_row_height * replicas_most;
     const double gap =
-        has_two_rows || view_.is_compact ? gap_min / 2 : std::max(gap_min, room * 0.3);
+        has_two_rows || view_.is_compact ? zone_gap_min / 2 : std::max(zone_gap_min, room * 0.3);
     const double height = std::max(60.0, std::min(room - gap, wanted));
-    const double title = title_height + (has_zookeeper_ ? 5 : 0);  // room for a role label
-    brokers_ = {margin, top, width, title + height + below};
+    const double title = zone_title_height + (has_zookeeper_ ? 5 : 0);  // room for a role label
+    brokers_ = {map_margin, top, width, title + height + below};
     if (has_zookeeper_ && brokers.empty()) brokers_ = {};
     place_row(brokers, brokers_.adjusted(0, title, 0, 0), {280, height}, 0);
     place_row(clients, clients_.adjusted(0, 12, 0, 0), {150, client_height}, step);
@@ -412,7 +412,7 @@ void MapLayout::draw_node(NodeId id, Box box) {
 }
 
 void MapLayout::draw_broker(const NodePicture& node, Box box, const std::string& state) {
-    Letters letters = title_letters;
+    Letters letters = zone_title_letters;
     if (has_crashed(node)) {
         Look hatch = Look::solid(Color::trouble_pale, 10);
         hatch.fill = Fill::hatched;
@@ -552,7 +552,7 @@ void MapLayout::draw_message(const MessagePicture& message,
         const Box dot = Box::around(way(message.from, message.to, 0).at(part), {5, 5});
         return scene_.ellipse(dot, Look::solid(is_lost ? Color::trouble : Color::secondary));
     }
-    draw_token({.way = way(message.from, message.to, is_lost ? lost_side : side),
+    draw_token({.way = way(message.from, message.to, is_lost ? lost_side : message_side),
                 .part = is_lost ? std::max(part, 0.05) : part,  // clear of its sender
                 .family = family,
                 .is_hollow = message.is_response || is_lost,
@@ -584,7 +584,7 @@ void MapLayout::draw_legend() {
                                  view_.tr("Transaction"),
                                  "ZooKeeper",
                                  view_.tr("Watch event")};
-    Legend legend(scene_, margin, view_.size.height - legend_height_ + 14);
+    Legend legend(scene_, map_margin, view_.size.height - legend_height_ + 14);
     for (const Family family : families_)
         add_mark(scene_, family, legend.add(22, names[int(family)]) + Point(9, 0), false);
     legend.add(0, view_.tr("filled = request, hollow = response"));
@@ -617,7 +617,7 @@ Size map_size_min(const View& view) {
     }
     const double servers = std::max(brokers, voters);
     const double above = std::min(voters, 2.0) * 15 + (voters > 0 ? 90 : 0);
-    return {std::max(servers * 112, clients * client_slot) + 2 * margin,
+    return {std::max(servers * 112, clients * client_slot) + 2 * map_margin,
             above + (view.is_compact ? 260 : 420)};
 }
 

@@ -9,8 +9,8 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr double line_height = 17;
-constexpr double gap = 14;  // between two parts
+constexpr double legend_line_height = 17;
+constexpr double legend_gap = 14;  // between two parts
 
 void add_envelope(Scene& scene, Box box, const std::string& id) {
     scene.rectangle(box, Look::framed(Color::ink, 1.4, Color::halo), id);
@@ -102,10 +102,10 @@ Point Legend::add(double mark_width, const std::string& text) {
     const Letters letters = Letters::small(Color::ink);
     const double width = mark_width + letters.width(text);
     if (at_.x > left_ && at_.x + width > scene_.size().width - 4)
-        at_ = {left_, at_.y + line_height};
+        at_ = {left_, at_.y + legend_line_height};
     const Point mark = at_;
     scene_.text_at(at_ + Point(mark_width, 0), text, letters);
-    at_.x += width + gap;
+    at_.x += width + legend_gap;
     return mark;
 }
 

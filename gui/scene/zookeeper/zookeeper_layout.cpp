@@ -18,12 +18,12 @@ namespace {
 
 using trace::SessionPicture;
 
-constexpr double margin = 12;
-constexpr double heading_height = 24;
+constexpr double zookeeper_margin = 12;
+constexpr double zookeeper_heading_height = 24;
 constexpr double columns_height = 15;  // the names of the tree's columns
-constexpr double row_height_min = 18;
-constexpr double row_height_max = 22;
-constexpr double indent = 14;
+constexpr double zookeeper_row_height_min = 18;
+constexpr double zookeeper_row_height_max = 22;
+constexpr double znode_indent = 14;
 constexpr std::size_t session_rows_max = 8;
 constexpr std::size_t tree_rows_min = 7;  // the controller and three brokers
 constexpr std::size_t tree_rows_usual = 11;
@@ -104,7 +104,10 @@ public:
 private:
     Box next_row() {
         y_ += row_height_;
-        return {margin, y_ - row_height_, view_.size.width - 2 * margin, row_height_};
+        return {zookeeper_margin,
+                y_ - row_height_,
+                view_.size.width - 2 * zookeeper_margin,
+                row_height_};
     }
 
     // Shortens the text to the box. Returns the rest of the box.
@@ -127,16 +130,18 @@ private:
     const trace::ZookeeperPicture& picture_;
     Scene scene_;
     double y_ = 0;
-    double row_height_ = row_height_min;
+    double row_height_ = zookeeper_row_height_min;
     double name_width_ = 34;  // fits the widest name of a session
     std::vector<std::string> highlights_ = view_.highlights;
 };
 
 // The parts keep their places while the run plays.
 Scene ZookeeperLayout::build() {
-    const double room = view_.size.height - 3 * heading_height - columns_height - 4;
+    const double room = view_.size.height - 3 * zookeeper_heading_height - columns_height - 4;
     const std::size_t wanted = session_row_count(view_) + tree_rows_usual + story_rows_max;
-    row_height_ = std::clamp(std::floor(room / double(wanted)), row_height_min, row_height_max);
+    row_height_ = std::clamp(std::floor(room / double(wanted)),
+                             zookeeper_row_height_min,
+                             zookeeper_row_height_max);
     const auto rows = std::size_t(std::max(room / row_height_, 3.0));
     const std::size_t sessions = std::min(session_row_count(view_), rows / 3);
     const std::size_t rest = rows - sessions;
@@ -159,12 +164,16 @@ Box ZookeeperLayout::write(Box box, const std::string& text, const Letters& lett
 }
 
 void ZookeeperLayout::draw_heading(const std::string& title, const std::string& note) {
-    const Box line(margin, y_ + 5, view_.size.width - 2 * margin, heading_height - 7);
-    if (y_ > 0) scene_.line({margin, y_ + 3}, {line.right(), y_ + 3}, Look::stroke(Color::grid));
+    const Box line(zookeeper_margin,
+                   y_ + 5,
+                   view_.size.width - 2 * zookeeper_margin,
+                   zookeeper_heading_height - 7);
+    if (y_ > 0)
+        scene_.line({zookeeper_margin, y_ + 3}, {line.right(), y_ + 3}, Look::stroke(Color::grid));
     const Box rest = write(line, title, Letters::strong(Color::ink));
     const Letters letters = Letters::small(Color::secondary);
     if (letters.width(note) <= rest.width) write(rest, note, letters);
-    y_ += heading_height;
+    y_ += zookeeper_heading_height;
 }
 
 // The background of a row, which makes all of it clickable.
@@ -272,13 +281,13 @@ void ZookeeperLayout::draw_client_state(std::int64_t id, Box box) {
 }
 
 TreeColumns ZookeeperLayout::tree_columns(const std::vector<TreeRow>& rows) const {
-    const double width = view_.size.width - 2 * margin;
+    const double width = view_.size.width - 2 * zookeeper_margin;
     const Letters small = Letters::small(Color::secondary);
     double names = width * 0.27;
     for (const TreeRow& row : rows)
-        names = std::max(names, indent * double(row.depth) + Letters().width(row.name) + 8);
+        names = std::max(names, znode_indent * double(row.depth) + Letters().width(row.name) + 8);
     TreeColumns columns;
-    double right = margin + width;
+    double right = zookeeper_margin + width;
     const auto take = [&](double wanted) {
         right -= wanted + 6;
         return Box(right + 6, 0, wanted, row_height_);
@@ -286,7 +295,7 @@ TreeColumns ZookeeperLayout::tree_columns(const std::vector<TreeRow>& rows) cons
     columns.watchers = take(std::max(small.width(view_.tr("watched by")), width * 0.14));
     columns.owner = take(std::max(small.width(view_.tr("owner")), name_width_));
     columns.version = take(small.width(view_.tr("version")));
-    columns.name = {margin, 0, std::min(names, width * 0.36), row_height_};
+    columns.name = {zookeeper_margin, 0, std::min(names, width * 0.36), row_height_};
     columns.data = take(right - columns.name.right());
     return columns;
 }
@@ -318,7 +327,8 @@ void ZookeeperLayout::draw_tree(std::size_t row_count) {
     for (const TreeRow& row : tree.rows) {
         draw_znode(row, columns);
         parents.resize(row.depth);
-        const Point corner(margin + indent * double(row.depth) - 8, y_ - row_height_ / 2);
+        const Point corner(zookeeper_margin + znode_indent * double(row.depth) - 8,
+                           y_ - row_height_ / 2);
         if (row.depth > 0) {
             scene_.line({corner.x, parents.back()}, corner, Look::stroke(Color::outline));
             scene_.line(corner, corner + Point(6, 0), Look::stroke(Color::outline));
@@ -335,7 +345,7 @@ void ZookeeperLayout::draw_znode(const TreeRow& row, const TreeColumns& columns)
     const bool is_fresh =
         znode != nullptr && znode->changed && view_.time < *znode->changed + change_shown;
     draw_row(line, "znode:" + row.path, is_fresh ? Color::panel : Color::paper);
-    const Box name = cell(columns.name).adjusted(indent * double(row.depth), 0, -4, 0);
+    const Box name = cell(columns.name).adjusted(znode_indent * double(row.depth), 0, -4, 0);
     const Letters letters{.color = znode == nullptr ? Color::trouble : Color::ink};
     const std::string text = data_text(row.name);
     const Box after = write(name, text, letters);
@@ -408,7 +418,8 @@ Scene layout_zookeeper(const View& view) {
 
 double zookeeper_height(const View& view) {
     const std::size_t rows = session_row_count(view) + tree_rows_usual + story_rows_max;
-    return 3 * heading_height + columns_height + 4 + row_height_min * double(rows);
+    return 3 * zookeeper_heading_height + columns_height + 4 +
+           zookeeper_row_height_min * double(rows);
 }
 
 }  // namespace glasslog::gui
