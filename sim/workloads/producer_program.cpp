@@ -37,7 +37,7 @@ auto client_options(const ProduceLoad& work) {
                     work.delivery_timeout);
 }
 
-std::string staged_bytes(const std::optional<Bytes>& bytes) {
+std::string staged_text_of(const std::optional<Bytes>& bytes) {
     return bytes ? staged_text(as_text(bytes->view())) : std::string();
 }
 
@@ -127,8 +127,8 @@ void ProducerProgram::send(const SendStep& step) {
         trace::emit(runtime_.trace,
                     trace::kinds::RecordOffered{load_.topic,
                                                 number,
-                                                staged_bytes(record.key),
-                                                staged_bytes(record.value)});
+                                                staged_text_of(record.key),
+                                                staged_text_of(record.value)});
     }
     if (!is_holding_) return hand_over(number, std::move(record));
     held_.emplace_back(number, std::move(record));
