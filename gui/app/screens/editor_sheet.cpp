@@ -71,10 +71,11 @@ void EditorSheet::lay_out(Composer& composer, const Workshop& workshop) {
 double EditorSheet::add_footer(Surface& surface, Size size) {
     const Translator& tr = surface.tr;
     const Letters letters = error_ ? type::label.in(Color::harm) : type::note;
-    const std::string text = error_   ? editor_error_text(*error_, tr)
-                             : draft_ ? tr("Your changes run from the start.")
-                                      : tr("Each gesture adds a line. Edit the text, or save it "
-                                           "and repeat the run with glasslog sim run.");
+    const std::string text =
+        error_   ? editor_error_text(*error_, tr)
+        : draft_ ? tr("Your changes run from the start.")
+                 : tr("Each gesture adds a line. Edit the text, or choose "
+                      "“Save the scenario…” in the menu and repeat the run with glasslog sim run.");
     Box box{16, size.height - (draft_ ? 60 : 12), size.width - 32, 0};
     box.y -= double(letters.wrap(text, box.width).size()) * letters.line_height();
     add_paragraph(surface, "editor/note", box, text, letters);

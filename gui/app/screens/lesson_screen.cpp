@@ -50,8 +50,24 @@ std::vector<std::string> highlighted_names(const StageModel& model,
     return names;
 }
 
-// Draws a wrapped sentence in which the names stand out, as the things that they name do on the
-// stage. Returns the y below it.
+bool is_letter_at(const std::string& text, std::size_t at) {
+    if (at >= text.size()) return false;
+    return (text[at] >= 'a' && text[at] <= 'z') || static_cast<unsigned char>(text[at]) >= 0x80;
+}
+
+// Marks where a text in lower case has the term as a whole word, in the singular or the plural.
+void mark_term(std::vector<bool>& marks, const std::string& text, const std::string& term) {
+    for (auto at = text.find(term); at != text.npos; at = text.find(term, at + 1)) {
+        std::size_t end = at + term.size();
+        if (text.compare(end, 2, "es") == 0) ++end;
+        if (text.compare(end, 1, "s") == 0) ++end;
+        if ((at > 0 && is_letter_at(text, at - 1)) || is_letter_at(text, end)) continue;
+        std::fill_n(marks.begin() + std::ptrdiff_t(at), end - at, true);
+    }
+}
+
+// Draws a wrapped sentence in which Kafka's terms and the names of the highlighted things stand
+// out. Returns the y below it.
 double add_sentence(Surface& surface,
                     Box box,
                     const std::string& sentence,
@@ -65,6 +81,10 @@ double add_sentence(Surface& surface,
              at = folded.find(wanted, at + 1))
             std::fill_n(is_name.begin() + std::ptrdiff_t(at), wanted.size(), true);
     }
+    const Translator& tr = surface.tr;
+    for (const std::string& term :
+         {tr("producer"), tr("broker"), tr("topic"), tr("record"), tr("consumer"), tr("bookmark")})
+        mark_term(is_name, folded, term);
     const Letters strong{Color::key_4, letters.pixels, Weight::semibold};
     Point at(box.x, box.y + letters.line_height() / 2);
     std::size_t begin = 0;

@@ -140,8 +140,6 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
                 Color::text};
     }
     if (const auto problem = workshop_->problem()) return {tr(*problem), Color::harm};
-    if (stage_.view.is_cutting)
-        return {tr("Choose a link to cut it. Choose it again to heal it."), Color::accent};
     if (workshop_->now() < workshop_->edge() && !workshop_->is_playing())
         return {
             tr("This is the past. Play to see it again, or change something to begin a branch."),

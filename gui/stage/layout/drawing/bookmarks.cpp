@@ -30,12 +30,6 @@ bool is_dragged(const StageView& view, const RowPlan& row, const Bookmark& bookm
            view.dragged_bookmark->to.partition == row.partition->name;
 }
 
-// Returns the offset after the last record that a consumer may read.
-Offset readable_end(const StageLog& log) {
-    const auto tile = std::ranges::find(log.tiles, TileState::unreadable, &Tile::state);
-    return tile == log.tiles.end() ? log.end : tile->offset;
-}
-
 // Above the tiles, a label hides offsets. So it is shown only where it is needed.
 bool wants_label(const Canvas& canvas, const RowPlan& row, const Marker& marker) {
     const std::string id = bookmark_id(row, *marker.bookmark);
@@ -166,12 +160,6 @@ void add_marker_controls(const Canvas& canvas, const RowPlan& row, const Marker&
 void draw_pole(Scene& scene, const RowPlan& row, const Marker& marker) {
     const Look look = Look::solid(Color::accent, 1.5);
     const Box flag = marker.flag;
-    if (!flag.empty() && flag.y > row.strip.y) {
-        const double left = std::min(marker.x - 1.5, flag.right() - 6);
-        scene.rectangle({marker.x - 1.5, row.strip.y - 2, 3, flag.y + 8 - row.strip.y}, look);
-        scene.rectangle({left, flag.y + 3, std::max(marker.x + 1.5, flag.x + 6) - left, 3}, look);
-        return;
-    }
     double top = flag.empty() ? row.strip.y - 1 : flag.bottom() - 6;
     const double foot =
         flag.empty() ? marker.x : std::clamp(marker.x, flag.x + 1.5, flag.right() - 1.5);
@@ -183,13 +171,16 @@ void draw_pole(Scene& scene, const RowPlan& row, const Marker& marker) {
         top = y;
     }
     scene.rectangle({marker.x - 1.5, top, 3, row.strip.bottom() + 2 - top}, look);
-    if (flag.empty())
-        scene.polygon({{marker.x - 5, top - 1}, {marker.x + 5, top - 1}, {marker.x, top + 7}},
-                      look);
 }
 
-void draw_flag(Scene& scene, const Marker& marker, const Letters& letters) {
+void draw_flag(Scene& scene, const RowPlan& row, const Marker& marker, const Letters& letters) {
     const Box flag = marker.flag;
+    if (flag.empty()) {
+        const Point top(marker.x, row.strip.y - 2);
+        scene.polygon({top + Point(-5, 0), top + Point(5, 0), top + Point(0, 8)},
+                      Look::solid(Color::accent));
+        return;
+    }
     if (!marker.label.empty()) {
         scene.rectangle(flag, Look::solid(Color::accent, 6));
         draw_text(scene, flag.center(), marker.label, letters);
@@ -221,6 +212,11 @@ void draw_name_of_pennant(const Canvas& canvas, const RowPlan& row, const Marker
 
 }  // namespace
 
+Offset readable_end(const StageLog& log) {
+    const auto tile = std::ranges::find(log.tiles, TileState::unreadable, &Tile::state);
+    return tile == log.tiles.end() ? log.end : tile->offset;
+}
+
 std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, double labels_left) {
     std::vector<Marker> markers;
     if (!row.is_main) return markers;
@@ -243,12 +239,7 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     const double bottom = row.strip.y - (style == RowStyle::shelf    ? 12
                                          : style == RowStyle::banner ? 4
                                                                      : 1);
-    Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
-    // Where the title of a shelf is in the way, the flags hang below the tiles.
-    if (style == RowStyle::shelf && !markers.empty() && markers.front().x < labels_left &&
-        row.partition->lost.empty() &&
-        (row.log->tiles.empty() || row.log->tiles.back().state != TileState::doomed))
-        line = {row.box.x + 2, row.strip.bottom() + 3, row.box.width - 4, 22};
+    const Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
     using enum FlagWording;
     for (const FlagWording wording : {sentence, name, short_name, none}) {
         for (Marker& marker : markers)
@@ -260,17 +251,24 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     return markers;
 }
 
-void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers) {
-    Scene& scene = canvas.scene;
+void draw_poles(Scene& scene, const RowPlan& row, const std::vector<Marker>& markers) {
+    const std::size_t first = scene.drawables().size();
     for (const Marker& marker : markers)
         draw_pole(scene, row, marker);
+    if (row.growth < 1) scene.fade(first, row.growth * row.growth);
+}
+
+void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers) {
+    Scene& scene = canvas.scene;
+    const std::size_t first = canvas.drawn_count();
     for (const Marker& marker : markers) {
-        if (!marker.flag.empty()) draw_flag(scene, marker, flag_letters(canvas.plan.density));
+        draw_flag(scene, row, marker, flag_letters(canvas.plan.density));
         draw_name_of_pennant(canvas, row, marker);
         if (canvas.view.selected == subject_of(row, *marker.bookmark))
             draw_selection_ring(scene, (marker.flag.empty() ? marker.grip : marker.flag).grown(1));
         add_marker_controls(canvas, row, marker);
     }
+    if (row.growth < 1) scene.fade(first, row.growth * row.growth);
 }
 
 }  // namespace glasslog::gui::staging

@@ -1,12 +1,19 @@
 #include "gui/stage/layout/drawing/parts.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 namespace glasslog::gui::staging {
 namespace {
 
 bool has_doomed_tiles(const StageLog& log) {
     return std::ranges::count(log.tiles, TileState::doomed, &Tile::state) > 0;
+}
+
+// The word must be in lower case.
+bool has_word(const std::string& name, const std::string& word) {
+    const auto lower = [](char one) { return char(std::tolower(static_cast<unsigned char>(one))); };
+    return !std::ranges::search(name, word, {}, lower).empty();
 }
 
 // Draws what there is to say about a broker beside its name. Returns its longest wording.
@@ -37,7 +44,7 @@ std::string draw_broker_state(const Canvas& canvas, const BrokerPlan& card, Box 
                        Color::warning,
                        Weight::semibold);
     if (broker.is_controller && canvas.view.layer != Layer::records) {
-        const std::string news = news_of_controller(canvas);
+        const std::string news = news_of_controller(canvas, line.width - 110);
         const std::string role = tr("controller");
         if (news.empty())
             return draw_as({tr("also the controller"), role}, Color::text_soft, Weight::regular);
@@ -52,7 +59,13 @@ std::string draw_broker_state(const Canvas& canvas, const BrokerPlan& card, Box 
         if (moment->kind == MomentKind::switched_on)
             return draw_as({tr("is back")}, Color::good, Weight::semibold);
     }
-    if (!card.rows.empty() || !card.squares.empty()) return {};
+    if (!card.rows.empty() || !card.squares.empty()) {
+        // A lesson says what a thing is, unless its name does.
+        const std::string kind = tr("broker");
+        if (canvas.view.tools == Tools::none && !has_word(canvas.name_of(broker.node.name), kind))
+            draw_as({kind}, Color::text_soft, Weight::regular);
+        return {};
+    }
     return draw_as({broker.logs.empty() ? tr("has no partition yet") : tr("only holds copies")},
                    Color::text_soft,
                    Weight::regular);
@@ -150,7 +163,7 @@ void draw_squares(const Canvas& canvas, const BrokerPlan& card) {
     const Box label = card.squares_label;
     draw_fitting(canvas.scene,
                  {label.right(), label.center().y},
-                 {canvas.tr("follows")},
+                 {canvas.tr("copies")},
                  type::note.right_aligned(),
                  label.width);
     for (const RowPlan& square : card.squares)

@@ -166,12 +166,15 @@ Box Canvas::add_settings(const Part& part, Box line) const {
                      .corner = 8,
                      .press = [open = actions.open_settings, part] { open(part); }});
     const bool is_hovered = surface.hovered == control.id;
+    // At rest the icon is small. A paler one would lack contrast.
+    const bool is_awake =
+        is_hovered || surface.focused == control.id || surface.hovered == "node/" + part.name;
     if (is_hovered) scene.rectangle(control.box, Look::solid(Color::accent_pale, control.corner));
     draw_icon(scene,
               Icon::settings,
               control.box.center(),
-              is_hovered ? Color::accent : Color::edge_strong,
-              18);
+              is_awake ? Color::accent : Color::edge_strong,
+              is_awake ? 18 : 15);
     return line;
 }
 

@@ -34,6 +34,7 @@ private:
     Color lag_color() const { return consumer_.lag > 1 ? Color::warning : Color::good; }
 
     Icon icon() const;
+    std::int64_t visible_lag() const;
     Box draw_own_name(Box line, int pixels) const;
 
     // These return the longest wording of what they draw.
@@ -61,6 +62,23 @@ private:
 Icon ConsumerCard::icon() const {
     const Cast& cast = canvas_.model.cast;
     return cast.icon_of(node_.name).value_or(cast.icon_of(group_.name).value_or(Icon::reader));
+}
+
+// Counts the readable records after the bookmarks, so that the card agrees with the tiles.
+std::int64_t ConsumerCard::visible_lag() const {
+    std::int64_t lag = 0;
+    std::size_t counted = 0;
+    for (const BrokerPlan& card : canvas_.plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            const std::vector<Bookmark>& bookmarks = row.partition->bookmarks;
+            const auto own = std::ranges::find(bookmarks, group_.name, &Bookmark::group);
+            if (!row.is_main || own == bookmarks.end()) continue;
+            const Offset next = std::max(own->offset, row.log->start);
+            lag += std::max<std::int64_t>(readable_end(*row.log).value() - next.value(), 0);
+            ++counted;
+        }
+    }
+    return counted > 0 && counted >= consumer_.partitions.size() ? lag : consumer_.lag;
 }
 
 Box ConsumerCard::draw_own_name(Box line, int pixels) const {
@@ -103,9 +121,10 @@ std::string ConsumerCard::draw_progress(Point at, int pixels, double room) const
         draw_fitting(scene_, at, wordings, {color, pixels, weight}, room);
         return *wordings.begin();
     };
-    if (!node_.is_up() && consumer_.lag > 0) {
+    const std::int64_t lag = visible_lag();
+    if (!node_.is_up() && lag > 0) {
         const std::string state = canvas_.state_of(node_);
-        const std::string behind = tr_("%1 behind", consumer_.lag);
+        const std::string behind = tr_("%1 behind", lag);
         return draw_as({state + " · " + behind, behind, state}, Color::warning);
     }
     if (!is_reading()) return draw_task(at, pixels, room);
@@ -122,8 +141,8 @@ std::string ConsumerCard::draw_progress(Point at, int pixels, double room) const
                         tr_("read %1 of %2", count, confirmed)},
                        Color::text_soft,
                        Weight::regular);
-    if (consumer_.lag == 0) return draw_as({tr_("up to date"), tr_("lag %1", 0)}, Color::good);
-    return draw_as({tr_("%1 behind", consumer_.lag), tr_("lag %1", consumer_.lag)}, Color::warning);
+    if (lag == 0) return draw_as({tr_("up to date"), tr_("lag %1", 0)}, Color::good);
+    return draw_as({tr_("%1 behind", lag), tr_("lag %1", lag)}, Color::warning);
 }
 
 Box ConsumerCard::draw_lag(Point right, int pixels) const {
@@ -204,10 +223,16 @@ void ConsumerCard::draw_last_line(Box line) const {
 void ConsumerCard::draw_plain(bool is_story) const {
     const bool has_badge = canvas_.has_room_for_badge(node_, box_);
     const double x = box_.x + (has_badge ? 60 : 14);
-    const double y = box_.y + (is_story ? 34 : 25);
-    if (has_badge) draw_badge(scene_, icon(), {box_.x + 32, is_story ? y : y + 11});
+    const double y = box_.y + (is_story ? 24 : 25);
+    if (has_badge) draw_badge(scene_, icon(), {box_.x + 32, y + 11});
     draw_own_name({x, y - 12, box_.right() - 9 - x, 24}, is_story ? 21 : 18);
-    const std::string state = is_story ? draw_progress({box_.x + 16, y + 40}, 17, box_.width - 22)
+    if (is_story)
+        draw_fitting(scene_,
+                     {x, y + 24},
+                     {tr_("consumer")},
+                     {Color::text_soft, 17},
+                     box_.right() - 6 - x);
+    const std::string state = is_story ? draw_progress({box_.x + 16, y + 55}, 17, box_.width - 22)
                                        : draw_progress({x, y + 23}, 15, box_.right() - 4 - x);
     canvas_.add_node(node_, box_, state);
 }

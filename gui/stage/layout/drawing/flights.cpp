@@ -2,6 +2,8 @@
 #include "gui/stage/layout/drawing/parts.hpp"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 namespace glasslog::gui::staging {
 namespace {
@@ -103,19 +105,18 @@ double fly_record(const Canvas& canvas, Scene& sky, const Flight& flight) {
     return std::min(from_client / flight_fading, 1.0);
 }
 
-// Returns the opacity of the pill. A request is solid, a response is outlined.
-double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
+// A request is a solid pill, and a response an outlined one.
+void fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
     const Anchor* const from = find_anchor(canvas.anchors, flight.from);
     const Anchor* const to = find_anchor(canvas.anchors, flight.to);
     if (canvas.view.layer != Layer::protocol || from == nullptr || to == nullptr || from == to)
-        return 0;
+        return;
     const double part = ease_in_out(flight.progress) * (flight.is_dropped ? 0.5 : 1);
     const bool is_request = flight.kind == FlightKind::request;
     const Color color = flight.is_dropped ? Color::harm : Color::text_soft;
     const Letters letters{is_request ? Color::card : color, 14, Weight::semibold, Align::centre};
     const std::string text = api_name(flight.api_key);
     const Route route = route_between(canvas.plan, *from, *to);
-    // The way does not fade with its message, because it would have to be painted in each frame.
     draw_route(canvas.scene, route, Look::stroke(Color::wire, 1.2), true);
     Box box = Box::around(route.at(part), {letters.width(text) + 16, 22});
     if (!canvas.plan.is_upright && !canvas.plan.brokers.empty()) {
@@ -129,7 +130,6 @@ double fly_message(const Canvas& canvas, Scene& sky, const Flight& flight) {
     if (flight.is_dropped) look.dash = Dash::dashed;
     sky.rectangle(box, look);
     draw_text(sky, box.center(), text, letters);
-    return std::min(std::min(flight.progress, 1 - flight.progress) / flight_fading, 1.0);
 }
 
 // Copies the drawables of a flight with the id that marks them as moving over the others.
@@ -153,16 +153,19 @@ void add_flight(Scene& scene, const Scene& sky, double opacity) {
 
 void draw_flights(const Canvas& canvas) {
     if (canvas.surface.easing.is_reduced) return;
+    // A message draws its way, so the flights are added last, above all ways.
+    std::vector<std::pair<Scene, double>> skies;
     for (const Flight& flight : canvas.model.flights) {
-        Scene sky;
-        double opacity = 1;
+        auto& [sky, opacity] = skies.emplace_back(Scene(), 1.0);
         if (flight.kind == FlightKind::replicate) {
             fly_copy(canvas, sky, flight);
         } else if (flight.kind == FlightKind::produce || flight.kind == FlightKind::consume) {
             opacity = fly_record(canvas, sky, flight);
         } else {
-            opacity = fly_message(canvas, sky, flight);
+            fly_message(canvas, sky, flight);
         }
+    }
+    for (const auto& [sky, opacity] : skies) {
         if (opacity > 0) add_flight(canvas.scene, sky, opacity);
     }
 }

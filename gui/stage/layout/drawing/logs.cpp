@@ -49,8 +49,8 @@ void LogLabel::draw_sign(Point center, double size) const {
     if (row_.log->role == ReplicaRole::follower)
         return draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
     const std::size_t first = canvas_.drawn_count();
-    draw_icon(scene_, Icon::crown, center, Color::text, size);
-    if (!is_up_) scene_.fade(first, 0.28);
+    draw_icon(scene_, Icon::crown, center, Color::text, size * (0.4 + 0.6 * row_.growth));
+    scene_.fade(first, row_.growth * (is_up_ ? 1 : 0.28));
 }
 
 // Draws "orders · 2". Only the name of the topic may be shortened.
@@ -124,17 +124,17 @@ Box LogLabel::draw_leader() const {
 Box LogLabel::draw_follower() const {
     const Density& density = canvas_.plan.density;
     const bool is_narrow = density.label_width < 120;
-    const Point at(row_.box.x + (!is_narrow             ? 38
-                                 : row_.log->is_in_sync ? 8
-                                                        : 24),
-                   row_.strip.center().y);
+    const bool is_warned = is_up_ && !row_.log->is_in_sync;
+    const Point at(row_.box.x + (!is_narrow ? 38 : is_warned ? 24 : 8), row_.strip.center().y);
     // A full row has no room for the words "out of sync".
-    if (!row_.log->is_in_sync)
+    if (is_warned)
         draw_icon(scene_, Icon::warning, at - Point(is_narrow ? 11 : 18, 0), Color::warning, 17);
     const double room = row_.strip.x - at.x - 6;
     const Letters letters{role_.letters.color, density.tile_pixels > 14 ? 15 : 14};
     if (has_topics_) {
         draw_topic_and_number(at, letters, room);
+    } else if (!is_up_) {
+        draw_fitting(scene_, at, {tr_("copy of %1", number_), number_}, letters, room);
     } else {
         draw_fitting(scene_,
                      at,
@@ -174,6 +174,7 @@ TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row
     const Translator& tr = canvas.tr;
     const auto special = [](Color color) { return Letters{color, 14, Weight::semibold}; };
     const bool is_chosen = row.partition->leader == card.broker->node.id;
+    if (!card.broker->node.is_up() && !row.is_main) return {tr("offline copy"), type::note};
     if (row.log->role == ReplicaRole::follower) {
         if (row.is_main) return {tr("no leader"), special(Color::harm)};
         if (!row.log->is_in_sync) return {tr("out of sync"), special(Color::warning)};
@@ -217,13 +218,18 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) 
                                Look::solid(is_aimed ? Color::accent_pale : Color::well, corner));
         if (!card.broker->node.is_up()) canvas.scene.fade(first, 0.6);
     }
-    if (is_row_highlighted(canvas, row)) draw_highlight_ring(canvas.scene, well, corner);
+    // A halo would reach the labels above and below, so a highlighted well is tinted.
+    if (is_row_highlighted(canvas, row))
+        canvas.scene.rectangle(well, Look::framed(Color::accent, 2.5, Color::accent_pale, corner));
 
+    const std::size_t first_of_label = canvas.drawn_count();
     const LogLabel label(canvas, card, row);
     const Box box = style == RowStyle::shelf  ? label.draw_above()
                     : style == RowStyle::thin ? label.draw_thin()
                     : row.is_large()          ? label.draw_leader()
                                               : label.draw_follower();
+    const double arrival = row.is_large() ? row.growth : 1 - row.growth;
+    if (style == RowStyle::beside && arrival < 1) canvas.scene.fade(first_of_label, arrival);
     if (canvas.surface.add(replica_control(canvas, card, row, box)).is_on)
         draw_frame(canvas.scene, well, Color::accent, 2, corner);
     if (style == RowStyle::shelf) labels_left = box.right() + 6;

@@ -34,6 +34,9 @@ TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row
 // Returns the control that selects a replica.
 Control replica_control(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row, Box box);
 
+// Returns the offset after the last record that a consumer may read.
+Offset readable_end(const StageLog& log);
+
 // A bookmark in a row.
 struct Marker {
     const Bookmark* bookmark = nullptr;
@@ -45,14 +48,18 @@ struct Marker {
 };
 
 std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, double labels_left);
+
+// The poles are drawn before the tiles, so that a gliding one passes behind them.
+void draw_poles(Scene& scene, const RowPlan& row, const std::vector<Marker>& markers);
 void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers);
 
 void draw_groups(const Canvas& canvas);
 void draw_consumer(const Canvas& canvas, const StageGroup& group, const ConsumerPlan& card);
 void draw_quorum(const Canvas& canvas);
 
-// Returns "chose Broker 2" while that is news, and else an empty text.
-std::string news_of_controller(const Canvas& canvas);
+// Returns "chose Broker 2" while that is news, and else an empty text. It is brief if the room is
+// small.
+std::string news_of_controller(const Canvas& canvas, double room);
 
 void draw_wires(const Canvas& canvas);
 

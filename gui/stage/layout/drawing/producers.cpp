@@ -71,7 +71,10 @@ std::string ProducerCard::draw_status(Point at, int pixels, double room) const {
     if (!is_for_building(canvas_.view.tools)) {
         if (!one.queued.empty()) return draw_as({waiting}, Color::warning, Weight::semibold);
         const std::int64_t sent = one.confirmed_count + one.waiting_count + one.failed_count;
-        return draw_as({tr_("%1 sent", sent), std::to_string(sent)}, Color::text_soft);
+        const std::string count = tr_("%1 sent", sent);
+        const std::string full = is_story() ? tr_("producer") + " · " + count : count;
+        draw_as({full, count, std::to_string(sent)}, Color::text_soft);
+        return count;
     }
     const std::string confirmed = tr_("%1 confirmed", one.confirmed_count);
     if (one.waiting_count == 0 && one.failed_count == 0) {

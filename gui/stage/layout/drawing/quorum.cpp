@@ -148,7 +148,7 @@ void add_quorum_options(const Canvas& canvas, Box box) {
     add(box.adjusted(box.width - counts, 0, 0, 0),
         {.id = "voters",
          .name = canvas.tr("Number of voters"),
-         .texts = {"×1", "×3"},
+         .texts = {"1", "3"},
          .chosen = count > 1 ? 1U : 0U},
         {is_zookeeper, 1},
         {is_zookeeper, 3});
@@ -201,6 +201,13 @@ void draw_quorum_heading(const Canvas& canvas, const std::string& news) {
         canvas.add_heading("controller", heading, title);
     }
     draw_name(canvas.scene, {x, heading.center().y}, news, letters, right - x);
+    // This word stands above the choice between one voter and three.
+    if (news.empty() && !canvas.plan.quorum.options.empty())
+        draw_fitting(canvas.scene,
+                     {right - 2, heading.center().y},
+                     {canvas.tr("voters")},
+                     type::note.right_aligned(),
+                     right - x - 8);
     canvas.add_settings({}, heading);
 }
 
@@ -224,7 +231,7 @@ void draw_election_arrow(const Canvas& canvas, const BrokerPlan& elected) {
 
 }  // namespace
 
-std::string news_of_controller(const Canvas& canvas) {
+std::string news_of_controller(const Canvas& canvas, double room) {
     if (const BrokerPlan* const elected = elected_broker(canvas))
         return canvas.tr("chose %1", canvas.name_of(elected->broker->node.name));
     const std::optional<Moment>& moment = canvas.model.moment;
@@ -233,7 +240,10 @@ std::string news_of_controller(const Canvas& canvas) {
         return broker.node.name == moment->node;
     };
     if (std::ranges::none_of(canvas.model.brokers, is_gone)) return {};
-    return canvas.tr("misses %1", canvas.name_of(moment->node));
+    const std::string name = canvas.name_of(moment->node);
+    const std::string full = canvas.tr("lost contact with %1", name);
+    const Letters letters{Color::accent, 14, Weight::semibold};
+    return letters.width(full) <= room ? full : canvas.tr("lost %1", name);
 }
 
 void draw_quorum(const Canvas& canvas) {
@@ -241,7 +251,8 @@ void draw_quorum(const Canvas& canvas) {
     if (quorum.box.empty()) return;
     // With ZooKeeper, one of the brokers is the controller, and its card has the news.
     const bool is_zookeeper = has_zookeeper(canvas.model);
-    const std::string news = is_zookeeper ? std::string() : news_of_controller(canvas);
+    const std::string news =
+        is_zookeeper ? std::string() : news_of_controller(canvas, quorum.box.width - 30);
     canvas.scene.rectangle(quorum.box, Look::solid(Color::area, quorum.heading.empty() ? 16 : 14));
     if (quorum.heading.empty()) {
         draw_quorum_title(canvas, news);

@@ -50,6 +50,7 @@ private:
     void draw_losses() const;
     void draw_remark() const;
     void draw_unreadable_remark(Box box, const Letters& letters) const;
+    void draw_copy_remark(const Flight& copy, Box box, const Letters& letters) const;
     void draw_empty_hint() const;
 
     Box note_box() const;
@@ -103,7 +104,11 @@ void TileRow::draw_offset(Offset offset, Box place, bool is_arriving) const {
         text = "…" + text.substr(text.size() - 2);
     const Box box = Box::around(at, {letters.width(text), 14});
     const auto covers = [&](const Marker& marker) { return marker.flag.intersects(box); };
-    if (std::ranges::none_of(markers_, covers)) draw_text(scene_, at, text, letters);
+    if (std::ranges::any_of(markers_, covers)) return;
+    const std::size_t first = canvas_.drawn_count();
+    draw_text(scene_, at, text, letters);
+    if (density_.style == RowStyle::beside && row_.growth < 1)
+        scene_.fade(first, row_.growth * row_.growth);
 }
 
 // The newest tile is the tab stop of the log, unless another one is selected or has the focus.
@@ -269,6 +274,22 @@ void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
               letters);
 }
 
+// The copy arrives along this row. Its caption stands beyond its lane, or leaves before it comes.
+void TileRow::draw_copy_remark(const Flight& copy, Box box, const Letters& letters) const {
+    const std::string source = canvas_.name_of(copy.from);
+    const auto draw_in = [&](Box room) {
+        return !draw_note(scene_,
+                          room,
+                          {tr_("fetched from %1", source), tr_("from %1", source)},
+                          letters)
+                    .empty();
+    };
+    const bool is_clear = density_.style == RowStyle::banner || canvas_.surface.easing.is_reduced;
+    const double lane = std::max(canvas_.plan.copy_lane + row_.tile_width / 2 + 4 - box.x, 0.0);
+    if (!is_clear && lane < box.width && draw_in(box.adjusted(lane, 0, 0, 0))) return;
+    if (is_clear || copy.progress < 0.75) draw_in(box);
+}
+
 void TileRow::draw_empty_hint() const {
     const bool is_first = canvas_.is_workshop() && aimed_partition(canvas_) == log_.partition;
     Box box = row_.strip.adjusted(markers_.empty() ? 0 : 8, 0, 0, 0);
@@ -319,13 +340,12 @@ void TileRow::draw_remark() const {
                                .box = frame.adjusted(10, 0, 0, 0),
                                .name = tr_("%1 lost", lost)},
                               {Subject::Kind::record, row_.partition->lost.back().id}));
+    } else if (!broker_.is_up() && !row_.is_main && density_.style == RowStyle::beside) {
+        draw_note(scene_, box, {tr_("offline copy"), tr_("offline")}, letters);
     } else if (!log_.is_in_sync && density_.style == RowStyle::beside) {
         draw_note(scene_, box, {tr_("out of sync"), tr_("behind")}, letters.in(Color::warning));
     } else if (copy != canvas_.model.flights.end()) {
-        // The copy arrives along this row, so its caption leaves before that.
-        if (copy->progress < 0.75 || density_.style == RowStyle::banner ||
-            canvas_.surface.easing.is_reduced)
-            draw_note(scene_, box, {tr_("fetched from %1", canvas_.name_of(copy->from))}, letters);
+        draw_copy_remark(*copy, box, letters);
     } else if (end_x_ == row_.strip.x + row_.indent && log_.end > log_.start) {
         draw_note(scene_, box, {"‹ " + tr_("ends at offset %1", log_.end - 1), "‹"}, letters);
     } else if (log_.tiles.empty() && log_.end == log_.start && row_.is_large()) {
@@ -335,6 +355,7 @@ void TileRow::draw_remark() const {
 
 void TileRow::draw() {
     draw_stub();
+    draw_poles(scene_, row_, markers_);
     for (const Tile& tile : log_.tiles)
         draw_one(tile);
     if (row_.is_main) {

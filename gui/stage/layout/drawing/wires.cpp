@@ -111,6 +111,11 @@ void draw_wires(const Canvas& canvas) {
     const auto reading = std::size_t(std::ranges::count_if(wires, is_read));
     const double width = wires.size() > 14 ? 1.7 : canvas.plan.is_upright ? 2 : 2.5;
     for (const StageWire& wire : wires) {
+        const bool is_mesh =
+            !canvas.plan.is_upright && (is_read(wire) ? reading : wires.size() - reading) > 9;
+        const bool is_idle = is_mesh && !is_in_use(canvas.model, wire);
+        // The card of a consumer names its partitions, so its idle wires can be left out.
+        if (is_idle && is_read(wire)) continue;
         const StageNode& broker = wire.card->broker->node;
         const bool is_working = wire.client->node->is_up() && broker.is_up() &&
                                 wire.row->log->role == ReplicaRole::leader;
@@ -120,9 +125,7 @@ void draw_wires(const Canvas& canvas) {
         const Route route = route_to_log(canvas.plan, *wire.client, *wire.card, *wire.row);
         const std::size_t first = canvas.drawn_count();
         draw_route(canvas.scene, is_read(wire) ? route.reversed() : route, look, true);
-        const bool is_mesh =
-            !canvas.plan.is_upright && (is_read(wire) ? reading : wires.size() - reading) > 9;
-        if (is_mesh && !is_in_use(canvas.model, wire)) canvas.scene.fade(first, 0.22);
+        if (is_idle) canvas.scene.fade(first, 0.22);
         const bool is_shared = canvas.plan.density.style == RowStyle::thin;
         canvas.fade_in(first,
                        "wire/" + wire.client->node->name + "/" + broker.name +

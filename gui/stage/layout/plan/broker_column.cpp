@@ -1,6 +1,7 @@
 #include "gui/stage/layout/plan/columns.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace glasslog::gui::staging {
 namespace {
@@ -330,15 +331,13 @@ Box strip_of(const RowPlan& row, const Density& density) {
         case RowStyle::beside:
             break;
     }
-    if (!row.is_large()) return {tiles.x, box.y + 3, tiles.width, density.follower_row - 5};
     const double spare = box.height - height;
+    const double margin = spare >= 30 ? 8 : spare >= 25 ? 6 : 4;
+    const double small = density.follower_row > 0 ? density.follower_row - 5 : height;
     return {tiles.x,
-            box.bottom() - height -
-                (spare >= 30   ? 8
-                 : spare >= 25 ? 6
-                               : 4),
+            box.y + std::lerp(3.0, std::max(spare - margin, 3.0), row.growth),
             tiles.width,
-            height};
+            std::lerp(small, height, row.growth)};
 }
 
 double port_of(const RowPlan& row, const Density& density) {

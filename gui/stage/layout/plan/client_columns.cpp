@@ -26,8 +26,18 @@ const StageProducer* open_producer(const StageModel& model, const StageView& vie
     return is_real || model.producers.empty() ? nullptr : &model.producers.front();
 }
 
+// In a healthy workshop a record waits only for a moment, and its card must not twitch for that.
+bool shows_queue(const StageProducer& producer, const StageModel& model, const StageView& view) {
+    if (producer.queued.empty()) return false;
+    return view.tools != Tools::workshop || producer.queued.size() > 2 ||
+           std::ranges::any_of(model.brokers, [&](const StageBroker& broker) {
+               return !broker.node.is_up() || is_cut(model, producer.node.id, broker.node.id);
+           });
+}
+
 ProducerPlan sized_producer(const StageProducer& producer,
                             ProducerStyle style,
+                            const StageModel& model,
                             const StageView& view) {
     ProducerPlan card{&producer, style};
     const bool is_story = style == ProducerStyle::story;
@@ -36,7 +46,7 @@ ProducerPlan sized_producer(const StageProducer& producer,
         const bool has_confirmed = view.layer != Layer::records && !producer.confirmed.empty();
         if (is_story && has_confirmed) card.confirmed_height = 82;
         if (producer.lost_count > 0) card.lost_height = is_story ? 118 : 44;
-        if (!producer.queued.empty()) card.queue_height = is_story ? 48 : 36;
+        if (shows_queue(producer, model, view)) card.queue_height = is_story ? 48 : 36;
     }
     const bool has_options = view.tools == Tools::workshop;
     const auto set = [&](double height, double port) {
@@ -83,7 +93,7 @@ double size_producers(Plan& plan, const StageModel& model, const StageView& view
         plan.producers.clear();
         for (const StageProducer& producer : model.producers) {
             const ProducerStyle style = &producer == open ? styles.open : styles.others;
-            plan.producers.push_back(sized_producer(producer, style, view));
+            plan.producers.push_back(sized_producer(producer, style, model, view));
         }
         if (plan.has_producers_abreast || height_of(plan.producers, gap) <= column.height) break;
     }
@@ -199,7 +209,8 @@ void stretch_groups(Plan& plan, double spare) {
                      frame.box.bottom() - 10 - ghost_height,
                      frame.box.width - 20,
                      ghost_height};
-        } else if (!ghost.empty() && ghost.height + more >= inviting_height) {
+        } else if (!ghost.empty() && frame.consumers.size() < 2 &&
+                   ghost.height + more >= inviting_height) {
             ghost = ghost.adjusted(0, -more, 0, 0);
         }
         ghost.y += more;

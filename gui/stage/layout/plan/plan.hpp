@@ -54,7 +54,8 @@ struct RowPlan {
     double pitch = 0;
     double indent = 0;  // the room before the first tile, for the number of hidden ones
     int place_count = 0;
-    double first = 0;  // the offset at the left of the strip; a fraction while the row glides
+    double first = 0;   // the offset at the left of the strip; a fraction while the row glides
+    double growth = 1;  // 0 for a small row, 1 for a large one, and between while its role changes
 
     bool is_large() const { return is_main || log->role == ReplicaRole::leader; }
 

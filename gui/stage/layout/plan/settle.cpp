@@ -164,6 +164,9 @@ void settle(Plan& plan, const StageModel& model, const StageView& view, Easing& 
     for (BrokerPlan& card : plan.brokers) {
         for (RowPlan& row : card.rows) {
             Extent& extent = extents[row.partition];
+            row.growth =
+                glider.of("growth/" + card.broker->node.name + "/" + row.partition->name.text(),
+                          row.is_large() ? 1 : 0);
             choose_places(row, extent, density, view);
             if (!extent.first) {
                 const std::string name = row.partition->name.text();
