@@ -101,13 +101,15 @@ void ProducerForm::add_value(Box box) const {
 }
 
 void ProducerForm::add_send(Box box) const {
+    ButtonFace face{.style = ButtonStyle::main, .pixels = 16};
+    if (box.width < box.height) face = {ButtonStyle::main, Icon::onward, ""};
     add_button(canvas_.surface,
                {.id = "send/" + name_,
                 .box = box,
                 .name = tr_("Send"),
                 .refusal = canvas_.refusal_of(gestures::Send{name_, draft_.key, draft_.value}),
                 .press = sending()},
-               {.style = ButtonStyle::main, .pixels = 16});
+               face);
 }
 
 void ProducerForm::draw_choice(Box box) const {
@@ -197,7 +199,8 @@ void ProducerForm::draw_tall(Box box) const {
 }
 
 void ProducerForm::draw_short(Box box) const {
-    const double send_width = std::clamp(box.width * 0.27, 62.0, 140.0);
+    // In a narrow form, Send is an arrow, which leaves room for the value.
+    const double send_width = box.width < 220 ? 38 : std::clamp(box.width * 0.27, 62.0, 140.0);
     const double key_width = std::clamp(box.width * 0.25, 58.0, 120.0);
     const Box line{box.x, box.y + 64, box.width, 42};
     add_key(line.adjusted(0, 0, key_width - line.width, 0));
