@@ -52,7 +52,7 @@ struct StationAxis {
 void add_timeline(Surface& surface, Box box, const TimelineView& view) {
     Scene& scene = surface.scene;
     const bool is_roomy = box.height > 50;
-    const double y = is_roomy ? box.y + box.height * 0.625 : box.center().y;
+    const double y = box.center().y;
     const auto count_max = std::size_t(
         std::max(box.width / (is_roomy ? labelled_mark_distance : bare_mark_distance) - 1, 0.0));
     const std::span<const Moment> moments =
@@ -79,12 +79,16 @@ void add_timeline(Surface& surface, Box box, const TimelineView& view) {
                              const Drag& drag) { move(axis.time_at(drag.to.x), drag.is_done); }});
     for (std::size_t i = 0; i < moments.size(); ++i) {
         const Moment& moment = moments[i];
-        const Point at(axis.left + double(i + 1) * axis.distance(), y);
+        // A mark keeps its name while newer ones push it to the left, so it glides there.
+        const std::string name =
+            "moment/" + std::to_string(view.moments.size() - moments.size() + i);
+        const double x = double(i + 1) * axis.distance();
+        const Point at(axis.left + surface.easing.of(name, x + axis.distance() / 2, x), y);
         const Letters letters{color_of(moment), 14, Weight::medium, Align::centre};
         scene.ellipse(Box::around(at, {12, 12}), Look::framed(letters.color, 3, Color::card));
-        if (is_roomy && view.has_labels)
+        if (is_roomy && at.x + axis.distance() / 2 < axis.right - 20)
             draw_text(scene,
-                      at - Point(0, 24),
+                      at - Point(0, 21),
                       letters.elide(label_of(moment, *view.cast, surface.tr), axis.distance() - 4),
                       letters);
         surface.add({.id = "moment/" + std::to_string(i),
@@ -96,8 +100,7 @@ void add_timeline(Surface& surface, Box box, const TimelineView& view) {
     }
     scene.ellipse(Box::around({knob, y}, {18, 18}), Look::solid(Color::accent));
     const Letters now{is_at_edge ? Color::text : Color::text_soft, 14, Weight::bold, Align::centre};
-    if (is_roomy && view.has_labels)
-        draw_text(scene, {axis.right - 4, y - 24}, surface.tr("now"), now);
+    if (is_roomy) draw_text(scene, {axis.right - 4, y - 21}, surface.tr("now"), now);
 }
 
 void add_caption(Surface& surface, Box box, const std::string& sentence, Color color) {

@@ -15,13 +15,12 @@ struct TimelineView {
     const Cast* cast = nullptr;
     Instant now;
     Instant edge;
-    bool has_labels = true;
 
     // Gets the time under the pointer while the knob is dragged, and is_done at the end.
     std::function<void(Instant time, bool is_done)> move;
 };
 
-// The labels stand in the upper half of the box, and the line in the lower half.
+// The line runs through the middle of the box. In a high box, labels stand above it.
 void add_timeline(Surface& surface, Box box, const TimelineView& view);
 
 // Draws a sentence in the middle of the box, in smaller letters or on two lines if

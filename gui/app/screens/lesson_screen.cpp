@@ -66,8 +66,8 @@ void mark_term(std::vector<bool>& marks, const std::string& text, const std::str
     }
 }
 
-// Draws a wrapped sentence in which Kafka's terms and the names of the highlighted things stand
-// out. Returns the y below it.
+// Draws a wrapped sentence in which Kafka's terms stand out, or without any, the names of the
+// highlighted things. Returns the y below it.
 double add_sentence(Surface& surface,
                     Box box,
                     const std::string& sentence,
@@ -75,16 +75,20 @@ double add_sentence(Surface& surface,
                     const std::vector<std::string>& names) {
     std::vector<bool> is_name(sentence.size());
     const std::string folded = in_lower_case(sentence);
-    for (const std::string& name : names) {
-        const std::string wanted = in_lower_case(name);
-        for (auto at = folded.find(wanted); at != folded.npos && !wanted.empty();
-             at = folded.find(wanted, at + 1))
-            std::fill_n(is_name.begin() + std::ptrdiff_t(at), wanted.size(), true);
-    }
     const Translator& tr = surface.tr;
-    for (const std::string& term :
-         {tr("producer"), tr("broker"), tr("topic"), tr("record"), tr("consumer"), tr("bookmark")})
+    for (const std::string& term : {tr("producer"),
+                                    tr("broker"),
+                                    tr("topic"),
+                                    tr("record"),
+                                    tr("consumer"),
+                                    tr("bookmark"),
+                                    std::string("lag")})
         mark_term(is_name, folded, term);
+    if (std::count(is_name.begin(), is_name.end(), true) == 0) {
+        for (const std::string& name : names) {
+            if (!name.empty()) mark_term(is_name, folded, in_lower_case(name));
+        }
+    }
     const Letters strong{Color::key_4, letters.pixels, Weight::semibold};
     Point at(box.x, box.y + letters.line_height() / 2);
     std::size_t begin = 0;

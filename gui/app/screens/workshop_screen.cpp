@@ -136,7 +136,7 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
     if (workshop_->catching_up()) return {tr("Going to that moment…"), Color::accent};
     if (const std::optional<Moment>& moment = workshop_->model().moment) {
         const std::string sentence = stage_.moment_sentence(tr);
-        return {is_part_of_failover(*moment) ? tr("Slow motion: %1", sentence) : sentence,
+        return {is_part_of_failover(*moment) ? tr("Step by step: %1", sentence) : sentence,
                 Color::text};
     }
     if (const auto problem = workshop_->problem()) return {tr(*problem), Color::harm};
@@ -169,11 +169,9 @@ void WorkshopScreen::lay_out_sheet(Composer& composer) {
 }
 
 void WorkshopScreen::add_wide_bar(Surface& surface, Size size) {
-    const double left = add_time_controls(surface, {25, 40}, true) + 22;
-    const double right = add_tools(surface, {size.width - 24, 40}, size.width >= 1200) - 16;
-    add_course_of_events(surface,
-                         {left, 0, right - left, size.height},
-                         {left, 4, right - left, 38});
+    const double left = add_time_controls(surface, {25, 36}, true) + 22;
+    const double right = add_tools(surface, {size.width - 24, 36}, size.width >= 1200) - 16;
+    add_course_of_events(surface, {left, 0, right - left, 76}, {24, 57, size.width - 48, 22});
 }
 
 void WorkshopScreen::add_narrow_bar(Surface& surface, Size size) {
@@ -248,7 +246,7 @@ void WorkshopScreen::add_course_of_events(Surface& surface, Box line, Box words)
     if (!words.empty() && !sentence.empty()) add_caption(surface, words, sentence, color);
     if (line.empty()) return;
     if (const auto done = workshop_->catching_up()) {
-        const Box rail{line.x + 10, line.y + line.height * 0.625 - 3, line.width - 28, 6};
+        const Box rail{line.x + 10, line.center().y - 3, line.width - 28, 6};
         surface.scene.rectangle(rail, Look::solid(Color::edge, 3));
         surface.scene.rectangle({rail.x, rail.y, rail.width * *done, rail.height},
                                 Look::solid(Color::accent, 3));
@@ -260,7 +258,6 @@ void WorkshopScreen::add_course_of_events(Surface& surface, Box line, Box words)
                   .cast = &workshop_->model().cast,
                   .now = dragged_time_.value_or(workshop_->now()),
                   .edge = workshop_->edge(),
-                  .has_labels = sentence.empty(),
                   .move = [this](Instant time, bool is_done) {
                       dragged_time_ = is_done ? std::nullopt : std::optional(time);
                       if (is_done && time != workshop_->now()) workshop_->rewind(time);

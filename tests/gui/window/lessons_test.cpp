@@ -465,13 +465,13 @@ TEST_F(LessonTest, APausedPictureShowsNoResponseThatHasArrived) {
         EXPECT_TRUE(!message.is_response || session().now().in_flight->contains(message.key));
 }
 
-// The "Try" of the first lesson.
+// The pantry is down while the farm sends three tomatoes.
 class CrashedPantryTest : public LessonTest {
 protected:
     void SetUp() override {
         open_lesson("restaurant");
         show_stop(5);
-        show_stop(1);
+        show_stop(2);
         session().act({"crash pantry for 4s"});
         settle();
         press("End");
@@ -479,7 +479,7 @@ protected:
 };
 
 TEST_F(CrashedPantryTest, ARetryDoesNotCountAsSent) {
-    EXPECT_THAT(words("map"), HasSubstr("farm\n8 acked\n8 sent"));
+    EXPECT_THAT(words("map"), HasSubstr("farm\n6 acked\n6 sent"));
 }
 
 TEST_F(CrashedPantryTest, TheTaskAndAllChefsStay) {

@@ -231,6 +231,13 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
         markers.push_back({&bookmark, offset, x - (row.pitch - row.tile_width) / 2});
     }
     std::ranges::stable_sort(markers, {}, &Marker::x);
+    // Two groups at one offset each keep a pole of their own.
+    for (std::size_t i = 1; i < markers.size(); ++i) {
+        if (markers[i].x != markers[i - 1].x) continue;
+        markers[i - 1].x -= 2.5;
+        markers[i].x += 2.5;
+    }
+    std::ranges::stable_sort(markers, {}, &Marker::x);
     const RowStyle style = canvas.plan.density.style;
     place_grips(markers, row, style == RowStyle::thin ? 10 : canvas.plan.is_upright ? 24 : 16);
     if (style == RowStyle::thin) return markers;

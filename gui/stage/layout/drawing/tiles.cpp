@@ -255,6 +255,8 @@ void TileRow::draw_losses() const {
 
 void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
     std::string reason = tr_("not readable yet");
+    if (canvas_.view.layer != Layer::records && log_.lacking.empty())
+        reason = tr_("not readable yet: the leader is checking");
     if (canvas_.view.layer != Layer::records && log_.lacking.size() == 1)
         reason = tr_("not readable yet: %1 has no copy", canvas_.name_of(log_.lacking.front()));
     if (canvas_.view.layer != Layer::records && log_.lacking.size() > 1)
