@@ -23,6 +23,10 @@ constexpr std::size_t roster_links_max = 10'000;
 // The assignment of a member comes from another node than its Fetch, so it can arrive later.
 constexpr Duration assignment_wait = Duration::milliseconds(900);
 
+// If the window attaches during a rebalance, only a later poll has the assignment. A client with
+// the id of a member gets the time for two of these, or the member would appear twice.
+constexpr Duration rebalance_wait = Duration::milliseconds(2'500);
+
 // Returns the node whose client has that id: "raft-client-2", "broker-2-to-controller",
 // "broker-2-fetcher-0".
 NodeId node_of_client(std::string_view name) {
@@ -107,6 +111,7 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     if (link.seat != nullptr && link.seat->role == Role::reader &&
         member_for_fetch(link) != nullptr)
         take_seat(*found);
+    if (family == Family::consume) link.last_fetch = event_.time;
     if (link.seat != nullptr) return;
     const auto lacks_heartbeats = [&](const Seat& seat) {
         return seat.is_joined && seat.coordinator == link.node &&
@@ -137,7 +142,22 @@ ClientRoster::Seat* ClientRoster::member_for_fetch(const Link& link) {
 // The first poll reports the leaders together with the members.
 ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
     if (Seat* const member = member_for_fetch(link)) return member;
-    if (leaders_.empty() || event_.time - *link.first_fetch < assignment_wait) return nullptr;
+    const auto is_joined = [](const Seat& seat) { return seat.is_joined; };
+    const bool may_be_member = find_seat(*link.client_id, Role::member, is_joined) != nullptr;
+    const Duration wait = may_be_member ? rebalance_wait : assignment_wait;
+    if (leaders_.empty() || event_.time - *link.first_fetch < wait) return nullptr;
+
+    // The last Fetch of the previous owner of a partition can have taken the seat of the next one.
+    for (auto& other : links_) {
+        Seat* const seat = other.second.seat;
+        const bool is_rival = seat != nullptr && seat->role == Role::member &&
+                              seat->client_id == *link.client_id &&
+                              other.second.node == link.node && other.second.first_fetch;
+        if (!is_rival || event_.time - other.second.last_fetch < assignment_wait * 2) continue;
+        take_seat(other);
+        other.second.first_fetch.reset();
+        return seat;
+    }
     Seat* const reader = find_seat(*link.client_id, Role::reader, [&](const Seat& seat) {
         return !is_fetching(seat, link.node);
     });

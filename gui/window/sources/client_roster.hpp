@@ -54,6 +54,7 @@ private:
         Seat* seat = nullptr;
         bool is_for_group = false;
         std::optional<Instant> first_fetch;
+        Instant last_fetch;
         trace::EventId last_request;
     };
 

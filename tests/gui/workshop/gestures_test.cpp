@@ -221,8 +221,9 @@ TEST(WorkshopGestures, ANewConsumerTakesThePresentAssignorOfItsGroup) {
 
     bench.make(gestures::AddConsumer{"billing"});
 
-    EXPECT_THAT(bench.steps(),
-                HasSubstr("consumer-2 consume orders group billing assignor sticky"));
+    EXPECT_THAT(
+        bench.steps(),
+        HasSubstr("consumer-2 consume orders group billing protocol classic assignor sticky"));
 }
 
 TEST(WorkshopGestures, ChangingTheQuorumRepeatsTheGesturesExceptThoseOnVanishedServers) {
