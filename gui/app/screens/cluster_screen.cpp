@@ -8,6 +8,26 @@
 #include <algorithm>
 
 namespace glasslog::gui {
+namespace {
+
+// With its own hash, kcat would send a key to another partition than the stage predicts.
+constexpr const char* kafka_hash = "-X partitioner=murmur2";
+
+// Returns the address of a broker that is running, if there is one for each broker, or else the
+// first.
+std::string running_address(const std::string& addresses, const StageModel& model) {
+    const std::vector<std::string> all = split(addresses, ',');
+    std::vector<const StageNode*> brokers;
+    for (const StageBroker& broker : model.brokers)
+        brokers.push_back(&broker.node);
+    std::ranges::sort(brokers, {}, &StageNode::id);
+    const auto running = std::ranges::find_if(brokers, &StageNode::is_up);
+    if (all.size() != brokers.size() || running == brokers.end())
+        return all.empty() ? "" : all.front();
+    return all[std::size_t(running - brokers.begin())];
+}
+
+}  // namespace
 
 void ClusterScreen::attach(std::unique_ptr<RealCluster> cluster) {
     stage_.show(cluster.get(), Layer::replicas);
@@ -136,16 +156,19 @@ double ClusterScreen::add_copy_button(Surface& surface,
 void ClusterScreen::add_address_bar(Surface& surface, Size size) {
     const Translator& tr = surface.tr;
     const std::string address = cluster_->address();
-    const std::string first = address.substr(0, address.find(','));
+    const std::string first = running_address(address, cluster_->model());
     const std::vector<StageTopic>& topics = cluster_->model().topics;
     std::string topic = stage_.view.topic;
     if (topic.empty() && !topics.empty()) topic = topics.front().name;
     const std::string sentence = announcement(tr);
     const std::pair<std::string, std::string> offers[] = {
-        {tr("Address for your programs"), size.width < 1200 ? first : address},
+        {tr("Address for your programs"), size.width < 1500 ? first : address},
         {tr("Send a record from a terminal"),
          topic.empty() ? ""
-                       : fmt::format("echo ana:hello | kcat -P -b {} -t {} -K:", first, topic)},
+                       : fmt::format("echo ana:hello | kcat -P -b {} -t {} -K: {}",
+                                     first,
+                                     topic,
+                                     kafka_hash)},
         {tr("Read in a group"),
          topic.empty() ? "" : fmt::format("kcat -b {} -G billing {}", first, topic)}};
     Box room{24, 38, size.width - 48, 38};
@@ -178,7 +201,10 @@ std::vector<MenuEntry> ClusterScreen::menu(const Translator& tr) {
 }
 
 std::string ClusterScreen::announcement(const Translator& tr) const {
-    const std::string sentence = stage_.moment_sentence(tr);
+    // A program that ends is nothing to report, and nobody has removed it.
+    const bool is_departure = cluster_ && cluster_->model().moment &&
+                              cluster_->model().moment->kind == MomentKind::removed;
+    const std::string sentence = is_departure ? "" : stage_.moment_sentence(tr);
     return !sentence.empty() || !cluster_ || cluster_->status().pattern.empty()
                ? sentence
                : tr(cluster_->status());

@@ -234,6 +234,54 @@ TEST_F(AppTest, ADragOfTheTimelineEndsWithItsRun) {
     EXPECT_THAT(words(), Not(HasSubstr("Go to 0.0 s")));
 }
 
+// Three brokers, of which the first is off.
+class ClusterWithoutItsFirstBroker final : public RealCluster {
+public:
+    ClusterWithoutItsFirstBroker() {
+        for (const int id : {2, 1, 3}) {
+            const auto state = id == 1 ? trace::NodeState::crashed : trace::NodeState::up;
+            model_.brokers.push_back({.node = {NodeId(id), "b" + std::to_string(id), state}});
+        }
+        model_.topics.push_back({.name = "orders"});
+    }
+
+    Progress advance(Duration /*elapsed*/) override { return {}; }
+
+    const StageModel& model() const override { return model_; }
+
+    std::optional<Phrase> refusal_of(const Gesture& /*gesture*/) const override { return {}; }
+
+    Expected<void, Phrase> apply(const Gesture& /*gesture*/) override { return {}; }
+
+    void set_layer(Layer /*layer*/) override {}
+
+    Explanation why(const Subject& /*subject*/, const Translator& /*tr*/) const override {
+        return {};
+    }
+
+    const std::vector<Moment>& moments() const override { return moments_; }
+
+    State state() const override { return State::running; }
+
+    Phrase status() const override { return {}; }
+
+    std::string address() const override { return "host:9092,host:9093,host:9094"; }
+
+private:
+    StageModel model_;
+    std::vector<Moment> moments_;
+};
+
+TEST_F(AppTest, TheSuggestedCommandNamesARunningBrokerAndKafkasHash) {
+    app_.open_cluster(std::make_unique<ClusterWithoutItsFirstBroker>());
+    play(frame_time);
+
+    press("copy/1");
+
+    EXPECT_EQ(platform_.saved,
+              "echo ana:hello | kcat -P -b host:9093 -t orders -K: -X partitioner=murmur2");
+}
+
 TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {
     press("menu");
     press("theme/1");

@@ -231,6 +231,9 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
         markers.push_back({&bookmark, offset, x - (row.pitch - row.tile_width) / 2});
     }
     std::ranges::stable_sort(markers, {}, &Marker::x);
+    const RowStyle style = canvas.plan.density.style;
+    place_grips(markers, row, style == RowStyle::thin ? 10 : canvas.plan.is_upright ? 24 : 16);
+    if (style == RowStyle::thin) return markers;
     // Two groups at one offset each keep a pole of their own.
     for (std::size_t i = 1; i < markers.size(); ++i) {
         if (markers[i].x != markers[i - 1].x) continue;
@@ -238,9 +241,6 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
         markers[i].x += 2.5;
     }
     std::ranges::stable_sort(markers, {}, &Marker::x);
-    const RowStyle style = canvas.plan.density.style;
-    place_grips(markers, row, style == RowStyle::thin ? 10 : canvas.plan.is_upright ? 24 : 16);
-    if (style == RowStyle::thin) return markers;
 
     const double height = style != RowStyle::beside ? 24 : row.strip.y - row.box.y > 24 ? 22 : 18;
     const double bottom = row.strip.y - (style == RowStyle::shelf    ? 12
