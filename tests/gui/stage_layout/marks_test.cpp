@@ -50,6 +50,36 @@ TEST(StageMarksTest, APartitionWithoutALeaderStaysOnTheStage) {
     EXPECT_THAT(stage.show().scene.words(), HasSubstr("no leader"));
 }
 
+TEST(StageMarksTest, AConsumerWaitsForAPartitionWhoseLeaderIsOff) {
+    ShownStage stage(cluster_of({.brokers = 3, .partitions = 3, .consumers = 1}),
+                     Tools::workshop,
+                     workshop_room);
+    EXPECT_THAT(stage.show().scene.words(), Not(HasSubstr("waits")));
+
+    stage.model.brokers[1].node.state = trace::NodeState::crashed;
+
+    EXPECT_THAT(stage.show().scene.words(),
+                AllOf(HasSubstr("waits for partition 1"), Not(HasSubstr("reads"))));
+}
+
+TEST(StageMarksTest, TilesWidenForALongKeyWhileTheyAllFit) {
+    const auto with_records = [](int count) {
+        StageModel model =
+            cluster_of({.brokers = 3, .partitions = 3, .replicas = 3, .records = count});
+        log_in(model, 1, 0).tiles.back().content.key = "student42";
+        return ShownStage(model, Tools::workshop, workshop_room);
+    };
+    ShownStage few = with_records(2);
+    ShownStage many = with_records(6);
+
+    EXPECT_THAT(few.show().scene.words(), HasSubstr("student42"));
+    EXPECT_GT(few.control("tile/b2/orders-0/1").box.x,
+              few.control("tile/b2/orders-1/1").box.x + 20);
+    EXPECT_EQ(few.flaws(), "");
+    EXPECT_THAT(many.show().scene.words(), Not(HasSubstr("student42")));
+    EXPECT_TRUE(many.has("tile/b1/orders-0/0"));
+}
+
 TEST(StageMarksTest, AFullRowMakesRoomToSayWhyItsLeaderWaits) {
     ShownStage stage(cluster_of({.brokers = 3, .partitions = 3, .replicas = 3, .records = 40}),
                      Tools::workshop,

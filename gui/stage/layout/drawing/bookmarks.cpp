@@ -246,6 +246,11 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     const double bottom = row.strip.y - (style == RowStyle::shelf    ? 12
                                          : style == RowStyle::banner ? 4
                                                                      : 1);
+    // A flag may come closer to the title of a shelf if it then stands straight on its pole.
+    if (style == RowStyle::shelf && !markers.empty()) {
+        const double straight = markers.front().x - 1.5;
+        if (straight >= labels_left - 7) labels_left = std::min(labels_left, straight);
+    }
     const Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
     using enum FlagWording;
     for (const FlagWording wording : {sentence, name, short_name, none}) {

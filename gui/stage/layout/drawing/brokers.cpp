@@ -121,7 +121,8 @@ void draw_banner_header(const Canvas& canvas, const BrokerPlan& card) {
     if (!node.is_up()) {
         role = {canvas.state_of(node), {Color::harm, 19, Weight::semibold}};
         draw_harm_cross(scene, below, 21);
-    } else if (row != nullptr && row->log->role == ReplicaRole::leader) {
+    } else if (row != nullptr && row->log->role == ReplicaRole::leader &&
+               row_losing_crown(canvas.plan, *row) == nullptr) {
         draw_icon(scene, Icon::crown, below, Color::text, 27);
     }
     role.letters.pixels = 19;
@@ -219,6 +220,7 @@ void draw_brokers(const Canvas& canvas) {
                        is_alone ? tr("BROKER") : tr("BROKERS"));
     for (const BrokerPlan& card : canvas.plan.brokers)
         draw_broker(canvas, card);
+    draw_gliding_crowns(canvas);
     canvas.add_ghost(
         {"add-broker",
          canvas.plan.add_broker,

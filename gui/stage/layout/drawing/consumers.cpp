@@ -9,6 +9,32 @@ constexpr Duration fast_work = Duration::milliseconds(20);
 constexpr Duration slow_work = Duration::seconds(2);
 constexpr Duration slow_work_min = Duration::milliseconds(500);
 
+bool lacks_running_leader(const StageModel& model, const PartitionName& name) {
+    const auto topic = std::ranges::find(model.topics, name.topic, &StageTopic::name);
+    if (topic == model.topics.end()) return false;
+    const auto partition = std::ranges::find(topic->partitions, name, &StagePartition::name);
+    return partition != topic->partitions.end() &&
+           std::ranges::none_of(model.brokers, [&](const StageBroker& broker) {
+               return broker.node.id == partition->leader && broker.node.is_up();
+           });
+}
+
+// Returns the partitions of the consumer that no broker can serve.
+std::vector<PartitionName> awaited_by(const StageConsumer& consumer, const StageModel& model) {
+    std::vector<PartitionName> awaited;
+    for (const PartitionName& partition : consumer.partitions) {
+        if (lacks_running_leader(model, partition)) awaited.push_back(partition);
+    }
+    return awaited;
+}
+
+std::string numbers_of_partitions(const std::vector<PartitionName>& partitions) {
+    std::vector<std::string> numbers;
+    for (const PartitionName& partition : partitions)
+        numbers.push_back(std::to_string(partition.partition.value()));
+    return join(numbers, ", ");
+}
+
 // Draws the card of one consumer.
 class ConsumerCard {
 public:
@@ -19,7 +45,8 @@ public:
           group_(group),
           consumer_(*card.consumer),
           node_(consumer_.node),
-          box_(card.box) {}
+          box_(card.box),
+          awaited_(awaited_by(consumer_, canvas.model)) {}
 
     void draw() const;
 
@@ -31,7 +58,10 @@ private:
                !group_.is_rebalancing;
     }
 
-    Color lag_color() const { return consumer_.lag > 1 ? Color::warning : Color::good; }
+    Color lag_color() const {
+        if (consumer_.lag > 1) return Color::warning;
+        return awaited_.empty() ? Color::good : Color::text_soft;
+    }
 
     Icon icon() const;
     std::int64_t visible_lag() const;
@@ -57,6 +87,7 @@ private:
     const StageConsumer& consumer_;
     const StageNode& node_;
     Box box_;
+    std::vector<PartitionName> awaited_;
 };
 
 Icon ConsumerCard::icon() const {
@@ -105,10 +136,15 @@ std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
         return draw_as({tr_("waits for partitions"), tr_("waits")}, Color::text_soft);
     if (partitions.empty())
         return draw_as({tr_("joins the group"), tr_("joins")}, Color::text_soft);
-    std::vector<std::string> numbers;
-    for (const PartitionName& partition : partitions)
-        numbers.push_back(std::to_string(partition.partition.value()));
-    const std::string list = join(numbers, ", ");
+    if (!awaited_.empty()) {
+        const std::string numbers = numbers_of_partitions(awaited_);
+        return draw_as({awaited_.size() == 1 ? tr_("waits for partition %1", numbers)
+                                             : tr_("waits for partitions %1", numbers),
+                        tr_("waits for partitions"),
+                        tr_("waits")},
+                       Color::warning);
+    }
+    const std::string list = numbers_of_partitions(partitions);
     return draw_as({partitions.size() == 1 ? tr_("reads partition %1", list)
                                            : tr_("reads partitions %1", list),
                     tr_("reads %1", list),
@@ -141,6 +177,10 @@ std::string ConsumerCard::draw_progress(Point at, int pixels, double room) const
                         tr_("read %1 of %2", count, confirmed)},
                        Color::text_soft,
                        Weight::regular);
+    // The first layer has not explained yet what a partition is.
+    if (lag == 0 && !awaited_.empty())
+        return canvas_.view.layer == Layer::records ? draw_as({tr_("waits")}, Color::warning)
+                                                    : draw_task(at, pixels, room);
     if (lag == 0) return draw_as({tr_("up to date"), tr_("lag %1", 0)}, Color::good);
     return draw_as({tr_("%1 behind", lag), tr_("lag %1", lag)}, Color::warning);
 }
@@ -287,7 +327,7 @@ void ConsumerCard::draw_line() const {
     const double room = line.right() - name.right() - 6;
     const std::string lag = tr_("lag %1", consumer_.lag);
     std::string state = lag;
-    if (is_reading()) {
+    if (is_reading() && awaited_.empty()) {
         const Letters letters{lag_color(), 14, Weight::bold, Align::right};
         draw_fitting(scene_,
                      {line.right() - 2, line.center().y},

@@ -202,6 +202,12 @@ void ProducerForm::draw_short(Box box) const {
     // In a narrow form, Send is an arrow, which leaves room for the value.
     const double send_width = box.width < 220 ? 38 : std::clamp(box.width * 0.27, 62.0, 140.0);
     const double key_width = std::clamp(box.width * 0.25, 58.0, 120.0);
+    if (canvas_.plan.is_upright) {
+        const Point at(box.x, box.y + 69);
+        draw_fitting(canvas_.scene, at, {tr_("Key")}, type::note, key_width);
+        draw_fitting(canvas_.scene, at + Point(key_width + 6, 0), {tr_("Value")}, type::note, 80);
+        box.y += field_labels_height;
+    }
     const Box line{box.x, box.y + 64, box.width, 42};
     add_key(line.adjusted(0, 0, key_width - line.width, 0));
     add_value(line.adjusted(key_width + 6, 0, -send_width - 6, 0));

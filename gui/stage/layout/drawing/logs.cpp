@@ -2,9 +2,17 @@
 #include "gui/stage/layout/drawing/parts.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace glasslog::gui::staging {
 namespace {
+
+// Returns the center of the crown of a banner, or of a row whose label is beside its tiles.
+Point crown_place(const RowPlan& row, const Density& density) {
+    if (density.style == RowStyle::banner) return row.box.top_left() + Point(30, 78);
+    const Point left(row.box.x, row.box.center().y);
+    return left + (density.label_width < 120 ? Point(16, 8) : Point(20, 0));
+}
 
 // Draws the label of one log, in the style of the plan.
 class LogLabel {
@@ -48,6 +56,7 @@ private:
 void LogLabel::draw_sign(Point center, double size) const {
     if (row_.log->role == ReplicaRole::follower)
         return draw_icon(scene_, Icon::warning, center, Color::harm, size * 0.9);
+    if (row_losing_crown(canvas_.plan, row_) != nullptr) return;
     const std::size_t first = canvas_.drawn_count();
     draw_icon(scene_, Icon::crown, center, Color::text, size * (0.4 + 0.6 * row_.growth));
     scene_.fade(first, row_.growth * (is_up_ ? 1 : 0.28));
@@ -88,7 +97,7 @@ Box LogLabel::draw_above() const {
             draw_fitting(scene_, {end + 8, at.y + 1}, {role_.text}, role, start.x + room - end - 8);
         if (!drawn.empty()) end = drawn.right();
     }
-    return {row_.box.x, row_.box.y + 2, end + 4 - row_.box.x, 27};
+    return {row_.box.x, row_.box.y + 2, end + 2 - row_.box.x, 27};
 }
 
 Box LogLabel::draw_leader() const {
@@ -101,7 +110,7 @@ Box LogLabel::draw_leader() const {
     const double y = row_.box.center().y;
     const double x = row_.box.x + (is_narrow ? 8 : 38);
     const double room = row_.strip.x - x - 8;
-    const Point upper(x, y - pixels * 0.6);
+    const Point upper(x, y - pixels * 0.6 * row_.growth);
     Point lower(x, y + pixels * 0.67);
     const Letters strong{color_, pixels, Weight::bold};
     if (has_topics_) {
@@ -112,12 +121,15 @@ Box LogLabel::draw_leader() const {
     Letters role = role_.letters;
     role.pixels = std::max(pixels - 2, type::pixels_min);
     if (!is_narrow) {
-        draw_sign({row_.box.x + 20, y}, 24);
+        draw_sign(crown_place(row_, density), 24);
     } else if (role.width(role_.text) <= room - 20) {
         draw_sign(lower + Point(8, -1), 18);
         lower.x += 20;
     }
+    // The role appears as the row grows, since a small row has room for only one line.
+    const std::size_t first = canvas_.drawn_count();
     draw_name(scene_, lower, role_.text, role, x + room + 4 - lower.x);
+    if (row_.growth < 1) scene_.fade(first, row_.growth * row_.growth);
     return left_of_tiles();
 }
 
@@ -169,6 +181,34 @@ bool is_row_highlighted(const Canvas& canvas, const RowPlan& row) {
 }
 
 }  // namespace
+
+const RowPlan* row_losing_crown(const Plan& plan, const RowPlan& heir) {
+    const RowStyle style = plan.density.style;
+    if (heir.growth >= 1 || heir.log->role != ReplicaRole::leader) return nullptr;
+    if (style != RowStyle::beside && style != RowStyle::banner) return nullptr;
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            if (row.partition == heir.partition && !row.is_large() && row.growth > 0) return &row;
+        }
+    }
+    return nullptr;
+}
+
+void draw_gliding_crowns(const Canvas& canvas) {
+    const Density& density = canvas.plan.density;
+    const double size = density.style == RowStyle::banner ? 27 : 24;
+    for (const BrokerPlan& card : canvas.plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            const RowPlan* const former = row_losing_crown(canvas.plan, row);
+            if (former == nullptr) continue;
+            const Point to = crown_place(row, density);
+            // A row grows fastest at first, but the eye must see the crown set off.
+            const double part = ease_in_out(1 - std::cbrt(1 - row.growth));
+            const double y = std::lerp(crown_place(*former, density).y, to.y, part);
+            draw_icon(canvas.scene, Icon::crown, {to.x, y}, Color::text, size);
+        }
+    }
+}
 
 TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) {
     const Translator& tr = canvas.tr;
@@ -222,17 +262,14 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) 
     if (is_row_highlighted(canvas, row))
         canvas.scene.rectangle(well, Look::framed(Color::accent, 2.5, Color::accent_pale, corner));
 
-    const std::size_t first_of_label = canvas.drawn_count();
     const LogLabel label(canvas, card, row);
     const Box box = style == RowStyle::shelf  ? label.draw_above()
                     : style == RowStyle::thin ? label.draw_thin()
                     : row.is_large()          ? label.draw_leader()
                                               : label.draw_follower();
-    const double arrival = row.is_large() ? row.growth : 1 - row.growth;
-    if (style == RowStyle::beside && arrival < 1) canvas.scene.fade(first_of_label, arrival);
     if (canvas.surface.add(replica_control(canvas, card, row, box)).is_on)
         draw_frame(canvas.scene, well, Color::accent, 2, corner);
-    if (style == RowStyle::shelf) labels_left = box.right() + 6;
+    if (style == RowStyle::shelf) labels_left = box.right() + 8;
     draw_tiles(canvas, card, row, labels_left);
 }
 

@@ -28,6 +28,12 @@ void draw_tiles(const Canvas& canvas,
                 const RowPlan& row,
                 double labels_left);
 
+// Returns the row from which the crown is gliding to `heir`, or null.
+const RowPlan* row_losing_crown(const Plan& plan, const RowPlan& heir);
+
+// It must follow the cards of all brokers, because a crown passes over them.
+void draw_gliding_crowns(const Canvas& canvas);
+
 // Returns "leader", "follower" or what is special about this replica, with its colour.
 TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row);
 

@@ -255,15 +255,18 @@ void ProducerCard::draw() const {
     const std::size_t first = canvas_.drawn_count();
     const Box box = card_.box;
     const std::string& name = producer_.node.name;
-    const bool is_sending =
+    // On the start screen, the first producer invites a click, and the others light up as they
+    // send.
+    const bool is_lit =
         canvas_.view.tools == Tools::playful &&
-        std::ranges::count(canvas_.model.flights, producer_.node.id, &Flight::from) > 0;
+        (&producer_ == &canvas_.model.producers.front() ||
+         std::ranges::count(canvas_.model.flights, producer_.node.id, &Flight::from) > 0);
     const std::string& hovered = canvas_.surface.hovered;
     const bool is_hovered = hovered == "send/" + name || hovered == "open/" + name;
     const bool is_line = card_.style == ProducerStyle::line;
     canvas_.draw_node_card(producer_.node,
                            box,
-                           card_.has_form() || is_sending || is_hovered,
+                           card_.has_form() || is_lit || is_hovered,
                            is_line      ? 10
                            : is_story() ? 16
                                         : 14);

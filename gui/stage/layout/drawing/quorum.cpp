@@ -85,7 +85,13 @@ void draw_voter_card(const Canvas& canvas, const VoterPlan& card) {
     canvas.reverse_controls(first_tool);
 }
 
-// A single voter has its name. Several have their numbers, and their leader a crown.
+// True if the only controller has a line of its own, which can say what it has just done.
+bool has_line_for_news(const QuorumPlan& quorum) {
+    return !quorum.is_detailed && quorum.voters.size() == 1 &&
+           !quorum.voters.front().voter->is_zookeeper;
+}
+
+// A single voter has its name or its news. Several have their numbers, and their leader a crown.
 void draw_voter_chip(const Canvas& canvas, const VoterPlan& card) {
     const StageNode& node = card.voter->node;
     const bool is_alone = canvas.model.voters.size() == 1;
@@ -104,11 +110,14 @@ void draw_voter_chip(const Canvas& canvas, const VoterPlan& card) {
                               : is_leading(*card.voter) ? canvas.tr("leader")
                                                         : "";
     if (is_alone) {
+        const double room = line.width - 34;
+        const bool has_news = node.is_up() && has_line_for_news(canvas.plan.quorum);
+        const std::string news = has_news ? news_of_controller(canvas, room) : std::string();
         draw_name(canvas.scene,
                   center + Point(17, 0),
-                  canvas.name_of(node.name),
-                  {color, 15, Weight::semibold},
-                  line.width - 34);
+                  news.empty() ? canvas.name_of(node.name) : news,
+                  {news.empty() ? color : Color::accent, 15, Weight::semibold},
+                  room);
     } else {
         const auto number = card.voter - canvas.model.voters.data() + 1;
         draw_text(canvas.scene,
@@ -251,13 +260,14 @@ void draw_quorum(const Canvas& canvas) {
     if (quorum.box.empty()) return;
     // With ZooKeeper, one of the brokers is the controller, and its card has the news.
     const bool is_zookeeper = has_zookeeper(canvas.model);
+    const double title = quorum.heading.empty() ? 0 : type::section.width(canvas.tr("CONTROLLER"));
     const std::string news =
-        is_zookeeper ? std::string() : news_of_controller(canvas, quorum.box.width - 30);
+        is_zookeeper ? std::string() : news_of_controller(canvas, quorum.box.width - 30 - title);
     canvas.scene.rectangle(quorum.box, Look::solid(Color::area, quorum.heading.empty() ? 16 : 14));
     if (quorum.heading.empty()) {
         draw_quorum_title(canvas, news);
     } else {
-        draw_quorum_heading(canvas, news);
+        draw_quorum_heading(canvas, has_line_for_news(quorum) ? std::string() : news);
     }
     if (!quorum.options.empty()) add_quorum_options(canvas, quorum.options);
     for (const VoterPlan& card : quorum.voters) {

@@ -62,6 +62,12 @@ ProducerPlan sized_producer(const StageProducer& producer,
     return card;
 }
 
+void make_room_for_labels(ProducerPlan& card) {
+    card.box.height += field_labels_height;
+    card.body_height += field_labels_height;
+    card.port += field_labels_height;
+}
+
 double height_of(const std::vector<ProducerPlan>& cards, double gap) {
     double sum = -gap;
     for (const ProducerPlan& card : cards)
@@ -94,6 +100,7 @@ double size_producers(Plan& plan, const StageModel& model, const StageView& view
         for (const StageProducer& producer : model.producers) {
             const ProducerStyle style = &producer == open ? styles.open : styles.others;
             plan.producers.push_back(sized_producer(producer, style, model, view));
+            if (style == short_form && plan.is_upright) make_room_for_labels(plan.producers.back());
         }
         if (plan.has_producers_abreast || height_of(plan.producers, gap) <= column.height) break;
     }

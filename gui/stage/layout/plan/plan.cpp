@@ -206,9 +206,17 @@ void plan_upright(Plan& plan, const StageModel& model, const StageView& view) {
     }
     const double height = upright_brokers_height(model, is_building && width < 480);
     y = plan_brokers(plan, model, view, next(height)) + (plan.has_consumers_abreast ? 52 : 14);
-    if (is_building) plan.consumers_heading = next(32);
-    y += plan.consumers_heading.height;
-    y = plan_groups(plan, model, view, next(760)) + 14;
+    if (view.tools == Tools::workshop && model.groups.empty()) {
+        // The button shares the line of the heading, so that a phone shows it without scrolling.
+        const Box line = next(40).translated(0, -6);
+        plan.consumers_heading = line.adjusted(0, 0, -width / 2, 0);
+        plan.add_group = line.adjusted(width / 2, 0, 0, 0);
+        y = line.bottom() + 14;
+    } else {
+        if (is_building) plan.consumers_heading = next(32);
+        y += plan.consumers_heading.height;
+        y = plan_groups(plan, model, view, next(760)) + 14;
+    }
     plan.quorum = plan_quorum(model, view, next(0), 42);
     plan.bottom = plan.quorum.box.empty() ? y : plan.quorum.box.bottom() + 16;
 }

@@ -84,6 +84,9 @@ enum class ProducerStyle : std::uint8_t {
     line,
 };
 
+// In an upright plan, the short form is higher by this much, for the labels of its fields.
+inline constexpr double field_labels_height = 16;
+
 struct ProducerPlan {
     const StageProducer* producer = nullptr;
     ProducerStyle style = ProducerStyle::card;

@@ -1,6 +1,7 @@
 #include "gui/stage/layout/plan/columns.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 namespace glasslog::gui::staging {
@@ -14,6 +15,7 @@ struct Extent {
     bool has_trouble = false;  // a row has a label that must not be left out
     bool is_waiting = false;   // the leader must say for which broker it waits
     double indent = 0;
+    double widening = 0;          // what each tile gains for a long key
     std::optional<double> first;  // chosen by the first row that is settled
 };
 
@@ -64,6 +66,25 @@ std::int64_t first_visible(const Extent& extent, const RowPlan& row, const Stage
     return first;
 }
 
+// Returns the width that each tile gains so that the longest key is whole. Tiles are wider only
+// while all of them fit, with room to spare for the next record and a note.
+double widening_for_keys(const Plan& plan, const RowPlan& row, const Extent& extent) {
+    constexpr Letters letters{Color::on_key, type::pixels_min, Weight::bold};
+    constexpr double tile_width_max = 112;
+    constexpr double spare_width = 130;
+    const Density& density = plan.density;
+    const double room = strip_of(row, density).width - spare_width;
+    const auto count = double(extent.end - extent.start + 1);
+    if (plan.is_upright || density.style == RowStyle::thin || count * density.pitch > room)
+        return 0;
+    double widest = 0;
+    for (const Tile& tile : row.log->tiles)
+        widest = std::max(widest, letters.width(tile.content.key.substr(0, 32)));
+    if (widest + 3 <= density.tile.width) return 0;
+    const double gain = std::min(std::ceil(widest) + 14, tile_width_max) - density.tile.width;
+    return count * (density.pitch + gain) <= room ? gain : 0;
+}
+
 // Fills the strip with places. If older tiles do not fit, some room is kept to say so.
 void choose_places(RowPlan& row,
                    const Extent& extent,
@@ -71,8 +92,8 @@ void choose_places(RowPlan& row,
                    const StageView& view) {
     constexpr double stub_width = 30;
     row.strip = strip_of(row, density);
-    row.tile_width = density.tile.width;
-    row.pitch = density.pitch;
+    row.tile_width = density.tile.width + extent.widening;
+    row.pitch = density.pitch + extent.widening;
     const double room = row.strip.width - note_room(density.style, row.strip.width, extent) +
                         row.pitch - row.tile_width;
     row.place_count = std::max(int(room / row.pitch), 1);
@@ -158,6 +179,14 @@ void settle(Plan& plan, const StageModel& model, const StageView& view, Easing& 
             Extent& extent = extents[row.partition];
             include(extent, row);
             if (is_waiting_in_vain(model, *card.broker, *row.log)) extent.is_waiting = true;
+        }
+    }
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            if (!row.is_main || model.cast.icon_of(row.topic->name)) continue;
+            Extent& extent = extents[row.partition];
+            extent.widening = glider.of("widening/" + row.partition->name.text(),
+                                        widening_for_keys(plan, row, extent));
         }
     }
     const Density& density = plan.density;
