@@ -150,7 +150,10 @@ TEST_F(LocalClusterTest, AnAttachedStageOutlivesAllBrokersAndItsOnlyAddress) {
     cluster = attach_cluster(*read_cluster_access(split(owner->address(), ',').front()));
     ASSERT_TRUE(runs());
 
-    for (const char* const broker : {"b1", "b2", "b3"})
+    // If b1 were the last one to leave the ISR, the partition would rightly wait for its return.
+    ASSERT_TRUE(perform(gestures::Switch{"b1", false}));
+    ASSERT_TRUE(until([this] { return model().brokers[0].is_fenced; }));
+    for (const char* const broker : {"b2", "b3"})
         ASSERT_TRUE(perform(gestures::Switch{broker, false}));
     EXPECT_TRUE(until(
         [this] { return cluster->status().text() == "All brokers are off. Switch one on."; }));
