@@ -129,13 +129,16 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     }
 }
 
-ClientRoster::Seat* ClientRoster::member_for_fetch(const Link& link) {
-    const auto is_led_here = [&](const std::string& partition) {
+bool ClientRoster::has_partition_at(const Seat& seat, NodeId node) const {
+    return std::ranges::any_of(seat.partitions, [&](const std::string& partition) {
         const auto leader = leaders_.find(partition);
-        return leader != leaders_.end() && leader->second == link.node;
-    };
+        return leader != leaders_.end() && leader->second == node;
+    });
+}
+
+ClientRoster::Seat* ClientRoster::member_for_fetch(const Link& link) {
     return find_seat(*link.client_id, Role::member, [&](const Seat& seat) {
-        return std::ranges::any_of(seat.partitions, is_led_here) && !is_fetching(seat, link.node);
+        return has_partition_at(seat, link.node) && !is_fetching(seat, link.node);
     });
 }
 
@@ -150,7 +153,7 @@ ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
     // The last Fetch of the previous owner of a partition can have taken the seat of the next one.
     for (auto& other : links_) {
         Seat* const seat = other.second.seat;
-        const bool is_rival = seat != nullptr && seat->role == Role::member &&
+        const bool is_rival = seat != nullptr && has_partition_at(*seat, link.node) &&
                               seat->client_id == *link.client_id &&
                               other.second.node == link.node && other.second.first_fetch;
         if (!is_rival || event_.time - other.second.last_fetch < assignment_wait * 2) continue;

@@ -76,6 +76,7 @@ private:
     Seat* member_for_fetch(const Link& link);
     Seat* seat_for_fetch(const Link& link);
     bool has_link(const Seat& seat, const std::function<bool(const Link&)>& fits) const;
+    bool has_partition_at(const Seat& seat, NodeId node) const;
     bool is_fetching(const Seat& seat, NodeId node) const;
     bool is_vacant(const Seat& seat) const;
 
