@@ -208,7 +208,7 @@ private:
 TEST(ControllerPropertyTest, InvariantsHoldAfterEveryDecision) {
     int accepted = 0;
     int elected = 0;
-    const bool holds = rc::check("invariants", [&] {
+    const auto property = [&] {
         RandomCluster cluster;
         for (int step = 0; step < 150; ++step) {
             cluster.step();
@@ -219,8 +219,10 @@ TEST(ControllerPropertyTest, InvariantsHoldAfterEveryDecision) {
         }
         accepted += cluster.accepted();
         elected += cluster.elected();
-    });
-    EXPECT_TRUE(holds);
+    };
+    // The seed is random, and a single round sometimes has too few ISR changes.
+    for (int round = 0; round < 2; ++round)
+        EXPECT_TRUE(rc::check("invariants", property));
     EXPECT_GT(accepted, 100) << "enough ISR changes were accepted";
     EXPECT_GT(elected, 10);
 }
