@@ -54,6 +54,10 @@ const QPainterPath& PaintCache::path(const std::string& outline) {
     return cached(paths_, outline, [&] { return path_of(outline); });
 }
 
+const QImage& PaintCache::sprite(const SpriteKey& key, const std::function<QImage()>& make) {
+    return cached(sprites_, key, make);
+}
+
 const QList<QGlyphRun>& PaintCache::glyphs(const std::string& text, const Letters& letters) {
     return cached(texts_, std::to_string(font_key(letters)) + ' ' + text, [&] {
         return shaped(text, font(letters), letters.width(text) - letters.width(""));

@@ -1,13 +1,16 @@
 #pragma once
 
-// Keeps the fonts, outlines and shaped texts that one frame has needed for the next ones.
+// Keeps the fonts, outlines, shaped texts and sprites that one frame has needed for the next ones.
 
 #include "gui/scene/drawing/letters.hpp"
 
 #include <QFont>
 #include <QGlyphRun>
+#include <QImage>
 #include <QPainterPath>
 
+#include <array>
+#include <functional>
 #include <map>
 #include <string>
 #include <unordered_map>
@@ -24,7 +27,12 @@ public:
     // glyphs move closer if they would be wider than Letters has promised to the layout.
     const QList<QGlyphRun>& glyphs(const std::string& text, const Letters& letters);
 
+    // A sprite is the image of a small shape. The key has all numbers that determine its pixels.
+    using SpriteKey = std::array<std::int32_t, 10>;
+    const QImage& sprite(const SpriteKey& key, const std::function<QImage()>& make);
+
 private:
+    std::map<SpriteKey, QImage> sprites_;
     std::map<int, QFont> fonts_;
     std::unordered_map<std::string, QPainterPath> paths_;
     std::unordered_map<std::string, QList<QGlyphRun>> texts_;

@@ -69,6 +69,31 @@ TEST(RepaintTest, PaintingTheChangesGivesTheSamePictureAsPaintingAll) {
     EXPECT_TRUE(patched == whole);
 }
 
+TEST(RepaintTest, SpritesAndHiddenPartsDoNotChangeThePicture) {
+    const Scene scene = scene_with_tiles(1.5, 4.3);
+    for (const double pixel_ratio : {1.0, 1.25, 2.0}) {
+        QImage drawn(QSize(1200, 800) * pixel_ratio, QImage::Format_RGB32);
+        drawn.setDevicePixelRatio(pixel_ratio);
+        drawn.fill(Qt::red);
+        QImage copied = drawn.copy();
+
+        {
+            QPainter painter(&drawn);
+            paint(painter, scene, Theme::light);
+        }
+        paint_region(copied, scene, QRect(0, 0, 1200, 800));
+
+        // An edge may be off by a quarter of a pixel.
+        int different_count = 0;
+        for (int y = 0; y < drawn.height(); ++y) {
+            for (int x = 0; x < drawn.width(); ++x)
+                different_count +=
+                    std::abs(qBlue(drawn.pixel(x, y)) - qBlue(copied.pixel(x, y))) > 64;
+        }
+        EXPECT_EQ(different_count, 0) << pixel_ratio;
+    }
+}
+
 TEST(RepaintTest, ATextIsNoWiderThanTheLayoutExpects) {
     const Letters letters{.pixels = 64, .weight = Weight::bold};
     const std::string text = "“100%” … 'lost'";  // These signs are wider in Inter 4.1.
