@@ -13,7 +13,9 @@ namespace {
 using trace::NodeRole;
 
 constexpr Duration gathering_length = Duration::milliseconds(80);
-constexpr Duration hurried_length = Duration::milliseconds(150);
+
+// After a gesture, the tiles in flight have four frames to land, so that it feels immediate.
+constexpr Duration hurried_length = Duration::milliseconds(64);
 
 // The effect of a gesture is expected within this time of the run.
 constexpr Duration gesture_reach = Duration::milliseconds(500);
