@@ -13,6 +13,7 @@ namespace glasslog::gui {
 namespace {
 
 constexpr const char* stored_scenario_key = "workshop";
+constexpr const char* stored_draft_key = "workshop-draft";
 constexpr double wide_bar_width = 900;
 
 // The stage holds the whole cluster for each of these, which would otherwise look like an outage.
@@ -56,10 +57,24 @@ void WorkshopScreen::open(const std::string& scenario) {
 
 void WorkshopScreen::resume() {
     if (workshop_) return;
-    const std::string stored = navigator_.platform().load(stored_scenario_key);
-    if (stored.empty()) return;
-    restore({stored});
+    const Work stored = stored_work();
+    if (stored.scenario.empty()) return;
+    restore(stored);
     last_work_ = {};
+}
+
+WorkshopScreen::Work WorkshopScreen::stored_work() const {
+    Work work{navigator_.platform().load(stored_scenario_key)};
+    std::string draft = navigator_.platform().load(stored_draft_key);
+    if (!draft.empty()) work.draft = std::move(draft);
+    return work;
+}
+
+void WorkshopScreen::store_work() {
+    stored_revision_ = workshop_->revision();
+    stored_draft_ = editor_.draft();
+    navigator_.platform().store(stored_scenario_key, workshop_->text());
+    navigator_.platform().store(stored_draft_key, stored_draft_.value_or(""));
 }
 
 void WorkshopScreen::restore(const Work& work) {
@@ -73,13 +88,14 @@ void WorkshopScreen::restore(const Work& work) {
 // The scenario that is replaced stays in the menu, so that no work is lost.
 void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
     if (!workshop_)
-        last_work_ = {navigator_.platform().load(stored_scenario_key)};
+        last_work_ = stored_work();
     else if (is_restored_ || workshop_->can_undo() || editor_.draft())
         last_work_ = {workshop_->text(), editor_.draft()};
     is_restored_ = false;
     workshop_ = std::move(workshop);
     workshop_->pass_stops();
     stored_revision_ = workshop_->revision();
+    stored_draft_.reset();
     stage_.show(workshop_.get(), workshop_->first_layer());
     settings_.close();
     editor_.discard();
@@ -96,8 +112,7 @@ Progress WorkshopScreen::advance(Duration elapsed) {
         dragged_time_.reset();  // The timeline is gone meanwhile, so its drag has no end.
     }
     const bool is_revised = stored_revision_ != workshop_->revision();
-    if (is_revised) navigator_.platform().store(stored_scenario_key, workshop_->text());
-    stored_revision_ = workshop_->revision();
+    if (is_revised || stored_draft_ != editor_.draft()) store_work();
     if (is_revised || moments_branch_ != workshop_->branch()) moments_.clear();
     moments_branch_ = workshop_->branch();
     const bool is_newest = workshop_->now() >= workshop_->edge() && !workshop_->catching_up();

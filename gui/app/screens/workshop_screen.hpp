@@ -43,6 +43,8 @@ private:
         std::optional<std::string> draft = {};
     };
 
+    Work stored_work() const;
+    void store_work();
     void restore(const Work& work);
     void add_wide_bar(Surface& surface, Size size);
     void add_narrow_bar(Surface& surface, Size size);
@@ -63,6 +65,7 @@ private:
     Work last_work_;            // what was replaced last, or else what the last visit has stored
     bool is_restored_ = false;  // the scenario is the user's, even if it has nothing to undo
     std::uint64_t stored_revision_ = 0;
+    std::optional<std::string> stored_draft_;
     std::vector<Moment> moments_;  // those after a rewind stay on the timeline
     std::size_t moments_branch_ = 0;
     std::optional<Instant> dragged_time_;

@@ -202,6 +202,30 @@ TEST_F(AppTest, TheLastClusterComesBackWithItsEditedText) {
     EXPECT_EQ(control("editor")->value, "cluster half written");
 }
 
+TEST_F(AppTest, TextThatWasNeverRunIsStoredUntilItIsDiscarded) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("script");
+
+    type_into("editor", "cluster half written");
+    play(frame_time);
+    EXPECT_EQ(platform_.stored["workshop-draft"], "cluster half written");
+
+    press("editor/discard");
+    play(frame_time);
+    EXPECT_EQ(platform_.stored["workshop-draft"], "");
+}
+
+TEST_F(AppTest, TheNextVisitBeginsWithTheTextThatWasNeverRun) {
+    platform_.stored["workshop"] = "cluster brokers 1\ntopic news\n";
+    platform_.stored["workshop-draft"] = "cluster half written";
+
+    app_.resume_workshop();
+    play(frame_time);
+
+    EXPECT_EQ(control("editor")->value, "cluster half written");
+}
+
 TEST_F(AppTest, TheSettingsFollowTheTime) {
     app_.open_workshop();
     ASSERT_TRUE(rest());
