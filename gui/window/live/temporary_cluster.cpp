@@ -28,7 +28,12 @@ TemporaryCluster::TemporaryCluster(const std::string& program, int port) {
 TemporaryCluster::~TemporaryCluster() {
     constexpr int wait_ms_max = 5'000;
     process_.closeWriteChannel();
+    if (process_.state() == QProcess::NotRunning || process_.waitForFinished(wait_ms_max)) return;
+
+    // A process that hangs cannot delete the data. Its nodes end with it.
+    process_.kill();
     process_.waitForFinished(wait_ms_max);
+    if (!directory_.isEmpty()) QDir(directory_).removeRecursively();
 }
 
 void TemporaryCluster::poll() {
