@@ -222,13 +222,6 @@ TEST_F(LocalClusterTest, AGestureThatFailsLaterIsInTheStatus) {
     EXPECT_THAT(cluster->status().text(), HasSubstr("Send a smaller message"));
 }
 
-// The next test runs this in a process of its own.
-TEST_F(LocalClusterTest, DISABLED_RunsUntilItIsKilled) {
-    std::puts("running");
-    std::fflush(stdout);
-    until([] { return false; });
-}
-
 TEST(TemporaryClusterTest, NothingIsLeftWhenTheWindowIsKilled) {
     const QTemporaryDir directory;
     const auto process_count = [&] {
@@ -240,8 +233,7 @@ TEST(TemporaryClusterTest, NothingIsLeftWhenTheWindowIsKilled) {
     };
     QProcess window;
     window.setEnvironment({"TMPDIR=" + directory.path(), "XDG_RUNTIME_DIR=" + directory.path()});
-    window.start(QCoreApplication::applicationFilePath(),
-                 {"--gtest_also_run_disabled_tests", "--gtest_filter=*RunsUntilItIsKilled"});
+    window.start(GLASSLOG_CLUSTER_HOLDER, {GLASSLOG_BINARY, QString::number(LiveLab::first_port)});
     ASSERT_TRUE(eventually([&] { return window.readAll().contains("running"); }));
     ASSERT_EQ(process_count(), 6);
     ASSERT_FALSE(QDir(directory.path()).isEmpty());
