@@ -11,12 +11,16 @@ namespace glasslog::gui {
 namespace {
 
 constexpr std::size_t cached_entries_max = 4'096;
+constexpr std::size_t sprites_max = 1'536;  // about 25 MB at 1920x1080
 
 // A full cache starts again, which costs a single slower frame.
 template <typename Map, typename Make>
-const auto& cached(Map& map, const typename Map::key_type& key, Make make) {
+const auto& cached(Map& map,
+                   const typename Map::key_type& key,
+                   Make make,
+                   std::size_t size_max = cached_entries_max) {
     if (const auto found = map.find(key); found != map.end()) return found->second;
-    if (map.size() >= cached_entries_max) map.clear();
+    if (map.size() >= size_max) map.clear();
     return map.emplace(key, make()).first->second;
 }
 
@@ -55,7 +59,7 @@ const QPainterPath& PaintCache::path(const std::string& outline) {
 }
 
 const QImage& PaintCache::sprite(const SpriteKey& key, const std::function<QImage()>& make) {
-    return cached(sprites_, key, make);
+    return cached(sprites_, key, make, sprites_max);
 }
 
 const QList<QGlyphRun>& PaintCache::glyphs(const std::string& text, const Letters& letters) {
