@@ -1,5 +1,5 @@
-// cluster_holder PROGRAM PORT: holds a temporary cluster as the window does, so that a test can kill
-// it. It prints "running" when the cluster is ready, and gives up after five minutes.
+// cluster_holder PROGRAM PORT: holds a temporary cluster as the window does, so that a test can
+// kill it. It prints "running" when the cluster is ready, and gives up after five minutes.
 
 #include "gui/window/live/temporary_cluster.hpp"
 
