@@ -199,7 +199,8 @@ client::ClientDone<T> ChangeQueue::response(Success success, WireError harmless)
         } else if (success == Success::ends_change) {
             complete(current_);
         }
-        visit_next();
+        // The next turn may replace the client that is running this callback.
+        runtime_.executor.post(gate_.wrap([this] { visit_next(); }));
     });
 }
 

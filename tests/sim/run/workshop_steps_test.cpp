@@ -194,6 +194,27 @@ TEST_P(WorkshopStepsTest, SeekMovesAGroupWithAndWithoutMembers) {
     bench.finish();
 }
 
+// Each group has a client of its own, which must outlive the callback of its response.
+TEST_P(WorkshopStepsTest, SeveralGroupsChangeInOneRound) {
+    Bench bench(GetParam(), "");
+    bench.steps({"add load one consume orders group g",
+                 "add load two consume orders group h",
+                 "send shop",
+                 "send shop"});
+    bench.wait(7'000);
+    bench.steps({"remove one", "remove two"});
+    bench.wait(2'000);
+
+    bench.steps({"seek g orders-0 to 0", "seek h orders-0 to 1"});
+    bench.wait(2'000);
+    bench.steps({"add load three consume orders group g", "add load four consume orders group h"});
+    bench.wait(7'000);
+
+    EXPECT_THAT(bench.processed_by("three"), ElementsAre(0, 1));
+    EXPECT_THAT(bench.processed_by("four"), ElementsAre(1));
+    bench.finish();
+}
+
 TEST_P(WorkshopStepsTest, WorkChangesAtOnceAndOtherOptionsByARestart) {
     Bench bench(GetParam(), "load clerk consume orders group g work 100s\n");
     bench.steps({"send shop"});
