@@ -111,7 +111,10 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     if (link.seat != nullptr && link.seat->role == Role::reader &&
         member_for_fetch(link) != nullptr)
         take_seat(*found);
-    if (family == Family::consume) link.last_fetch = event_.time;
+    if (family == Family::consume) {
+        link.last_fetch = event_.time;
+        check_seat(*found);
+    }
     if (link.seat != nullptr) return;
     const auto lacks_heartbeats = [&](const Seat& seat) {
         return seat.is_joined && seat.coordinator == link.node &&
@@ -127,6 +130,19 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
             find_seat(*link.client_id, Role::other, [](const Seat&) { return true; });
         give_seat(*found, seat == nullptr ? add_seat(*link.client_id, Role::other) : seat);
     }
+}
+
+// A Fetch that overtakes a new assignment gets the seat of the previous owner. Unlike the last
+// Fetch of that owner, it is followed by more.
+void ClientRoster::check_seat(Links::value_type& entry) {
+    Link& link = entry.second;
+    const bool is_astray = link.seat != nullptr && link.seat->role == Role::member &&
+                           !link.is_for_group && !has_partition_at(*link.seat, link.node);
+    if (!is_astray) return link.astray_since.reset();
+    if (!link.astray_since) link.astray_since = event_.time;
+    if (event_.time - *link.astray_since < assignment_wait) return;
+    link.astray_since.reset();
+    take_seat(entry);
 }
 
 bool ClientRoster::has_partition_at(const Seat& seat, NodeId node) const {

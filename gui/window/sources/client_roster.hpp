@@ -55,6 +55,7 @@ private:
         bool is_for_group = false;
         std::optional<Instant> first_fetch;
         Instant last_fetch;
+        std::optional<Instant> astray_since;  // it fetches here, where its member has no partition
         trace::EventId last_request;
     };
 
@@ -65,6 +66,7 @@ private:
     void see_join(trace::kinds::MemberJoined joined);
     void see_group(const trace::AnyKind& kind);
     void leave(Seat& seat);
+    void check_seat(Links::value_type& entry);
     void take_seat(Links::value_type& link);
     void give_seat(Links::value_type& link, Seat* seat);
 

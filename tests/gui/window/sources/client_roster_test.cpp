@@ -1,0 +1,92 @@
+// Telling apart the clients of a real cluster that have one client id.
+
+#include "gui/window/sources/client_roster.hpp"
+
+#include "core/protocol/messages/partitions/fetch.hpp"
+#include "core/trace/kinds.hpp"
+
+#include <gtest/gtest.h>
+
+namespace glasslog::gui {
+namespace {
+
+class ClientRosterTest : public ::testing::Test {
+protected:
+    // Broker N leads orders-N.
+    ClientRosterTest() {
+        for (const std::int32_t n : {1, 2})
+            see(n, trace::kinds::LeaderChanged{"orders", PartitionIndex(n), NodeId(n)});
+    }
+
+    template <typename Kind>
+    void see(std::int32_t node, const Kind& fields) {
+        std::vector<trace::Event> out;
+        roster_.see({.time = now_,
+                     .id = trace::EventId(++last_id_),
+                     .node = NodeId(node),
+                     .kind = trace::EventKind(Kind::kind.number),
+                     .payload = trace::encode(fields)},
+                    out);
+        for (const trace::Event& event : out) {
+            if (const auto named = trace::decode<trace::kinds::ClientNamed>(event))
+                names_[named->connection] = named->name;
+        }
+    }
+
+    void assign(const std::string& member, const std::vector<std::string>& partitions) {
+        see(1, trace::kinds::MemberJoined{"billing", member, "rdkafka"});
+        trace::kinds::MemberAssigned assigned{.group = "billing", .member = member};
+        for (const std::string& partition : partitions)
+            assigned.partitions.add(partition);
+        see(1, assigned);
+    }
+
+    // These connections to broker 2 fetch twice a second.
+    void fetch(const std::vector<std::int64_t>& connections, int count) {
+        for (int i = 0; i < count; ++i) {
+            for (const std::int64_t connection : connections) {
+                see(2, trace::kinds::ClientNamed{connection, "rdkafka"});
+                see(2,
+                    trace::kinds::RequestReceived{
+                        .connection = connection,
+                        .api_key = std::int16_t(protocol::FetchRequest::key)});
+            }
+            now_ = now_ + Duration::milliseconds(500);
+        }
+    }
+
+    Instant now_;
+    std::uint64_t last_id_ = 0;
+    ClientRoster roster_{[this] { return trace::EventId(++last_id_); }};
+    std::map<std::int64_t, std::string> names_;  // by connection
+};
+
+TEST_F(ClientRosterTest, AFetchThatOvertakesItsAssignmentFindsItsMemberLater) {
+    assign("a", {"orders-1", "orders-2"});
+    fetch({10}, 1);
+    ASSERT_EQ(names_[10], "rdkafka");
+
+    assign("a", {"orders-1"});
+    assign("b", {"orders-2"});
+    fetch({10}, 4);
+    fetch({10, 11}, 8);
+
+    EXPECT_EQ(names_[10], "rdkafka 2");
+    EXPECT_EQ(names_[11], "rdkafka 3");
+}
+
+TEST_F(ClientRosterTest, TheLastFetchOfAFormerOwnerKeepsItsName) {
+    assign("a", {"orders-1", "orders-2"});
+    fetch({10}, 4);
+
+    assign("a", {"orders-1"});
+    assign("b", {"orders-2"});
+    fetch({10}, 1);
+    fetch({11}, 8);
+
+    EXPECT_EQ(names_[10], "rdkafka");
+    EXPECT_EQ(names_[11], "rdkafka 2");
+}
+
+}  // namespace
+}  // namespace glasslog::gui
