@@ -76,23 +76,32 @@ std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string&
 }
 
 void StoredRecordReporter::see(NodeId node, const trace::AnyKind& kind) {
-    kind.match(
-        [&](const trace::kinds::LeaderChanged& e) {
-            if (e.leader != node || e.topic.starts_with("__")) return;
-            Leadership& own = leaderships_[{node, e.topic, e.partition}];
-            own.epoch = e.leader_epoch;
-            own.end = Offset(0);
-        },
-        [&](const trace::kinds::BatchAppended& e) { see_batch(node, e); });
+    kind.match([&](const trace::kinds::LeaderChanged& e) { see_leader(node, e); },
+               [&](const trace::kinds::BatchAppended& e) { see_batch(node, e); });
 }
 
-// A write of a leader can complete after it has stepped down. Later, as a follower, it can fetch
-// the batches of its own epoch again, but these lie below `end`.
+// An epoch that is not higher than the last one belongs to a new topic with the same name.
+void StoredRecordReporter::see_leader(NodeId node, const trace::kinds::LeaderChanged& change) {
+    if (change.topic.starts_with("__")) return;
+    Leadership& own = leaderships_[{node, change.topic, change.partition}];
+    const bool had_ended = std::exchange(own.has_ended, change.leader != node);
+    if (own.has_ended) return;
+    if (had_ended || change.leader_epoch <= own.last_epoch) {
+        own.first_epoch = change.leader_epoch;
+        own.end = Offset(0);
+    }
+    own.last_epoch = change.leader_epoch;
+}
+
+// A write of a leader can complete after its epoch has ended. Later, as a follower, it can fetch
+// the batches of its own epochs again, but these lie below `end`.
 void StoredRecordReporter::see_batch(NodeId node, const trace::kinds::BatchAppended& batch) {
     const auto found = leaderships_.find({node, batch.topic, batch.partition});
     if (found == leaderships_.end()) return;
     Leadership& own = found->second;
-    if (batch.leader_epoch != own.epoch || batch.base < own.end) return;
+    const bool is_own =
+        batch.leader_epoch >= own.first_epoch && batch.leader_epoch <= own.last_epoch;
+    if (!is_own || batch.base < own.end) return;
     const DiskImage& disk = world_.disk(node);
     const auto size = static_cast<std::size_t>(batch.bytes);
     Bytes bytes;

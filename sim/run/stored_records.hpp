@@ -37,14 +37,18 @@ public:
     void see(NodeId node, const trace::AnyKind& kind);
 
 private:
-    // The last epoch in which a broker has led a partition, and how far it is reported.
+    // The last epochs in which a broker has led a partition without a break, and how far they are
+    // reported.
     struct Leadership {
-        LeaderEpoch epoch = no_leader_epoch;
+        LeaderEpoch first_epoch = no_leader_epoch;
+        LeaderEpoch last_epoch = no_leader_epoch;
+        bool has_ended = true;
         Offset end{0};
         InodeId file{0};
         std::uint64_t position = 0;  // where the next batch is expected
     };
 
+    void see_leader(NodeId node, const trace::kinds::LeaderChanged& change);
     void see_batch(NodeId node, const trace::kinds::BatchAppended& batch);
 
     World& world_;

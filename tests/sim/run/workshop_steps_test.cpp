@@ -143,6 +143,25 @@ TEST_P(WorkshopStepsTest, AKeyChoosesAmongThePartitionsThatWereJustAdded) {
     EXPECT_THAT(bench.values_on("b1", fmt::format("orders-{}", chosen)), ElementsAre("1 açaí"));
 }
 
+TEST_P(WorkshopStepsTest, AWriteThatEndsInTheNextEpochIsReportedWithItsContent) {
+    Bench bench(GetParam(), "");
+    bench.steps({"send shop value first"});
+    bench.wait(3'000);
+    bench.steps({"add broker b2", "spread orders replicas 2"});
+    bench.wait(10'000);
+
+    bench.steps({"stall-disk b1 for 1s", "send shop value late"});
+    bench.wait(100);
+    bench.steps({"reassign orders-0 to b1"});
+    bench.wait(3'000);
+
+    const auto stored = bench.all<kinds::RecordStored>("b1");
+    ASSERT_EQ(stored.size(), 2U);
+    EXPECT_EQ(stored[1].value, "late");
+    EXPECT_LT(stored[1].leader_epoch, bench.all<kinds::LeaderChanged>("b1").back().leader_epoch);
+    bench.finish();
+}
+
 TEST_P(WorkshopStepsTest, ClientsSurviveTheRemovalOfTheOnlyBrokerThatTheyKnew) {
     Bench bench(GetParam(), "load clerk consume orders group billing later\n");
     bench.steps({"send shop value first"});
