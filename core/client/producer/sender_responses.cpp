@@ -11,6 +11,18 @@
 namespace glasslog::client {
 namespace {
 
+std::string waiting_leader_text(const TopicPartition& partition,
+                                const PartitionView& view,
+                                Duration timeout) {
+    return fmt::format(
+        "{} was not acknowledged within {}; its leader, node {}, waits for all in-sync replicas "
+        "({}), and one of them is probably down",
+        partition.text(),
+        timeout,
+        view.leader,
+        fmt::join(view.isr, ", "));
+}
+
 // False if the broker certainly did not get the request.
 bool was_sent(const rpc::RpcError& error) {
     using rpc::RpcFailure;
@@ -63,14 +75,8 @@ ClientError Producer::Sender::unanswered(const TopicPartition& partition,
     const PartitionView& view = *cluster_.view().find_partition(partition);
     const bool may_wait = error.cause == Cause::timed_out && was_sent(failure) &&
                           config_.acks == Acks::all && view.isr.size() > 1;
-    if (!may_wait) return error;
-    error.detail = fmt::format(
-        "{} was not acknowledged within {}; its leader, node {}, waits for all in-sync replicas "
-        "({}), and one of them is probably down",
-        partition.text(),
-        cluster_.config().request_timeout,
-        view.leader,
-        fmt::join(view.isr, ", "));
+    if (may_wait)
+        error.detail = waiting_leader_text(partition, view, cluster_.config().request_timeout);
     return error;
 }
 
@@ -107,11 +113,16 @@ void Producer::Sender::judge(const Sent& sent, const PartitionAnswer* answer) {
         PartitionQueue& queue = queues_.at(sent.partition);
         return queue.give_back_halves(queue.remove_in_flight(*sent.batch));
     }
-    const ClientError error =
+    ClientError error =
         refused(code,
                 answer->error_message.has_value()
                     ? fmt::format("{}: {}", sent.partition.text(), *answer->error_message)
                     : sent.partition.text());
+    // The leader's timer and the client's have the same length, so either can fire first.
+    const PartitionView* const view = cluster_.view().find_partition(sent.partition);
+    if (code == WireError::request_timed_out && config_.acks == Acks::all && view != nullptr)
+        error.detail =
+            waiting_leader_text(sent.partition, *view, cluster_.config().request_timeout);
     const bool is_sequence_error = code == WireError::out_of_order_sequence_number ||
                                    code == WireError::unknown_producer_id ||
                                    code == WireError::invalid_producer_epoch;

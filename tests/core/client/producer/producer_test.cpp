@@ -152,6 +152,20 @@ TEST_F(ProducerTest, KeepsTheOrderWhenABatchIsRetried) {
     }
 }
 
+TEST_F(ProducerTest, ExplainsATimeoutThatTheLeaderReports) {
+    make_warm({.linger = Duration{}, .delivery_timeout = Duration::seconds(1)});
+    broker_.orders = {{Fate::refuse, WireError::request_timed_out}};
+    const sim::FaultId pause = world_.inject(sim::Pause{*world_.find_node("broker")});
+
+    ASSERT_TRUE(produce("late"));
+    world_.run_for(Duration::seconds(2));
+    world_.heal(pause);
+
+    ASSERT_TRUE(await_all());
+    const std::string text = results_.back()->error().text();
+    EXPECT_NE(text.find("waits for all in-sync replicas"), std::string::npos) << text;
+}
+
 TEST_F(ProducerTest, WritesNoDuplicatesWhenResponsesAreLost) {
     make_warm(eager);
     broker_.orders = {{}, {}, {Fate::drop, {}}, {}, {}, {Fate::drop, {}}};
