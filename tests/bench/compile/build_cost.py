@@ -21,7 +21,7 @@ from pathlib import Path
 
 # Machines differ by a factor of two, so the unit is the CPU time of compiling calibration.cpp.
 # It is measured after each bundle, because the speed of a machine changes with its load.
-BUDGET_UNITS = 150  # The build takes 128, which is 0.34 D; the limit is 0.4 D.
+BUDGET_UNITS = 150  # This is 0.4 D; see tests/results/first-minutes.tsv.
 CALIBRATION = ["clang++-19", "-std=c++20", "-O0", "-g0", "-c", "-o", os.devnull,
                Path(__file__).with_name("calibration.cpp")]
 
