@@ -5,6 +5,7 @@
 #include "core/trace/kinds/scenario.hpp"
 #include "sim/specification/property.hpp"
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -21,27 +22,41 @@ struct Evidence {
     std::optional<Phrase> summary = {};  // replaces Property::violated, if the facts allow more
 };
 
-// Receives the result of each check, and passes on those that are violations.
+// Receives the result of each comparison, counts it, and passes on those that are violations.
+//
+// The counts tell a property that has held from one that was never put to the test. So a checker
+// reports each real comparison, also when it holds, and no comparison of nothing, such as that of
+// an empty log or of a leader with itself.
 class Reporter {
 public:
     using Receiver = std::function<void(const Property&, const Evidence&)>;
+    using Counter = std::function<void(const Property&, std::int64_t count)>;
 
     Reporter() = default;
 
-    explicit Reporter(Receiver receiver) : receiver_(std::move(receiver)) {}
+    explicit Reporter(Receiver receiver, Counter counter = {})
+        : receiver_(std::move(receiver)), counter_(std::move(counter)) {}
 
     void operator()(const Property& property, const std::optional<Evidence>& evidence) const {
+        compared(property);
         if (evidence) receiver_(property, *evidence);
     }
 
     void operator()(const Property& property,
                     const std::optional<std::string>& text,
                     const Affected& affected = {}) const {
+        compared(property);
         if (text) receiver_(property, Evidence{*text, affected});
+    }
+
+    // Counts comparisons that have held, for a checker that makes many at once.
+    void compared(const Property& property, std::int64_t count = 1) const {
+        if (counter_ && count > 0) counter_(property, count);
     }
 
 private:
     Receiver receiver_;
+    Counter counter_;
 };
 
 }  // namespace glasslog::sim
