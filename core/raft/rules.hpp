@@ -73,6 +73,8 @@ enum class FlushRule : std::uint8_t {
     never,  // kraft-no-flush
 };
 
+class VoteJudge;
+
 struct Rules {
     CommitRule commit = CommitRule::own_epoch;
     VoteRule vote = VoteRule::persist_before_reply;
@@ -86,6 +88,7 @@ struct Rules {
     ReadRule read = ReadRule::after_commit;
     RestartRule restart = RestartRule::resigned;
     FlushRule flush = FlushRule::before_acknowledging;
+    VoteJudge* judge = nullptr;  // If it is set, it replaces `vote_log`.
 };
 
 }  // namespace glasslog::raft

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/metadata/controller/elr.hpp"
+#include "core/metadata/controller/leader_chooser.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
@@ -161,8 +162,10 @@ private:
         }
         // This planted mistake allows an unclean election for every topic.
         const bool takes_anyone = scope_.rules.election == ElectionRule::any_live_replica;
-        const Election election =
+        const Election own =
             choose_leader(ballot, takes_anyone ? ElectionKind::unclean : scope_.election);
+        LeaderChooser* const chooser = scope_.rules.chooser;
+        const Election election = chooser == nullptr ? own : chooser->choose(ballot, own);
         after_.leader = election.leader;
         if (election.from == ElectedFrom::eligible) {
             after_.isr = {election.leader};

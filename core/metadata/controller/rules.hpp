@@ -41,6 +41,8 @@ enum class ProducerIdRule : std::uint8_t { logged, answered_only };
 // metadata still counts the replica.
 enum class ReassignmentEpochRule : std::uint8_t { removal_bumps, by_leader_only };
 
+class LeaderChooser;
+
 struct Rules {
     ElectionRule election = ElectionRule::in_sync_or_eligible;
     LastMemberRule last_member = LastMemberRule::becomes_eligible;
@@ -51,6 +53,7 @@ struct Rules {
     TopicIdentity topic_identity = TopicIdentity::id;
     ProducerIdRule producer_ids = ProducerIdRule::logged;
     ReassignmentEpochRule reassignment_epoch = ReassignmentEpochRule::removal_bumps;
+    LeaderChooser* chooser = nullptr;  // If it is set, it replaces choose_leader().
 };
 
 }  // namespace glasslog::metadata

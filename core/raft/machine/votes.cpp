@@ -5,6 +5,7 @@
 #include "core/base/random.hpp"
 #include "core/raft/machine/quorum.hpp"
 #include "core/raft/machine/stepper.hpp"
+#include "core/raft/machine/vote_judge.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -53,7 +54,7 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
         const bool is_behind =
             request.last_epoch < own_last_epoch ||
             (request.last_epoch == own_last_epoch && request.end < state_.log_end);
-        CHECK(!is_behind || state_.voted.id != no_node ||
+        CHECK(!is_behind || state_.voted.id != no_node || options_.rules.judge != nullptr ||
                   options_.rules.vote_log == VoteLogRule::any_log,
               "a vote goes to a log that is at least as new");
         needs_durable_quorum_state_ = true;
@@ -103,7 +104,10 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
 bool Stepper::is_up_to_date(const VoteRequest& request) const {
     // This planted mistake votes for any log.
     if (options_.rules.vote_log == VoteLogRule::any_log) return true;
-    return LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};
+    const bool is_as_new =
+        LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};
+    VoteJudge* const judge = options_.rules.judge;
+    return judge == nullptr ? is_as_new : judge->grants(request, state_, is_as_new);
 }
 
 // The candidate need not be in this node's voter set. A voter that was just added may be needed as

@@ -11,8 +11,8 @@ MUTANTS = {
         "if (state_.is_voter()) ends.push_back(state_.log_end);"),
     "votes compare the last epochs of the logs but not their ends": (
         "core/raft/machine/votes.cpp",
-        "return LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};",
-        "return request.last_epoch >= state_.last_epoch();"),
+        "LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};",
+        "request.last_epoch >= state_.last_epoch();"),
     "a repeated vote is sent before the vote is durable": (
         "core/raft/machine/votes.cpp",
         "        needs_durable_quorum_state_ = true;\n",

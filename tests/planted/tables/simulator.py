@@ -14,8 +14,8 @@ SEARCHES = {
 MUTANTS = {
     "a vote compares the ends of the logs, but not their epochs": (
         "core/raft/machine/votes.cpp",
-        "return LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};",
-        "return request.end >= state_.log_end;", "raft"),
+        "LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};",
+        "request.end >= state_.log_end;", "raft"),
     "a granted vote is not remembered by a node that is prospective": (
         "core/raft/machine/votes.cpp",
         "        state_.voted = request.candidate;\n",
