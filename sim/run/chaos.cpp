@@ -1,6 +1,7 @@
 #include "sim/run/chaos.hpp"
 
 #include "core/base/random.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/fault_parser.hpp"
 
 #include <fmt/format.h>
@@ -23,10 +24,25 @@ FaultStep random_fault(const FaultKind& kind, const std::string& target, Duratio
     return step;
 }
 
+std::string name_of(const Chaos& chaos) {
+    std::string name;
+    for (const ChaosKind& kind : chaos.kinds)
+        name += fmt::format("{}{}", name.empty() ? "" : ", ", kind.fault->name);
+    name += " on " + chaos.targets;
+    if (!chaos.event.empty()) name += " at " + chaos.event;
+    if (chaos.from > Duration()) name += " from " + duration_text(chaos.from);
+    return name;
+}
+
+std::string name_of(const TimedFault& fault) {
+    return fmt::format("{} at {}", print(Step(fault.step)), duration_text(fault.time));
+}
+
 void ChaosPlay::begin(const Scenario& scenario) {
     // The end of a staged run can move, so nothing before it may depend on it.
     const Instant end = scenario.stage ? Instant::never() : Instant() + scenario.end;
     for (const Chaos& chaos : scenario.chaos) {
+        counts_.injected.try_emplace(name_of(chaos));
         lines_.push_back({.chaos = chaos,
                           .key = fmt::format("line {}", lines_.size() + 1),
                           .nodes = targets_of(chaos, scenario),
@@ -36,8 +52,9 @@ void ChaosPlay::begin(const Scenario& scenario) {
         if (chaos.event.empty() && !lines_.back().nodes.empty()) choose_kinds(lines_.back());
     }
     for (const TimedFault& fault : scenario.timed_faults) {
+        counts_.injected.try_emplace(name_of(fault));
         if (Instant() + fault.time > end) continue;
-        world_.at(Instant() + fault.time, [this, &fault] { happen_(fault.step); });
+        world_.at(Instant() + fault.time, [this, &fault] { inject(name_of(fault), fault.step); });
     }
 }
 
@@ -118,13 +135,22 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     const Instant now = world_.now();
     Budget& faulty = *line.budget;
     std::erase_if(faulty, [now](const auto& entry) { return entry.second <= now; });
-    if (faulty.contains(node) || std::ssize(faulty) >= line.chaos.at_most) return std::nullopt;
+    if (faulty.contains(node) || std::ssize(faulty) >= line.chaos.at_most) {
+        ++counts_.skipped[std::string(kind.fault->name)][Skip::too_many];
+        return std::nullopt;
+    }
     faulty[node] = now + lasting + settling_time;
     FaultStep step = random_fault(*kind.fault, node, lasting);
     if (kind.fault->has_two_nodes() && other < line.nodes.size() && other != target)
         step.nodes.back() = line.nodes[other];
-    happen_(std::move(step));
+    inject(name_of(line.chaos), std::move(step));
     return lasting;
+}
+
+void ChaosPlay::inject(const std::string& line, FaultStep step) {
+    const std::string kind(step.kind->name);
+    const std::optional<Skip> skip = happen_(std::move(step));
+    ++(skip ? counts_.skipped[kind][*skip] : counts_.injected[line]);
 }
 
 std::uint64_t ChaosPlay::draw(const Line& line,

@@ -6,10 +6,13 @@
 
 #include "sim/language/event_words.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/run/chaos_counts.hpp"
 #include "sim/world/world.hpp"
 
 #include <deque>
 #include <map>
+#include <optional>
+#include <string>
 
 namespace glasslog::sim {
 
@@ -17,17 +20,25 @@ namespace glasslog::sim {
 // FaultKind::in_chaos.
 FaultStep random_fault(const FaultKind& kind, const std::string& target, Duration lasting);
 
+// Returns a name for reports, which the strategies of a search do not change: "crash, pause on
+// brokers".
+std::string name_of(const Chaos& chaos);
+std::string name_of(const TimedFault& fault);
+
 class ChaosPlay {
 public:
-    // happen: injects a fault that is due now.
-    ChaosPlay(World& world, UniqueFunction<void(FaultStep)> happen)
-        : world_(world), happen_(std::move(happen)) {}
+    // Injects a fault that is due now, or returns why it is skipped.
+    using Happen = UniqueFunction<std::optional<Skip>(FaultStep)>;
+
+    ChaosPlay(World& world, Happen happen) : world_(world), happen_(std::move(happen)) {}
 
     // The scenario must outlive this object.
     void begin(const Scenario& scenario);
 
     // Called with every event of the trace.
     void see(const trace::Event& event);
+
+    const ChaosCounts& counts() const { return counts_; }
 
 private:
     // Until when each node counts as faulty.
@@ -47,13 +58,15 @@ private:
     void plan(const Line& line, const ChaosKind& kind, Instant after);
     std::optional<Duration> strike(const Line& line, const ChaosKind& kind, std::size_t target);
     void plan_second(const Line& line, const ChaosKind& kind, std::size_t first, Duration lasting);
+    void inject(const std::string& line, FaultStep step);
     std::uint64_t draw(const Line& line,
                        const char* purpose,
                        const ChaosKind& kind,
                        std::uint64_t bound);
 
     World& world_;
-    UniqueFunction<void(FaultStep)> happen_;
+    Happen happen_;
+    ChaosCounts counts_;
     std::deque<Line> lines_;
     std::deque<Budget> budgets_;
 };

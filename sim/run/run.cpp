@@ -623,6 +623,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         if (problem.property.empty()) report.other_problems.push_back(problem);
     }
     report.violations = expectations.violations();
+    report.chaos = steps.chaos_counts();
     if (marks) report.marks = marks->marks();
     report.faults = world.faults();
     const std::vector<std::string> names = world.node_names();

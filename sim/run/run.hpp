@@ -9,7 +9,9 @@
 #include "sim/checkers/violation.hpp"
 #include "sim/history/operation.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/run/chaos_counts.hpp"
 #include "sim/run/stored_records.hpp"
+#include "sim/specification/property_result.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
@@ -44,6 +46,8 @@ struct RunReport {
     std::vector<std::string> problems;    // why it is not `holds`
     std::vector<Violation> violations;    // expected ones too
     std::vector<Problem> other_problems;  // those of `problems` that are not violations
+    std::vector<PropertyResult> properties;
+    ChaosCounts chaos;
     std::vector<Mark> marks;
     std::vector<FaultReport> faults;
     std::vector<std::string> fault_texts;  // each of `faults` in the scenario language

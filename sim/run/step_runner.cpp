@@ -55,7 +55,7 @@ StepRunner::StepRunner(const Scenario& scenario,
       cluster_(cluster),
       conditions_(conditions),
       expectations_(expectations),
-      chaos_(cluster.world(), [this](FaultStep step) { happen(std::move(step)); }),
+      chaos_(cluster.world(), [this](FaultStep step) { return happen(std::move(step)); }),
       narrator_(cluster.world(), [this](const std::string& name) { return nodes_of(name); }) {}
 
 void StepRunner::begin() {
@@ -521,9 +521,9 @@ void StepRunner::start_again(FaultId after, NodeId node) {
     }
 }
 
-// Injects a random fault, unless the node is down or paused.
-void StepRunner::happen(FaultStep step) {
-    if (has_ended_ && scenario_.stage) return;  // its chaos is planned without an end
+// Injects a random fault, or returns why it is skipped.
+std::optional<Skip> StepRunner::happen(FaultStep step) {
+    if (has_ended_ && scenario_.stage) return Skip::after_end;
     // Members, transactional producers and ZooKeeper clients have no connections to each other.
     const Vocabulary words = vocabulary_of(scenario_);
     const auto is_client = [&words](const std::string& name) {
@@ -534,26 +534,33 @@ void StepRunner::happen(FaultStep step) {
     const FaultKind& kind = *step.kind;
     if (kind.has_two_nodes() && std::ranges::all_of(step.nodes, is_client))
         step.nodes.back() = "others";
-    if (kind.others == OthersAllowed::never && step.nodes.back() == "others") return;
+    if (kind.others == OthersAllowed::never && step.nodes.back() == "others")
+        return Skip::no_target;
     std::vector<NodeId> nodes;
     for (const std::string& name : step.nodes) {
         const std::optional<NodeId> node = node_of(name);
-        if (!node) return;
+        if (!node) return Skip::no_target;
         nodes.push_back(*node);
     }
-    if (!nodes.empty() && !admit_by_chance(kind, nodes.front())) return;
+    if (const auto skip = nodes.empty() ? std::nullopt : admit_by_chance(kind, nodes.front()))
+        return skip;
     if (on_random_fault_) on_random_fault_({cluster_.world().now() - Instant(), step});
     const Injected injected = carry_out(step, nodes);
     if (kind.is_in_world()) by_chance_.insert(injected.id);
     lasts(injected, step);
+    return std::nullopt;
 }
 
-// Returns true if a random fault may strike the node now, and then charges it to the budget.
-bool StepRunner::admit_by_chance(const FaultKind& kind, NodeId node) {
+// Returns why a random fault may not strike the node now, or else charges it to the budget.
+std::optional<Skip> StepRunner::admit_by_chance(const FaultKind& kind, NodeId node) {
     World& world = cluster_.world();
-    if (!world.is_running(node) || world.is_paused(node) || cluster_.is_removed(node)) return false;
-    if (is_replicated_broker(world.name_of(node)) && !spend_budget(kind.harm)) return false;
-    return kind.operation != FaultOperation::upgrade || cluster_.metadata(node) != nullptr;
+    if (!world.is_running(node) || world.is_paused(node) || cluster_.is_removed(node))
+        return Skip::not_running;
+    if (is_replicated_broker(world.name_of(node)) && !spend_budget(kind.harm))
+        return Skip::data_budget;
+    if (kind.operation == FaultOperation::upgrade && cluster_.metadata(node) == nullptr)
+        return Skip::not_running;
+    return std::nullopt;
 }
 
 // Replication survives that one broker loses data, if no other one ends uncleanly until all

@@ -29,6 +29,8 @@ public:
     // True for a random fault. It does not need to have an effect in every run.
     bool is_by_chance(FaultId id) const { return by_chance_.contains(id); }
 
+    const ChaosCounts& chaos_counts() const { return chaos_.counts(); }
+
     // Called when a value has changed that a `when` may wait for. Cheap; may be called from
     // observers.
     void poke();
@@ -97,8 +99,8 @@ private:
     void lasts(const Injected& injected, const FaultStep& step);
     void end_fault(const Injected& fault);
     void start_again(FaultId after, NodeId node);
-    void happen(FaultStep step);
-    bool admit_by_chance(const FaultKind& kind, NodeId node);
+    std::optional<Skip> happen(FaultStep step);
+    std::optional<Skip> admit_by_chance(const FaultKind& kind, NodeId node);
     bool spend_budget(FaultHarm harm);
     bool is_replicated_broker(const std::string& name) const;
     void resume(NodeId node);

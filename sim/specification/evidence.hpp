@@ -20,6 +20,10 @@ struct Evidence {
     std::string text;  // all details, for developers; no code may depend on its words
     Affected affected = {};
     std::optional<Phrase> summary = {};  // replaces Property::violated, if the facts allow more
+
+    // Why Kafka allows this, such as "p1 writes with acks=1"; empty if it does not. An excused
+    // violation fails only a scenario that names the property.
+    std::string excuse = {};
 };
 
 // Receives the result of each comparison, counts it, and passes on those that are violations.

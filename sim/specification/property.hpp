@@ -26,6 +26,30 @@ inline constexpr Simulations in_raft = only(Simulation::raft);
 inline constexpr Simulations in_partitions = only(Simulation::partitions);
 inline constexpr Simulations in_zookeeper = only(Simulation::zookeeper);
 
+// What a scenario must have, or a property cannot apply to it. sim/language/applicability.cpp
+// decides each need, and has the words for its absence.
+enum class Need : std::uint8_t {
+    nothing,
+    brokers,
+    several_brokers,
+    quorum,       // controllers, or ZooKeeper in their place
+    controllers,  // those of KRaft
+    zookeeper_mode,
+    ensemble,
+    tiers,
+    security,
+    producers,
+    consumers,
+    groups,
+    streams,
+    queues,
+    dead_letters,
+    transactions,
+    topic_creators,
+    locks,
+    watchers,
+};
+
 // Each property is a constant in the namespace `property`, and its address identifies it.
 struct Property {
     std::string_view name;     // in scenarios, scripts and reports: "acked-records-kept"
@@ -34,6 +58,13 @@ struct Property {
 
     // A name such as replication-sound that demands this property together with others.
     const Property* part_of = nullptr;
+
+    // A part also needs what its whole needs.
+    Need needs = Need::nothing;
+
+    // Why Kafka never promises this property; empty if it does. Only a scenario that names such a
+    // property checks it.
+    const char* not_promised = "";
 
     // What must hold, for the reference page. May contain Markdown.
     const char* statement = "";

@@ -34,6 +34,7 @@ struct World::Parts {
     SimStore store{engine};  // after the nodes, because it can have files of theirs
     std::map<NodeId, trace::EventId> last_crash;  // each node's last crash event
     Lane lane;
+    Lane inspections{.key = 1};
 };
 
 World::World(const WorldConfig& config) : parts_(std::make_unique<Parts>(config)) {}
@@ -156,6 +157,10 @@ Instant World::now() const {
 
 void World::at(Instant when, runtime::Task task) {
     parts_->engine.plan(when, parts_->lane, Owner{}, std::move(task));
+}
+
+void World::inspect_at(Instant when, runtime::Task task) {
+    parts_->engine.plan(when, parts_->inspections, Owner{}, std::move(task));
 }
 
 bool World::step() {

@@ -99,6 +99,10 @@ public:
     // Runs `task` as an event of the world itself: faults, checks, the scenario's steps.
     void at(Instant when, runtime::Task task);
 
+    // Runs a `task` that only reads. Unlike at(), it leaves the order of all other events as it is,
+    // so a run is the same with and without the checker that plans it.
+    void inspect_at(Instant when, runtime::Task task);
+
     // Runs the next event; returns false when no event is planned.
     bool step();
 
