@@ -33,6 +33,10 @@ class Service;
 struct Image;
 }  // namespace glasslog::metadata
 
+namespace glasslog::replication {
+class ReplicaObserver;
+}
+
 namespace glasslog::zookeeper::kafka {
 class Coordination;
 }
@@ -54,6 +58,8 @@ struct BrokerRules {
     metadata::StepObserver on_controller_step = {};    // called on reactor 0
     coordinator::transaction::StepObserver on_transaction_step = {};  // on any reactor
     coordinator::share::StepObserver on_share_step = {};              // on the partition's reactor
+    metadata::FoldObserver on_metadata_fold = {};                     // called on reactor 0
+    replication::ReplicaObserver* replica_observer = nullptr;         // must outlive the broker
 };
 
 // Returned when the broker has started.

@@ -74,6 +74,12 @@ public:
         return found == hosts_.end() ? nullptr : found->second.get();
     }
 
+    // Returns nullptr unless the partition has a host here whose machine is loaded.
+    AnyHost* find_active(PartitionIndex partition) const {
+        AnyHost* const host = find(partition);
+        return host != nullptr && host->shard().is_active() ? host : nullptr;
+    }
+
     // Calls `visit` for each host whose machine is loaded, in the order of the partitions.
     void for_each_active(auto visit) const {
         for (const auto& [index, host] : hosts_) {

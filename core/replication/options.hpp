@@ -16,6 +16,8 @@
 
 namespace glasslog::replication {
 
+class ReplicaObserver;
+
 struct ReplicaOptions {
     NodeId node{1};
     std::shared_ptr<const storage::OpenedDirectory>
@@ -23,7 +25,8 @@ struct ReplicaOptions {
     metadata::StaticConfigs file;  // server.properties
     Rules rules;
     storage::StorageRules storage_rules;
-    StepObserver on_step = {};  // for the simulator; empty: steps are not observed
+    StepObserver on_step = {};            // for the simulator; empty: steps are not observed
+    ReplicaObserver* observer = nullptr;  // for the simulator; it must outlive the manager
     Duration retention_check_interval = settings::log_retention_check_interval.default_value;
     Duration high_watermark_checkpoint_interval =
         settings::replica_high_watermark_checkpoint_interval.default_value;

@@ -7,6 +7,7 @@
 #include "core/replication/log_settings.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/next_request.hpp"
+#include "core/replication/replica_observer.hpp"
 #include "core/replication/tiered/remote_log.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/tiered.hpp"
@@ -86,11 +87,16 @@ Bytes marker_batch(const Marker& marker, WallTime now) {
 Replica::Replica(const runtime::Runtime& runtime, ReplicaListener& listener, ReplicaSetup setup)
     : runtime_(runtime),
       listener_(listener),
+      observer_(setup.options.observer),
       setup_(std::move(setup)),
       log_(runtime,
            setup_.path,
            log_config(setup_.settings, setup_.options),
            setup_.options.storage_rules) {}
+
+Replica::~Replica() {
+    if (observer_ != nullptr) observer_->on_gone(*this);
+}
 
 void Replica::set_directory(std::size_t directory, std::string path) {
     place_ = {directory, directory};
@@ -120,6 +126,7 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
         partition_.emplace(std::move(log),
                            partition_config(setup_.settings, setup_.options.replica_lag_max),
                            setup_.options.rules);
+        if (observer_ != nullptr) observer_->on_recovered(*this);
         report_local_start();
         take_due_role();
     }
@@ -272,10 +279,13 @@ void Replica::run_waiting() {
 Effects Replica::step(const Event& event) {
     const Instant now = runtime_.clock.now();
     const StepObserver& observe = setup_.options.on_step;
-    if (!observe) return partition_->step(now, event);
+    if (!observe && observer_ == nullptr) return partition_->step(now, event);
     const Mark before = mark(partition_->state());
     Effects effects = partition_->step(now, event);
-    observe(setup_.name.topic, setup_.name.index, before, partition_->state());
+    if (observe) observe(setup_.name.topic, setup_.name.index, before, partition_->state());
+    if (observer_ == nullptr) return effects;
+    std::holds_alternative<Truncated>(event) ? observer_->on_recovered(*this)
+                                             : observer_->on_step(*this);
     return effects;
 }
 
@@ -473,6 +483,7 @@ void Replica::append_to_log(const Append& append, const Input& input) {
     facts.last_offset = append.base_offset + produce.facts.last_offset.value();
     facts.leader_epoch = append.leader_epoch;
     const Offset upto = facts.last_offset + 1;
+    if (observer_ != nullptr) observer_->on_append(*this, batch);
     log_.append({.batches = batch, .facts = {&facts, 1}},
                 gate_.wrap([this, upto](Expected<void, IoError> written) {
                     if (!written) return fail(written.error());
@@ -520,6 +531,7 @@ void Replica::replicate(Replicated replicated, Bytes batches, UniqueFunction<voi
 void Replica::append_replicated(Input& input) {
     const auto& batches = std::get<Replicated>(input.event).batches;
     const Offset upto = batches.back().last_offset + 1;
+    if (observer_ != nullptr) observer_->on_append(*this, input.batch);
     // kept_bytes keeps these batches out of the tail cache, where each small one would hold a whole
     // response in memory.
     log_.append({.batches = input.batch, .facts = batches, .kept_bytes = INT32_MAX},
@@ -716,6 +728,7 @@ Lineage Replica::lineage() const {
 void Replica::set_copies(const Chain& chain) {
     CHECK(!state()->is_truncating, "the chain may match records that are being removed");
     CHECK(chain.whole_end <= state()->log_end, "the chain is of another history");
+    if (observer_ != nullptr) observer_->on_copies(*this, chain);
     log_.set_copied_end(chain.covered_from(log_.local_start()));
     run({Tiered{log_.local_start(), chain.whole_end}});
 }

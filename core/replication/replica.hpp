@@ -54,6 +54,7 @@ public:
     };
 
     Replica(const runtime::Runtime& runtime, ReplicaListener& listener, ReplicaSetup setup);
+    ~Replica();
 
     Replica(const Replica&) = delete;
     Replica& operator=(const Replica&) = delete;
@@ -259,6 +260,7 @@ private:
 
     const runtime::Runtime& runtime_;
     ReplicaListener& listener_;
+    ReplicaObserver* observer_;  // null outside of the simulator
     ReplicaSetup setup_;
     storage::PartitionLog log_;
     std::optional<Partition> partition_;  // when the log is open

@@ -103,6 +103,7 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
     options.rules = rules.replication;
     options.storage_rules = rules.storage;
     options.on_step = rules.on_partition_step;
+    options.observer = rules.replica_observer;
     options.creating_logs_max = config.creating_logs_max;
     options.retention_check_interval = config.get(settings::log_retention_check_interval);
     options.high_watermark_checkpoint_interval =
@@ -140,6 +141,7 @@ metadata::ServiceOptions service_options(const Config& config,
     options.quorum.machine.rules = rules.quorum;
     options.quorum.on_step = rules.on_quorum_step;
     options.on_step = rules.on_controller_step;
+    options.on_fold = rules.on_metadata_fold;
     options.snapshot_after_bytes = config.get(settings::metadata_log_max_bytes_between_snapshots);
     options.snapshot_after = config.get(settings::metadata_log_max_snapshot_interval);
     return options;

@@ -6,10 +6,19 @@
 
 #include <functional>
 
+namespace glasslog::raft {
+struct CommittedBatch;
+}
+
 namespace glasslog::metadata {
 
 struct ControllerStep;
+struct Image;
 
 using StepObserver = std::function<void(const ControllerStep&)>;
+
+// Called on every node with its image after each committed batch. After a snapshot was loaded, the
+// batch is null.
+using FoldObserver = std::function<void(const Image&, const raft::CommittedBatch*)>;
 
 }  // namespace glasslog::metadata

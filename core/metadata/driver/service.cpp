@@ -205,6 +205,7 @@ private:
                          .detail = image.error().text()});
         }
         fold_ = ImageFold(std::move(*image));
+        if (options_.on_fold) options_.on_fold(fold_.image(), nullptr);
         snapshots_.loaded(snapshot.id);
         settle_soon();
     }
@@ -230,6 +231,7 @@ private:
                                   }},
                        entry);
         }
+        if (options_.on_fold) options_.on_fold(fold_.image(), &batch);
         snapshots_.applied(*view);
         settle_soon();
     }

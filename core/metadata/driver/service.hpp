@@ -35,6 +35,7 @@ struct ServiceOptions {
     Duration snapshot_after = settings::metadata_log_max_snapshot_interval.default_value;
     std::size_t waiting_requests_max = 10'000;  // further requests get REQUEST_TIMED_OUT
     StepObserver on_step = {};                  // for the simulator
+    FoldObserver on_fold = {};                  // for the simulator
 };
 
 template <typename Answered>

@@ -175,4 +175,9 @@ std::vector<const State*> Service::states() const {
     return all;
 }
 
+const State* Service::state(PartitionIndex partition) const {
+    auto* const host = hosts_.find_active(partition);
+    return host == nullptr ? nullptr : &host->machine().coordinator().state();
+}
+
 }  // namespace glasslog::coordinator

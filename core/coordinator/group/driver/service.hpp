@@ -55,6 +55,9 @@ public:
     // Returns the states of the partitions that are loaded. They are valid until the next task.
     std::vector<const State*> states() const;
 
+    // Returns one of them, or nullptr.
+    const State* state(PartitionIndex partition) const;
+
 private:
     std::int64_t memory_bytes() const;
 

@@ -39,6 +39,8 @@ public:
     // After an error, a part of the batch may be applied.
     Expected<void, DecodeError> add(const protocol::BatchView& batch);
 
+    const StoredGroups& groups() const { return groups_; }
+
     StoredGroups take_groups() { return std::move(groups_); }
 
 private:

@@ -90,4 +90,9 @@ void StateService::stop() {
     hosts_.stop();
 }
 
+const StateCoordinator::State* StateService::state(PartitionIndex partition) const {
+    auto* const host = hosts_.find_active(partition);
+    return host == nullptr ? nullptr : &host->machine().coordinator().state();
+}
+
 }  // namespace glasslog::coordinator::share

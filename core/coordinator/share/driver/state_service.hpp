@@ -45,6 +45,9 @@ public:
     // Fails all waiting and later requests with NOT_COORDINATOR.
     void stop();
 
+    // Returns nullptr unless the partition is loaded. The state is valid until the next task.
+    const StateCoordinator::State* state(PartitionIndex partition) const;
+
 private:
     std::unique_ptr<StateSurroundings> surroundings_;
     Hosts<StateHost> hosts_;

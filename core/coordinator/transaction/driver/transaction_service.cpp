@@ -128,4 +128,9 @@ void TransactionService::stop() {
     hosts_.stop();
 }
 
+const transaction::State* TransactionService::state(PartitionIndex partition) const {
+    auto* const host = hosts_.find_active(partition);
+    return host == nullptr ? nullptr : &host->machine().coordinator().state();
+}
+
 }  // namespace glasslog::coordinator

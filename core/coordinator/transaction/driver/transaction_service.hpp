@@ -46,6 +46,9 @@ public:
     // Fails all waiting and later requests with NOT_COORDINATOR.
     void stop();
 
+    // Returns nullptr unless the partition is loaded. The state is valid until the next task.
+    const transaction::State* state(PartitionIndex partition) const;
+
 private:
     std::unique_ptr<TransactionSurroundings> surroundings_;
     std::unique_ptr<MarkerSender> markers_;
