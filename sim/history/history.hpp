@@ -6,6 +6,7 @@
 #include "core/base/uuid.hpp"
 #include "core/client/records.hpp"
 #include "sim/history/journal.hpp"
+#include "sim/history/operator_history.hpp"
 #include "sim/history/transaction_history.hpp"
 #include "sim/specification/evidence.hpp"
 
@@ -105,6 +106,10 @@ public:
     Journal& journal() { return journal_; }
 
     const Journal& journal() const { return journal_; }
+
+    OperatorHistory& operations() { return operations_; }
+
+    const OperatorHistory& operations() const { return operations_; }
 
     // --- producers; a number counts from 0
     ProducerHistory& producer(const std::string& name) { return producers_[name]; }
@@ -231,6 +236,7 @@ private:
     std::map<TopicPartition, std::vector<AuditedRecord>> visible_;
     TransactionHistory transactions_;
     Journal journal_;
+    OperatorHistory operations_;
     std::set<std::string> deleting_;
     std::set<std::string> compacting_;
     std::map<std::pair<TopicPartition, std::uint64_t>, Offset> latest_;  // audited, by key_hash

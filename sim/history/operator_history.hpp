@@ -1,0 +1,84 @@
+#pragma once
+
+// OperatorHistory: what the admin steps of a scenario may have destroyed or overridden. The
+// operator notes each request before it sends it, because a request can take effect without a
+// response.
+
+#include "core/base/ids.hpp"
+#include "core/client/cluster_view.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim {
+
+// One request that sets or deletes the offsets of a group of any type.
+struct OffsetChange {
+    std::string group;
+    std::string topic = {};                         // empty if the whole group is deleted
+    std::map<PartitionIndex, Offset> offsets = {};  // empty if they are deleted
+    bool is_refused = false;                        // true once it is known to have had no effect
+};
+
+class OperatorHistory {
+public:
+    // --- DeleteRecords. With no_offset, the request deletes up to the high watermark. Its limit is
+    // then unknown until deleted_records() is called with the same `before`.
+    void deleting_records(const client::TopicPartition& partition, Offset before);
+    void deleted_records(const client::TopicPartition& partition, Offset before, Offset log_start);
+    bool may_have_deleted(const client::TopicPartition& partition, Offset offset) const;
+
+    // Returns the highest log start offset that a broker has acknowledged, or 0.
+    Offset deleted_before(const client::TopicPartition& partition) const;
+
+    // --- offsets of groups. The result is the index for refuse_offset_change().
+    std::size_t changing_offsets(OffsetChange change);
+    void refuse_offset_change(std::size_t index);
+
+    const std::vector<OffsetChange>& offset_changes() const { return offset_changes_; }
+
+    // Counts the changes that concern this topic of the group, except the refused ones.
+    std::int64_t offset_change_count(const std::string& group, const std::string& topic) const;
+
+    // --- unclean elections
+    void electing_uncleanly(const client::TopicPartition& partition) { elected_.insert(partition); }
+
+    bool may_have_elected_uncleanly(const client::TopicPartition& partition) const {
+        return elected_.contains(partition);
+    }
+
+    // --- abort markers that no coordinator has decided
+    void aborting(const client::TopicPartition& partition, ProducerId producer) {
+        aborted_.emplace(partition, producer);
+    }
+
+    bool may_have_aborted(const client::TopicPartition& partition, ProducerId producer) const {
+        return aborted_.contains({partition, producer});
+    }
+
+    // --- loads that are fenced, or removed from their group
+    void evicting(const std::string& load) { evicted_.insert(load); }
+
+    bool may_have_evicted(const std::string& load) const { return evicted_.contains(load); }
+
+private:
+    struct Deletions {
+        Offset requested{0};
+        Offset acknowledged{0};
+        std::int64_t unlimited_count = 0;  // requests without an offset and without a response
+    };
+
+    std::map<client::TopicPartition, Deletions> deletions_;
+    std::vector<OffsetChange> offset_changes_;
+    std::map<std::pair<std::string, std::string>, std::int64_t> counts_;  // by group and topic
+    std::set<client::TopicPartition> elected_;
+    std::set<std::pair<client::TopicPartition, ProducerId>> aborted_;
+    std::set<std::string> evicted_;
+};
+
+}  // namespace glasslog::sim
