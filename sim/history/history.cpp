@@ -54,9 +54,24 @@ void History::notify() {
     if (changed_) changed_();
 }
 
+std::optional<LossReason> History::why_gone(const std::string& producer,
+                                            std::int64_t number) const {
+    const ProducedRecord& record = producers_.at(producer).records.at(std::size_t(number));
+    if (record.offset == no_offset) return std::nullopt;
+    return promises_.why_gone(
+        {record.partition, record.offset, record.sent_at, record.waits_for_commit});
+}
+
+Instant History::sent_at(const std::string& producer, std::int64_t number) const {
+    const auto found = producers_.find(producer);
+    if (found == producers_.end() || number < 0 || number >= std::ssize(found->second.records))
+        return {};
+    return found->second.records[static_cast<std::size_t>(number)].sent_at;
+}
+
 std::int64_t History::produced(const std::string& name) {
     ProducerHistory& producer = producers_[name];
-    producer.records.emplace_back();
+    producer.records.emplace_back().sent_at = promises_.now();
     notify();
     return std::ssize(producer.records) - 1;
 }
@@ -76,7 +91,9 @@ void History::acked(const std::string& name,
                     const client::RecordPlace& place) {
     ProducerHistory& producer = producers_[name];
     ProducedRecord& record = producer.records[static_cast<std::size_t>(number)];
-    record = {Outcome::acked, place.partition, place.offset, record.key_hash};
+    record.outcome = Outcome::acked;
+    record.partition = place.partition;
+    record.offset = place.offset;
     ++producer.acked;
     if (journal_.has_begun()) journal_.add({JournalEntry::What::answered, name, name, number});
     notify();

@@ -6,6 +6,7 @@
 #include "core/base/uuid.hpp"
 #include "core/client/records.hpp"
 #include "sim/history/journal.hpp"
+#include "sim/history/promises.hpp"
 #include "sim/history/operator_history.hpp"
 #include "sim/history/transaction_history.hpp"
 #include "sim/specification/evidence.hpp"
@@ -30,6 +31,8 @@ struct ProducedRecord {
     TopicPartition partition;
     Offset offset = no_offset;  // as acked
     std::uint64_t key_hash = 0;
+    Instant sent_at = {};
+    bool waits_for_commit = true;  // it was sent with acks=all
 };
 
 // The hash of the last value of each key, by the hash of the key. A tombstone removes its key.
@@ -110,6 +113,16 @@ public:
     OperatorHistory& operations() { return operations_; }
 
     const OperatorHistory& operations() const { return operations_; }
+
+    Promises& promises() { return promises_; }
+
+    const Promises& promises() const { return promises_; }
+
+    // Says why this acknowledged record may be missing in the log; see Promises::why_gone().
+    std::optional<LossReason> why_gone(const std::string& producer, std::int64_t number) const;
+
+    // The time at which the producer got the record, or the start of the run if it is unknown.
+    Instant sent_at(const std::string& producer, std::int64_t number) const;
 
     // --- producers; a number counts from 0
     ProducerHistory& producer(const std::string& name) { return producers_[name]; }
@@ -236,6 +249,7 @@ private:
     std::map<TopicPartition, std::vector<AuditedRecord>> visible_;
     TransactionHistory transactions_;
     Journal journal_;
+    Promises promises_;
     OperatorHistory operations_;
     std::set<std::string> deleting_;
     std::set<std::string> compacting_;

@@ -1,0 +1,150 @@
+#include "sim/history/promises.hpp"
+
+#include "core/base/check.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+OffsetFacts facts_at(const PartitionFate& fate, Offset offset) {
+    const bool is_known = offset >= Offset(0) && offset.value() < std::ssize(fate.offsets);
+    return is_known ? fate.offsets[static_cast<std::size_t>(offset.value())] : OffsetFacts();
+}
+
+// Whether a tombstone was old enough is checked in the files, by `compaction-keeps-latest`.
+bool may_be_compacted(const PartitionFate& fate, Offset offset) {
+    const OffsetFacts facts = facts_at(fate, offset);
+    return offset < fate.compacted_end && (facts.is_obsolete || facts.is_aborted);
+}
+
+// True if a leader has appended at this offset, and a later one has taken over without that record
+// before it was committed. A deposed leader can go on appending, so the time does not matter.
+bool was_overwritten(const PartitionFate& fate, Offset offset) {
+    bool is_appended = false;
+    for (const LeaderTerm& term : fate.terms) {
+        if (is_appended && offset >= std::max(term.start, term.committed_before)) return true;
+        is_appended = is_appended || (term.start <= offset && offset < term.end);
+    }
+    return false;
+}
+
+}  // namespace
+
+std::string excuse_for(std::optional<LossReason> reason) {
+    if (!reason) return {};
+    switch (*reason) {
+        case LossReason::below_log_start:
+            return "retention or DeleteRecords has moved the log start";
+        case LossReason::compaction:
+            return "the topic is compacted";
+        case LossReason::topic_deleted:
+            return "the topic was deleted";
+        case LossReason::uncommitted:
+            return "with acks=1, a record is acknowledged before it is committed";
+        case LossReason::unclean_election:
+            return "an unclean election was allowed";
+        case LossReason::min_isr_raised:
+            return "min.insync.replicas was raised while a follower fell behind";
+        case LossReason::power_loss:
+            return "a replica that Kafka had to trust has lost unsynced records with its power";
+        case LossReason::failed_sync:
+            return "a sync has failed on a replica that Kafka had to trust";
+        case LossReason::disk_replaced:
+            return "the disk of a replica that Kafka had to trust was replaced";
+        case LossReason::disk_restored:
+            return "a replica that Kafka had to trust was restored from a backup";
+        case LossReason::clone:
+            return "two machines have served under one node.id";
+        case LossReason::bit_rot:
+            return "the files of a replica are damaged";
+        case LossReason::metadata_lost:
+            return "the voters have lost metadata that they had synced";
+    }
+    UNREACHABLE();
+}
+
+const PartitionFate& Promises::of(const TopicPartition& partition) const {
+    static const PartitionFate untouched;
+    const auto found = partitions_.find(partition);
+    return found == partitions_.end() ? untouched : found->second;
+}
+
+const TopicFate& Promises::of_topic(const std::string& topic) const {
+    static const TopicFate untouched;
+    const auto found = topics_.find(topic);
+    return found == topics_.end() ? untouched : found->second;
+}
+
+// The intended reasons come first: a record that was due for deletion is not reported as lost.
+std::optional<LossReason> Promises::why_gone(const WrittenRecord& record) const {
+    const PartitionFate& fate = of(record.partition);
+    std::optional<LossReason> lost;
+    for (const Loss& loss : fate.losses) {
+        if (record.sent_at > loss.at || record.offset < loss.from || record.offset >= loss.to)
+            continue;
+        if (is_intended(loss.reason)) return loss.reason;
+        if (!lost) lost = loss.reason;
+    }
+    if (record.offset < fate.log_start) return LossReason::below_log_start;
+    if (lost) return lost;
+    if (!record.is_committed && was_overwritten(fate, record.offset))
+        return LossReason::uncommitted;
+    if (may_be_compacted(fate, record.offset)) return LossReason::compaction;
+    return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
+}
+
+std::optional<Offset> Promises::first_due(const TopicPartition& partition,
+                                          Offset from,
+                                          Offset to,
+                                          bool is_read_committed) const {
+    const PartitionFate& fate = of(partition);
+    for (Offset offset = std::max(from, fate.log_start); offset < to; offset = offset + 1) {
+        const OffsetFacts facts = facts_at(fate, offset);
+        const bool is_hidden = facts.is_marker || (facts.is_aborted && is_read_committed);
+        if (!is_hidden && !may_be_compacted(fate, offset)) return offset;
+    }
+    return std::nullopt;
+}
+
+bool Promises::may_repeat(const TopicPartition& partition, Offset first, Offset second) const {
+    const PartitionFate& fate = of(partition);
+    const auto next = fate.unrecognized.upper_bound(first);
+    return is_metadata_lost_ || fate.corruption ||
+           (next != fate.unrecognized.end() && *next <= second);
+}
+
+std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
+                                               Instant since) const {
+    const PartitionFate& fate = of(partition);
+    for (const Loss& loss : fate.losses) {
+        const bool has_lost = loss.from < loss.to || loss.reason == LossReason::topic_deleted;
+        if (has_lost && since <= loss.at) return loss.reason;
+    }
+    return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
+}
+
+std::optional<LossReason> Promises::topic_loss_since(const std::string& topic,
+                                                     Instant since) const {
+    for (auto at = partitions_.lower_bound({topic, PartitionIndex(0)});
+         at != partitions_.end() && at->first.topic == topic;
+         ++at) {
+        if (const auto reason = loss_since(at->first, since)) return reason;
+    }
+    return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
+}
+
+std::optional<LossReason> Promises::why_unavailable(const TopicPartition& partition) const {
+    const PartitionFate& fate = of(partition);
+    if (is_metadata_lost_) return LossReason::metadata_lost;
+    return fate.outage ? fate.outage : fate.corruption;
+}
+
+std::optional<LossReason> Promises::any_outage() const {
+    for (const auto& [partition, fate] : partitions_) {
+        if (const auto reason = why_unavailable(partition)) return reason;
+    }
+    return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,174 @@
+#pragma once
+
+// Promises: what Kafka still promises in this run, and why a record may be gone. Every checker asks
+// here before it reports a loss. PromiseModel (sim/checkers/promises) decides the facts from the
+// settings and the faults, and docs/explanation/promises.md explains its rules.
+//
+// Without any facts, as in a test that builds a History by hand, nothing may be gone.
+
+#include "core/base/ids.hpp"
+#include "core/base/time.hpp"
+#include "core/base/unique_function.hpp"
+#include "core/client/records.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+using client::TopicPartition;
+
+enum class LossReason : std::uint8_t {
+    // These remove records on purpose.
+    below_log_start,  // by retention or DeleteRecords
+    compaction,
+    topic_deleted,  // also by `recreate`
+
+    // With these, Kafka gives up records that an application may still want.
+    uncommitted,  // acknowledged with acks=1, and then the leader changed
+    unclean_election,
+    min_isr_raised,
+    power_loss,
+    failed_sync,
+    disk_replaced,
+    disk_restored,
+    clone,
+    bit_rot,
+    metadata_lost,
+};
+
+// True if the records were removed on purpose, so that there is nothing to report.
+constexpr bool is_intended(LossReason reason) {
+    return reason <= LossReason::topic_deleted;
+}
+
+// Returns the reason in words, for Evidence::excuse. It is empty without a reason.
+std::string excuse_for(std::optional<LossReason> reason);
+
+// Committed records that a partition has lost with Kafka's consent.
+struct Loss {
+    LossReason reason = LossReason::unclean_election;
+    Offset from{0};
+    Offset to{0};  // exclusive
+    Instant at;    // only what was sent up to this time is affected
+
+    // The epoch of the first leader without the records.
+    LeaderEpoch epoch = no_leader_epoch;
+};
+
+// The offsets that one process has appended as the leader.
+struct LeaderTerm {
+    Offset start{0};
+    Offset end{0};
+    Offset committed_before{0};  // the committed end when it took over
+};
+
+// What is known about one committed offset.
+struct OffsetFacts {
+    bool is_marker : 1 = false;
+    bool is_aborted : 1 = false;
+    bool is_obsolete : 1 = false;  // it is a tombstone, or a later record has its key
+};
+
+// The facts about one partition. All but `losses` describe the present topic with its name.
+struct PartitionFate {
+    std::vector<Loss> losses;  // in the order in which they began
+    std::vector<LeaderTerm> terms;
+    std::vector<OffsetFacts> offsets;  // by offset, up to the committed end
+    Offset log_start{0};               // the highest of all replicas
+    Offset compacted_end{0};           // no replica has compacted from here on
+
+    // The batches whose producer the leader may have forgotten, by their base offsets.
+    std::set<Offset> unrecognized;
+
+    // Nothing is promised for the partition, because a leader has served damaged files.
+    std::optional<LossReason> corruption;
+
+    // The partition may stay without a leader, because the replica that it waits for is gone.
+    std::optional<LossReason> outage;
+};
+
+struct TopicFate {
+    std::int32_t incarnation = 0;  // how often a topic with this name was deleted
+    std::int32_t partition_count = 0;
+    bool may_be_deleted = false;  // a step has asked for it
+    bool has_compacted = false;   // cleanup.policy has had `compact`
+};
+
+// A record that a partition has accepted.
+struct WrittenRecord {
+    TopicPartition partition;
+    Offset offset;
+    Instant sent_at;           // tells it from a later record that gets the same offset
+    bool is_committed = true;  // it was acknowledged with acks=all, or a consumer has read it
+};
+
+class Promises {
+public:
+    // The time of the run, for WrittenRecord::sent_at and loss_since().
+    Instant now() const { return clock_ ? clock_() : Instant(); }
+
+    // --- records
+
+    // Says why the record may be missing in the log now. It is empty if the record must be there.
+    std::optional<LossReason> why_gone(const WrittenRecord& record) const;
+
+    // The first offset in [from, to) that a reader must not skip, if there is one. A reader may
+    // skip deleted and compacted records, markers, and with read_committed also aborted records.
+    std::optional<Offset> first_due(const TopicPartition& partition,
+                                    Offset from,
+                                    Offset to,
+                                    bool is_read_committed) const;
+
+    // True if a retry of the record at `first` may have been stored again at `second`, because the
+    // leader had forgotten its producer: it had expired, or its batches were deleted or lost.
+    bool may_repeat(const TopicPartition& partition, Offset first, Offset second) const;
+
+    Offset log_start(const TopicPartition& partition) const { return of(partition).log_start; }
+
+    // --- whole partitions, also those of internal topics
+
+    // Says why something that was written to the partition at `since` or later may be gone,
+    // although it was committed. This is the question for an offset commit, the state of a
+    // transaction or a marker. Retention and compaction do not count.
+    std::optional<LossReason> loss_since(const TopicPartition& partition, Instant since) const;
+
+    // Like loss_since(), for any partition of the topic.
+    std::optional<LossReason> topic_loss_since(const std::string& topic, Instant since) const;
+
+    // Says why the partition may stay unavailable after all faults are healed.
+    std::optional<LossReason> why_unavailable(const TopicPartition& partition) const;
+
+    // Like why_unavailable(), for any partition.
+    std::optional<LossReason> any_outage() const;
+
+    // True once the controllers or the ensemble have lost committed metadata, or the majority that
+    // could elect a leader. From then on nothing is promised, and all functions above say so.
+    bool is_metadata_lost() const { return is_metadata_lost_; }
+
+    const PartitionFate& of(const TopicPartition& partition) const;
+    const TopicFate& of_topic(const std::string& topic) const;
+
+    // --- for the model, and for tests
+
+    void set_clock(UniqueFunction<Instant()> clock) { clock_ = std::move(clock); }
+
+    // The references stay valid.
+    PartitionFate& edit(const TopicPartition& partition) { return partitions_[partition]; }
+
+    TopicFate& edit_topic(const std::string& topic) { return topics_[topic]; }
+
+    void lose_metadata() { is_metadata_lost_ = true; }
+
+private:
+    std::map<TopicPartition, PartitionFate> partitions_;
+    std::map<std::string, TopicFate> topics_;
+    bool is_metadata_lost_ = false;
+    mutable UniqueFunction<Instant()> clock_;
+};
+
+}  // namespace glasslog::sim
