@@ -30,7 +30,9 @@ constexpr ReactorId first_reactor(0);
 
 }  // namespace
 
-// Holds the steps of start() and stop(), in their order. It runs on reactor 0.
+// Holds the steps of start() and stop(), in their order. It runs on reactor 0. A stop can come
+// between any two steps of the start, so each step returns if one has: nothing would stop what it
+// begins.
 class Broker::Life {
 public:
     Life(std::vector<runtime::Runtime> runtimes, Config config, BrokerRules rules)
@@ -138,6 +140,7 @@ private:
 
     // cluster_id is set only in ZooKeeper mode.
     void open_directory(std::optional<std::string> cluster_id) {
+        if (is_stopping_) return;
         start_watch_.enter(StartStep::logs);
         const storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
         directories_.open(how,
@@ -148,6 +151,7 @@ private:
     }
 
     void take_directory(storage::OpenedDirectory opened) {
+        if (is_stopping_) return;
         opened_ = std::make_shared<const storage::OpenedDirectory>(std::move(opened));
         replication::DirectorySet::Hooks hooks{
             .placed = [this](const auto& id, const Uuid& in) { assignments_->report(id, in); },
@@ -197,6 +201,7 @@ private:
     }
 
     void start_metadata() {
+        if (is_stopping_) return;
         result_.cluster_id = opened_->meta.cluster_id;
         if (zookeeper_) return load_from_zookeeper();
         metadata::ServiceOptions options = service_options(config_, *opened_, rules_);
@@ -225,6 +230,7 @@ private:
         });
         service_->start(gate_.wrap([this](Expected<void, IoError> started) {
             if (!started) return refuse_log(std::move(started).error());
+            if (is_stopping_) return;
             start_watch_.set_metadata(*service_);
             start_watch_.enter(StartStep::controller);
             if (config_.get(settings::glasslog_fast_fence)) {
@@ -272,7 +278,6 @@ private:
     }
 
     void join_cluster() {
-        if (is_stopping_) return;
         registrar_ = std::make_unique<Registrar>(runtimes_.front(),
                                                  *channel_,
                                                  *service_,
@@ -284,7 +289,8 @@ private:
     }
 
     void open_controller_clients(const BrokerEpoch& epoch) {
-        producer_ids_ = std::make_unique<ProducerIds>(*channel_, epoch, config_.node_id);
+        producer_ids_ =
+            std::make_unique<ProducerIds>(runtimes_.front(), *channel_, epoch, config_.node_id);
         reactor0().attach_producer_ids(producer_ids_.get());
         isr_changes_ = std::make_unique<IsrChanges>(
             runtimes_.front(),
@@ -301,7 +307,6 @@ private:
     }
 
     void load_from_zookeeper() {
-        if (is_stopping_) return;
         start_watch_.enter(StartStep::zookeeper);
         const auto locate = [this]() -> std::optional<runtime::Endpoint> {
             const metadata::ImagePtr now = image();
@@ -385,9 +390,7 @@ private:
                                  *registrar_,
                                  *service_,
                                  directories_);
-            assignments_->report_missing(*opened_, [this] {
-                if (!is_stopping_) open_logs();
-            });
+            assignments_->report_missing(*opened_, [this] { open_logs(); });
         }
         if (stage != LifeStage::running) return;
         serve();
@@ -395,6 +398,7 @@ private:
     }
 
     void open_logs() {
+        if (is_stopping_) return;
         start_watch_.enter(StartStep::logs);
         opening_left_ = table_.reactors.size();
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {

@@ -15,6 +15,7 @@
 #include "core/broker/quotas/connection_limits.hpp"
 #include "core/broker/verifier.hpp"
 #include "core/config/settings/connections.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/transaction/driver/transaction_service.hpp"
 #include "core/trace/log.hpp"
@@ -69,6 +70,7 @@ SessionLimits session_limits_of(const Config& config) {
     SessionLimits limits;
     limits.session_count_max =
         share_of_reactor(config, config.get(settings::max_incremental_fetch_session_cache_slots));
+    limits.evictable_after = config.get(settings::glasslog_fetch_session_eviction);
     limits.memory_bytes_max /= static_cast<std::size_t>(config.reactor_count);
     return limits;
 }

@@ -6,6 +6,7 @@
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -64,7 +65,11 @@ Verifier::~Verifier() {
 }
 
 void Verifier::verify(PendingWrite write, Done done) {
-    if (waiting_count_ >= waiting_count_max) return done({.error = ask_again});
+    const bool is_refused =
+        waiting_count_ >= waiting_count_max ||
+        (write.transactional_id &&
+         is_forced(reactor_.runtime(), runtime::RarePath::refused_verification));
+    if (is_refused) return done({.error = ask_again});
     const Key key{write.partition, write.connection};
     Queue& queue = queues_[key];
     queue.waiting.push_back({std::move(write), std::move(done)});

@@ -20,6 +20,9 @@ namespace glasslog::coordinator {
 template <typename Machine>
 class Host;
 
+// True if the simulator forces the rare path `busy-coordinator`.
+bool is_forced_busy(const runtime::Runtime& runtime);
+
 // AnyHost is a Host<Machine>, or derives from one.
 template <typename AnyHost>
 class Hosts {
@@ -52,6 +55,7 @@ public:
         if (host == nullptr) return Unexpected{shard::Refusal::not_leader};
         if (host->shard().epoch() == no_leader_epoch) return Unexpected{while_opening};
         if (const auto why = host->shard().refusal()) return Unexpected{*why};
+        if (is_forced_busy(runtime_)) return Unexpected{shard::Refusal::overloaded};
         return host;
     }
 

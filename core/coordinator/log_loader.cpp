@@ -1,6 +1,7 @@
 #include "core/coordinator/log_loader.hpp"
 
 #include "core/replication/replica_manager.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -31,11 +32,12 @@ void LogLoader::read() {
     if (source_.log.leader_epoch() != source_.epoch) return;
     next_ = std::max(next_, source_.replicas.find(source_.partition)->log_start);
     if (next_ >= source_.log.end()) return done_();
+    const bool is_small = is_forced(runtime_, runtime::RarePath::small_load_batch);
     replication::FetchRequest request{.reader = {.node = NodeId(-2)}};
     request.partitions.push_back({.partition = source_.partition,
                                   .offset = next_,
                                   .current_leader_epoch = source_.epoch,
-                                  .max_bytes = bytes_per_read});
+                                  .max_bytes = is_small ? 1 : bytes_per_read});
     source_.replicas.fetch(std::move(request),
                            gate_.wrap([this](std::vector<replication::ReadResult> results) {
                                replay(results.front());
@@ -54,6 +56,8 @@ void LogLoader::replay(const replication::ReadResult& result) {
         rest = rest.subspan(batch->size());
     }
     Duration pause = next_ == before ? read_retry : Duration();
+    if (next_ >= source_.log.end())
+        pause = pause + forced_pause(runtime_, runtime::RarePath::slow_load);
     const bool is_unreadable = result.error == protocol::WireError::kafka_storage_error ||
                                (next_ == before && next_ < result.seen.upto);
     if (is_unreadable) {

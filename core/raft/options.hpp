@@ -3,6 +3,7 @@
 // Constructor arguments of the Raft machine: configuration, and the state found on the disk.
 
 #include "core/config/settings/controllers.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/log/epoch_cache.hpp"
 #include "core/raft/rules.hpp"
 #include "core/raft/types.hpp"
@@ -22,10 +23,8 @@ struct Timing {
     // Zero: as in Kafka, it waits for the fetch timeout.
     Duration fast_election_delay_max = settings::glasslog_quorum_fast_election.default_value;
     Duration change_voter_timeout = Duration::milliseconds(30'000);
+    Duration observer_session = settings::glasslog_quorum_observer_session.default_value;
 };
-
-// The leader removes an observer that has not fetched for this time, as in Kafka.
-inline constexpr Duration observer_session = Duration::seconds(300);
 
 struct Limits {
     std::size_t parked_max = 1'000;      // waiting fetches; also the limit of waiting reads

@@ -13,6 +13,7 @@
 #include "core/replication/tiered/remote_reads.hpp"
 #include "core/replication/tiered/remote_tasks.hpp"
 #include "core/replication/turns.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -143,7 +144,8 @@ public:
     }
 
     void append(AppendRequest request, Answer<AppendResult> done) {
-        if (appends_.is_full()) return reject(WireError::request_timed_out, std::move(done));
+        if (appends_.is_full() || is_forced(runtime_, runtime::RarePath::refused_append))
+            return reject(WireError::request_timed_out, std::move(done));
         const PartitionId id = request.partition;
         appends_.run(id,
                      [this, request = std::move(request), done = std::move(done)](

@@ -5,6 +5,7 @@
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/security/sasl_handshake.hpp"
 #include "core/rpc/message_tag.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -353,6 +354,8 @@ void Client::Link::take_answer(const Bytes& frame) {
                                          opened->correlation_id,
                                          asked.correlation_id)});
     }
+    if (is_forced(runtime_, runtime::RarePath::lost_response))
+        return lose(RpcError{RpcFailure::lost, fmt::format("{} did not respond", peer_.text())});
     InFlight answered = std::move(in_flight_.front());
     in_flight_.pop_front();
     answered.finish(Reply{std::move(opened->body), answered.header.request_api_version});

@@ -7,6 +7,7 @@
 #include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"
 #include "core/protocol/messages/transactions/write_txn_markers.hpp"
 #include "core/rpc/message_tag.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/log.hpp"
 
@@ -18,6 +19,7 @@ namespace glasslog::rpc {
 namespace {
 
 constexpr std::size_t discard_bytes = 64 * 1024;
+constexpr std::size_t short_read_bytes = 3;  // less than the length of a frame
 
 // Memory that a connection may use even if memory is used up, so that small requests still succeed.
 constexpr std::size_t free_bytes = 4 * 1024;
@@ -129,6 +131,8 @@ void ServerConnection::read_on() {
     is_reading_ = true;
     std::size_t wanted = is_closing_ ? discard_bytes : frames_.wanted_bytes(read_bytes_usual);
     if ((facts_.is_stranger || would_overtake()) && !is_closing_) wanted = free_bytes;
+    if (is_forced(context_.runtime, runtime::RarePath::short_socket_read))
+        wanted = std::min(wanted, short_read_bytes);
     connection_->read(wanted, gate_.wrap([this](Expected<Bytes, IoError> chunk) {
         received(std::move(chunk));
     }));
@@ -465,6 +469,11 @@ void ServerConnection::written(std::size_t bytes, const Expected<void, IoError>&
     context_.counters.sent_bytes += bytes;
     last_moved_at_ = context_.runtime.clock.now();
     context_.memory_released();
+    const bool is_idle = slots_.empty() && unsent_bytes_ == 0 && frames_.held_bytes() == 0;
+    if (is_idle && is_forced(context_.runtime, runtime::RarePath::dropped_idle_connection))
+        finish(CloseReason::idle);
+    const Duration pause = forced_pause(context_.runtime, runtime::RarePath::muted_connection);
+    if (pause > Duration()) mute(pause);
     close_when_done();
     pump();
 }

@@ -14,6 +14,7 @@
 namespace glasslog::runtime {
 
 class ObjectStore;
+class RarePaths;
 
 struct Runtime {
     ReactorId reactor;
@@ -25,7 +26,8 @@ struct Runtime {
     Disk& disk;
     Random& random;
     Trace& trace;
-    ObjectStore* store = nullptr;  // set if remote.log.storage.system.enable is true
+    ObjectStore* store = nullptr;     // set if remote.log.storage.system.enable is true
+    RarePaths* rare_paths = nullptr;  // only a simulation has them; see rare_paths.hpp
 
     Runtime with(Transport& other) const {
         return {reactor,
@@ -37,7 +39,8 @@ struct Runtime {
                 disk,
                 random,
                 trace,
-                store};
+                store,
+                rare_paths};
     }
 };
 

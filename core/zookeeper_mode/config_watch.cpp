@@ -12,10 +12,6 @@
 namespace glasslog::zookeeper::kafka {
 namespace {
 
-// This time is Kafka's. A broker that is away for longer has lost its session, and reads everything
-// again.
-constexpr Duration notification_lifetime = Duration::seconds(900);
-
 // The defaults could let retention delete records that such a setting was meant to keep.
 bool decides_on_deletion(std::string_view key) {
     return key.find("retention") != key.npos || key.find("cleanup") != key.npos ||
@@ -54,8 +50,12 @@ metadata::ConfigValues keeping_all_records(const std::string& entity) {
 
 ConfigWatch::ConfigWatch(const runtime::Runtime& runtime,
                          BrokerSession& session,
+                         Duration notification_lifetime,
                          UniqueFunction<void(const std::vector<metadata::Record>&)> changed)
-    : runtime_(runtime), session_(session), changed_(std::move(changed)) {}
+    : runtime_(runtime),
+      session_(session),
+      notification_lifetime_(notification_lifetime),
+      changed_(std::move(changed)) {}
 
 void ConfigWatch::load(runtime::Task done) {
     read_notifications();
@@ -121,7 +121,7 @@ void ConfigWatch::take_notifications(const std::vector<std::string>& names,
     read(std::move(entities), [] {});
     std::vector<Request> removals;
     for (const auto& [child, created] : notifications_) {
-        if (runtime_.clock.wall() - created < notification_lifetime) break;
+        if (runtime_.clock.wall() - created < notification_lifetime_) break;
         removals.push_back(remove(fmt::format("{}/{}", paths::config_changes, child)));
     }
     session_.send(std::move(removals), [](const Replies&) {});  // another broker may be faster

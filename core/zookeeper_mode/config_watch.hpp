@@ -26,6 +26,7 @@ public:
     // entity.
     ConfigWatch(const runtime::Runtime& runtime,
                 BrokerSession& session,
+                Duration notification_lifetime,
                 UniqueFunction<void(const std::vector<metadata::Record>&)> changed);
 
     // Reads all entities and sets the watch; in each new session.
@@ -61,6 +62,7 @@ private:
 
     const runtime::Runtime& runtime_;
     BrokerSession& session_;
+    Duration notification_lifetime_;
     UniqueFunction<void(const std::vector<metadata::Record>&)> changed_;
     std::map<std::string, Stored> stored_;
     Entities unreadable_;

@@ -25,7 +25,10 @@ public:
               options_.client,
               [this] { session_renewed(); },
               [this](const WatchEvent& event) { notify(event); }),
-          configs_(runtime, session_, [this](const auto& records) { configs_changed(records); }),
+          configs_(runtime,
+                   session_,
+                   options_.notification_lifetime,
+                   [this](const auto& records) { configs_changed(records); }),
           publisher_(runtime) {}
 
     void connect(UniqueFunction<void(std::string)> done) {

@@ -3,6 +3,7 @@
 // The options of a broker in ZooKeeper mode.
 
 #include "core/config/settings/controllers.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/controller/controller.hpp"
@@ -17,6 +18,8 @@ struct ModeOptions {
     Duration connection_timeout = settings::zookeeper_connection_timeout.default_value;
     // The broker waits this long while another session has its id.
     Duration registration_timeout = settings::initial_broker_registration_timeout.default_value;
+    Duration notification_lifetime =
+        settings::glasslog_zookeeper_notification_lifetime.default_value;
     metadata::ControllerOptions controller;
     std::string listener;  // inter.broker.listener.name
     bool deletes_topics = settings::delete_topic_enable.default_value;

@@ -1,5 +1,7 @@
 #include "core/broker/cluster/isr_changes.hpp"
 
+#include "core/runtime/rare_paths.hpp"
+
 #include <utility>
 
 namespace glasslog::broker {
@@ -65,6 +67,7 @@ AlterPartitionRequest IsrChanges::request_for(const Changes& changes) const {
 
 void IsrChanges::take(Changes sent, Expected<AlterPartitionResponse, std::string> answer) {
     if (!answer || answer->error_code != WireError::none) return retry(std::move(sent));
+    if (is_forced(runtime_, runtime::RarePath::repeated_isr_change)) return retry(std::move(sent));
     Changes again;
     for (const AlterPartitionResponse::Topic& topic : answer->topics) {
         for (const AlterPartitionResponse::Partition& partition : topic.partitions) {

@@ -1,13 +1,17 @@
 #include "core/broker/cluster/producer_ids.hpp"
 
 #include "core/base/check.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <utility>
 
 namespace glasslog::broker {
 
-ProducerIds::ProducerIds(ControllerChannel& channel, const BrokerEpoch& epoch, NodeId broker)
-    : channel_(channel), epoch_(epoch), broker_(broker) {}
+ProducerIds::ProducerIds(const runtime::Runtime& runtime,
+                         ControllerChannel& channel,
+                         const BrokerEpoch& epoch,
+                         NodeId broker)
+    : runtime_(runtime), channel_(channel), epoch_(epoch), broker_(broker) {}
 
 void ProducerIds::next(Done done) {
     if (waiting_.size() >= waiting_count_max) {
@@ -58,7 +62,8 @@ void ProducerIds::refuse_all() {
 void ProducerIds::take(const protocol::AllocateProducerIdsResponse& block) {
     CHECK(left_count_ == 0, "one block is requested at a time, when the last is used up");
     next_ = block.producer_id_start;
-    left_count_ = block.producer_id_len;
+    left_count_ =
+        is_forced(runtime_, runtime::RarePath::dropped_producer_ids) ? 1 : block.producer_id_len;
     serve();
 }
 

@@ -20,7 +20,10 @@ public:
     using Done = UniqueFunction<void(Expected<ProducerId, protocol::WireError>)>;
 
     // `epoch` refers to the broker epoch, which changes with each registration.
-    ProducerIds(ControllerChannel& channel, const BrokerEpoch& epoch, NodeId broker);
+    ProducerIds(const runtime::Runtime& runtime,
+                ControllerChannel& channel,
+                const BrokerEpoch& epoch,
+                NodeId broker);
 
     // Returns a new id. Waits for the next block if necessary. If too many callers wait, returns
     // COORDINATOR_LOAD_IN_PROGRESS, so that the client retries.
@@ -34,6 +37,7 @@ private:
     void refuse_all();
     void serve();
 
+    const runtime::Runtime& runtime_;
     ControllerChannel& channel_;
     const BrokerEpoch& epoch_;
     NodeId broker_;

@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/config/settings/groups.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/streams_groups.hpp"
 #include "core/config/settings/transactions.hpp"
@@ -61,6 +62,7 @@ void read_classic(OptionReader& file, coordinator::ClassicOptions& options) {
     file.read(settings::group_min_session_timeout, options.session_timeout_min);
     file.read(settings::group_max_session_timeout, options.session_timeout_max);
     file.read(settings::group_initial_rebalance_delay, options.initial_rebalance_delay);
+    file.read(settings::glasslog_group_first_join_timeout, options.first_join_timeout);
     file.read(settings::group_max_size, options.member_count_max);
     file.require(options.session_timeout_min <= options.session_timeout_max,
                  settings::group_max_session_timeout.key,
@@ -119,6 +121,7 @@ void read_share(OptionReader& file, coordinator::ShareOptions& options) {
     file.read(settings::share_coordinator_state_topic_segment_bytes, state.segment_bytes);
     file.read(settings::share_coordinator_updates_per_snapshot, state.updates_per_snapshot);
     file.read(settings::share_coordinator_write_timeout, state.write_timeout);
+    file.read(settings::share_coordinator_prune_interval, state.prune_interval);
 }
 
 void read_streams(OptionReader& file, coordinator::StreamsOptions& options) {

@@ -1,6 +1,7 @@
 #include "core/broker/config/node_options.hpp"
 
 #include "core/config/settings/controllers.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
@@ -84,6 +85,7 @@ metadata::ControllerOptions controller_options(const Config& config, const Broke
     options.node = config.node_id;
     options.file = config.properties;
     options.balance_interval = balance_interval(config);
+    options.unclean_interval = config.get(settings::unclean_leader_election_interval);
     options.has_authorizer = config.security.authorizer.has_value();
     options.tokens = config.security.tokens;
     options.rules = rules.controller;
@@ -143,6 +145,7 @@ metadata::ServiceOptions service_options(const Config& config,
     options.on_step = rules.on_controller_step;
     options.on_fold = rules.on_metadata_fold;
     options.snapshot_after_bytes = config.get(settings::metadata_log_max_bytes_between_snapshots);
+    options.snapshot_delay_max = config.get(settings::glasslog_snapshot_delay_max);
     options.snapshot_after = config.get(settings::metadata_log_max_snapshot_interval);
     return options;
 }
@@ -156,6 +159,10 @@ zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const Brok
     // A new leader of the ensemble begins the timeout of the last session again.
     options.registration_timeout =
         std::max(config.life.registration_timeout, mode.session_timeout * 3);
+    // A broker that is away for longer has lost its session, and reads all settings again.
+    options.notification_lifetime =
+        std::max(config.get(settings::glasslog_zookeeper_notification_lifetime),
+                 mode.session_timeout * 3);
     options.controller = controller_options(config, rules);
     options.listener = config.replication_listener;
     options.deletes_topics = config.get(settings::delete_topic_enable);

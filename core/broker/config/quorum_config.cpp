@@ -99,6 +99,7 @@ void read_timing(Config& config) {
     quorum.retry_backoff = config.get(settings::controller_quorum_retry_backoff);
     quorum.election_backoff_max = config.get(settings::controller_quorum_election_backoff_max);
     quorum.fast_election_delay_max = config.get(settings::glasslog_quorum_fast_election);
+    quorum.observer_session = config.get(settings::glasslog_quorum_observer_session);
     config.life.heartbeat_interval = config.get(settings::broker_heartbeat_interval);
     config.life.session_timeout = config.get(settings::broker_session_timeout);
     config.life.registration_timeout = config.get(settings::initial_broker_registration_timeout);

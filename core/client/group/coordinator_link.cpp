@@ -2,6 +2,7 @@
 
 #include "core/base/clear_in_order.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <iterator>
 
@@ -64,6 +65,8 @@ void CoordinatorLink::discard_coordinator() {
 }
 
 void CoordinatorLink::connect(ClientDone<rpc::Client*> done) {
+    if (coordinator_ && is_forced(cluster_.runtime(), runtime::RarePath::forgotten_coordinator))
+        discard_coordinator();
     if (!coordinator_.has_value()) {
         waiting_.push_back(std::move(done));
         if (waiting_.size() == 1) find_coordinator();

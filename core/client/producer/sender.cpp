@@ -2,6 +2,7 @@
 
 #include "core/base/random.hpp"
 #include "core/client/producer/partitioner.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 
 #include <algorithm>
@@ -15,6 +16,12 @@ constexpr std::size_t in_flight_of_partition_max =
     5;                                             // the broker keeps the sequences of five batches
 constexpr std::size_t record_overhead_bytes = 64;  // memory besides key, value and headers
 constexpr std::size_t request_overhead_bytes = 256;
+
+Duration metadata_age(const runtime::Runtime& runtime, const ClusterConfig& config) {
+    return forced_period(runtime,
+                         runtime::RarePath::early_metadata_refresh,
+                         config.metadata_age_max);
+}
 
 AccumulatorConfig batching_of(const ProducerConfig& config, bool is_idempotent) {
     const std::size_t in_flight =
@@ -61,7 +68,7 @@ Producer::Sender::Sender(const runtime::Runtime& runtime,
         transaction_.emplace(cluster_, config_, std::move(batches));
     }
     batching_ = batching_of(config, is_idempotent());
-    metadata_expires_at_ = runtime.clock.now() + cluster.metadata_age_max;
+    metadata_expires_at_ = runtime.clock.now() + metadata_age(runtime, cluster);
     wake_at(metadata_expires_at_);
 }
 
@@ -205,7 +212,7 @@ void Producer::Sender::want_metadata() {
     cluster_.refresh(gate_.wrap([this](const Expected<void, ClientError>& result) {
         is_metadata_asked_ = false;
         metadata_not_before_ = runtime_.clock.now() + cluster_.config().retry_backoff;
-        metadata_expires_at_ = runtime_.clock.now() + cluster_.config().metadata_age_max;
+        metadata_expires_at_ = runtime_.clock.now() + metadata_age(runtime_, cluster_.config());
         ignore(result, "records wait, and trigger another refresh, until their deadline");
         pump_soon();
     }));

@@ -48,6 +48,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/config/settings/controllers.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/metadata/access/tokens.hpp"
 #include "core/metadata/configs/configs.hpp"
@@ -86,7 +87,7 @@ struct ControllerOptions {
     Duration session_timeout = settings::broker_session_timeout.default_value;
     Duration balance_interval =
         Duration::seconds(settings::leader_imbalance_check_interval_seconds.default_value);
-    Duration unclean_interval = Duration::seconds(300);
+    Duration unclean_interval = settings::unclean_leader_election_interval.default_value;
     // metadata.max.idle.interval.ms; max() for a quorum with one voter, which has no followers.
     Duration no_op_interval = Duration::max();
     std::size_t elections_per_pass_max = 1'000;

@@ -11,8 +11,6 @@ namespace glasslog::metadata {
 
 namespace {
 
-constexpr std::int16_t transactions_since = 13;  // 3.6-IV1
-
 class Cutter {
 public:
     Cutter(std::int16_t level, const BatchLimits& limits) : level_(level), limits_(limits) {}

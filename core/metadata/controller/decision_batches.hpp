@@ -13,6 +13,8 @@
 
 namespace glasslog::metadata {
 
+inline constexpr std::int16_t transactions_since = 13;  // metadata.version 3.6-IV1
+
 // Kafka's MAX_RECORDS_PER_USER_OP, and the largest batch that its quorum accepts.
 struct BatchLimits {
     std::size_t records_max = 10'000;

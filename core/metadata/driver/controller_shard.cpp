@@ -73,11 +73,12 @@ ControllerShard::Decision ControllerShard::handle(const Request& request,
                                                   Offset log_end) {
     metadata::Decision decision = controller_.handle(request, token, {now, log_end});
     observe({image(), image(), &request, &decision});
-    Decision result{batches_for(std::move(decision.records)),
+    const Origin origin = is_user_operation(request) ? Origin::user : Origin::controller;
+    Decision result{batches_for(std::move(decision.records), origin),
                     std::move(decision.replies),
                     decision.wake_at};
     // The controller has limited the number of records, so the batch has too many bytes.
-    if (is_user_operation(request) && result.batches.size() > 1) {
+    if (origin == Origin::user && result.batches.size() > 1) {
         result.batches.clear();
         result.replies = {{token, refuse(request, shard::Refusal::too_large)}};
     }
@@ -104,9 +105,14 @@ Response ControllerShard::refuse(const Request& request, shard::Refusal why) {
     return refuse_all(request, error_of(why));
 }
 
-std::vector<DecisionBatch> ControllerShard::batches_for(std::vector<Record> records) const {
+std::vector<DecisionBatch> ControllerShard::batches_for(std::vector<Record> records,
+                                                        Origin origin) const {
     const std::int16_t level = metadata_version_of(image(), records);
-    return batches_of(std::move(records), level, options_.batch);
+    BatchLimits limits = options_.batch;
+    const bool can_split =
+        origin == Origin::controller && records.size() > 1 && level >= transactions_since;
+    if (can_split && options_.splits_decision && options_.splits_decision()) limits.records_max = 1;
+    return batches_of(std::move(records), level, limits);
 }
 
 void ControllerShard::observe(const ControllerStep& step) const {

@@ -12,6 +12,7 @@
 #include "core/shard/shard.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 namespace glasslog::metadata {
@@ -28,6 +29,8 @@ public:
         ControllerOptions controller;
         BatchLimits batch;
         StepObserver on_step;
+        // If it returns true, a decision gets a batch for each record. It may be empty.
+        std::function<bool()> splits_decision = {};
     };
 
     // The state of the committed log, and the records to append before the first decision.
@@ -52,7 +55,11 @@ public:
     const Image& image() const { return controller_.state(); }
 
 private:
-    std::vector<DecisionBatch> batches_for(std::vector<Record> records) const;
+    // The records of a user's request must stay in one batch.
+    enum class Origin : std::uint8_t { user, controller };
+
+    std::vector<DecisionBatch> batches_for(std::vector<Record> records,
+                                           Origin origin = Origin::controller) const;
     void observe(const ControllerStep& step) const;
 
     // Replays records, and calls the observer with the image before and after.

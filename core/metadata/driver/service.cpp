@@ -9,6 +9,7 @@
 #include "core/metadata/image/log_entries.hpp"
 #include "core/raft/driver/snapshot_schedule.hpp"
 #include "core/runtime/gate.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/shard/shard.hpp"
 #include "core/storage/job.hpp"
 
@@ -101,9 +102,12 @@ public:
           log_(runtime, directory, options_.quorum),
           publisher_(runtime),
           fold_(Image()),
-          snapshots_(runtime.clock, log_),
+          snapshots_(runtime, log_),
           quorum_log_(log_),
-          shard_options_{options_.controller, options_.batch, options_.on_step},
+          shard_options_{options_.controller,
+                         options_.batch,
+                         options_.on_step,
+                         [this] { return is_forced(runtime_, runtime::RarePath::split_decision); }},
           shard_(runtime.clock,
                  runtime.executor,
                  quorum_log_,
@@ -150,6 +154,8 @@ public:
     bool is_active() const { return shard_.is_active(); }
 
     void ask(Request request, Answer<Response> done) {
+        if (is_active() && is_forced(runtime_, runtime::RarePath::busy_controller))
+            return refuse_as_busy(request, std::move(done));
         const auto level = kraft_version_asked(request);
         const bool is_change =
             level && !is_stopped_ && is_active() && *level != kraft_version_now();
@@ -160,6 +166,14 @@ public:
     }
 
 private:
+    void refuse_as_busy(const Request& request, Answer<Response> done) {
+        Response refusal = ControllerShard::refuse(request, shard::Refusal::overloaded);
+        runtime_.executor.post(
+            gate_.wrap([refusal = std::move(refusal), done = std::move(done)]() mutable {
+                done(std::move(refusal));
+            }));
+    }
+
     std::int16_t kraft_version_now() {
         const auto& features = shard_.machine()->image().features;
         const auto at = features.find(std::string(kraft_version));
@@ -239,7 +253,10 @@ private:
     // Publishes one image for all batches that arrive in the same turn of the executor.
     void settle_soon() {
         if (std::exchange(is_settling_, true)) return;
-        runtime_.executor.post(gate_.wrap([this] { settle(); }));
+        auto task = gate_.wrap([this] { settle(); });
+        const Duration pause = forced_pause(runtime_, runtime::RarePath::late_image);
+        if (pause == Duration()) return runtime_.executor.post(std::move(task));
+        settle_timer_ = runtime_.executor.at(runtime_.clock.now() + pause, std::move(task));
     }
 
     void settle() {
@@ -261,7 +278,9 @@ private:
     }
 
     raft::SnapshotTriggers snapshot_triggers() const {
-        return {.bytes = options_.snapshot_after_bytes, .age = options_.snapshot_after};
+        return {.bytes = options_.snapshot_after_bytes,
+                .age = options_.snapshot_after,
+                .delay_max = options_.snapshot_delay_max};
     }
 
     // The image lacks the records of an open transaction. A snapshot in its middle would replace
@@ -342,6 +361,7 @@ private:
     bool is_settling_ = false;
     bool is_stopped_ = false;
     bool has_failed_ = false;
+    runtime::Timer settle_timer_;
     runtime::Gate gate_;
 };
 

@@ -8,6 +8,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/config/settings/controllers.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/decision_batches.hpp"
@@ -33,6 +34,7 @@ struct ServiceOptions {
     // A snapshot is due after this time if records were committed since the last one; 0 means
     // never.
     Duration snapshot_after = settings::metadata_log_max_snapshot_interval.default_value;
+    Duration snapshot_delay_max = settings::glasslog_snapshot_delay_max.default_value;
     std::size_t waiting_requests_max = 10'000;  // further requests get REQUEST_TIMED_OUT
     StepObserver on_step = {};                  // for the simulator
     FoldObserver on_fold = {};                  // for the simulator

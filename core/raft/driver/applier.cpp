@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -51,10 +52,13 @@ void Applier::fail(const IoError& error) {
 void Applier::schedule() {
     if (is_scheduled_ || is_reading_ || is_stopped_) return;
     is_scheduled_ = true;
-    runtime_.executor.post(gate_.wrap([this] {
+    auto task = gate_.wrap([this] {
         is_scheduled_ = false;
         advance();
-    }));
+    });
+    const Duration pause = forced_pause(runtime_, runtime::RarePath::slow_apply);
+    if (pause == Duration()) return runtime_.executor.post(std::move(task));
+    pause_timer_ = runtime_.executor.at(runtime_.clock.now() + pause, std::move(task));
 }
 
 // The listener hears that it has lost the leadership before it gets further records. Suppose that
@@ -114,7 +118,8 @@ void Applier::load_snapshot() {
 // property `only-committed-visible` checks it.
 void Applier::read_committed() {
     CHECK(!notified_epoch_ || is_active(), "a deposed listener hears so before further records");
-    const MetadataLog::Wanted wanted{applied_, committed_, apply_bytes_max};
+    const bool is_short = is_forced(runtime_, runtime::RarePath::one_batch_apply);
+    const MetadataLog::Wanted wanted{applied_, committed_, is_short ? 1 : apply_bytes_max};
     if (const auto cached = log_.read_cached(wanted)) return notify_batches(*cached);
     is_reading_ = true;
     log_.read(wanted, gate_.wrap([this](Expected<storage::ReadResult, IoError> result) {

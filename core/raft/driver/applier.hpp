@@ -74,6 +74,7 @@ private:
     bool is_scheduled_ = false;  // advance() is posted
     bool is_reading_ = false;    // advance() is posted after the read
     bool is_stopped_ = false;
+    runtime::Timer pause_timer_;
     runtime::Gate gate_;
 };
 

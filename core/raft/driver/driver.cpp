@@ -3,6 +3,7 @@
 #include "core/base/clear_in_order.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/raft/driver/log_batches.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/log.hpp"
 
@@ -47,6 +48,8 @@ constexpr protocol::Version pre_vote_since{2};
 
 // If more endpoints belong to other clusters, some warnings are repeated.
 constexpr std::size_t other_cluster_endpoints_max = 64;
+
+constexpr std::size_t short_piece_bytes = 300;
 
 Lane lane_of(const Request& request) {
     const bool is_fetch = std::holds_alternative<FetchRequest>(request) ||
@@ -519,6 +522,8 @@ void ReplicatedLog::Driver::send_request(const Send& what,
             if (!result) connection_lost(to, at, result.error());
             if (response && is_from_another_node(response->response, to))
                 peers_.client(to, lane, at).disconnect();  // the next request connects again
+            if (response && is_forced(runtime_, runtime::RarePath::lost_quorum_response))
+                response.reset();
             response ? response_received(id, std::move(*response)) : request_failed(id);
             finish_stop();
         };
@@ -636,6 +641,7 @@ void ReplicatedLog::Driver::queue_read(Answering what, const PendingReply& pendi
 void ReplicatedLog::Driver::reply_from_log(ReplyFromLog what) {
     const auto at = pending_replies_.find(what.token);
     if (at == pending_replies_.end()) return;
+    if (is_forced(runtime_, runtime::RarePath::short_quorum_fetch)) at->second.bytes_max = 1;
     const MetadataLog::Wanted wanted{what.offset, what.upto, at->second.bytes_max};
     if (auto cached = log_.read_cached(wanted)) {
         return deliver(what.token, std::move(what.head), std::move(cached->batches));
@@ -674,6 +680,9 @@ void ReplicatedLog::Driver::start_read(ReplyFromSnapshot what, std::size_t bytes
             next_piece_deadline_ = runtime_.clock.now() + options_.machine.timing.fetch_timeout;
         finish_read(token, std::move(head), Payload(std::move(range.bytes)));
     };
+    if (bytes_max > short_piece_bytes &&
+        is_forced(runtime_, runtime::RarePath::short_snapshot_piece))
+        bytes_max = short_piece_bytes;
     log_.snapshots().serve({what.id, what.position, bytes_max}, gate_.wrap(std::move(served)));
 }
 

@@ -155,8 +155,10 @@ void ReplicatedLog::Driver::handle(const WireRequest& request, Answer<WireRespon
 
 void ReplicatedLog::Driver::describe(const protocol::DescribeQuorumRequest& request,
                                      Answer<protocol::DescribeQuorumResponse> done) {
-    auto response =
-        describe_quorum(request, state(), {runtime_.clock.now(), runtime_.clock.wall()});
+    auto response = describe_quorum(request,
+                                    state(),
+                                    {runtime_.clock.now(), runtime_.clock.wall()},
+                                    options_.machine.timing);
     post_in_order([done = std::move(done), response = std::move(response)]() mutable {
         done(std::move(response));
     });

@@ -1,14 +1,10 @@
 #include "core/raft/driver/snapshot_schedule.hpp"
 
+#include "core/runtime/rare_paths.hpp"
+
 #include <algorithm>
 
 namespace glasslog::raft {
-namespace {
-
-// A peer that never stops fetching a snapshot must not let the log grow without limit.
-constexpr Duration snapshot_delay_max = Duration::seconds(600);
-
-}  // namespace
 
 void SnapshotSchedule::loaded(SnapshotId id) {
     applied_ = id;
@@ -23,7 +19,7 @@ void SnapshotSchedule::applied(const protocol::BatchView& batch) {
 }
 
 bool SnapshotSchedule::is_late(const SnapshotTriggers& triggers) const {
-    return triggers.age > Duration() && bytes_ > 0 && clock_.now() - last_ >= triggers.age;
+    return triggers.age > Duration() && bytes_ > 0 && runtime_.clock.now() - last_ >= triggers.age;
 }
 
 void SnapshotSchedule::take_if_due(const SnapshotTriggers& triggers,
@@ -31,9 +27,10 @@ void SnapshotSchedule::take_if_due(const SnapshotTriggers& triggers,
                                    UniqueFunction<void(IoError)> on_failure) {
     const bool is_due = bytes_ >= triggers.bytes || is_late(triggers) ||
                         applied_.end - last_end_ >= triggers.record_count;
-    if (!is_due || is_writing_) return;
-    const Instant now = clock_.now();
-    deadline_ = std::min(deadline_, now + snapshot_delay_max);
+    if (is_writing_) return;
+    if (!is_due && (bytes_ == 0 || !is_forced(runtime_, runtime::RarePath::early_snapshot))) return;
+    const Instant now = runtime_.clock.now();
+    if (is_due) deadline_ = std::min(deadline_, now + triggers.delay_max);
     if (log_.is_sending_snapshot() && now < deadline_) return;
     deadline_ = Instant::never();
     is_writing_ = true;

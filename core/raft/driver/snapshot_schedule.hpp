@@ -3,6 +3,7 @@
 // SnapshotSchedule: counts what the user of a ReplicatedLog has applied, and decides when it writes
 // a snapshot, so that the log below can be deleted.
 
+#include "core/config/settings/internal.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/driver/replicated_log.hpp"
 #include "core/runtime/gate.hpp"
@@ -14,12 +15,14 @@ struct SnapshotTriggers {
     std::int64_t bytes = INT64_MAX;
     std::int64_t record_count = INT64_MAX;
     Duration age;  // 0: never
+    // A peer that never stops fetching a snapshot must not let the log grow without limit.
+    Duration delay_max = settings::glasslog_snapshot_delay_max.default_value;
 };
 
 class SnapshotSchedule {
 public:
-    SnapshotSchedule(const runtime::Clock& clock, ReplicatedLog& log)
-        : clock_(clock), log_(log), last_(clock.now()) {}
+    SnapshotSchedule(const runtime::Runtime& runtime, ReplicatedLog& log)
+        : runtime_(runtime), log_(log), last_(runtime.clock.now()) {}
 
     void loaded(SnapshotId id);
     void applied(const protocol::BatchView& batch);
@@ -38,7 +41,7 @@ public:
     std::int64_t bytes_since_snapshot() const { return bytes_; }
 
 private:
-    const runtime::Clock& clock_;
+    const runtime::Runtime& runtime_;
     ReplicatedLog& log_;
     SnapshotId applied_;
     std::int64_t applied_time_ = 0;  // the newest batch's time, in milliseconds since 1970

@@ -214,7 +214,7 @@ void Stepper::serve_parked_fetches() {
 void Stepper::drop_expired_observers() {
     std::vector<Progress>& observers = state_.leading.observers;
     std::erase_if(observers, [this](const Progress& one) {
-        return now_ - one.last_fetch >= observer_session;
+        return now_ - one.last_fetch >= options_.timing.observer_session;
     });
     if (observers.size() < options_.limits.observers_max) return;
     observers.erase(std::min_element(

@@ -42,7 +42,9 @@ DescribeQuorumResponse::Replica describe(const Progress& progress, const ClockRe
             .last_caught_up_timestamp = wall_time_of(progress.last_caught_up, clock)};
 }
 
-DescribeQuorumResponse::Partition describe(const State& state, const ClockReading& clock) {
+DescribeQuorumResponse::Partition describe(const State& state,
+                                           const ClockReading& clock,
+                                           const Timing& timing) {
     DescribeQuorumResponse::Partition partition;
     partition.partition_index = log_partition;
     partition.error_message = "";
@@ -58,7 +60,7 @@ DescribeQuorumResponse::Partition describe(const State& state, const ClockReadin
     for (const Progress& voter : state.leading.voters)
         partition.current_voters.push_back(describe(voter, clock));
     for (const Progress& observer : state.leading.observers) {
-        if (clock.now - observer.last_fetch < observer_session)
+        if (clock.now - observer.last_fetch < timing.observer_session)
             partition.observers.push_back(describe(observer, clock));
     }
     (state.is_voter() ? partition.current_voters : partition.observers).push_back(self);
@@ -75,7 +77,8 @@ DescribeQuorumResponse::Partition describe(const State& state, const ClockReadin
 
 DescribeQuorumResponse describe_quorum(const DescribeQuorumRequest& request,
                                        const State& state,
-                                       const ClockReading& clock) {
+                                       const ClockReading& clock,
+                                       const Timing& timing) {
     DescribeQuorumResponse response;
     response.error_message = "";
     if (!is_about_the_quorum(request)) {
@@ -100,7 +103,7 @@ DescribeQuorumResponse describe_quorum(const DescribeQuorumRequest& request,
                               "Only the leader of the quorum can describe its replicas."));
         return response;
     }
-    topic.partitions.push_back(describe(state, clock));
+    topic.partitions.push_back(describe(state, clock, timing));
     for (const Voter& voter : state.voters().all())
         response.nodes.push_back({voter.voter_id, voter.endpoints});
     return response;

@@ -19,6 +19,7 @@ struct ClockReading {
 // request is not for partition 0 of __cluster_metadata.
 protocol::DescribeQuorumResponse describe_quorum(const protocol::DescribeQuorumRequest& request,
                                                  const State& state,
-                                                 const ClockReading& clock);
+                                                 const ClockReading& clock,
+                                                 const Timing& timing);
 
 }  // namespace glasslog::raft

@@ -3,6 +3,7 @@
 #include "core/replication/fetch/aborted_in_response.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -109,6 +110,7 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
                                  .upto = reply.upto,
                                  .max_bytes = static_cast<std::size_t>(limit),
                                  .min_one_batch = is_first};
+    if (is_first && is_forced(runtime_, runtime::RarePath::partial_fetch)) request.max_bytes = 1;
     if (has_moved_to_store(job, from)) {
         read_store(ticket, replica, request, std::move(result));
         return false;

@@ -6,6 +6,7 @@
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/next_request.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -219,6 +220,7 @@ void ReplicaFetcher::answered(const Answer& answer) {
     failure_count_ = 0;
     session_id_ = response.session_id;
     is_session_refused_ = session_id_ == 0;
+    not_before_ = runtime_.clock.now() + forced_pause(runtime_, runtime::RarePath::slow_follower);
 
     // A response does not repeat the positions, and a later request may have changed them. So it is
     // judged by those that the leader knew when it answered. With the later ones, an outdated

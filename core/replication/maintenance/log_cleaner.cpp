@@ -3,6 +3,7 @@
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -110,7 +111,8 @@ Duration LogCleaner::backoff() const {
 void LogCleaner::arm() {
     is_running_ = true;
     backoff_ = backoff();
-    timer_ = runtime_.executor.at(runtime_.clock.now() + backoff_, gate_.wrap([this] {
+    const Duration period = forced_period(runtime_, runtime::RarePath::early_compaction, backoff_);
+    timer_ = runtime_.executor.at(runtime_.clock.now() + period, gate_.wrap([this] {
         timer_.cancel();
         resting_.clear();
         if (!agenda_.has_due(hooks_.read_clock())) return arm();

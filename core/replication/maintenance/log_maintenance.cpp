@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/log/elapsed.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -93,7 +94,9 @@ void LogMaintenance::arm_checkpoint(CheckpointKind kind) {
         if (!std::exchange(is_outdated_.at(at), false) && !has_flushed) return arm_checkpoint(kind);
         write(kind, gate_.wrap([this, kind] { arm_checkpoint(kind); }));
     };
-    checkpoint_timers_.at(at) = runtime_.executor.at(runtime_.clock.now() + interval_of(kind),
+    const Duration period =
+        forced_period(runtime_, runtime::RarePath::early_checkpoint, interval_of(kind));
+    checkpoint_timers_.at(at) = runtime_.executor.at(runtime_.clock.now() + period,
                                                      gate_.wrap(std::move(write_if_outdated)));
 }
 
@@ -190,13 +193,14 @@ void LogMaintenance::write_all(UniqueFunction<void(bool is_written)> done) {
 }
 
 void LogMaintenance::arm_retention() {
-    retention_timer_ =
-        runtime_.executor.at(runtime_.clock.now() + options_.retention_check_interval,
-                             gate_.wrap([this] {
-                                 const WallTime now = read_clock();
-                                 to_clean_ = agenda_.take_due(now);
-                                 clean_next(now);
-                             }));
+    const Duration period = forced_period(runtime_,
+                                          runtime::RarePath::early_retention,
+                                          options_.retention_check_interval);
+    retention_timer_ = runtime_.executor.at(runtime_.clock.now() + period, gate_.wrap([this] {
+        const WallTime now = read_clock();
+        to_clean_ = agenda_.take_due(now);
+        clean_next(now);
+    }));
 }
 
 WallTime LogMaintenance::read_clock() {

@@ -1,4 +1,5 @@
 #include "core/base/check.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
@@ -85,7 +86,8 @@ void PartitionLog::State::create_segment(Offset base, std::shared_ptr<Flush> sea
     sealed->file = active_file_;
     const bool must_wait = std::max(saved_recovery_point_, recovery_point_) >= base ||
                            sealed->ends_with_gap || !is_named_ ||
-                           flusher_.queued_count() >= flush_count_max;
+                           flusher_.queued_count() >= flush_count_max ||
+                           is_forced(runtime_, runtime::RarePath::flush_before_roll);
     if (!must_wait) return create_files(base, std::move(sealed), {});
     is_exclusive_ = true;
     save_epochs();

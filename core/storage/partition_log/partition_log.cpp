@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/log/elapsed.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
@@ -205,6 +206,7 @@ void PartitionLog::State::append(const AppendRequest& request, runtime::IoDone<v
         begin_segment(is_far ? first : log_end_);
     }
     record(request);
+    if (is_forced(runtime_, runtime::RarePath::evicted_tail)) tail_.drop_below(log_end_);
     write(request.batches, written_of(request), std::move(done));
 }
 
@@ -237,6 +239,7 @@ bool PartitionLog::State::must_roll(const AppendRequest& request) const {
     if (segment.size_bytes == 0) return false;
     if (segment.size_bytes + request.batches.size() > config_.segment_bytes) return true;
     if (active_->is_full()) return true;
+    if (is_forced(runtime_, runtime::RarePath::early_segment_roll)) return true;
 
     WallTime newest;
     for (const log::BatchFacts& facts : request.facts)

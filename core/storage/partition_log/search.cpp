@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/storage/segment/batch_scan.hpp"
 #include "core/trace/log.hpp"
@@ -97,7 +98,10 @@ private:
     void read() {
         if (located_.position >= located_.end) return next_segment();
         const std::uint64_t left = located_.end - located_.position;
-        const std::size_t asked = std::clamp(request_.max_bytes, read_bytes_min, read_bytes_max);
+        const std::size_t asked =
+            is_forced(log_.runtime_, runtime::RarePath::short_disk_read)
+                ? 1
+                : std::clamp(request_.max_bytes, read_bytes_min, read_bytes_max);
         wanted_ = std::min<std::uint64_t>(std::max(asked, needed_), left);
         located_.file->read_at(
             located_.position,
@@ -403,7 +407,9 @@ void PartitionLog::Search::keep_index(Offset base,
     segment->index = std::move(index);
     std::erase(cached_indexes_, base);
     cached_indexes_.push_back(base);
-    while (cached_indexes_.size() > log_.config_.cached_index_count_max) {
+    const bool is_scarce =
+        cached_indexes_.size() > 1 && is_forced(log_.runtime_, runtime::RarePath::evicted_index);
+    while (cached_indexes_.size() > (is_scarce ? 1 : log_.config_.cached_index_count_max)) {
         if (Segment* oldest = log_.find_segment(cached_indexes_.front())) oldest->index.reset();
         cached_indexes_.pop_front();
     }

@@ -4,6 +4,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/rpc/frame_buffer.hpp"
 #include "core/runtime/gate.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "core/zookeeper/client/message_tag.hpp"
@@ -222,8 +223,10 @@ private:
             const Request ping{.op = OpCode::ping, .xid = ping_xid};
             write({ping.xid, ping.op}, encode(ping));
         }
-        timer_ = runtime_.executor.at(std::min(silence_end, last_sent_ + timeout / 3),
-                                      [this] { keep_alive(); });
+        timer_ = runtime_.executor.at(std::min(silence_end, last_sent_ + timeout / 3), [this] {
+            if (is_forced(runtime_, runtime::RarePath::zookeeper_reconnect)) return time_out();
+            keep_alive();
+        });
     }
 
     // --- the session

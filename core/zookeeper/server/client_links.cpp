@@ -1,6 +1,7 @@
 #include "core/zookeeper/server/client_links.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper/client/message_tag.hpp"
 #include "core/zookeeper/server/four_letter_words.hpp"
@@ -179,6 +180,7 @@ void ClientLinks::advance(ConnectionId id) {
     }
     count_bytes(*link);
     limit_memory();
+    if (count > 0 && is_forced(runtime_, runtime::RarePath::dropped_zookeeper_client)) drop(id, "");
 }
 
 // Returns the frame, if one was passed.

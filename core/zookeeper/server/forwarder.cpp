@@ -1,6 +1,7 @@
 #include "core/zookeeper/server/forwarder.hpp"
 
 #include "core/protocol/messages/cluster/envelope.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/zookeeper/wire/jute.hpp"
 
 #include <algorithm>
@@ -84,8 +85,10 @@ void Forwarder::send_soon() {
 
 void Forwarder::send() {
     Forwarded forwarded{.active_sessions = std::exchange(active_sessions_, {})};
-    for (std::size_t bytes = 0; !commands_.empty() && bytes < envelope_bytes_max;
-         commands_.pop_front()) {
+    const bool is_short =
+        commands_.size() > 1 && is_forced(runtime_, runtime::RarePath::one_command_envelope);
+    const std::size_t bytes_max = is_short ? 1 : envelope_bytes_max;
+    for (std::size_t bytes = 0; !commands_.empty() && bytes < bytes_max; commands_.pop_front()) {
         bytes += commands_.front().size();
         forwarded.commands.push_back(std::move(commands_.front()));
     }

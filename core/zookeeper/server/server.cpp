@@ -165,7 +165,7 @@ private:
         options.machine.rules = rules_.quorum;
         options.on_step = rules_.on_quorum_step;
         log_ = std::make_unique<raft::ReplicatedLog>(runtime_, directory_, std::move(options));
-        snapshots_.emplace(runtime_.clock, *log_);
+        snapshots_.emplace(runtime_, *log_);
         raft::LogListener listener;
         listener.on_snapshot = [this](raft::LoadedSnapshot snapshot) { load(snapshot); };
         listener.on_batch = [this](const raft::CommittedBatch& batch) { apply(batch); };

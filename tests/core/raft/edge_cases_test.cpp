@@ -137,7 +137,7 @@ TEST_F(EdgeCasesTest, RemovesObserversThatNoLongerFetch) {
     for (const int id : {5, 6, 7})
         fetch(id);
     EXPECT_EQ(ids(), (std::vector{6, 7})) << "the observer with the oldest fetch is removed";
-    now_ = now_ + observer_session;
+    now_ = now_ + Timing().observer_session;
     fetch(8);
     EXPECT_EQ(ids(), std::vector{8});
 }

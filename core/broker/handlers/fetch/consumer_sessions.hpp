@@ -7,6 +7,7 @@
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/config/settings/connections.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 
 #include <cstdint>
@@ -71,9 +72,9 @@ private:
 struct SessionLimits {
     std::size_t session_count_max =
         settings::max_incremental_fetch_session_cache_slots.default_value;
-    std::size_t partition_count_max = 10'000;           // in one session
-    std::size_t memory_bytes_max = 64 << 20;            // for all sessions together
-    Duration evictable_after = Duration::seconds(120);  // without a request
+    std::size_t partition_count_max = 10'000;  // in one session
+    std::size_t memory_bytes_max = 64 << 20;   // for all sessions together
+    Duration evictable_after = settings::glasslog_fetch_session_eviction.default_value;
 };
 
 // The sender of a Fetch.

@@ -4,6 +4,7 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <algorithm>
 #include <map>
@@ -259,6 +260,8 @@ void fetch_as_follower(Reactor& reactor, Call<FetchRequest> call) {
             close_feeds(reactor, *former);
         const bool wants_session = call.body.session_epoch == 0;
         sessions.begin(connection, FeedId(reactor.next_wait_id().value()), wants_session);
+    } else if (is_forced(reactor.runtime(), runtime::RarePath::evicted_fetch_session)) {
+        return refuse(call, WireError::fetch_session_id_not_found);
     } else {
         const WireError error =
             sessions.continue_with(connection, call.body.session_id, call.body.session_epoch);

@@ -211,10 +211,9 @@ protocol::SyncGroupResponse sync_response(const Group& whole, const std::string&
 
 void renew_classic_session(Step& step, const std::string& id) {
     // A new member may have given up its first JoinGroup, and joined again with another id.
-    constexpr Duration first_join_timeout = Duration::seconds(300);
     const ClassicMember& member = step.group.classic.members.at(id);
     step.set_timer({TimerKind::session, id},
-                   member.is_new ? first_join_timeout
+                   member.is_new ? step.options.classic.first_join_timeout
                                  : std::max(member.session_timeout, Duration::milliseconds(1)));
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "core/config/settings/groups.hpp"
+#include "core/config/settings/internal.hpp"
 #include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/streams_groups.hpp"
 #include "core/coordinator/group/machine/rules.hpp"
@@ -25,6 +26,7 @@ struct ClassicOptions {
     Duration session_timeout_min = settings::group_min_session_timeout.default_value;
     Duration session_timeout_max = settings::group_max_session_timeout.default_value;
     Duration initial_rebalance_delay = settings::group_initial_rebalance_delay.default_value;
+    Duration first_join_timeout = settings::glasslog_group_first_join_timeout.default_value;
     std::int64_t member_count_max = settings::group_max_size.default_value;
 };
 
@@ -52,7 +54,7 @@ struct ShareStateOptions {
     std::int64_t updates_per_snapshot =
         settings::share_coordinator_updates_per_snapshot.default_value;
     Duration write_timeout = settings::share_coordinator_write_timeout.default_value;
-    Duration prune_interval = Duration::seconds(300);
+    Duration prune_interval = settings::share_coordinator_prune_interval.default_value;
 };
 
 // Share groups (KIP-932). Each group can have its own times and its own limits for records.

@@ -44,7 +44,7 @@ private:
     // lost power with the start saved and the snapshots still in memory, their keys would have no
     // state at all, instead of an older one.
     //
-    // So the deletion lags one round, which is five minutes, and each replica begins to sync a
+    // So the deletion lags one round, by default five minutes, and each replica begins to sync a
     // record within 30 seconds (metadata::topic_settings). The test
     // `TheStateOfShareGroupsIsSyncedWithinThirtySeconds` checks that setting.
     void on_pruned(const StateResult& result) {

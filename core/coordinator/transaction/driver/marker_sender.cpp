@@ -1,5 +1,6 @@
 #include "core/coordinator/transaction/driver/marker_sender.hpp"
 
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
 #include <tuple>
@@ -102,7 +103,7 @@ void MarkerSender::route(const Job& job) {
     }
     if (!deleted.empty()) callbacks_.on_marked(job.origin, job.with(std::move(deleted)).markers);
     for (auto& [leader, partitions] : by_leader) {
-        if (leader == no_node) {
+        if (leader == no_node || is_forced(runtime_, runtime::RarePath::late_marker)) {
             retry_later(job.with(std::move(partitions)));
         } else {
             links_[leader].queued.push_back(job.with(std::move(partitions)));
@@ -143,7 +144,9 @@ void MarkerSender::finish(NodeId broker, const WriteTxnMarkersResponse& response
         for (const auto& [topic, indexes] : job.markers.partitions) {
             for (const PartitionIndex index : indexes) {
                 const auto error = result_of(results, {job.markers.producer.id, topic, index});
-                (is_settled(job, topic, error) ? settled : failed)[topic].insert(index);
+                const bool is_over = is_settled(job, topic, error) &&
+                                     !is_forced(runtime_, runtime::RarePath::repeated_marker);
+                (is_over ? settled : failed)[topic].insert(index);
             }
         }
         if (!settled.empty())

@@ -266,7 +266,7 @@ TEST(WireTest, DescribesAQuorumLikeItsKafkaLeader) {
             clock.wall = std::max(clock.wall, time);
         }
 
-        const auto described = describe_quorum(request, state_of(response, clock), clock);
+        const auto described = describe_quorum(request, state_of(response, clock), clock, {});
 
         EXPECT_EQ(hex_of(described, one.version), to_hex(one.response.view())) << one.text();
         ++count;
