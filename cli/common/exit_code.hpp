@@ -9,7 +9,7 @@ enum class ExitCode : int {
     failed = 1,          // failure; a violation, or an expected violation that did not happen
     unusable = 2,        // invalid command line or input file
     nondeterminism = 3,  // two runs with the same seed differ
-    false_green = 4,     // the scenario holds, but a requested fault had no effect
+    false_green = 4,     // the scenario holds, but has not tested all that it names
     internal = 70,
     interrupted = 130,
 };

@@ -17,8 +17,8 @@ constexpr const char* properties_introduction = R"(# Properties
 
 A property is something that must hold in a simulation. The column *where* says how you can use it:
 
-- *scenario*: write `always NAME` in a [scenario](scenario-language.md) to demand it, or
-  `expect violation NAME` to show that it fails. A scenario checks only what it names.
+- *scenario*: every run of a [scenario](scenario-language.md) checks it, if it applies.
+  [Verdicts](verdicts.md) explains `always NAME`, `expect violation NAME` and `waive NAME`.
 - *raft*, *partitions*, *zookeeper*: `glasslog sim direct MODEL` checks all properties of its model.
   `--watch NAME`, or `watch NAME` in a script, selects some. The aliases are the names in scripts of
   older versions, which still work.

@@ -1,11 +1,11 @@
 #include "cli/sim/campaign.hpp"
 
+#include "cli/sim/tally.hpp"
 #include "cli/sim/workers.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <map>
@@ -52,27 +52,28 @@ public:
         for (const auto& [seed, line] : waiting_)
             print_json(line);
         std::ranges::stable_sort(findings_, {}, &Finding::seed);
-        if (worst_ == 0 && !inconclusive_text(effects_, marks_).empty()) worst_ = 4;
-        if (output_ == Output::text) print_summary();
+        if (worst_ == 0 && !untested_text().empty()) worst_ = 4;
+        if (output_ != Output::json) print_summary();
         return static_cast<ExitCode>(worst_);
     }
 
 private:
     void take_report(std::uint64_t seed, const std::string& line) {
-        const nlohmann::json report = nlohmann::json::parse(line, nullptr, false);
+        const Json report = Json::parse(line, nullptr, false);
         if (report.is_discarded()) return;
         ++done_;
         hashes_.insert(report["hash"].get<std::string>());
         events_ += report["events"].get<std::uint64_t>();
-        for (const nlohmann::json& fault : report["faults"]) {
+        for (const Json& fault : report["faults"]) {
             // Each kind of random fault must have an effect, not each target.
             const bool is_random = fault.contains("random");
             const std::string name = fault[is_random ? "random" : "fault"].get<std::string>();
             effects_[is_random ? "random " + name : name] += fault["effects"].get<std::uint64_t>();
         }
-        for (const nlohmann::json& mark : report.value("sometimes", nlohmann::json::array()))
+        for (const Json& mark : report.value("sometimes", Json::array()))
             marks_[mark["mark"].get<std::string>()] += mark["is_reached"].get<bool>() ? 1U : 0U;
-        // A fault without effect in one seed may have one in another; finish() checks them all.
+        tally_.add(Tally::of(report));
+        // What one seed has not tested, another may test; finish() checks them all.
         const int code = report["code"].get<int>();
         if (code != 0 && code != 4) {
             worst_ = std::max(worst_, code);
@@ -108,6 +109,9 @@ private:
                    hashes_.size(),
                    events_,
                    findings_.size());
+        fmt::print(
+            "{}",
+            tally_.text(output_ == Output::full_text ? sim::Detail::full : sim::Detail::brief));
         for (const auto& [name, count] : effects_)
             fmt::print("  {}: took effect {} time{}\n", name, count, count == 1 ? "" : "s");
         for (const auto& [mark, count] : marks_)
@@ -124,7 +128,11 @@ private:
             fmt::print("  … and {} more\n", findings_.size() - shown_findings_max);
         if (!findings_.empty() && findings_.front().seed != no_seed)
             fmt::print("  repeat one with --seed {}\n", findings_.front().seed);
-        fmt::print("{}", inconclusive_text(effects_, marks_));
+        fmt::print("{}", untested_text());
+    }
+
+    std::string untested_text() const {
+        return inconclusive_text(effects_, marks_) + tally_.inconclusive_text();
     }
 
     SeedRange seeds_;
@@ -138,6 +146,7 @@ private:
     std::set<std::string> hashes_;
     Counts effects_;  // by the text of the fault, or its kind
     Counts marks_;
+    Tally tally_;
     std::vector<Finding> findings_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/specification/property_result.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -30,11 +31,15 @@ using Counts = std::map<std::string, std::uint64_t>;
 // reached.
 std::string inconclusive_text(const Counts& effects, const Counts& marks);
 
-enum class Output : std::uint8_t { text, json };
+enum class Output : std::uint8_t {
+    text,
+    full_text,  // also lists every property
+    json,
+};
 
 // Runs every seed. Prints a summary, or one JSON line per seed, to standard output; progress goes
 // to standard error if it is a terminal. Returns the worst outcome of all seeds; false_green if a
-// requested fault had no effect in any seed.
+// requested fault, a `chaos` line or a named property was tested in no seed.
 ExitCode run_campaign(const sim::Scenario& scenario, SeedRange seeds, int jobs, Output output);
 
 // Runs one seed in a forked process, and returns its report in the format of sim::report_json().

@@ -90,6 +90,7 @@ nav:
           - reference/faults.md
           - reference/conditions.md
           - reference/properties.md
+          - reference/verdicts.md
           - reference/mistakes.md
           - reference/exhibits.md
       - Formats:

@@ -120,10 +120,8 @@ void AccessChecks::see_event(const trace::Event& event) {
         const ScenarioSecurity& security = cluster_.security();
         const std::string& client =
             cluster_.world().name_of(security.ends(login->connection).client);
-        if (login->principal != security.principal_of(client))
-            report_(property::acls_respected,
-                    client + " has logged in as " + login->principal,
-                    {.client = client});
+        const bool is_own = login->principal == security.principal_of(client);
+        demand(is_own, client, client + " has logged in as " + login->principal);
     }
     const auto denial = trace::decode<kinds::AccessDenied>(event);
     if (!denial || !connections_.contains(denial->connection)) return;
@@ -134,13 +132,18 @@ void AccessChecks::see_event(const trace::Event& event) {
                 *protocol::parse_acl_operation(denial->operation),
                 *protocol::parse_resource_type(denial->resource.substr(0, colon)),
                 denial->resource.substr(colon + 1));
-    if (!lack.empty()) return;
+    demand(!lack.empty(),
+           asker.name,
+           fmt::format("{} is denied {} on {}, which the ACLs allow",
+                       asker.name,
+                       denial->operation,
+                       denial->resource));
+}
+
+void AccessChecks::demand(bool holds, const std::string& client, const std::string& otherwise) {
     report_(property::acls_respected,
-            fmt::format("{} is denied {} on {}, which the ACLs allow",
-                        asker.name,
-                        denial->operation,
-                        denial->resource),
-            {.client = asker.name});
+            holds ? std::nullopt : std::optional(otherwise),
+            {.client = client});
 }
 
 void AccessChecks::see_arrival(const trace::kinds::RequestReceived& request) {
@@ -184,10 +187,7 @@ void AccessChecks::see_fetched(const Asker& asker, const Bytes& body, protocol::
         for (const protocol::FetchResponse::Partition& partition : answer.partitions) {
             if (!partition.records || partition.records->empty()) continue;
             const std::string lack = lack_of(asker, AclOperation::read, ResourceType::topic, topic);
-            if (!lack.empty())
-                report_(property::acls_respected,
-                        lack + ", but has received records",
-                        {.client = asker.name});
+            demand(lack.empty(), asker.name, lack + ", but has received records");
             check_stored(value_hashes(topic, partition.records));
         }
     }
@@ -196,11 +196,9 @@ void AccessChecks::see_fetched(const Asker& asker, const Bytes& body, protocol::
 void AccessChecks::check_stored(const std::vector<std::uint64_t>& hashes) {
     for (const std::uint64_t hash : hashes) {
         const auto found = values_.find(hash);
-        if (found == values_.end() || found->second.lack.empty()) continue;
+        if (found == values_.end()) continue;
         const auto& [client, lack] = found->second;
-        report_(property::acls_respected,
-                lack + ", but its record is in the log",
-                {.client = client});
+        demand(lack.empty(), client, lack + ", but its record is in the log");
     }
 }
 
@@ -215,10 +213,8 @@ void AccessChecks::see_committed(const Asker& asker,
         std::string lack = lack_of(asker, AclOperation::read, ResourceType::group, asked->group_id);
         if (lack.empty()) lack = lack_of(asker, AclOperation::read, ResourceType::topic, topic);
         for (const protocol::OffsetCommitResponse::Partition& partition : answer.partitions) {
-            if (partition.error_code == protocol::WireError::none && !lack.empty())
-                report_(property::acls_respected,
-                        lack + ", but has committed an offset",
-                        {.client = asker.name});
+            if (partition.error_code == protocol::WireError::none)
+                demand(lack.empty(), asker.name, lack + ", but has committed an offset");
         }
     }
 }

@@ -49,6 +49,7 @@ private:
     };
 
     void see_message(const ScenarioSecurity::Message& message);
+    void demand(bool holds, const std::string& client, const std::string& otherwise);
     void see_arrival(const trace::kinds::RequestReceived& request);
     void see_produce(const Asker& asker, const protocol::RequestFrame& request);
     void see_fetched(const Asker& asker, const Bytes& body, protocol::Version version);

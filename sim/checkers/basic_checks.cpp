@@ -13,8 +13,11 @@ public:
     explicit BasicLogChecks(Reporter report) : report_(std::move(report)) {}
 
     void see(NodeId node, const trace::AnyKind& kind) override {
-        report_(property::log_contiguous, log_ends_.see(node, kind));
-        report_(property::high_watermark_sound, high_watermarks_.see(node, kind));
+        const auto gap = log_ends_.see(node, kind);
+        if (kind.is<trace::kinds::BatchAppended>()) report_(property::log_contiguous, gap);
+        const auto misstep = high_watermarks_.see(node, kind);
+        if (kind.is<trace::kinds::HighWatermarkMoved>())
+            report_(property::high_watermark_sound, misstep);
     }
 
 private:

@@ -1,6 +1,6 @@
 #pragma once
 
-// Checker: watches one run, and reports the properties that do not hold. The checkers of this
+// Checker: watches one run, and reports each comparison that it makes. The checkers of this
 // folder report to a Reporter, and those of an extension to its Testbed.
 //
 // A property that needs no checker of its own belongs into basic_checks.cpp.

@@ -16,30 +16,27 @@ Checks* Checkers::make(Arguments&&... arguments) {
     return made;
 }
 
-// Checkers that read disks or walk trees are costly, so they run only if the scenario names one of
-// their properties. Causes come before their effects: the first violation names the failure.
+// Causes come before their effects: the first violation names the failure.
 Checkers::Checkers(Context context) : context_(std::move(context)) {
     auto& [scenario, cluster, history, conditions, expectations, on_operation] = context_;
     const Reporter report = expectations.reporter();
     const bool has_controllers = !scenario.controllers.empty();
-    const bool compares_replicas =
-        expectations.names_part_of(property::replication_sound) || !scenario.eventually.empty();
+    const bool has_brokers = !scenario.brokers.empty();
 
     if (scenario.security.is_given) access = make<AccessChecks>(scenario.security, cluster, report);
-    if (wants_zookeeper_checks(scenario, expectations)) {
+    if (!scenario.ensemble.empty()) {
         const EnsembleHistory& sessions = conditions.ensemble_history();
-        zookeeper = make<ZooKeeperChecks>(scenario, cluster, history, sessions, expectations);
+        zookeeper = make<ZooKeeperChecks>(scenario, cluster, history, sessions, report);
     }
     add(*owned_.emplace_back(make_basic_log_checks(report)));
     if (has_controllers) quorum = make<QuorumChecks>(cluster, history, report);
-    if (has_controllers || (scenario.is_zookeeper_mode && compares_replicas))
-        replicas = make<ReplicaChecks>(cluster, report);
+    if (has_brokers) replicas = make<ReplicaChecks>(cluster, report);
     if (history.has_transactions())
         transactions = make<TransactionChecks>(cluster.world(), history, conditions, report);
-    if (expectations.names_any(storage_subject))
+    if (has_brokers && expectations.checks_any(storage_subject))
         make<StorageChecks>(scenario, cluster.world(), history, report);
     watch_groups();
-    if (on_operation || expectations.names_any(anomaly_subject))
+    if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
     add(*owned_.emplace_back(make_basic_client_checks(history, report)));
 }
@@ -51,7 +48,7 @@ void Checkers::watch_groups() {
 
 void Checkers::start_timers() {
     const auto& [scenario, cluster, history, conditions, expectations, on_operation] = context_;
-    if (quorum != nullptr && expectations.names_any(availability_subject))
+    if (quorum != nullptr && expectations.checks_any(availability_subject))
         make<LivenessChecks>(scenario, cluster, conditions, expectations.reporter());
 }
 

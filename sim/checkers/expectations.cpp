@@ -1,5 +1,6 @@
 #include "sim/checkers/expectations.hpp"
 
+#include "sim/language/applicability.hpp"
 #include "sim/language/parser/step_parser.hpp"
 
 #include <fmt/format.h>
@@ -18,7 +19,28 @@ Problem problem_of(const Violation& violation) {
         .summary = violation.evidence.summary};
 }
 
+bool has_always_line(const Scenario& scenario, const Property& name) {
+    return std::ranges::count(scenario.always, name.name, &Always::name) > 0;
+}
+
+bool has_expect_line(const Scenario& scenario, const Property& name) {
+    return std::ranges::any_of(scenario.expects, [&](const Expect& expect) {
+        const auto* const violation = std::get_if<ExpectViolation>(&expect);
+        return violation != nullptr && violation->name == name.name;
+    });
+}
+
 }  // namespace
+
+Expectations::Expectations(const Scenario& scenario, CheckScope scope)
+    : scenario_(scenario), scope_(scope) {
+    const auto has_line = [&](const Property* name) {
+        return has_always_line(scenario, *name) || has_expect_line(scenario, *name);
+    };
+    for (const Property* const one : properties_of(Simulation::scenario)) {
+        if (std::ranges::any_of(names_of(*one), has_line)) named_.push_back(one);
+    }
+}
 
 const Violation* Expectations::find(std::string_view name,
                                     bool is_expected,
@@ -30,28 +52,21 @@ const Violation* Expectations::find(std::string_view name,
     return found == violations_.end() ? nullptr : &*found;
 }
 
-bool Expectations::is_named(const Property& property) const {
-    return is_expected_broken(property) ||
-           std::ranges::any_of(scenario_.always,
-                               [&](const Always& always) { return always.name == property.name; });
+bool Expectations::checks_any(const PropertySubject& subject) const {
+    return scope_ == CheckScope::all ||
+           std::ranges::find_first_of(named_, subject.properties) != named_.end();
 }
 
-bool Expectations::names_any(const PropertySubject& subject) const {
-    return std::ranges::any_of(subject.properties,
-                               [this](const Property* one) { return is_named(*one); });
+std::vector<const Property*> Expectations::names_of(const Property& property) const {
+    return names_for(property, scenario_.is_zookeeper_mode);
 }
 
-bool Expectations::names_part_of(const Property& whole) const {
-    return std::ranges::any_of(properties_of(Simulation::scenario), [&](const Property* one) {
-        return (one == &whole || one->part_of == &whole) && is_named(*one);
-    });
-}
-
-bool Expectations::is_expected_broken(const Property& property) const {
-    return std::ranges::any_of(scenario_.expects, [&](const Expect& expect) {
-        const auto* const violation = std::get_if<ExpectViolation>(&expect);
-        return violation != nullptr && violation->name == property.name;
-    });
+const Waiver* Expectations::waiver_of(const Property& property) const {
+    for (const Waiver& waiver : scenario_.waivers) {
+        if (std::ranges::count(names_of(property), waiver.name, &Property::name) > 0)
+            return &waiver;
+    }
+    return nullptr;
 }
 
 bool Expectations::is_expected(const Property& name, const Affected& affected) const {
@@ -62,39 +77,106 @@ bool Expectations::is_expected(const Property& name, const Affected& affected) c
     });
 }
 
+// A whole cannot hold if the scenario expects that one of its parts is violated. Its other parts
+// are then checked as if no line had named them.
 bool Expectations::is_demanded(const Property& name, const Affected& affected) const {
-    return std::ranges::any_of(scenario_.always, [&](const Always& always) {
+    const bool has_line = std::ranges::any_of(scenario_.always, [&](const Always& always) {
         const bool has_subject = always.subject.empty() || always.subject == affected.partition ||
                                  always.subject == affected.client;
         return always.name == name.name && has_subject && !excuses_.contains(always.unless);
     });
+    return has_line && std::ranges::none_of(named_, [&](const Property* part) {
+               return part->part_of == &name && has_expect_line(scenario_, *part);
+           });
 }
 
 void Expectations::report(const Property& property, const Evidence& evidence) {
-    count_as(property, property, evidence);
-    if (property.part_of != nullptr) count_as(*property.part_of, property, evidence);
+    bool is_counted = false;
+    for (const Property* const name : names_of(property))
+        is_counted |= count_as(*name, property, evidence);
+    if (!is_counted && scope_ == CheckScope::all) report_unnamed(property, evidence);
 }
 
 Reporter Expectations::reporter() {
     return Reporter(
-        [this](const Property& one, const Evidence& evidence) { report(one, evidence); });
+        [this](const Property& one, const Evidence& evidence) { report(one, evidence); },
+        [this](const Property& one, std::int64_t count) { records_[&one].comparisons += count; });
 }
 
-void Expectations::count_as(const Property& name,
+Violation Expectations::violation_of(const Property& name,
+                                     const Property& property,
+                                     const Evidence& evidence) {
+    Violation violation{std::string(name.name), std::string(property.name), evidence, now_()};
+    if (!evidence.summary) violation.evidence.summary = Phrase{property.violated, {}};
+    return violation;
+}
+
+bool Expectations::count_as(const Property& name,
                             const Property& property,
                             const Evidence& evidence) {
+    if (waiver_of(property) != nullptr) return false;
     const bool is_awaited = is_expected(name, evidence.affected);
-    if (!is_awaited && !is_demanded(name, evidence.affected)) return;
+    if (!is_awaited && !is_demanded(name, evidence.affected)) return false;
+    Record& record = records_[&property];
+    record.is_violated = true;
+    record.named_partitions.insert(evidence.affected.partition);
     // A scenario can expect the same anomaly of several loads.
     const bool is_per_load = is_awaited && is_anomaly(name.name);
-    if (find(name.name, is_awaited, is_per_load ? evidence.affected.client : "") != nullptr) return;
-    Violation violation{std::string(name.name),
-                        std::string(property.name),
-                        evidence,
-                        now_(),
-                        is_awaited};
-    if (!evidence.summary) violation.evidence.summary = Phrase{property.violated, {}};
-    on_violation_(violations_.emplace_back(std::move(violation)));
+    if (find(name.name, is_awaited, is_per_load ? evidence.affected.client : "") != nullptr)
+        return true;
+    Violation& violation = violations_.emplace_back(violation_of(name, property, evidence));
+    violation.is_expected = is_awaited;
+    violation.is_named = true;
+    on_violation_(violation);
+    return true;
+}
+
+void Expectations::report_unnamed(const Property& property, const Evidence& evidence) {
+    if (waiver_of(property) != nullptr || *property.not_promised != '\0') return;
+    Record& record = records_[&property];
+    if (!evidence.excuse.empty()) {
+        if (record.allowed.empty())
+            record.allowed = fmt::format("{} ({})", evidence.excuse, evidence.text);
+        return;
+    }
+    record.is_violated = true;
+    const bool may_be_side_effect = std::ranges::any_of(named_, [&](const Property* named) {
+        return break_together(*named, property);
+    });
+    if (may_be_side_effect) {
+        const bool is_known = std::ranges::any_of(pending_, [&](const auto& entry) {
+            return entry.first == &property &&
+                   entry.second.evidence.affected.partition == evidence.affected.partition;
+        });
+        if (!is_known) pending_.emplace_back(&property, violation_of(property, property, evidence));
+    } else if (find(property.name, false) == nullptr) {
+        on_violation_(violations_.emplace_back(violation_of(property, property, evidence)));
+    }
+}
+
+// The same accident cannot strike two partitions. A violation without a partition may be about any.
+bool Expectations::is_side_effect(const Property& property, const Affected& affected) const {
+    return std::ranges::any_of(named_, [&](const Property* named) {
+        const auto record = records_.find(named);
+        if (record == records_.end() || named == &property || !break_together(*named, property))
+            return false;
+        return std::ranges::any_of(record->second.named_partitions,
+                                   [&](const std::string& partition) {
+                                       return partition == affected.partition ||
+                                              partition.empty() || affected.partition.empty();
+                                   });
+    });
+}
+
+void Expectations::decide_pending() {
+    for (auto& [property, violation] : std::exchange(pending_, {})) {
+        if (!is_side_effect(*property, violation.evidence.affected)) {
+            if (find(violation.name, false) == nullptr)
+                on_violation_(violations_.emplace_back(std::move(violation)));
+        } else if (std::ranges::count(side_effects_, violation.name, &Violation::name) == 0) {
+            side_effects_.push_back(std::move(violation));
+        }
+    }
 }
 
 const Violation& Expectations::see_broken_rule(const std::string& invariants,
@@ -105,7 +187,10 @@ const Violation& Expectations::see_broken_rule(const std::string& invariants,
 }
 
 void Expectations::see_extension(const std::string& name, const Evidence& evidence) {
-    if (find(name, false) == nullptr) on_violation_(see_broken_rule(name, evidence));
+    if (find(name, false) != nullptr) return;
+    see_broken_rule(name, evidence);
+    violations_.back().is_named = true;
+    on_violation_(violations_.back());
 }
 
 void Expectations::check(const ExpectViolation& expect) {
@@ -141,9 +226,10 @@ void Expectations::see_mismatch(TextPlace place, const Mismatch& mismatch) {
 
 void Expectations::conclude(const std::map<std::string, std::int64_t>& bound,
                             const ConditionEvaluator& conditions) {
+    decide_pending();
     for (const Always& always : scenario_.always) {
-        if (const Violation* const violation = find(always.name, false))
-            problem(problem_of(*violation));
+        const Violation* const violation = find(always.name, false);
+        if (violation != nullptr && violation->is_named) problem(problem_of(*violation));
     }
     for (const Expect& expect : scenario_.expects) {
         if (const auto* const violation = std::get_if<ExpectViolation>(&expect)) {
@@ -153,6 +239,57 @@ void Expectations::conclude(const std::map<std::string, std::int64_t>& bound,
             check(wanted, conditions.mismatch(wanted.condition, bound));
         }
     }
+    // What the scenario names comes first, because the first problem is the verdict.
+    for (const Violation& violation : violations_) {
+        if (!violation.is_named) problem(problem_of(violation));
+    }
+}
+
+std::vector<PropertyResult> Expectations::results() const {
+    std::map<const Property*, Record> sums = records_;
+    std::set<const Property*> sum_names;
+    const std::vector<const Property*> all = properties_of(Simulation::scenario);
+    for (const Property* const one : all) {
+        const Record own = sums[one];
+        for (const Property* const name : names_of(*one)) {
+            if (name == one) continue;
+            sum_names.insert(name);
+            sums[name].comparisons += own.comparisons;
+            sums[name].is_violated |= own.is_violated;
+        }
+    }
+    std::vector<PropertyResult> results;
+    for (const Property* const one : all) {
+        PropertyResult result = result_of(*one, sums[one]);
+        result.is_sum = sum_names.contains(one);
+        if (result.is_named || !result.is_sum) results.push_back(std::move(result));
+    }
+    return results;
+}
+
+// A checker may have compared what the needs of a property do not foresee, so its facts come first.
+PropertyResult Expectations::result_of(const Property& property, const Record& record) const {
+    const bool is_named = has_always_line(scenario_, property);
+    const auto result = [&](Standing standing, std::string_view reason = {}) {
+        const bool has_count = standing != Standing::not_applicable && standing != Standing::waived;
+        return PropertyResult{&property,
+                              standing,
+                              has_count ? record.comparisons : 0,
+                              std::string(reason),
+                              is_named};
+    };
+    if (const Waiver* const waiver = waiver_of(property))
+        return result(Standing::waived, waiver->reason);
+    if (record.is_violated) return result(Standing::violated);
+    if (!record.allowed.empty()) return result(Standing::allowed, record.allowed);
+    const bool is_promised = *property.not_promised == '\0';
+    const bool is_checked =
+        (is_promised && scope_ == CheckScope::all) || std::ranges::count(named_, &property) > 0;
+    if (is_checked && record.comparisons > 0) return result(Standing::held);
+    if (const auto lack = lack_for(property, scenario_))
+        return result(Standing::not_applicable, lack->reason);
+    if (!is_checked && !is_promised) return result(Standing::not_applicable, property.not_promised);
+    return result(Standing::never_exercised);
 }
 
 std::string Expectations::summary() const {
@@ -167,7 +304,10 @@ std::string Expectations::summary() const {
                            met,
                            met == 1 ? "" : "s");
     }
-    return out.empty() ? "the scenario was completed" : out;
+    if (out.empty()) out = "no promise was broken";
+    for (const Waiver& waiver : scenario_.waivers)
+        out += fmt::format("; {} is waived: {}", waiver.name, waiver.reason);
+    return out;
 }
 
 }  // namespace glasslog::sim

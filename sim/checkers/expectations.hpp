@@ -1,47 +1,53 @@
 #pragma once
 
-// Expectations: checks the `always` and `expect` lines of a scenario, during the run and at its
-// end.
+// Expectations: decides what the findings of the checkers mean for a scenario
+// (docs/reference/verdicts.md). The first of these that fits a violation applies:
+//
+// 1. The scenario waives the property: nothing happens.
+// 2. An `always` or `expect violation` line names it: it counts, even if Kafka allows it.
+// 3. Kafka allows it: the report mentions it.
+// 4. It is another sign of an accident that breaks a named property: the report lists it with that
+//    one. Only the end of the run can tell.
+// 5. The run fails.
 
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/violation.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/specification/catalogue.hpp"
+#include "sim/specification/property_result.hpp"
 
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
 
+// Which properties a run checks.
+enum class CheckScope : std::uint8_t {
+    all,
+    named,  // for a run without an end, because some checkers remember every record
+};
+
 class Expectations {
 public:
-    explicit Expectations(const Scenario& scenario) : scenario_(scenario) {}
+    explicit Expectations(const Scenario& scenario, CheckScope scope = CheckScope::all);
 
-    // True if an `always` or `expect violation` line has this property.
-    bool is_named(const Property& property) const;
-
-    // True if such a line has any property of this subject.
-    bool names_any(const PropertySubject& subject) const;
-
-    // True if such a line has `whole`, or a property that is a part of it.
-    bool names_part_of(const Property& whole) const;
-
-    // True if an `expect violation` line has it.
-    bool is_expected_broken(const Property& property) const;
+    // True if the run needs the checker of this subject.
+    bool checks_any(const PropertySubject& subject) const;
 
     // --- while it runs
 
-    // The violation counts for the property itself, and for the one that it is a part of.
     void report(const Property& property, const Evidence& evidence);
 
-    // Returns a Reporter that calls report().
+    // Returns a Reporter that calls report(), and counts the comparisons.
     Reporter reporter();
 
-    // A violation of `property` counts for the lines that have `name`, and for no others.
-    void count_as(const Property& name, const Property& property, const Evidence& evidence);
+    // A violation of `property` counts for the lines that have `name`, and for no others. Returns
+    // false if no line applies to it.
+    bool count_as(const Property& name, const Property& property, const Evidence& evidence);
 
     // Called if an invariant of a state machine is violated (machine_checks.hpp). No scenario can
     // expect this.
@@ -73,17 +79,40 @@ public:
 
     const std::vector<Violation>& violations() const { return violations_; }
 
+    // After conclude(): the violations that only accompany one of violations().
+    const std::vector<Violation>& side_effects() const { return side_effects_; }
+
     // Returns one event for each `expect`, after conclude().
     const std::vector<trace::kinds::Expectation>& checked() const { return checked_; }
 
-    // The verdict of a run without problems: the list of checks that passed.
+    // Returns the standing of each property, in the order of the catalogue.
+    std::vector<PropertyResult> results() const;
+
+    // The verdict of a run without problems: what the scenario names, and what it waives.
     std::string summary() const;
 
 private:
-    void check(const ExpectViolation& expect);
-    void check(const ExpectCondition& expect, const std::optional<Mismatch>& mismatch);
+    // What has happened to one property.
+    struct Record {
+        std::int64_t comparisons = 0;
+        std::set<std::string> named_partitions;  // of its violations that a line has counted
+        bool is_violated = false;
+        std::string allowed;  // describes the first violation that Kafka allows
+    };
+
+    std::vector<const Property*> names_of(const Property& property) const;
+    const Waiver* waiver_of(const Property& property) const;
     bool is_expected(const Property& name, const Affected& affected) const;
     bool is_demanded(const Property& name, const Affected& affected) const;
+    Violation violation_of(const Property& name,
+                           const Property& property,
+                           const Evidence& evidence);
+    void report_unnamed(const Property& property, const Evidence& evidence);
+    bool is_side_effect(const Property& property, const Affected& affected) const;
+    void decide_pending();
+    void check(const ExpectViolation& expect);
+    void check(const ExpectCondition& expect, const std::optional<Mismatch>& mismatch);
+    PropertyResult result_of(const Property& property, const Record& record) const;
 
     // client: if not empty, the violation must affect it.
     const Violation* find(std::string_view name,
@@ -91,8 +120,16 @@ private:
                           std::string_view client = {}) const;
 
     const Scenario& scenario_;
+    CheckScope scope_;
+    std::vector<const Property*> named_;  // by an `always` or `expect violation` line, or as a part
+    std::map<const Property*, Record>
+        records_;  // only for look-ups: its order is not deterministic
     std::set<std::string> excuses_;
     std::vector<Violation> violations_;  // the first for each name and expected load
+
+    // The first violation of each property and partition that may turn out to be a side effect.
+    std::vector<std::pair<const Property*, Violation>> pending_;
+    std::vector<Violation> side_effects_;
     std::vector<Problem> problems_;
     std::vector<trace::kinds::Expectation> checked_;
     UniqueFunction<void(const Violation&)> on_violation_;

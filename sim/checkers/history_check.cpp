@@ -57,7 +57,7 @@ public:
         return evidence;
     }
 
-    bool has_records() const { return !places_.empty(); }
+    std::int64_t record_count() const { return std::ssize(places_); }
 
     const std::string& load_of(Process process) const { return loads_.at(std::size_t(process)); }
 
@@ -303,10 +303,6 @@ void HistoryChecks::conclude() {
         expectations_.problem({.text = name + ": " + added.error(), .name = name});
     }
     if (!added || !history_.is_audited()) return;
-    // One loss has several anomalies, so a scenario that expects one of them accepts all.
-    const bool is_expected = std::ranges::any_of(
-        anomaly_subject.properties,
-        [&](const Property* one) { return expectations_.is_expected_broken(*one); });
     std::map<std::pair<jepsen::AnomalyKind, std::string>, std::pair<Evidence, bool>> found;
     const auto judged = checker.finish([&](const jepsen::Anomaly& anomaly, bool is_allowed) {
         const auto [at, is_first] =
@@ -317,11 +313,16 @@ void HistoryChecks::conclude() {
     for (const auto& [key, first] : found) {
         const auto& [evidence, is_allowed] = first;
         const Property& anomaly = property_of(key.first);
-        expectations_.count_as(anomaly, anomaly, evidence);
-        if (!is_allowed && !is_expected)
-            expectations_.count_as(property::history, anomaly, evidence);
+        if (is_allowed) {
+            expectations_.count_as(anomaly, anomaly, evidence);
+        } else {
+            expectations_.report(anomaly, evidence);
+        }
     }
-    is_untested_ = !translator.has_records() && expectations_.names_any(anomaly_subject);
+    for (const Property* const anomaly : anomaly_subject.properties) {
+        if (anomaly->part_of != nullptr)
+            expectations_.reporter().compared(*anomaly, translator.record_count());
+    }
 }
 
 }  // namespace glasslog::sim

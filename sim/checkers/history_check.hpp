@@ -29,15 +29,11 @@ public:
     // The audit becomes the final polls.
     void conclude() override;
 
-    // True if the scenario names an anomaly, but conclude() has found no record to check.
-    bool is_untested() const { return is_untested_; }
-
 private:
     const Scenario& scenario_;
     const History& history_;
     Expectations& expectations_;
     OnOperation on_operation_;
-    bool is_untested_ = false;
 };
 
 }  // namespace glasslog::sim

@@ -37,14 +37,15 @@ LivenessChecks::LivenessChecks(const Scenario& scenario,
       cluster_(cluster),
       conditions_(conditions),
       report_(std::move(report)),
-      config_(*broker::config_from(server_properties(scenario, scenario.brokers.front()), "")) {
+      config_(*broker::config_from(server_properties(scenario, scenario.brokers.front()), "")),
+      patience_(recovery_time_max(config_)) {
     check();
 }
 
 void LivenessChecks::check() {
     World& world = cluster_.world();
     const Instant now = world.now();
-    world.at(now + check_interval, [this] { check(); });
+    world.inspect_at(now + check_interval, [this] { check(); });
     std::map<Shortfall, Instant> earlier = std::exchange(since_, {});
     const Topology topology = present_topology();
     const std::size_t fault_count = world.faults().size();
@@ -58,11 +59,23 @@ void LivenessChecks::check() {
         since_.emplace(shortfall, since);
         const Duration lag_max = config_.get(settings::replica_lag_time_max);
         const bool is_stall = shortfall.property == &property::no_commit_stall;
-        if (now - since > (is_stall ? lag_max / 2 : recovery_time_max(config_)))
+        const Duration lasted = now - since;
+        if (is_stall ? lasted > lag_max / 2 : is_overdue(lasted))
             report_(*shortfall.property,
                     fmt::format("{} (since {})", shortfall.text, since),
                     {.partition = shortfall.partition});
     }
+}
+
+// Steps can give a server longer timeouts than the first broker had at the start.
+bool LivenessChecks::is_overdue(Duration lasted) {
+    if (lasted <= patience_) return false;
+    const Scenario& setup = cluster_.setup();
+    for (const std::string& name : server_names(setup)) {
+        if (const auto config = broker::config_from(server_properties(setup, name), ""))
+            patience_ = std::max(patience_, recovery_time_max(*config));
+    }
+    return lasted > patience_;
 }
 
 Topology LivenessChecks::present_topology() {
@@ -78,7 +91,10 @@ Topology LivenessChecks::present_topology() {
 std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
     if (!topology_.is_exact() || cluster_.has_damaged_server()) return {};
     const auto controller = cluster_.controller();
-    if (controller && is_linked_to_majority(*controller)) return partition_shortfalls(*controller);
+    if (controller && is_linked_to_majority(*controller)) {
+        report_.compared(property::quorum_available);
+        return partition_shortfalls(*controller);
+    }
     if (!can_elect_controller()) return {};
     return {{&property::quorum_available,
              "a majority of the voters is linked, but has no active controller"}};
@@ -95,8 +111,9 @@ void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
             const PartitionValues log = conditions_.partition(partition);
             const metadata::PartitionState& state = topic->partitions[index];
             const bool has_majority = 2 * state.isr.size() > state.replicas.size();
-            if (!has_majority || std::max(log.high_watermark, log.log_start) >= log.log_end)
-                continue;
+            if (!has_majority || log.log_end <= 0) continue;
+            report_.compared(property::no_commit_stall);
+            if (std::max(log.high_watermark, log.log_start) >= log.log_end) continue;
             found.push_back(
                 {&property::no_commit_stall,
                  fmt::format("{}: most replicas are in sync, but the high watermark stays at {}",
@@ -113,6 +130,7 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
     const metadata::ConfigLayers layers{*image, config_.properties, no_node};
     image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
         const std::int64_t min_isr = metadata::topic_settings(layers, name).min_insync_replicas;
+        report_.compared(property::partitions_available, std::ssize(topic->partitions));
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
             const metadata::PartitionState& state = topic->partitions[index];
             const std::string partition = fmt::format("{}-{}", name, index);

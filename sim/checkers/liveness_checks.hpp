@@ -37,6 +37,7 @@ private:
     };
 
     void check();
+    bool is_overdue(Duration lasted);
     Topology present_topology();
     std::vector<Shortfall> shortfalls();
     void add_stalls(std::vector<Shortfall>& found);
@@ -49,7 +50,8 @@ private:
     ScenarioCluster& cluster_;
     const ConditionEvaluator& conditions_;
     Reporter report_;
-    broker::Config config_;  // the first broker's; all servers have the same timeouts
+    broker::Config config_;  // the first broker's, at the start
+    Duration patience_;      // the longest time that a recovery may take
     Topology topology_;
     std::size_t fault_count_ = 0;
     std::map<Shortfall, Instant> since_;

@@ -91,8 +91,9 @@ void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
 
 void QuorumChecks::see_batch(NodeId node, const kinds::BatchAppended& batch) {
     if (batch.topic != metadata::metadata_topic) return;
-    report_(property::controller_exclusion,
-            exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control));
+    const auto trespass =
+        exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control);
+    if (trespass || !batch.is_control) report_(property::controller_exclusion, trespass);
 }
 
 void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
@@ -102,8 +103,9 @@ void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
     const auto [digested, is_first] = digests_.try_emplace(node);
     if (is_first || !has_same_records(digested->second.image, image))
         digested->second = {image, digest_of_image(image)};
-    report_(property::metadata_log_matching,
-            images_.see_image(node, image.offset, digested->second.digest));
+    const bool has_rival = images_.has_other(node, image.offset);
+    const auto difference = images_.see_image(node, image.offset, digested->second.digest);
+    if (difference || has_rival) report_(property::metadata_log_matching, difference);
     image.brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
         report_(property::broker_epochs,
                 broker_epochs_.see(image.offset, id, broker->epoch, broker->incarnation_id));
@@ -114,9 +116,7 @@ void QuorumChecks::conclude() {
     raft_.conclude();
     for (const std::string& name : cluster_.controllers()) {
         metadata::Service* const service = cluster_.metadata(*cluster_.world().find_node(name));
-        if (service != nullptr)
-            report_(property::acked_topics_kept,
-                    acked_topics_kept(history_, name, *service->image()));
+        if (service != nullptr) check_acked_topics(history_, name, *service->image(), report_);
     }
     count_lost_topics();
 }

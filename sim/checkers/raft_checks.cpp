@@ -3,6 +3,7 @@
 #include "sim/properties/quorum.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -21,19 +22,26 @@ void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
     kind.match([&](const kinds::QuorumRoleChanged& e) { see_role(node, e); },
                [&](const kinds::QuorumVoteAnswered& e) {
                    if (!e.is_granted || e.is_pre_vote) return;
-                   report_(property::vote_once, votes_.see_vote(node, e.epoch, e.candidate));
+                   see_vote(node, e.epoch, e.candidate);
                },
                [&](const kinds::QuorumCommitted&) { plan(node); });
 }
 
 void RaftChecks::see_role(NodeId node, const kinds::QuorumRoleChanged& role) {
-    report_(property::never_two_leaders_in_same_epoch,
-            beliefs_.see_view(node, role.epoch, role.leader));
+    const auto dissent = beliefs_.see_view(node, role.epoch, role.leader);
+    if (dissent || (role.leader != no_node && role.leader != node))
+        report_(property::never_two_leaders_in_same_epoch, dissent);
     if (role.role != trace::QuorumRole::leader) return;
-    report_(property::election_safety, elections_.see_leader(node, role.epoch));
+    const auto rival = elections_.see_leader(node, role.epoch);
+    if (std::exchange(has_had_leader_, true)) report_(property::election_safety, rival);
     // A leader's vote for itself must be durable by now; before, a power loss may lose it.
-    report_(property::vote_once, votes_.see_vote(node, role.epoch, node));
+    see_vote(node, role.epoch, node);
     plan(node);
+}
+
+void RaftChecks::see_vote(NodeId node, LeaderEpoch epoch, NodeId candidate) {
+    const auto second_vote = votes_.see_vote(node, epoch, candidate);
+    if (!have_voted_.insert(node).second) report_(property::vote_once, second_vote);
 }
 
 void RaftChecks::plan(NodeId node) {
@@ -56,8 +64,10 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     LogOnDisk& files = files_of(node);
     const std::size_t known = files.read(world_.disk(node), committed_);
     const std::span<const LoggedBatch> log = files.batches();
-    for (const LoggedBatch& batch : log.subspan(known))
-        report_(property::log_matching, logs_.see_copied(node, batch));
+    for (const LoggedBatch& batch : log.subspan(known)) {
+        const auto mismatch = logs_.see_copied(node, batch);
+        if (mismatch || state.role != raft::Role::leader) report_(property::log_matching, mismatch);
+    }
     // Writes and truncations are still in progress: the files do not match the node's State yet.
     const bool is_behind =
         end_of(log) != state.log_end || (!log.empty() && log.back().epoch != state.last_epoch());
@@ -68,7 +78,8 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     }
     if (state.role == raft::Role::leader) look_at_leader(node, state, log);
     const Offset upto = std::min(state.high_watermark, end_of(log));
-    report_(property::log_matching, committed_.commit(state.epoch, log, upto));
+    if (const auto mismatch = committed_.commit(state.epoch, log, upto))
+        report_(property::log_matching, mismatch);
     const auto last = std::ranges::find_if(log.rbegin(), log.rend(), [upto](const auto& batch) {
         return batch.end <= upto;
     });
@@ -86,7 +97,7 @@ void RaftChecks::look_at_leader(NodeId node,
                                 const raft::State& state,
                                 std::span<const LoggedBatch> log) {
     const Offset begin = log.empty() ? Offset(0) : log.front().base;
-    if (complete_.insert(state.epoch).second)
+    if (complete_.insert(state.epoch).second && committed_.last_before(state.epoch) != nullptr)
         report_(property::leader_completeness,
                 leader_completeness(state.epoch, log, begin, committed_));
     if (!state.leading.has_committed) return;
@@ -96,7 +107,8 @@ void RaftChecks::look_at_leader(NodeId node,
     const auto& history = state.voter_history;
     if (history.size() > 1) {
         const Backing before = backing_of(*last, history[history.size() - 2].voters);
-        if (!quorum_backed(node, state.high_watermark, before)) return;
+        if (!quorum_backed(node, state.high_watermark, before))
+            return report_.compared(property::quorum_backed);
     }
     report_(property::quorum_backed,
             quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));

@@ -46,6 +46,7 @@ public:
 private:
     std::vector<ReplicaView> views();
     void see_role(NodeId node, const trace::kinds::QuorumRoleChanged& role);
+    void see_vote(NodeId node, LeaderEpoch epoch, NodeId candidate);
     void look(NodeId node);
     void look_at_log(NodeId node, const raft::State& state);
     void look_at_leader(NodeId node, const raft::State& state, std::span<const LoggedBatch> log);
@@ -58,6 +59,10 @@ private:
     std::map<NodeId, LogOnDisk> files_;
     std::set<NodeId> planned_;
     std::set<LeaderEpoch> complete_;  // epochs whose leader was checked
+
+    // The first leader, and the first vote of a node, have nothing to be compared with.
+    bool has_had_leader_ = false;
+    std::set<NodeId> have_voted_;
     ElectionSafety elections_;
     NeverTwoLeadersInSameEpoch beliefs_;
     VoteOnce votes_;

@@ -142,6 +142,8 @@ void ReplicaChecks::see_high_watermark(NodeId node, const kinds::HighWatermarkMo
 
 // The event is emitted before the image is published.
 void ReplicaChecks::see_metadata() {
+    const Scenario& setup = cluster_.setup();
+    if (setup.controllers.empty() && !setup.is_zookeeper_mode) return;  // one node has no rival
     if (std::exchange(is_planned_, true)) return;
     World& world = cluster_.world();
     world.at(world.now(), [this] {

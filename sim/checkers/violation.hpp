@@ -9,7 +9,7 @@
 
 namespace glasslog::sim {
 
-// A property that a scenario names does not hold. An extension and the invariants of a machine
+// A property does not hold. An extension and the invariants of a machine
 // count as properties here, although they are not in the catalogue.
 struct Violation {
     std::string name;      // as the scenario names it: "replication-sound"
@@ -17,6 +17,7 @@ struct Violation {
     Evidence evidence;
     Instant at;
     bool is_expected = false;
+    bool is_named = false;  // a line of the scenario has `name`
 
     // The text of the evidence, after the property if `name` stands for several.
     std::string text() const;

@@ -56,7 +56,6 @@ private:
         frames_.append(bytes);
         for (auto next = frames_.next(); std::holds_alternative<Bytes>(next); next = frames_.next())
             see_frame(std::get<Bytes>(next).view());
-        owner_.on_frames_();
     }
 
     void see_frame(ByteView frame) {
@@ -71,10 +70,10 @@ private:
         if (xid > 0) operations_.erase(xid);
         owner_.checks_.see_reply(link_, *reply);
         constexpr zookeeper::Error session_moved{-118};
+        std::optional<std::string> stuck;
         if (reply->error == session_moved && std::exchange(has_moved_, true))
-            owner_.checks_.report(
-                property::ensemble_serves,
-                "a connection stays open, and rejects write after write with SessionMoved");
+            stuck = "a connection stays open, and rejects write after write with SessionMoved";
+        if (xid > 0) owner_.checks_.report(property::ensemble_serves, stuck);
     }
 
     ObservedTransport& owner_;

@@ -7,17 +7,12 @@
 #include "sim/language/server_properties.hpp"
 #include "sim/properties/zookeeper/ensemble_checks.hpp"
 
-#include <functional>
-
 namespace glasslog::sim {
 
 class ObservedTransport final : public runtime::Transport {
 public:
-    // on_frames: called after `checks` has seen some frames.
-    ObservedTransport(runtime::Transport& inner,
-                      zk::EnsembleChecks& checks,
-                      std::function<void()> on_frames)
-        : inner_(inner), checks_(checks), on_frames_(std::move(on_frames)) {}
+    ObservedTransport(runtime::Transport& inner, zk::EnsembleChecks& checks)
+        : inner_(inner), checks_(checks) {}
 
     Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
         const runtime::ListenerConfig& config) override {
@@ -32,7 +27,6 @@ private:
 
     runtime::Transport& inner_;
     zk::EnsembleChecks& checks_;
-    std::function<void()> on_frames_;
 };
 
 }  // namespace glasslog::sim

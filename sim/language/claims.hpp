@@ -7,12 +7,20 @@
 
 namespace glasslog::sim {
 
-// A check of the whole run: "acked-records-kept", …; see sim/specification.
+// Demands a property of sim/specification even where Kafka does not promise it. The run must also
+// exercise it.
 struct Always {
     std::string name;
     TextPlace place;
     std::string subject;  // the only partition or load that is checked; empty: all
-    std::string unless;   // an event after which the property no longer counts; may be empty
+    std::string unless;   // an event after which this line no longer counts; may be empty
+};
+
+// Switches a property off, which no other line can do.
+struct Waiver {
+    std::string name;
+    TextPlace place;
+    std::string reason;  // never empty
 };
 
 // Something that a campaign must reach in at least one run: an event, or else a condition.

@@ -138,6 +138,7 @@ struct Scenario {
     std::vector<Block> blocks;
     std::vector<Branch> branches;  // by time, then in the order of the text
     std::vector<Always> always;
+    std::vector<Waiver> waivers;
     std::vector<Sometimes> sometimes;
     std::vector<Eventually> eventually;
     std::vector<Expect> expects;

@@ -1,5 +1,7 @@
 #include "sim/properties/controller.hpp"
 
+#include "sim/specification/quorum.hpp"
+
 #include <fmt/format.h>
 
 #include <utility>
@@ -15,6 +17,11 @@ std::optional<std::string> MetadataLogMatching::see_image(NodeId node,
                        offset,
                        found->second.by,
                        node);
+}
+
+bool MetadataLogMatching::has_other(NodeId node, Offset offset) const {
+    const auto found = images_.find(offset);
+    return found != images_.end() && found->second.by != node;
 }
 
 std::optional<std::string> BrokerEpochs::see(Offset offset,
@@ -87,6 +94,16 @@ std::optional<std::string> acked_topics_kept(const History& history,
         }
     }
     return std::nullopt;
+}
+
+void check_acked_topics(const History& history,
+                        const std::string& node,
+                        const metadata::Image& image,
+                        const Reporter& report) {
+    if (const auto loss = acked_topics_kept(history, node, image))
+        return report(property::acked_topics_kept, loss);
+    for (const auto& [creator, mine] : history.creators())
+        report.compared(property::acked_topics_kept, mine.acked);
 }
 
 }  // namespace glasslog::sim

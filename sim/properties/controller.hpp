@@ -8,6 +8,7 @@
 #include "core/metadata/image/image.hpp"
 #include "sim/history/history.hpp"
 #include "sim/properties/by_epoch.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <cstdint>
 #include <map>
@@ -22,6 +23,9 @@ class MetadataLogMatching {
 public:
     // digest: hash of the image that `node` has at `offset`.
     std::optional<std::string> see_image(NodeId node, Offset offset, std::uint64_t digest);
+
+    // True if another node has shown its image at this offset.
+    bool has_other(NodeId node, Offset offset) const;
 
 private:
     struct Seen {
@@ -92,5 +96,11 @@ private:
 std::optional<std::string> acked_topics_kept(const History& history,
                                              const std::string& node,
                                              const metadata::Image& image);
+
+// Reports acked_topics_kept(), with one comparison for each topic.
+void check_acked_topics(const History& history,
+                        const std::string& node,
+                        const metadata::Image& image,
+                        const Reporter& report);
 
 }  // namespace glasslog::sim

@@ -26,7 +26,7 @@ const char* word(RunCode code) {
 
 }  // namespace
 
-std::string report_text(const RunReport& report) {
+std::string report_text(const RunReport& report, Detail detail) {
     std::string out = fmt::format("{} (seed {})\n",
                                   report.title.empty() ? "The scenario" : report.title,
                                   report.seed);
@@ -37,6 +37,9 @@ std::string report_text(const RunReport& report) {
         if (!violation.is_expected) continue;
         out += fmt::format("  violated, as expected: {}: {}\n", violation.name, violation.text());
     }
+    for (const Violation& violation : report.side_effects)
+        out += fmt::format("  violated with it: {}: {}\n", violation.name, violation.text());
+    out += properties_text(report.properties, detail) + chaos_text(report.chaos);
     for (const Mark& mark : report.marks)
         out += fmt::format("  sometimes {}: {}reached\n", mark.text, mark.is_reached ? "" : "not ");
     for (std::size_t i = 0; i < report.faults.size(); ++i) {
@@ -87,6 +90,9 @@ std::string report_json(const RunReport& report) {
         .text("verdict", report.verdict)
         .json("problems", json_array(report.problems, json_string))
         .json("violations", json_array(report.violations, violation_json))
+        .json("side_effects", json_array(report.side_effects, violation_json))
+        .json("properties", properties_json(report.properties))
+        .json("chaos", chaos_json(report.chaos))
         .json("sometimes", json_array(report.marks, mark_json))
         .json("faults", json_array(faults))
         .value("simulated_ns", report.simulated.nanoseconds())

@@ -34,7 +34,7 @@ struct Run::Parts {
           options(std::move(options_given)),
           conditions(history),
           cluster(scenario, seed, history, conditions.ensemble_history(), options.choose),
-          expectations(scenario),
+          expectations(scenario, options.checks_only_named ? CheckScope::named : CheckScope::all),
           steps(scenario, cluster, conditions, expectations) {
         conditions.measure_in(cluster);
         for (const LoadSpec& load : scenario.loads)
@@ -623,6 +623,8 @@ void Run::Parts::end_of_run(RunReport& report) {
         if (problem.property.empty()) report.other_problems.push_back(problem);
     }
     report.violations = expectations.violations();
+    report.side_effects = expectations.side_effects();
+    report.properties = expectations.results();
     report.chaos = steps.chaos_counts();
     if (marks) report.marks = marks->marks();
     report.faults = world.faults();
@@ -637,10 +639,11 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.verdict =
             "the fault '" + report.fault_texts.back() + "' had no effect, so it was not tested";
     }
-    if (checkers->anomalies != nullptr && checkers->anomalies->is_untested()) {
+    const auto untested = std::ranges::find_if(report.properties, &PropertyResult::is_untested);
+    if (untested != report.properties.end() && next_branch == 0) {
         report.code = RunCode::false_green;
         report.verdict =
-            "the history has no record, so it was not tested; see docs/reference/histories.md";
+            fmt::format("{} was never exercised, so it was not tested", untested->property->name);
     }
     if (!report.problems.empty()) {
         report.code = RunCode::violated;

@@ -28,7 +28,7 @@ enum class RunCode : std::uint8_t {
     holds = 0,
     violated = 1,
     diverged = 3,     // two runs of one seed differed
-    false_green = 4,  // it holds, but a fault of the scenario had no effect
+    false_green = 4,  // it holds, but a fault had no effect, or a named property no comparison
 };
 
 // A `sometimes` line.
@@ -45,6 +45,7 @@ struct RunReport {
     std::string verdict;                  // one sentence
     std::vector<std::string> problems;    // why it is not `holds`
     std::vector<Violation> violations;    // expected ones too
+    std::vector<Violation> side_effects;  // further signs of the same accidents
     std::vector<Problem> other_problems;  // those of `problems` that are not violations
     std::vector<PropertyResult> properties;
     ChaosCounts chaos;
@@ -88,6 +89,10 @@ struct RunOptions {
 
     // The run ends early, when the event with this id is emitted. Its verdict then has no meaning.
     std::optional<trace::EventId> last_event;
+
+    // Checks only the properties that the scenario names. A run that goes on for an hour needs
+    // this, because some checkers remember every record. It changes no event of a run that holds.
+    bool checks_only_named = false;
 };
 
 class Run {
@@ -166,8 +171,9 @@ RunReport run_scenario(const Scenario& scenario, std::uint64_t seed, RunOptions 
 // and the problem names the first event that differs.
 RunReport check_determinism(const Scenario& scenario, std::uint64_t seed);
 
-// Returns the report as text: title, verdict, problems, faults with their effects, numbers.
-std::string report_text(const RunReport& report);
+// Returns the report as text: title, verdict, problems, properties, faults with their effects,
+// numbers.
+std::string report_text(const RunReport& report, Detail detail = Detail::brief);
 
 // Returns the report as one JSON object on one line.
 std::string report_json(const RunReport& report);

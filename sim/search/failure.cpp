@@ -9,7 +9,11 @@ namespace glasslog::sim {
 
 std::optional<Failure> first_failure(const RunReport& report) {
     if (report.code != RunCode::violated) return std::nullopt;
-    const auto first = std::ranges::find(report.violations, false, &Violation::is_expected);
+    auto first = std::ranges::find_if(report.violations, [](const Violation& violation) {
+        return violation.is_named && !violation.is_expected;
+    });
+    if (first == report.violations.end())
+        first = std::ranges::find(report.violations, false, &Violation::is_expected);
     if (first != report.violations.end())
         return Failure{first->property, first->evidence.text, first->at, first->evidence.affected};
     const Problem& problem = report.other_problems.front();

@@ -14,8 +14,8 @@ struct Failure {
     Affected affected = {};
 };
 
-// Returns nothing if the scenario holds. For a group such as replication-sound, the name is that of
-// the property in it.
+// Returns nothing if the scenario holds. A property that the scenario names comes before all
+// others. For a group such as replication-sound, the name is that of the property in it.
 std::optional<Failure> first_failure(const RunReport& report);
 
 // Returns the failure of a run that has ended its process. `output` is what the process has written

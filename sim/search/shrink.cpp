@@ -191,6 +191,7 @@ private:
     // An expectation fails trivially without the loads and steps that it is about.
     void drop_lines() {
         drop_from(&Scenario::always);
+        drop_from(&Scenario::waivers);
         drop_from(&Scenario::expects);
         drop_from(&Scenario::eventually);
         if (is_expectation()) return;

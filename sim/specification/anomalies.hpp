@@ -9,11 +9,9 @@ namespace glasslog::sim {
 
 namespace property {
 
-inline constexpr Property history{
-    .name = "history",
-    .statement =
-        "The history has no anomaly that Kafka rules out. A scenario that expects one anomaly "
-        "accepts all, because one loss causes several."};
+inline constexpr Property history{.name = "history",
+                                  .needs = Need::producers,
+                                  .statement = "The history has no anomaly that Kafka rules out."};
 
 inline constexpr Property lost_write{
     .name = "lost-write",

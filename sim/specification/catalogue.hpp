@@ -3,8 +3,8 @@
 // The catalogue of all properties. The scenario parser, the scripts of the direct simulations,
 // --help and docs/reference/properties.md derive from it.
 //
-// To add a property, declare it in the header of its subject, put it into the list that follows
-// the declarations, and report it from a checker (sim/checkers/checker.hpp).
+// To add a property, declare it with its needs in the header of its subject, put it into the list
+// that follows the declarations, and report it from a checker (sim/checkers/checker.hpp).
 
 #include "sim/specification/anomalies.hpp"
 #include "sim/specification/clients.hpp"
@@ -33,6 +33,13 @@ const Property* find_property(std::string_view text, Simulation simulation);
 
 // True for the name of an anomaly of a history. A scenario forbids it by `always no NAME`.
 bool is_anomaly(std::string_view name);
+
+// Returns the names that demand this property in a scenario: its own, and that of its whole. In
+// ZooKeeper mode the ensemble does the work of the quorum, so the names of the quorum stand for it.
+std::vector<const Property*> names_for(const Property& property, bool is_zookeeper_mode);
+
+// True if one accident, such as the loss of a record, breaks both properties.
+bool break_together(const Property& one, const Property& other);
 
 // The properties that a direct simulation watches. A new set has all of them.
 class PropertySet {

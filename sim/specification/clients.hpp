@@ -12,6 +12,7 @@ inline constexpr Property acked_records_kept{
     .name = "acked-records-kept",
     .aliases = "K1 acked_record_not_lost",
     .checked_in = in_scenarios | in_partitions,
+    .needs = Need::producers,
     .statement =
         "Every acknowledged record is in the log, at its offset and in the order of sending, and "
         "only once if its producer is idempotent. Retention and compaction may remove it.",
@@ -19,12 +20,14 @@ inline constexpr Property acked_records_kept{
 
 inline constexpr Property consumed_in_order{
     .name = "consumed-in-order",
+    .needs = Need::consumers,
     .statement =
         "A consumer receives each offset once and in order, with the record that is in the log.",
     .violated = tr_later("a consumer has skipped or repeated records")};
 
 inline constexpr Property acls_respected{
     .name = "acls-respected",
+    .needs = Need::acls,
     .statement =
         "Nobody reads or writes what the ACLs of the broker forbade when the request arrived, and "
         "nothing is denied that they allow.",

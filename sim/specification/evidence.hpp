@@ -58,6 +58,11 @@ public:
         if (counter_ && count > 0) counter_(property, count);
     }
 
+    // Passes on a violation whose comparison is counted separately.
+    void violated(const Property& property, const Evidence& evidence) const {
+        receiver_(property, evidence);
+    }
+
 private:
     Receiver receiver_;
     Counter counter_;

@@ -10,6 +10,7 @@ namespace property {
 
 inline constexpr Property groups_sound{
     .name = "groups-sound",
+    .needs = Need::groups,
     .statement = "The coordinators and the members of each group agree on owners and offsets."};
 
 inline constexpr Property single_owner{
@@ -69,6 +70,7 @@ inline constexpr Property groups_converge{
 
 inline constexpr Property at_least_once{
     .name = "at-least-once",
+    .needs = Need::groups,
     .statement =
         "A group processes every record below its position. This depends on when the application "
         "commits.",
@@ -76,11 +78,14 @@ inline constexpr Property at_least_once{
 
 inline constexpr Property at_most_once{
     .name = "at-most-once",
+    .needs = Need::groups,
     .statement = "A group processes no record twice. This depends on when the application commits.",
     .violated = tr_later("a consumer group has processed records twice")};
 
 inline constexpr Property tasks_sound{
-    .name = "tasks-sound", .statement = "The members of each streams group agree on its tasks."};
+    .name = "tasks-sound",
+    .needs = Need::streams,
+    .statement = "The members of each streams group agree on its tasks."};
 
 inline constexpr Property one_active_task{.name = "one-active-task",
                                           .part_of = &tasks_sound,
@@ -134,6 +139,7 @@ namespace property {
 
 inline constexpr Property queues_sound{
     .name = "queues-sound",
+    .needs = Need::queues,
     .statement = "Each record of a share group is finished once, and none is forgotten."};
 
 inline constexpr Property one_lock_holder{
@@ -175,6 +181,7 @@ inline constexpr Property queue_drains{
 inline constexpr Property dead_letters_exact{
     .name = "dead-letters-exact",
     .part_of = &queues_sound,
+    .needs = Need::dead_letters,
     .statement =
         "In a group with a dead-letter topic, each record that was given up has a letter, and no "
         "accepted record has one.",
@@ -183,11 +190,15 @@ inline constexpr Property dead_letters_exact{
 
 inline constexpr Property worked_once{
     .name = "worked-once",
+    .needs = Need::queues,
+    .not_promised = "a share group may deliver a record again",
     .statement = "No record is processed twice. A share group does not guarantee this.",
     .violated = tr_later("a share group has processed a record twice")};
 
 inline constexpr Property worked_in_order{
     .name = "worked-in-order",
+    .needs = Need::queues,
+    .not_promised = "a share group delivers records in any order",
     .statement = "No record is processed after a later one. A share group does not guarantee this.",
     .violated = tr_later("a share group has processed records out of order")};
 

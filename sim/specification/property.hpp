@@ -37,7 +37,7 @@ enum class Need : std::uint8_t {
     zookeeper_mode,
     ensemble,
     tiers,
-    security,
+    acls,
     producers,
     consumers,
     groups,

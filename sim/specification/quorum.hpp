@@ -11,6 +11,7 @@ namespace property {
 
 inline constexpr Property quorum_sound{
     .name = "quorum-sound",
+    .needs = Need::quorum,
     .statement =
         "The controllers agree on one metadata log, and lose nothing that it has committed."};
 
@@ -151,6 +152,7 @@ inline constexpr Property only_committed_visible{
     .aliases = "M6",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
+    .needs = Need::controllers,
     .statement = "A node applies only committed records.",
     .violated = tr_later("a node has applied an uncommitted record")};
 
@@ -255,6 +257,7 @@ inline constexpr Property reconfig_not_stuck{
 inline constexpr Property metadata_log_matching{
     .name = "metadata-log-matching",
     .part_of = &quorum_sound,
+    .needs = Need::controllers,
     .statement =
         "At the same offset of the metadata log, all controllers and brokers have the same "
         "metadata.",
@@ -283,6 +286,7 @@ inline constexpr Property controller_exclusion{
 inline constexpr Property acked_topics_kept{
     .name = "acked-topics-kept",
     .part_of = &quorum_sound,
+    .needs = Need::topic_creators,
     .statement =
         "At the end, every controller has every topic whose creation was acknowledged, with the "
         "same id.",

@@ -10,6 +10,7 @@ namespace property {
 
 inline constexpr Property replication_sound{
     .name = "replication-sound",
+    .needs = Need::brokers,
     .statement = "The replicas of each partition agree on what is committed, and keep it."};
 
 inline constexpr Property one_leader_per_epoch{
@@ -48,6 +49,7 @@ inline constexpr Property leader_candidate_complete{
     .aliases = "K3",
     .checked_in = in_scenarios | in_partitions,
     .part_of = &replication_sound,
+    .needs = Need::several_brokers,
     .statement =
         "Every running broker that could be elected has all committed records. This fails one "
         "step before records are lost.",
@@ -57,6 +59,7 @@ inline constexpr Property leader_candidate_complete{
 inline constexpr Property replicas_equal{
     .name = "replicas-equal",
     .part_of = &replication_sound,
+    .needs = Need::several_brokers,
     .statement =
         "At the end, when all replicas are in sync, their logs are equal above the compacted "
         "offsets.",
@@ -64,6 +67,7 @@ inline constexpr Property replicas_equal{
 
 inline constexpr Property log_contiguous{
     .name = "log-contiguous",
+    .needs = Need::brokers,
     .statement =
         "Each batch begins where the previous one ends. A follower may skip offsets that were "
         "compacted.",
@@ -71,6 +75,7 @@ inline constexpr Property log_contiguous{
 
 inline constexpr Property high_watermark_sound{
     .name = "high-watermark-sound",
+    .needs = Need::brokers,
     .statement =
         "The high watermark of a replica never passes its log end. While its process runs, only a "
         "truncation lowers it.",
@@ -196,12 +201,14 @@ namespace property {
 
 inline constexpr Property quorum_available{
     .name = "quorum-available",
+    .needs = Need::controllers,
     .statement =
         "While a majority of the voters can reach each other, there is an active controller.",
     .violated = tr_later("there is no controller, although one could be elected")};
 
 inline constexpr Property partitions_available{
     .name = "partitions-available",
+    .needs = Need::controllers,
     .statement =
         "While enough brokers can reach each other and the controller, each partition has a "
         "leader, and commits records.",
@@ -209,6 +216,8 @@ inline constexpr Property partitions_available{
 
 inline constexpr Property no_commit_stall{
     .name = "no-commit-stall",
+    .needs = Need::controllers,
+    .not_promised = "it is promised only while nothing but log directories fail",
     .statement =
         "While most replicas are in sync, the high watermark does not stay below the log end for "
         "half of `replica.lag.time.max.ms`. Use it in scenarios in which only log directories "

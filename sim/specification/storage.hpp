@@ -10,6 +10,7 @@ namespace property {
 
 inline constexpr Property storage_sound{
     .name = "storage-sound",
+    .needs = Need::brokers,
     .statement =
         "The files of each replica are complete, consistent, and as durable as the broker "
         "assumes."};
@@ -74,6 +75,7 @@ inline constexpr Property compaction_keeps_latest{
 inline constexpr Property marker_outlives_data{
     .name = "marker-outlives-data",
     .part_of = &storage_sound,
+    .needs = Need::transactions,
     .statement =
         "A replica lacks a marker only if it has no batch of its transaction, and the marker is "
         "older than `delete.retention.ms`.",
@@ -90,6 +92,7 @@ inline constexpr Property retention_legal{
 
 inline constexpr Property table_matches_log{
     .name = "table-matches-log",
+    .needs = Need::consumers,
     .statement =
         "A running consumer that has read a partition to its end has the last value of each key, "
         "as if nothing had been compacted. It is not checked after retention, or if the consumer "
@@ -98,6 +101,7 @@ inline constexpr Property table_matches_log{
 
 inline constexpr Property tiers_complete{
     .name = "tiers-complete",
+    .needs = Need::tiers,
     .statement =
         "Every committed record from the log start on is on the leader's disk or in the store, "
         "and only retention moves the log start.",
@@ -106,6 +110,7 @@ inline constexpr Property tiers_complete{
 
 inline constexpr Property idempotence_sound{
     .name = "idempotence-sound",
+    .needs = Need::producers,
     .statement = "Retries change nothing in the log. It needs idempotent producers."};
 
 inline constexpr Property no_duplicate_in_log{

@@ -10,6 +10,7 @@ namespace property {
 
 inline constexpr Property transactions_sound{
     .name = "transactions-sound",
+    .needs = Need::transactions,
     .statement = "Transactions are atomic and isolated, and they end."};
 
 inline constexpr Property all_or_nothing{
@@ -53,6 +54,7 @@ inline constexpr Property zombie_fenced{
 inline constexpr Property exactly_once{
     .name = "exactly-once",
     .part_of = &transactions_sound,
+    .needs = Need::groups,
     .statement =
         "In a group that reads and writes, each input below the group's position is processed in "
         "exactly one committed transaction.",

@@ -11,6 +11,7 @@ namespace property {
 
 inline constexpr Property ensemble_sound{
     .name = "ensemble-sound",
+    .needs = Need::ensemble,
     .statement =
         "The servers agree on one history of the tree, and each session sees it in order."};
 
@@ -128,6 +129,7 @@ inline constexpr Property lock_exclusion{
     .name = "lock-exclusion",
     .aliases = "Z7",
     .checked_in = in_scenarios | in_zookeeper,
+    .needs = Need::locks,
     .statement =
         "A lock has one holder in the tree, and its resource accepts no write of a holder after "
         "one of its successor.",
@@ -135,11 +137,13 @@ inline constexpr Property lock_exclusion{
 
 inline constexpr Property no_herd{
     .name = "no-herd",
+    .needs = Need::locks,
     .statement = "The deletion of a lock's znode wakes at most one waiter.",
     .violated = tr_later("the release of a lock has woken several clients")};
 
 inline constexpr Property copies_current{
     .name = "copies-current",
+    .needs = Need::watchers,
     .statement = "At the end, each running `watch` load has the value of its znode.",
     .violated = tr_later("a client keeps an outdated value")};
 
@@ -180,6 +184,7 @@ inline constexpr Property controller_fencing{
     .aliases = "M9",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &quorum_sound,
+    .needs = Need::zookeeper_mode,
     .statement = "A broker obeys no controller after it has obeyed a later one.",
     .violated = tr_later("a broker has obeyed an old controller"),
     .source = "KAFKA-6082"};
@@ -187,12 +192,14 @@ inline constexpr Property controller_fencing{
 inline constexpr Property partition_epoch_cas{
     .name = "partition-epoch-cas",
     .part_of = &quorum_sound,
+    .needs = Need::zookeeper_mode,
     .statement = "Every change of a partition's state names the version that it replaces.",
     .violated = tr_later("the state of a partition was overwritten blindly")};
 
 inline constexpr Property leader_epoch_monotonic{
     .name = "leader-epoch-monotonic",
     .part_of = &quorum_sound,
+    .needs = Need::zookeeper_mode,
     .statement =
         "The leader epoch of a partition never decreases, and a new leader has a higher one.",
     .violated = tr_later("the leader epoch of a partition has not advanced")};
@@ -200,6 +207,7 @@ inline constexpr Property leader_epoch_monotonic{
 inline constexpr Property producer_ids_disjoint{
     .name = "producer-ids-disjoint",
     .part_of = &quorum_sound,
+    .needs = Need::zookeeper_mode,
     .statement = "Each block of producer ids begins after the previous one.",
     .violated = tr_later("producer ids were handed out twice")};
 

@@ -107,4 +107,10 @@ Expected<sim::Scenario, InputError> read_run(const std::string& file,
                                  {}}};
 }
 
+void add_properties_flag(CLI::App& command, bool& is_set) {
+    command.add_flag("--properties",
+                     is_set,
+                     "List every property: held, never exercised, or why it does not apply");
+}
+
 }  // namespace glasslog::cli

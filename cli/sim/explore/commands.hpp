@@ -52,4 +52,7 @@ Expected<void, InputError> check_output(const std::string& option,
 // A run that holds also fails if its trace is incomplete.
 ExitCode exit_of(const sim::RunReport& report);
 
+// Adds --properties, which asks for the standing of every property.
+void add_properties_flag(CLI::App& command, bool& is_set);
+
 }  // namespace glasslog::cli

@@ -18,6 +18,11 @@ namespace {
 
 constexpr std::int64_t explored_seeds_max = 1'000'000'000;
 
+struct SummaryFlags {
+    bool is_json = false;
+    bool lists_properties = false;
+};
+
 struct ExploreFlags {
     std::string path;
     std::optional<std::uint64_t> seed_count;
@@ -28,7 +33,7 @@ struct ExploreFlags {
     std::string part = "1/1";
     std::string out;
     bool stops_at_failure = false;
-    bool is_json = false;
+    SummaryFlags summary;
     sim::Extensions extensions;
 };
 
@@ -155,8 +160,9 @@ Expected<os::Descriptor, IoError> resume(const std::string& directory,
                                        getpid()));
 }
 
-ExitCode print_summary(const Summary& summary, bool is_json) {
-    fmt::print("{}", is_json ? to_line(summary.json()) + "\n" : summary.text());
+ExitCode print_summary(const Summary& summary, SummaryFlags flags) {
+    const sim::Detail detail = flags.lists_properties ? sim::Detail::full : sim::Detail::brief;
+    fmt::print("{}", flags.is_json ? to_line(summary.json()) + "\n" : summary.text(detail));
     return summary.exit_code();
 }
 
@@ -206,7 +212,7 @@ ExitCode run_explore(const ExploreFlags& flags) {
         };
         if (auto explored = explore(*exploration, summary); !explored) outcome = explored;
     }
-    const ExitCode code = print_summary(summary, flags.is_json);
+    const ExitCode code = print_summary(summary, flags.summary);
     if (outcome) return signals.has_arrived() ? ExitCode::interrupted : code;
     fmt::print(stderr, "glasslog sim explore: stopped early: {}\n", outcome.error().text());
     return ExitCode::internal;
@@ -232,7 +238,7 @@ void report_missing_parts(const std::vector<std::string>& directories) {
     }
 }
 
-ExitCode run_report(const std::vector<std::string>& directories, bool is_json) {
+ExitCode run_report(const std::vector<std::string>& directories, SummaryFlags flags) {
     Summary summary;
     for (const std::string& directory : directories) {
         const auto invalid =
@@ -242,9 +248,14 @@ ExitCode run_report(const std::vector<std::string>& directories, bool is_json) {
             fmt::print(stderr, "{}: {} invalid lines are ignored\n", directory, *invalid);
     }
     report_missing_parts(directories);
-    if (summary.run_count() > 0) return print_summary(summary, is_json);
+    if (summary.run_count() > 0) return print_summary(summary, flags);
     return complain("sim report",
                     "there are no results; glasslog sim explore --out DIR writes them");
+}
+
+void add_summary_flags(CLI::App& command, SummaryFlags& flags) {
+    add_properties_flag(command, flags.lists_properties);
+    command.add_flag("--json", flags.is_json, "Print the summary as JSON");
 }
 
 }  // namespace
@@ -279,29 +290,28 @@ void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& e
                         flags->out,
                         "Store the results in DIR, and skip the runs that it has");
     command->add_flag("--first-failure", flags->stops_at_failure, "Stop at the first failure");
-    command->add_flag("--json", flags->is_json, "Print the summary as JSON");
+    add_summary_flags(*command, flags->summary);
     command->footer(
         "Examples:\n"
         "  glasslog sim explore my.scenario --seeds 200\n"
         "  glasslog sim explore scenarios/regressions --minutes 60 --out results\n"
         "  glasslog sim explore my.scenario --seeds 100000 --part 2/5 --out results\n"
-        "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 4 a fault had no effect\n"
-        "in any run or a sometimes mark was never reached, 130 interrupted.");
+        "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 4 no run has tested a fault,\n"
+        "a chaos line, a named property or a sometimes mark, 130 interrupted.");
     command->callback([flags, &action] { action = [flags] { return run_explore(*flags); }; });
 }
 
 void add_report_command(CLI::App& sim, Action& action) {
     CLI::App* command = sim.add_subcommand("report", "Merge and summarize the results of explore");
     auto directories = std::make_shared<std::vector<std::string>>();
-    auto is_json = std::make_shared<bool>();
+    auto flags = std::make_shared<SummaryFlags>();
     command->add_option("directories", *directories, "Directories of glasslog sim explore --out")
         ->required();
-    command->add_flag("--json", *is_json, "Print the summary as JSON");
+    add_summary_flags(*command, *flags);
     command->footer(
         "Example: glasslog sim report results other-machine/results\n"
         "Exit codes: those of glasslog sim explore; 3 two results of one run differ.");
-    command->callback(
-        [=, &action] { action = [=] { return run_report(*directories, *is_json); }; });
+    command->callback([=, &action] { action = [=] { return run_report(*directories, *flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -2,6 +2,7 @@
 
 #include "cli/sim/workers.hpp"
 #include "core/base/random.hpp"
+#include "sim/run/chaos.hpp"
 #include "sim/search/coverage.hpp"
 #include "sim/search/story.hpp"
 
@@ -32,6 +33,20 @@ Counts effects_of(const sim::Scenario& requested, const RecordedRun& run) {
         if (!report.are_random[at]) effects[report.fault_texts[at]] += count;
     }
     return effects;
+}
+
+// A line that a strategy has added does not have to inject anything, so such lines count as one.
+Tally tally_of(const sim::Scenario& requested, const sim::RunReport& report) {
+    Tally tally{report.properties, {.skipped = report.chaos.skipped}};
+    for (const auto& entry : report.chaos.injected) {
+        const auto& [line, count] = entry;
+        const auto has_name = [&entry](const auto& own) { return name_of(own) == entry.first; };
+        const bool is_requested = std::ranges::any_of(requested.chaos, has_name) ||
+                                  std::ranges::any_of(requested.timed_faults, has_name);
+        if (is_requested || count > 0)
+            tally.chaos.injected[is_requested ? line : "added by the strategy"] += count;
+    }
+    return tally;
 }
 
 class Explorer {
@@ -90,6 +105,7 @@ private:
         result.effects = effects_of(scenario, run);
         for (const sim::Mark& mark : run.report.marks)
             result.marks[mark.text] = mark.is_reached ? 1 : 0;
+        result.tally = tally_of(scenario, run.report);
         result.coverage = coverage_.add(run.events);
         result.failure = sim::first_failure(run.report);
         trace::Timeline timeline;

@@ -69,6 +69,7 @@ std::string line_of(const RunResult& result) {
               {"faults", result.effects},
               {"sometimes", result.marks},
               {"coverage", result.coverage}};
+    result.tally.write_to(json);
     if (result.failure) {
         json["failure"] = {{"name", result.failure->name},
                            {"text", result.failure->text},
@@ -90,6 +91,7 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("faults").get_to(result.effects);
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
+    result.tally = Tally::of(json);
     if (result.simulated_ms < 0 || result.simulated_ms > simulated_ms_max) return std::nullopt;
     if (json.contains("failure")) {
         json["failure"].at("name").get_to(result.failure.emplace().name);
@@ -142,6 +144,7 @@ bool Summary::add(const RunResult& result) {
     ++by_strategy_[result.key.strategy];
     add_counts(effects_[path], result.effects);
     add_counts(marks_[path], result.marks);
+    tallies_[path].add(result.tally);
     if (result.failure) {
         Finding& finding = findings_[result.failure->name];
         finding.all.add(result);
@@ -157,6 +160,24 @@ Counts Summary::joined(const std::map<std::string, Counts>& by_scenario) {
             all[by_scenario.size() == 1 ? name : name + " in " + path] = count;
     }
     return all;
+}
+
+Tally Summary::total() const {
+    Tally total;
+    for (const auto& [path, tally] : tallies_)
+        total.add(tally);
+    return total;
+}
+
+// Each scenario must test what it names, whatever the others do.
+std::string Summary::untested_text() const {
+    std::string text = inconclusive_text(joined(effects_), joined(marks_));
+    for (const auto& [path, tally] : tallies_) {
+        const std::string own = tally.inconclusive_text();
+        if (!own.empty() && tallies_.size() > 1) text += fmt::format("  in {}:\n", path);
+        text += own;
+    }
+    return text;
 }
 
 std::string Summary::progress() const {
@@ -198,16 +219,17 @@ std::string Summary::text_of(const Finding& finding) {
            fmt::format("  shrink it: {} sim shrink {}\n", program_name(), arguments_of(first));
 }
 
-std::string Summary::text() const {
+std::string Summary::text(sim::Detail detail) const {
     std::string text = progress() + "\n";
     std::vector<std::string> strategies;
     for (const auto& [strategy, count] : by_strategy_)
         strategies.push_back(fmt::format("{} {}", strategy, count));
     if (strategies.size() > 1) text += fmt::format("  runs: {}\n", fmt::join(strategies, ", "));
     if (builds_.size() > 1) text += fmt::format("  builds: {}\n", fmt::join(builds_, ", "));
+    text += total().text(detail);
     for (const auto& [mark, count] : joined(marks_))
         text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
-    text += inconclusive_text(joined(effects_), joined(marks_));
+    text += untested_text();
     if (diverged_)
         text += fmt::format("  diverged: two results of {} differ\n", arguments_of(*diverged_));
     for (const auto& [name, finding] : findings_)
@@ -224,22 +246,23 @@ Json Summary::json() const {
             failure["shapes"][shape] = json_of_group(group.count, group.first);
         failures.push_back(std::move(failure));
     }
-    return {{"builds", builds_},
-            {"runs", runs_.size()},
-            {"strategies", by_strategy_},
-            {"simulated_ms", simulated_ms_},
-            {"coverage", coverage_.size()},
-            {"faults", joined(effects_)},
-            {"sometimes", joined(marks_)},
-            {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
-            {"failures", std::move(failures)}};
+    Json json{{"builds", builds_},
+              {"runs", runs_.size()},
+              {"strategies", by_strategy_},
+              {"simulated_ms", simulated_ms_},
+              {"coverage", coverage_.size()},
+              {"faults", joined(effects_)},
+              {"sometimes", joined(marks_)},
+              {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
+              {"failures", std::move(failures)}};
+    total().write_to(json);
+    return json;
 }
 
 ExitCode Summary::exit_code() const {
     if (diverged_) return ExitCode::nondeterminism;
     if (!findings_.empty()) return ExitCode::failed;
-    const bool is_conclusive =
-        !runs_.empty() && inconclusive_text(joined(effects_), joined(marks_)).empty();
+    const bool is_conclusive = !runs_.empty() && untested_text().empty();
     return is_conclusive ? ExitCode::done : ExitCode::false_green;
 }
 

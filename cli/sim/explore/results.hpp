@@ -7,6 +7,7 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/common/json.hpp"
 #include "cli/sim/campaign.hpp"
+#include "cli/sim/tally.hpp"
 #include "sim/search/failure.hpp"
 
 #include <set>
@@ -37,6 +38,7 @@ struct RunResult {
     Counts effects;                       // by the text of a fault, or its kind
     Counts marks;                         // 1 if reached
     std::vector<std::uint32_t> coverage;  // the pairs that were new to its worker
+    Tally tally;
     std::optional<sim::Failure> failure;
     std::string shape;  // the causal shape of the failure
 };
@@ -64,7 +66,7 @@ public:
     // effect, 1 failure".
     std::string progress() const;
 
-    std::string text() const;
+    std::string text(sim::Detail detail = sim::Detail::brief) const;
     Json json() const;
     ExitCode exit_code() const;
 
@@ -88,6 +90,9 @@ private:
     // scenario.
     static Counts joined(const std::map<std::string, Counts>& by_scenario);
 
+    Tally total() const;
+    std::string untested_text() const;
+
     std::map<RunKey, std::string> runs_;  // their hashes
     std::optional<RunResult> diverged_;   // the first run that has had two hashes
     std::set<std::string> builds_;
@@ -97,6 +102,7 @@ private:
     std::map<std::string, std::string> paths_;  // the path of each scenario, by its hash
     std::map<std::string, Counts> effects_;     // by these paths
     std::map<std::string, Counts> marks_;
+    std::map<std::string, Tally> tallies_;
     std::map<std::string, Finding> findings_;  // by Failure::name
 };
 

@@ -33,6 +33,7 @@ struct SimFlags {
     std::string trace;
     std::string tape;
     bool is_json = false;
+    bool lists_properties = false;
     bool is_checked = false;  // --check-determinism
     std::string language = "en";
     sim::Extensions extensions;
@@ -46,7 +47,7 @@ constexpr const char* run_examples =
     "  glasslog sim run my.scenario --seed 7 --check-determinism\n"
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
     "run,\n"
-    "4 a requested fault had no effect.";
+    "4 a requested fault had no effect, or a named property was never exercised.";
 
 // Lists the names that the steps and checks of a scenario can use.
 std::string scenario_words_help() {
@@ -109,7 +110,8 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
     const sim::RunReport report = flags.is_checked
                                       ? sim::check_determinism(scenario, seed)
                                       : sim::run_scenario(scenario, seed, std::move(options));
-    fmt::print("{}\n", flags.is_json ? sim::report_json(report) : sim::report_text(report));
+    const sim::Detail detail = flags.lists_properties ? sim::Detail::full : sim::Detail::brief;
+    fmt::print("{}\n", flags.is_json ? sim::report_json(report) : sim::report_text(report, detail));
     if (flags.is_checked && !flags.is_json && report.code != sim::RunCode::diverged)
         fmt::print("  two runs of seed {} had the same events\n", seed);
     if (report.code == sim::RunCode::violated && !flags.is_json && !flags.is_checked)
@@ -137,7 +139,8 @@ ExitCode run(const SimFlags& flags) {
                         flags.seeds));
     if (!flags.trace.empty())
         return complain("sim", "--trace: cannot be used with --seeds; use --seed N");
-    return run_campaign(*scenario, *seeds, flags.jobs, flags.is_json ? Output::json : Output::text);
+    const Output text = flags.lists_properties ? Output::full_text : Output::text;
+    return run_campaign(*scenario, *seeds, flags.jobs, flags.is_json ? Output::json : text);
 }
 
 // Reads commands from standard input, and writes the trace to standard output.
@@ -208,6 +211,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
     command
         ->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));
+    add_properties_flag(*command, flags->lists_properties);
     command->add_flag("--json", flags->is_json, "Print a JSON object for each run");
     command
         ->add_flag("--check-determinism",

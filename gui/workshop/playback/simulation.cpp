@@ -56,6 +56,7 @@ Simulation::Simulation(const Script& script, Audience& audience)
 
 sim::RunOptions Simulation::run_options() {
     sim::RunOptions options;
+    options.checks_only_named = true;
     options.observe = [this](const trace::Event& event) { see(event); };
     return options;
 }

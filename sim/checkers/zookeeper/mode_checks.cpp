@@ -26,13 +26,16 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::TokenChecked& e) {
             if (!e.is_accepted || e.what == e.write) return;
             std::int64_t& obeyed = brokers_[node].obeyed;
-            if (e.token < obeyed)
+            if (e.token < obeyed) {
                 report_(property::controller_fencing,
                         fmt::format("broker {} accepts {} of controller epoch {} after epoch {}",
                                     node,
                                     e.what,
                                     e.token,
                                     obeyed));
+            } else if (obeyed > 0) {
+                report_.compared(property::controller_fencing);
+            }
             obeyed = std::max(obeyed, e.token);
         },
         [&](const kinds::RoleClaimed& e) {
@@ -51,7 +54,7 @@ void ModeChecks::see_broker_epoch(NodeId broker, BrokerEpoch epoch) {
     const auto* const znode = model_.find(fmt::format("/brokers/ids/{}", broker), zxid);
     if (znode != nullptr && znode->stat.czxid == zxid &&
         brokers_[broker].sessions.contains(znode->stat.ephemeral_owner.value()))
-        return;
+        return report_.compared(property::broker_epochs);
     report_(property::broker_epochs,
             fmt::format("broker {} has epoch {}, but its process did not register at this zxid",
                         broker,
@@ -76,27 +79,31 @@ void ModeChecks::see_write(const zk::Transaction& transaction, const zk::Request
         see_state(write, writer, before);
     const std::int64_t start = field_of(*write.data, "block_start");
     const std::int64_t end = field_of(before, "block_end");
-    if (write.path == "/latest_producer_id_block" && end >= 0 && start <= end)
-        report_(property::producer_ids_disjoint,
-                fmt::format("a block begins at {}, but the previous one ends at {}", start, end));
+    if (write.path != "/latest_producer_id_block" || end < 0) return;
+    if (start > end) return report_.compared(property::producer_ids_disjoint);
+    report_(property::producer_ids_disjoint,
+            fmt::format("a block begins at {}, but the previous one ends at {}", start, end));
 }
 
 void ModeChecks::see_state(const zk::Request& write, NodeId writer, const std::string& before) {
-    if (writer != controller_)
-        report_(property::controller_exclusion,
-                fmt::format("broker {} writes {} after broker {} has become the controller",
-                            writer,
-                            write.path,
-                            controller_));
+    const auto demand = [this](const Property& property, bool holds, const std::string& otherwise) {
+        report_(property, holds ? std::nullopt : std::optional(otherwise));
+    };
+    demand(property::controller_exclusion,
+           writer == controller_,
+           fmt::format("broker {} writes {} after broker {} has become the controller",
+                       writer,
+                       write.path,
+                       controller_));
     if (before.empty()) return;
-    if (write.version == zookeeper::any_version)
-        report_(property::partition_epoch_cas,
-                fmt::format("broker {} writes {} at any version", writer, write.path));
+    demand(property::partition_epoch_cas,
+           write.version != zookeeper::any_version,
+           fmt::format("broker {} writes {} at any version", writer, write.path));
     const std::string& after = *write.data;
     const std::int64_t step = field_of(after, "leader") == field_of(before, "leader") ? 0 : 1;
-    if (field_of(after, "leader_epoch") < field_of(before, "leader_epoch") + step)
-        report_(property::leader_epoch_monotonic,
-                fmt::format("{} changes from {} to {}", write.path, before, after));
+    demand(property::leader_epoch_monotonic,
+           field_of(after, "leader_epoch") >= field_of(before, "leader_epoch") + step,
+           fmt::format("{} changes from {} to {}", write.path, before, after));
 }
 
 }  // namespace glasslog::sim

@@ -31,20 +31,19 @@ void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& 
 TreeChecks::TreeChecks(const Scenario& scenario,
                        World& world,
                        const EnsembleHistory& history,
-                       const PropertySet& watched,
                        Reporter report)
     : scenario_(scenario),
       world_(world),
       history_(history),
       report_(std::move(report)),
-      frames_(watched),
+      frames_(report_),
       mode_(frames_.model(), history, report_),
       sessions_kept_(scenario, world, history) {}
 
 EnsembleObservers TreeChecks::observers() {
     return {
         .wrap_transport = [this](runtime::Transport& inner) -> runtime::Transport& {
-            return transports_.emplace_back(inner, frames_, [this] { report_finding(); });
+            return transports_.emplace_back(inner, frames_);
         },
         .on_applied =
             [this](NodeId server, const auto& command, const auto& stamp, const auto& tree) {
@@ -53,8 +52,9 @@ EnsembleObservers TreeChecks::observers() {
         .on_granted = [this](const std::string& znode, zk::Zxid at) { see_granted(znode, at); }};
 }
 
-void TreeChecks::report_finding() {
-    if (const auto& finding = frames_.finding()) report_(*finding->property, finding->text);
+const SessionLoad* TreeChecks::load_of(NodeId client) const {
+    const auto load = std::ranges::find(scenario_.loads, world_.name_of(client), &LoadSpec::client);
+    return load == scenario_.loads.end() ? nullptr : std::get_if<SessionLoad>(&load->work);
 }
 
 void TreeChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -80,7 +80,6 @@ void TreeChecks::see_applied(NodeId server,
         if (scenario_.is_zookeeper_mode) mode_.see_transaction(transaction);
     }
     see_tree(server, tree.state());
-    report_finding();
 }
 
 // The digest omits what changes without a zxid: the connections of sessions, and the configuration.
@@ -94,7 +93,8 @@ void TreeChecks::see_tree(NodeId server, const zookeeper::TreeState& tree) {
     frames_.see_server(server, tree.zxid, zk::ephemerals_of(tree));
     const auto [first, digest] =
         digests_.try_emplace(tree.zxid, server, hash.value()).first->second;
-    if (digest == hash.value()) return;
+    if (digest == hash.value())
+        return report_.compared(property::trees_equal, first == server ? 0 : 1);
     report_(property::trees_equal,
             fmt::format("at zxid {} {} and {} have different trees",
                         hex(tree.zxid),
@@ -111,10 +111,17 @@ void TreeChecks::see_granted(const std::string& znode, zk::Zxid at) {
 
 void TreeChecks::see_write(const trace::kinds::TokenChecked& write) {
     if (write.what != kinds::TokenChecked::write || !write.is_accepted) return;
-    const std::string& writer = world_.name_of(NodeId(write.from));
-    const auto load = std::ranges::find(scenario_.loads, writer, &LoadSpec::client);
-    Lock& lock = locks_[std::get<SessionLoad>(load->work).path];
-    report_(property::lock_exclusion, lock.exclusion.see_accepted(lock.czxids[write.token]));
+    const SessionLoad& writer = *load_of(NodeId(write.from));
+    Lock& lock = locks_[writer.path];
+    const auto late = lock.exclusion.see_accepted(lock.czxids[write.token]);
+    if (!late) return report_.compared(property::lock_exclusion);
+    const std::string& resource = std::get<LockWork>(writer.work).resource;
+    const auto load = std::ranges::find(scenario_.loads, resource, &LoadSpec::client);
+    // A holder can lose its lock at any time, so only fencing protects a resource (Kleppmann,
+    // 2016).
+    const bool is_fenced = std::get<ResourceLoad>(load->work).is_fenced;
+    report_(property::lock_exclusion,
+            Evidence{.text = *late, .excuse = is_fenced ? "" : resource + " is not fenced"});
 }
 
 // A watch that fires at a reconnection has no zxid. Its waiter may no longer be the next one.
@@ -122,15 +129,24 @@ void TreeChecks::see_wake_up(const trace::kinds::WatchFired& event) {
     if (!event.is_received || event.zxid < 0 || event.event != "NodeDeleted") return;
     if (!locks_.contains(zk::parent_of(event.path))) return;
     const std::int64_t first = woken_.try_emplace(event.path, event.session).first->second;
-    if (first == event.session) return;
-    report_(property::no_herd,
-            fmt::format("the deletion of {} wakes {} and {}",
-                        event.path,
-                        world_.name_of(history_.client_of(first)),
-                        world_.name_of(history_.client_of(event.session))));
+    if (first == event.session) return report_.compared(property::no_herd);
+    const std::array woken{history_.client_of(first), history_.client_of(event.session)};
+    Evidence herd{fmt::format("the deletion of {} wakes {} and {}",
+                              event.path,
+                              world_.name_of(woken[0]),
+                              world_.name_of(woken[1]))};
+    for (const NodeId client : woken) {
+        const SessionLoad* const load = load_of(client);
+        const auto* const lock = load == nullptr ? nullptr : std::get_if<LockWork>(&load->work);
+        if (lock == nullptr || lock->is_herd)
+            herd.excuse = world_.name_of(client) + " does not watch only its predecessor";
+    }
+    report_(property::no_herd, herd);
 }
 
-std::optional<std::string> TreeChecks::stale_copy() const {
+// Returns an entry for each running reader.
+std::vector<std::optional<Evidence>> TreeChecks::compare_copies() const {
+    std::vector<std::optional<Evidence>> results;
     for (const LoadSpec& load : scenario_.loads) {
         const auto* const session = std::get_if<SessionLoad>(&load.work);
         const auto* const watch =
@@ -141,14 +157,27 @@ std::optional<std::string> TreeChecks::stale_copy() const {
         const std::int64_t stored =
             is_count ? history_.child_count(session->path) : history_.znode(session->path).number;
         const std::int64_t copy = history_.client(node).copy;
-        if (copy != stored)
-            return fmt::format("{} has the value {}, but {} has {}",
-                               load.client,
-                               copy,
-                               session->path,
-                               stored);
+        std::optional<Evidence>& stale = results.emplace_back();
+        if (copy == stored) continue;
+        stale = Evidence{fmt::format("{} has the value {}, but {} has {}",
+                                     load.client,
+                                     copy,
+                                     session->path,
+                                     stored)};
+        if (watch->watching != Watching::always)
+            stale->excuse = load.client + " does not renew its watch";
     }
-    return std::nullopt;
+    return results;
+}
+
+bool TreeChecks::has_stale_copy() const {
+    return std::ranges::any_of(compare_copies(),
+                               [](const auto& stale) { return stale.has_value(); });
+}
+
+void TreeChecks::conclude() {
+    for (const std::optional<Evidence>& stale : compare_copies())
+        report_(property::copies_current, stale);
 }
 
 }  // namespace glasslog::sim

@@ -13,17 +13,16 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
 class TreeChecks {
 public:
-    // Among the properties that EnsembleChecks decides, only the first violation of a watched one
-    // is reported.
     TreeChecks(const Scenario& scenario,
                World& world,
                const EnsembleHistory& history,
-               const PropertySet& watched,
                Reporter report);
 
     EnsembleObservers observers();
@@ -32,8 +31,10 @@ public:
 
     ModeChecks& mode() { return mode_; }
 
-    // Describes a running reader whose copy differs from its znode.
-    std::optional<std::string> stale_copy() const;
+    // True if a running reader has a copy that differs from its znode.
+    bool has_stale_copy() const;
+
+    void conclude();
 
 private:
     struct Lock {
@@ -49,7 +50,8 @@ private:
     void see_granted(const std::string& znode, zk::Zxid at);
     void see_write(const trace::kinds::TokenChecked& write);
     void see_wake_up(const trace::kinds::WatchFired& event);
-    void report_finding();
+    const SessionLoad* load_of(NodeId client) const;
+    std::vector<std::optional<Evidence>> compare_copies() const;
 
     const Scenario& scenario_;
     World& world_;

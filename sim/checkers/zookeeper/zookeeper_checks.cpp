@@ -9,45 +9,34 @@
 namespace glasslog::sim {
 namespace {
 
-// In ZooKeeper mode the ensemble and the controller do the work of the metadata quorum, so a
-// scenario that was written for KRaft checks both.
-bool counts_for_quorum(const Scenario& scenario, const Property& property) {
-    return scenario.is_zookeeper_mode && property.part_of == &property::ensemble_sound;
+// The ensemble has its own name for each property of Raft.
+const Property& in_ensemble(const Property& raft) {
+    const auto own = std::ranges::find(property::zookeeper_list, &raft, &Property::original);
+    CHECK(own != std::end(property::zookeeper_list), "{}", raft.name);
+    return **own;
 }
 
-// A violation that the scenario does not name must not hide a later one that it names. The set
-// begins with a property that no check reports, because an empty set would watch all.
-PropertySet watched_in(const Scenario& scenario, const Expectations& expectations) {
-    PropertySet watched{&property::ensemble_sound};
-    for (const Property* const one : zookeeper_subject.properties) {
-        const bool is_watched =
-            expectations.is_named(*one) ||
-            (one->part_of != nullptr && expectations.is_named(*one->part_of)) ||
-            (counts_for_quorum(scenario, *one) && expectations.is_named(property::quorum_sound));
-        if (is_watched) watched.watch(*one);
-    }
-    return watched;
+Reporter with_names_of_ensemble(const Reporter& report) {
+    return Reporter(
+        [report](const Property& one, const Evidence& evidence) {
+            report.violated(in_ensemble(one), evidence);
+        },
+        [report](const Property& one, std::int64_t count) {
+            report.compared(in_ensemble(one), count);
+        });
 }
 
 }  // namespace
-
-bool wants_zookeeper_checks(const Scenario& scenario, const Expectations& expectations) {
-    if (scenario.ensemble.empty()) return false;
-    return expectations.names_any(zookeeper_subject) ||
-           expectations.names_any(zookeeper_mode_subject) ||
-           (scenario.is_zookeeper_mode && expectations.names_any(quorum_subject));
-}
 
 ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
                                  ScenarioCluster& cluster,
                                  History& history,
                                  const EnsembleHistory& sessions,
-                                 Expectations& expectations)
+                                 const Reporter& report)
     : scenario_(scenario),
       cluster_(cluster),
       history_(history),
-      expectations_(expectations),
-      report_([this](const Property& one, const Evidence& evidence) { report(one, evidence); }),
+      report_(report),
       raft_(cluster.world(),
             {.voters = scenario.ensemble,
              .folder = ensemble_log_folder,
@@ -58,25 +47,9 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
                                                                           : &server->log()->state();
                  },
              .on_look = {}},
-            Reporter([this](const Property& one, const Evidence& evidence) {
-                report_raft(one, evidence);
-            })),
-      trees_(scenario, cluster.world(), sessions, watched_in(scenario, expectations), report_) {
+            with_names_of_ensemble(report)),
+      trees_(scenario, cluster.world(), sessions, report) {
     cluster.ensemble().observe(trees_.observers());
-}
-
-void ZooKeeperChecks::report(const Property& property, const Evidence& evidence) {
-    expectations_.report(property, evidence);
-    if (counts_for_quorum(scenario_, property))
-        expectations_.count_as(property::quorum_sound, property, evidence);
-}
-
-// The ensemble has its own name for each property of Raft.
-void ZooKeeperChecks::report_raft(const Property& property, const Evidence& evidence) {
-    const auto own = std::ranges::find(property::zookeeper_list, &property, &Property::original);
-    CHECK(own != std::end(property::zookeeper_list), "{}", property.name);
-    report(**own, evidence);
-    if (scenario_.is_zookeeper_mode) expectations_.count_as(property, property, evidence);
 }
 
 void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -89,11 +62,10 @@ void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
 
 void ZooKeeperChecks::conclude() {
     raft_.conclude();
-    report_(property::copies_current, trees_.stale_copy());
+    trees_.conclude();
     const metadata::ImagePtr image =
         scenario_.is_zookeeper_mode ? cluster_.latest_image() : nullptr;
-    if (image == nullptr) return;
-    report_(property::acked_topics_kept, acked_topics_kept(history_, "the ensemble", *image));
+    if (image != nullptr) check_acked_topics(history_, "the ensemble", *image, report_);
 }
 
 }  // namespace glasslog::sim

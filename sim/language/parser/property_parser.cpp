@@ -3,8 +3,9 @@
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/applicability.hpp"
 #include "sim/language/event_words.hpp"
-#include "sim/language/parser/security_parser.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
@@ -96,7 +97,6 @@ Read<Always> take_always(TokenReader& line, const Vocabulary& words) {
         always.subject = TRY(take_owner(line, always.name, words));
     } else if (sentence == sentences.end()) {
         always.name = TRY(line.take_one_of(names_after_always(false)));
-        TRY(require_security(line, always.name, words.security));
     } else {
         always.name = sentence->property.name;
         always.subject = TRY(take_sentence(line, sentence->words, words));
@@ -110,6 +110,43 @@ Read<Always> take_history(TokenReader& line) {
     TRY(line.take_one_of({"kafka"}));
     if (line.skip("unless")) always.unless = TRY(line.take_one_of(marked_events()));
     return always;
+}
+
+Read<Waiver> take_waiver(TokenReader& line) {
+    Waiver waiver;
+    waiver.place = line.place();
+    waiver.name = TRY(line.take_one_of(property_names(Simulation::scenario)));
+    const TextPlace place = line.place();
+    if (!line.is_at_end()) waiver.reason = TRY(line.take_text());
+    if (waiver.reason.find_first_not_of(' ') != std::string::npos) return waiver;
+    return Unexpected{
+        line.error_at(place,
+                      "a waiver needs a reason",
+                      "the reason in quotes",
+                      fmt::format("for example waive {} \"why it need not hold\"", waiver.name))};
+}
+
+// A line that names a property.
+struct Naming {
+    const Property& property;
+    TextPlace place;
+    bool is_waiver = false;
+};
+
+std::vector<Naming> namings_in(const Scenario& scenario) {
+    std::vector<Naming> namings;
+    const auto add = [&](const auto& line, bool is_waiver) {
+        namings.push_back({*find_property(line.name, Simulation::scenario), line.place, is_waiver});
+    };
+    for (const Always& always : scenario.always)
+        add(always, false);
+    for (const Expect& expect : scenario.expects) {
+        if (const auto* const violation = std::get_if<ExpectViolation>(&expect))
+            add(*violation, false);
+    }
+    for (const Waiver& waiver : scenario.waivers)
+        add(waiver, true);
+    return namings;
 }
 
 Read<Sometimes> take_sometimes(TokenReader& line, const Vocabulary& words) {
@@ -173,6 +210,7 @@ std::string print_always(const Always& always) {
 
 const std::vector<std::string>& property_words() {
     static const std::vector<std::string> words{"always",
+                                                "waive",
                                                 "sometimes",
                                                 "eventually",
                                                 "history",
@@ -185,11 +223,43 @@ Read<void> take_property(TokenReader& line,
                          const Vocabulary& words,
                          Scenario& scenario) {
     if (word == "always") scenario.always.push_back(TRY(take_always(line, words)));
+    if (word == "waive") scenario.waivers.push_back(TRY(take_waiver(line)));
     if (word == "sometimes") scenario.sometimes.push_back(TRY(take_sometimes(line, words)));
     if (word == "eventually") scenario.eventually.push_back(TRY(take_eventually(line, words)));
     if (word == "history") scenario.always.push_back(TRY(take_history(line)));
     if (word == "expect") TRY(take_expect(line, words, scenario.expects));
     return line.take_end();
+}
+
+Read<void> check_named_properties(const Scenario& scenario, const std::string& where) {
+    const std::vector<Naming> namings = namings_in(scenario);
+    if (namings.empty()) return {};
+    const Scenario setup = with_additions(scenario);
+    for (const Naming& naming : namings) {
+        const auto refuse = [&](std::string what, const char* hint) {
+            return Unexpected{InputError{where,
+                                         std::move(what),
+                                         {},
+                                         hint,
+                                         naming.place.line,
+                                         naming.place.column}};
+        };
+        const std::string_view name = naming.property.name;
+        // On the stage, a gesture can still add what the file lacks.
+        const std::optional<Lack> lack = lack_for(naming.property, setup);
+        if (lack && !(scenario.stage && lack->can_be_added)) {
+            return refuse(fmt::format("{} cannot apply: {}", name, lack->reason),
+                          "remove this line, or add what the property is about");
+        }
+        const auto names = names_for(naming.property, scenario.is_zookeeper_mode);
+        const bool is_waived = std::ranges::any_of(scenario.waivers, [&](const Waiver& waiver) {
+            return std::ranges::count(names, waiver.name, &Property::name) > 0;
+        });
+        if (is_waived && !naming.is_waiver)
+            return refuse(fmt::format("{} is waived, so it is not checked", name),
+                          "remove this line, or the waiver");
+    }
+    return {};
 }
 
 std::string print(const Sometimes& mark) {
@@ -210,6 +280,8 @@ std::string print_properties(const Scenario& scenario) {
     std::string out;
     for (const Always& always : scenario.always)
         out += print_always(always) + "\n";
+    for (const Waiver& waiver : scenario.waivers)
+        out += fmt::format("waive    {} \"{}\"\n", waiver.name, waiver.reason);
     for (const Sometimes& mark : scenario.sometimes)
         out += fmt::format("sometimes {}\n", print(mark));
     for (const Eventually& goal : scenario.eventually)

@@ -6,7 +6,7 @@
 
 namespace glasslog::sim {
 
-// always, sometimes, eventually, expect.
+// always, waive, sometimes, eventually, expect.
 const std::vector<std::string>& property_words();
 
 // Parses the rest of a line after one of property_words(), and adds it to the scenario.
@@ -14,6 +14,11 @@ Expected<void, InputError> take_property(TokenReader& line,
                                          const std::string& word,
                                          const Vocabulary& words,
                                          Scenario& scenario);
+
+// Refuses a line that names a property which cannot apply, or which the scenario waives. It needs
+// the whole scenario, because a step or a branch may add what the property needs.
+Expected<void, InputError> check_named_properties(const Scenario& scenario,
+                                                  const std::string& where);
 
 // The text does not include the first word.
 std::string print(const Sometimes& mark);

@@ -149,6 +149,7 @@ public:
         TRY(read_branches());
         for (TokenReader& line : late_lines_)
             TRY(read_property(line));
+        TRY(check_named_properties(scenario_, where_));
         TRY(check_goals());
         TRY(check_actors());
         return std::move(scenario_);

@@ -131,8 +131,7 @@ Expected<void, InputError> require_security(const TokenReader& line,
     const bool is_of_users = word == "user" || word == "login" || word == "plaintext";
     if (is_of_users && !spec.has_tls && !spec.has_sasl) missing = "sasl";
     if (word == "password" && !spec.has_sasl) missing = "sasl";
-    if ((word.ends_with("acl") || word.starts_with("acls-")) && !spec.has_acls)
-        missing = "sasl acls";
+    if (word.ends_with("acl") && !spec.has_acls) missing = "sasl acls";
     if (missing == nullptr) return {};
     return Unexpected{missing_security(line, word, missing)};
 }

@@ -122,6 +122,7 @@ std::optional<std::string> EnsembleChecks::compare(SessionId id,
 }
 
 void EnsembleChecks::report(const Property& property, std::optional<std::string> violation) {
+    if (reporter_) (*reporter_)(property, violation);
     if (finding_ || !violation || !watched_.contains(property)) return;
     finding_ = Finding{&property, std::move(*violation), 0};
 }

@@ -8,6 +8,7 @@
 #include "sim/properties/zookeeper/ensemble.hpp"
 #include "sim/properties/zookeeper/watch_before_value.hpp"
 #include "sim/specification/catalogue.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <deque>
 #include <utility>
@@ -21,6 +22,9 @@ using Link = Strong<struct LinkTag, std::uint64_t>;
 class EnsembleChecks {
 public:
     explicit EnsembleChecks(PropertySet watched = {}) : watched_(std::move(watched)) {}
+
+    // Also passes the result of every check on to `reporter`.
+    explicit EnsembleChecks(Reporter reporter) : reporter_(std::move(reporter)) {}
 
     // A server applies a transaction; call this before its replies arrive. Transactions that
     // another server has already applied are ignored.
@@ -65,6 +69,7 @@ private:
     std::optional<std::string> compare(SessionId id, const Sent& sent, const Reply& reply);
 
     PropertySet watched_;
+    std::optional<Reporter> reporter_;
     TreeModel model_;
     std::map<Link, Connection> connections_;
     std::map<SessionId, Session> sessions_;

@@ -41,7 +41,9 @@ TEST(ZooKeeperScenarioTest, EachExhibitViolatesAllItsPropertiesAndHoldsWithoutIt
 
         if (scenario.mistake != "zk-unappliable-write") {
             const RunReport wrong = run_scenario(scenario, scenario.seed);
-            EXPECT_EQ(wrong.violations.size(), scenario.always.size()) << report_text(wrong);
+            EXPECT_EQ(std::ranges::count(wrong.violations, true, &Violation::is_named),
+                      std::ssize(scenario.always))
+                << report_text(wrong);
         }
         scenario.mistake.clear();
         expect_holds(scenario);

@@ -43,14 +43,14 @@ TEST(PropertyCatalogueTest, FindsTheNamesOfOlderScripts) {
 
 TEST(PropertyCatalogueTest, AScenarioCanNameExactlyThePropertiesThatItChecks) {
     for (const Property* const one : all_properties()) {
-        // The first has a line of its own, and the second needs a `security` line.
-        if (one == &property::history || one == &property::acls_respected) continue;
+        if (one == &property::history) continue;  // it has a line of its own
         const std::string line =
             (is_anomaly(one->name) ? "always no " : "always ") + std::string(one->name);
 
         const auto scenario = parse_scenario("cluster brokers 1\n" + line + "\nend at 1s", "a");
 
-        EXPECT_EQ(scenario.has_value(), one->is_checked_in(Simulation::scenario)) << line;
+        const bool is_known = scenario || scenario.error().text().find("cannot apply") != line.npos;
+        EXPECT_EQ(is_known, one->is_checked_in(Simulation::scenario)) << line;
     }
 }
 

@@ -1,0 +1,189 @@
+// What a green run means: docs/reference/verdicts.md.
+
+#include "sim/checkers/expectations.hpp"
+#include "sim/checkers/parse.hpp"
+#include "sim/run/run.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+using testing::Pair;
+
+const std::string one_broker = "cluster brokers 1\ntopic orders\n";
+const std::string one_producer = one_broker + "load p1 produce orders rate 20/s\nend at 1s\n";
+
+Scenario parsed(const std::string& text) {
+    auto scenario = parse_scenario(text, "x");
+    CHECK(scenario.has_value(), "{}", scenario.error().text());
+    return *std::move(scenario);
+}
+
+std::string error_of(const std::string& text) {
+    const auto scenario = parse_scenario(text, "x");
+    return scenario ? "" : scenario.error().text();
+}
+
+RunReport run(const std::string& text, RunOptions options = {}) {
+    return run_scenario(parsed(text), 1, std::move(options));
+}
+
+PropertyResult result_of(const RunReport& report, const Property& property) {
+    const auto found = std::ranges::find(report.properties, &property, &PropertyResult::property);
+    CHECK(found != report.properties.end(), "{}", property.name);
+    return *found;
+}
+
+TEST(VerdictTest, ChecksAPropertyThatNoLineNames) {
+    const RunReport report = run(one_producer + "mistake high-watermark-ahead");
+
+    EXPECT_EQ(report.code, RunCode::violated);
+    EXPECT_EQ(result_of(report, property::high_watermark_sound).standing, Standing::violated);
+}
+
+TEST(VerdictTest, TellsHeldFromNeverExercisedAndNotApplicable) {
+    const RunReport report = run(one_producer + "topic idle\nload c1 consume idle\n");
+
+    EXPECT_EQ(report.code, RunCode::holds);
+    EXPECT_EQ(result_of(report, property::log_contiguous).standing, Standing::held);
+    EXPECT_GT(result_of(report, property::log_contiguous).comparisons, 10);
+    EXPECT_EQ(result_of(report, property::consumed_in_order).standing, Standing::never_exercised);
+    EXPECT_EQ(result_of(report, property::single_owner).standing, Standing::not_applicable);
+    EXPECT_THAT(report_text(report), Not(HasSubstr("single-owner")));
+    EXPECT_THAT(report_text(report, Detail::full),
+                HasSubstr("single-owner: not applicable: no load is in a consumer group"));
+}
+
+TEST(VerdictTest, ANamedPropertyThatIsNeverExercisedIsInconclusive) {
+    const RunReport report = run(one_broker + "always log-contiguous\nend at 1s");
+
+    EXPECT_EQ(report.code, RunCode::false_green);
+    EXPECT_THAT(report.verdict, HasSubstr("log-contiguous was never exercised"));
+}
+
+TEST(VerdictTest, RefusesALineWhosePropertyCannotApply) {
+    for (const char* line :
+         {"always groups-sound", "expect violation single-owner", "waive at-least-once \"why\""}) {
+        EXPECT_THAT(error_of(one_broker + line), HasSubstr("x:3:"));
+        EXPECT_THAT(error_of(one_broker + line), HasSubstr("no load is in a consumer group"));
+    }
+}
+
+TEST(VerdictTest, APropertyAppliesToWhatALaterStepOrBranchAdds) {
+    const std::string text = one_broker + "always groups-sound\n";
+
+    EXPECT_EQ(error_of(text + "at 1s add load m1 consume orders group g"), "");
+    EXPECT_EQ(error_of(text + "branch at 1s add load m1 consume orders group g"), "");
+}
+
+TEST(VerdictTest, PrintsAWaiverWithItsReason) {
+    const std::string text = one_producer + "waive log-contiguous \"it is slow\"\n";
+
+    const RunReport report = run(print(parsed(text)));
+
+    EXPECT_THAT(report.verdict, HasSubstr("log-contiguous is waived: it is slow"));
+    EXPECT_EQ(result_of(report, property::log_contiguous).standing, Standing::waived);
+    EXPECT_THAT(error_of(text + "always log-contiguous"), HasSubstr("is waived"));
+    EXPECT_THAT(error_of(one_producer + "waive log-contiguous"), HasSubstr("needs a reason"));
+    EXPECT_THAT(error_of(one_producer + "waive log-contiguous \" \""), HasSubstr("needs a reason"));
+}
+
+TEST(VerdictTest, CountsSkippedFaultsByKindAndReason) {
+    const RunReport report =
+        run(one_producer + "chaos at 500ms crash b1 for 200ms\nchaos at 600ms pause b1 for 1ms");
+
+    EXPECT_THAT(report.chaos.injected,
+                ElementsAre(Pair(HasSubstr("crash"), 1), Pair(HasSubstr("pause"), 0)));
+    EXPECT_THAT(report.chaos.skipped,
+                ElementsAre(Pair("pause", ElementsAre(Pair(Skip::not_running, 1)))));
+    EXPECT_THAT(report_text(report), HasSubstr("1 pause skipped: the node was not running"));
+}
+
+TEST(VerdictTest, TheCheckersThatAWorkshopOmitsDoNotChangeTheRun) {
+    const std::string text =
+        "cluster brokers 2 controllers 1\ntopic orders replicas 2\nload p1 produce orders\n"
+        "when acked(p1) >= 20\n crash b2 for 250ms\nend at 3s";
+
+    EXPECT_EQ(run(text, {.checks_only_named = true}).hash, run(text).hash);
+}
+
+TEST(VerdictTest, OneRunThatExercisesAPropertyIsEnoughForACampaign) {
+    const PropertyResult idle{&property::vote_once, Standing::never_exercised, 0, "", true};
+    const PropertyResult busy{&property::vote_once, Standing::held, 7, "", true};
+    std::vector<PropertyResult> sums;
+
+    add_results(sums, {&idle, 1});
+    EXPECT_TRUE(sums.at(0).is_untested());
+
+    add_results(sums, std::vector{busy, idle, busy});
+    EXPECT_FALSE(sums.at(0).is_untested());
+    EXPECT_EQ(sums.at(0).comparisons, 14);
+}
+
+struct Breach {
+    const Property& property;
+    std::string partition;
+    std::string excuse = {};
+};
+
+// Returns the properties that fail a run with these lines and these findings of its checkers.
+std::vector<std::string> failures(const std::string& lines, const std::vector<Breach>& breaches) {
+    const Scenario scenario = parsed(one_producer + lines);
+    Expectations expectations(scenario);
+    expectations.on_now([] { return Instant(); });
+    expectations.on_violation([](const Violation&) {});
+    for (const auto& [property, partition, excuse] : breaches)
+        expectations.report(property, {"text", {.partition = partition}, {}, excuse});
+    History history;
+    expectations.conclude({}, ConditionEvaluator(history));
+    std::vector<std::string> names;
+    for (const Problem& problem : expectations.problems())
+        names.push_back(problem.property.empty() ? problem.name : problem.property);
+    return names;
+}
+
+TEST(ExpectationsTest, WhatKafkaAllowsFailsOnlyAScenarioThatNamesTheProperty) {
+    const Breach allowed{property::acked_records_kept, "orders-0", "acks=1"};
+    const Breach forbidden{property::acked_records_kept, "orders-1"};
+
+    EXPECT_THAT(failures("", {allowed}), IsEmpty());
+    EXPECT_THAT(failures("expect violation acked-records-kept", {allowed}), IsEmpty());
+    EXPECT_THAT(failures("always acked-records-kept", {allowed}),
+                ElementsAre("acked-records-kept"));
+    EXPECT_THAT(failures("", {allowed, forbidden}), ElementsAre("acked-records-kept"));
+}
+
+TEST(ExpectationsTest, AnExpectedLossExplainsOnlyOtherSignsOfItInTheSamePartition) {
+    const std::string line = "expect violation acked-records-kept";
+    const Breach loss{property::acked_records_kept, "orders-0"};
+    const Breach sign{property::committed_records_same, "orders-0"};
+    const Breach elsewhere{property::committed_records_same, "orders-1"};
+    const Breach unrelated{property::one_leader_per_epoch, "orders-0"};
+
+    EXPECT_THAT(failures(line, {sign, loss}), IsEmpty());
+    EXPECT_THAT(failures(line, {sign}), Contains("committed-records-same"));
+    EXPECT_THAT(failures(line, {sign, elsewhere, loss}), ElementsAre("committed-records-same"));
+    EXPECT_THAT(failures(line, {unrelated, loss}), ElementsAre("one-leader-per-epoch"));
+}
+
+TEST(ExpectationsTest, AWaiverCoversOnlyItsPropertyAndTheParts) {
+    const std::vector<Breach> breaches{{property::committed_records_same, ""},
+                                       {property::one_leader_per_epoch, ""}};
+
+    EXPECT_THAT(failures("waive replication-sound \"why\"", breaches), IsEmpty());
+    EXPECT_THAT(
+        failures("always replication-sound\nwaive committed-records-same \"why\"", breaches),
+        ElementsAre("one-leader-per-epoch"));
+}
+
+}  // namespace
+}  // namespace glasslog::sim
