@@ -113,6 +113,13 @@ constexpr Mistake mistakes_of_replication[]{
      .planted_in = in_scenarios | in_partitions,
      .aliases = {"min_isr=ignored"},
      .plant = [](PlantedRules& r) { r.replication.min_isr = replication::MinIsrRule::ignored; }},
+    {.name = "end-offset-too-early",
+     .about = "A new leader returns the end of its partition before it knows what its predecessor "
+              "has committed.",
+     .source = "KIP-207",
+     .planted_in = in_partitions,
+     .plant = [](PlantedRules& r) {
+         r.replication.end_offset = replication::EndOffsetRule::at_once; }},
     {.name = "wait-for-offline-follower",
      .about = "A leader commits nothing while it waits for a follower whose log directory has "
               "failed.",

@@ -203,7 +203,8 @@ void Stepper::on(const ListOffset& event) {
     // where it would read three records twice (KIP-207). The property `end-offset-monotonic` checks
     // it.
     const bool asks_for_end = is_by_time || event.timestamp == protocol::latest_timestamp;
-    const bool is_end_known = state_.high_watermark >= state_.epoch_start;
+    const bool is_end_known =
+        state_.high_watermark >= state_.epoch_start || rules_.end_offset == EndOffsetRule::at_once;
     const bool is_consumer = !event.reader.is_follower() && !event.reader.is_tool();
     if (error == WireError::none && asks_for_end && is_consumer && !is_end_known) {
         error = WireError::offset_not_available;

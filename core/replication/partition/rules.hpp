@@ -41,6 +41,10 @@ enum class FetchEpochRule : std::uint8_t { must_match, ignored };
 // that is ignored, the eligible leader replicas lack committed records (Kafka before KIP-966).
 enum class MinIsrRule : std::uint8_t { holds_high_watermark, ignored };
 
+// Says when a new leader returns the end of its partition. With at_once, it returns a high
+// watermark that can be lower than that of its predecessor (Kafka before KIP-207).
+enum class EndOffsetRule : std::uint8_t { after_epoch_start, at_once };
+
 // Says where a read_committed consumer stops. With `inclusive`, it also receives the first record
 // of the oldest open transaction (Redpanda issue 3036).
 enum class StableReadRule : std::uint8_t { below_last_stable_offset, inclusive };
@@ -75,6 +79,7 @@ struct Rules {
     EpochEndRule epoch_end = EpochEndRule::with_epoch;
     FetchEpochRule fetch_epoch = FetchEpochRule::must_match;
     MinIsrRule min_isr = MinIsrRule::holds_high_watermark;
+    EndOffsetRule end_offset = EndOffsetRule::after_epoch_start;
     StableReadRule stable_read = StableReadRule::below_last_stable_offset;
     log::DuplicateRule duplicates = log::DuplicateRule::answer_again;
     OfflineRule offline = OfflineRule::no_candidate;

@@ -172,13 +172,14 @@ bool World::consume(const Place& place, std::size_t consumer) {
     return true;
 }
 
-// The client knows the epoch of the last response, so an earlier leader rejects its request.
+// The client knows the epoch of the last response, so an earlier leader rejects its request. It
+// finds a later leader through new metadata, which also gives it that leader's epoch.
 bool World::list(const Place& place) {
     if (!place.replica().leads()) return false;
     Partition& partition = partitions_.at(place.index);
+    const LeaderEpoch epoch = std::max(partition.known_epoch, place.replica().state().leader_epoch);
     listed_ = {};
-    step(place,
-         replication::ListOffset{.token = {}, .current_leader_epoch = partition.known_epoch});
+    step(place, replication::ListOffset{.token = {}, .current_leader_epoch = epoch});
     if (listed_.error != protocol::WireError::none) return true;
     partition.known_epoch = listed_.leader_epoch;
     note(property::end_offset_monotonic, partition.ends.see(place.broker.id, listed_.offset));
