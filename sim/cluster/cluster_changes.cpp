@@ -65,10 +65,12 @@ ChangeQueue& ScenarioCluster::queue() {
 }
 
 std::size_t ScenarioCluster::open_change_count() {
-    return restarts_.size() + (world_.find_node("operator") ? queue().open_count() : 0);
+    if (!world_.find_node("operator")) return restarts_.size();
+    return restarts_.size() + queue().open_count() + operator_client().errands().open_count();
 }
 
 std::string ScenarioCluster::oldest_change_text() {
+    if (restarts_.empty() && queue().is_idle()) return operator_client().errands().oldest_text();
     if (restarts_.empty()) return queue().oldest_text();
     return "the restart of " + world_.name_of(restarts_.front());
 }
@@ -245,11 +247,16 @@ void ScenarioCluster::configure(const SetTopicStep& step) {
 void ScenarioCluster::configure(const SetLoadStep& step) {
     const LoadSpec& load = *find_load(scenario_, step.load);
     LoadProgram* const program = running_load(load);
-    if (auto* const producer = dynamic_cast<ProducerProgram*>(program))
-        producer->change(std::get<ProduceLoad>(load.work));
+    if (program == nullptr) return;
+    auto* const producer = dynamic_cast<ProducerProgram*>(program);
     auto* const member = dynamic_cast<MemberProgram*>(program);
-    if (member != nullptr && !member->change(std::get<MemberLoad>(load.work)))
-        restart_cleanly(*world_.find_node(load.client));
+    if (producer != nullptr) producer->change(std::get<ProduceLoad>(load.work));
+    const bool is_applied = producer != nullptr ||
+                            (member != nullptr && member->change(std::get<MemberLoad>(load.work)));
+    const bool is_tuned = std::ranges::any_of(step.options, [](const auto& option) {
+        return find_tuning_option(option.first) != nullptr;
+    });
+    if (!is_applied || is_tuned) restart_cleanly(*world_.find_node(load.client));
 }
 
 // All settings go into the files, so that servers which start later have them, too.
@@ -317,8 +324,8 @@ bool ScenarioCluster::waits_for_topics(const std::string& name) const {
 
 void ScenarioCluster::send(const SendStep& step) {
     const NodeId node = *world_.find_node(step.producer);
-    if (auto* const producer = dynamic_cast<ProducerProgram*>(world_.program(node))) {
-        producer->send(step);
+    if (auto* const producer = dynamic_cast<LoadProgram*>(world_.program(node))) {
+        producer->send_record(step);
     } else if (!have_loads_started_) {
         early_sends_.push_back(step);
     }

@@ -2,11 +2,14 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/mistakes/mistakes.hpp"
+#include "sim/workloads/admin/inspect_program.hpp"
 #include "sim/workloads/ecosystem/job_program.hpp"
 #include "sim/workloads/ecosystem/registry_program.hpp"
 #include "sim/workloads/ecosystem/source_program.hpp"
 #include "sim/workloads/member_program.hpp"
+#include "sim/workloads/older_versions.hpp"
 #include "sim/workloads/pipeline_program.hpp"
 #include "sim/workloads/producer_program.hpp"
 #include "sim/workloads/reassign_program.hpp"
@@ -30,6 +33,7 @@ std::optional<Duration> request_timeout_of(const LoadSpec& load) {
                    [](const WorkerLoad& work) { return Timeout(work.request_timeout); },
                    [](const ReassignLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const PipelineLoad&) { return Timeout(Duration::seconds(2)); },
+                   [](const InspectLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const auto&) { return Timeout(); }},
         load.work);
 }
@@ -50,6 +54,22 @@ std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
 }
 
 }  // namespace
+
+runtime::Runtime ScenarioCluster::runtime_of(const LoadSpec& load, const runtime::Runtime& plain) {
+    const runtime::Runtime secured = security_.secured(load.client, plain);
+    VersionLimits limits = version_limits_of(load, scenario_, plain.random);
+    if (limits.empty()) return secured;
+    std::unique_ptr<LayeredTransport>& transport = old_transports_[load.client];
+    transport = limit_versions(secured, std::move(limits));
+    return secured.with(*transport);
+}
+
+void ScenarioCluster::finish_load(const LoadSpec& load, LoadProgram& program) {
+    program.end_pauses();
+    program.finish();
+    if (!feeds_itself(scenario_, load)) return;
+    world_.at(world_.now(), [this, node = *world_.find_node(load.client)] { stop(node); });
+}
 
 std::unique_ptr<LoadProgram> ScenarioCluster::voters_program(const LoadSpec& load,
                                                              const runtime::Runtime& runtime,
@@ -107,6 +127,9 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             },
             [&](const PipelineLoad&) -> Made {
                 return std::make_unique<PipelineProgram>(runtime, cluster, load, history_);
+            },
+            [&](const InspectLoad&) -> Made {
+                return std::make_unique<InspectProgram>(runtime, cluster, load, scenario_);
             },
             [&](const SourceLoad&) -> Made {
                 return std::make_unique<SourceProgram>(runtime, cluster, load, history_);

@@ -13,7 +13,8 @@ OperatorProgram& ScenarioCluster::operator_client() {
             return std::make_unique<OperatorProgram>(
                 security_.secured("operator", reactors.front()),
                 client_config_,
-                static_cast<Machines&>(*this));
+                static_cast<Machines&>(*this),
+                AdminContext{scenario_, history_.operations()});
         };
         NodeConfig config;
         config.name = "operator";

@@ -101,6 +101,10 @@ broker::Properties ScenarioCluster::properties_of(const std::string& name) const
     broker::Properties properties = server_properties(scenario_, name);
     const NodeId node = world_.find_node(name).value_or(NodeId(world_.node_count() + 1));
     properties[settings::node_id.key] = std::to_string(node.value());
+    if (first_.is_quorum_static) {
+        const auto [key, voters] = quorum_property(first_);
+        properties[key] = voters;
+    }
     return properties;
 }
 
@@ -189,7 +193,7 @@ void ScenarioCluster::format_as(const std::string& name, const Uuid& directory_i
     formatting.records = metadata::level_records(*levels);
     for (const metadata::Record& record : security_.bootstrap_records())
         formatting.records.push_back(record);
-    if (is_voter) formatting.voters = voters_;
+    if (is_voter && !scenario_.is_quorum_static) formatting.voters = voters_;
     formatting.now = WorldConfig{}.wall_start.milliseconds();
     for (const metadata::FormattedFile& file : metadata::formatted_files(formatting))
         world_.disk(node).put("data/" + file.name, file.content);
@@ -375,15 +379,15 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
                     [this, name = load.client](std::vector<runtime::Runtime> reactors) {
                         stopping_.erase(*world_.find_node(name));
                         const LoadSpec& present = *find_load(scenario_, name);
-                        auto program =
-                            load_program(present, security_.secured(name, reactors.front()));
+                        auto program = load_program(present, runtime_of(present, reactors.front()));
+                        program->begin_pauses(reactors.front(), present.tuning);
                         program->on_failure([this, name](const std::string& reason) {
                             end_process(name, "client", reason);
                         });
                         const TopicSpec* const topic = find_topic(scenario_, present.topic);
                         if (is_workshop_ && topic != nullptr)
                             program->expect_partitions(topic->partitions);
-                        if (are_loads_finished_) program->finish();  // a restart after the end
+                        if (are_loads_finished_) finish_load(present, *program);  // a late restart
                         return program;
                     });
 }
@@ -431,6 +435,7 @@ bool ScenarioCluster::is_stopping(NodeId node) {
 void ScenarioCluster::stop(NodeId node) {
     if (auto* const load = dynamic_cast<LoadProgram*>(world_.program(node))) {
         if (!stopping_.insert(node).second) return;
+        load->end_pauses();
         if (!load->leave([this, node] { world_.stop(node); })) world_.stop(node);
         return;
     }
@@ -455,8 +460,9 @@ void ScenarioCluster::stop(NodeId node) {
 
 void ScenarioCluster::finish_loads() {
     are_loads_finished_ = true;
+    if (world_.find_node("operator")) operator_client().errands().finish();
     for (LoadSpec& load : scenario_.loads) {
-        if (LoadProgram* const program = running_load(load)) program->finish();
+        if (LoadProgram* const program = running_load(load)) finish_load(load, *program);
         // A slow member is a fault that is healed, because it may be hours behind.
         auto* const member = std::get_if<MemberLoad>(&load.work);
         if (!is_workshop_ || member == nullptr) continue;

@@ -14,6 +14,7 @@
 #include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/workloads/layers.hpp"
 #include "sim/workloads/operator_program.hpp"
 #include "sim/workloads/workload.hpp"
 #include "sim/world/world.hpp"
@@ -222,6 +223,8 @@ private:
     std::unique_ptr<LoadProgram> voters_program(const LoadSpec& load,
                                                 const runtime::Runtime& runtime,
                                                 client::ClusterConfig cluster);
+    runtime::Runtime runtime_of(const LoadSpec& load, const runtime::Runtime& plain);
+    void finish_load(const LoadSpec& load, LoadProgram& program);
     LoadProgram* running_load(const LoadSpec& load);  // nullptr: not running
     void add_auditor();
     void start_loads();
@@ -279,6 +282,7 @@ private:
     std::function<void(const BrokenRule&)> broken_rule_;
     ScenarioEnsemble ensemble_;
     ScenarioSecurity security_;
+    std::map<std::string, std::unique_ptr<LayeredTransport>> old_transports_;  // by load
     World world_;  // last, so that it is destroyed first
 };
 

@@ -5,9 +5,7 @@
 namespace glasslog::sim {
 
 void OperatorHistory::deleting_records(const client::TopicPartition& partition, Offset before) {
-    Deletions& deletions = deletions_[partition];
-    deletions.requested = std::max(deletions.requested, before);
-    if (before == no_offset) ++deletions.unlimited_count;
+    deletions_[partition].requested.insert(before);
 }
 
 void OperatorHistory::deleted_records(const client::TopicPartition& partition,
@@ -16,15 +14,20 @@ void OperatorHistory::deleted_records(const client::TopicPartition& partition,
     Deletions& deletions = deletions_[partition];
     deletions.acknowledged = std::max(deletions.acknowledged, log_start);
     if (before != no_offset) return;
-    deletions.requested = std::max(deletions.requested, log_start);
-    --deletions.unlimited_count;
+    deletions.requested.extract(before);
+    deletions.requested.insert(log_start);
+}
+
+void OperatorHistory::refuse_deletion(const client::TopicPartition& partition, Offset before) {
+    deletions_[partition].requested.extract(before);
 }
 
 bool OperatorHistory::may_have_deleted(const client::TopicPartition& partition,
                                        Offset offset) const {
     const auto found = deletions_.find(partition);
-    return found != deletions_.end() &&
-           (found->second.unlimited_count > 0 || offset < found->second.requested);
+    if (found == deletions_.end() || found->second.requested.empty()) return false;
+    const std::multiset<Offset>& requested = found->second.requested;
+    return *requested.begin() == no_offset || offset < *requested.rbegin();
 }
 
 Offset OperatorHistory::deleted_before(const client::TopicPartition& partition) const {

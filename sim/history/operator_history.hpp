@@ -31,6 +31,7 @@ public:
     // then unknown until deleted_records() is called with the same `before`.
     void deleting_records(const client::TopicPartition& partition, Offset before);
     void deleted_records(const client::TopicPartition& partition, Offset before, Offset log_start);
+    void refuse_deletion(const client::TopicPartition& partition, Offset before);
     bool may_have_deleted(const client::TopicPartition& partition, Offset offset) const;
 
     // Returns the highest log start offset that a broker has acknowledged, or 0.
@@ -68,9 +69,8 @@ public:
 
 private:
     struct Deletions {
-        Offset requested{0};
+        std::multiset<Offset> requested;  // no_offset stands for a limit that is unknown
         Offset acknowledged{0};
-        std::int64_t unlimited_count = 0;  // requests without an offset and without a response
     };
 
     std::map<client::TopicPartition, Deletions> deletions_;

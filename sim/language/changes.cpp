@@ -146,10 +146,19 @@ Expected<Scenario, InputError> parse_with_changes(std::string_view text,
 Expected<Change, InputError> take_change(TokenReader& line) {
     Change change;
     change.name = TRY(line.take_word("cluster, a topic or a load"));
-    do {
-        if (!change.words.empty()) change.words += ' ';
-        change.words += TRY(line.take_word("a setting, such as acks=all"));
-    } while (!line.is_at_end());
+    if (line.is_at_end()) return Unexpected{line.error("a setting, such as acks=all")};
+    while (!line.is_at_end()) {
+        const Token token = line.peek();
+        const bool is_attached =
+            token.kind == TokenKind::text ? change.words.ends_with('=') : token.text == ",";
+        if (!change.words.empty() && !is_attached) change.words += ' ';
+        if (token.kind == TokenKind::text) {
+            change.words += '"' + TRY(line.take_text()) + '"';
+        } else {
+            change.words += token.text;
+            line.skip(token.text);
+        }
+    }
     return change;
 }
 

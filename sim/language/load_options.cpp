@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <initializer_list>
 #include <utility>
 
 namespace glasslog::sim {
@@ -55,7 +56,24 @@ TimeField timeout_field(Duration& time) {
     return {&time, Duration::milliseconds(10)};
 }
 
+void add_transaction_options(TransactionOptions& transactions, std::vector<LoadOption>& options) {
+    options.push_back({"hold", TimeField{&transactions.hold}});
+    options.push_back({"abort-every", CountField{&transactions.abort_every, 0, INT32_MAX}});
+}
+
+// Transactions determine the acknowledgements, the idempotence and the delivery timeout.
+std::vector<LoadOption> options_with_transactions(ProduceLoad& work) {
+    std::vector<LoadOption> options{{"rate", RateField{&work}},
+                                    {"every", EveryField{&work}},
+                                    {"linger", TimeField{&work.linger}},
+                                    {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
+                                    {"request-timeout", timeout_field(work.request_timeout)}};
+    add_transaction_options(work.transactions, options);
+    return options;
+}
+
 std::vector<LoadOption> options_in(ProduceLoad& work) {
+    if (work.transaction_records > 0) return options_with_transactions(work);
     return {{"acks", WordField{&work.acks, {"0", "1", "all"}}},
             {"rate", RateField{&work}},
             {"every", EveryField{&work}},
@@ -81,17 +99,34 @@ std::vector<LoadOption> options_in(MemberLoad& work) {
         {"fetch-wait", timeout_field(work.fetch_wait_max)},
         {"static", &work.is_static},
         {"read-committed", &work.is_read_committed}};
+    const auto erase = [&](std::initializer_list<std::string_view> keys) {
+        std::erase_if(options,
+                      [&](const LoadOption& one) { return std::ranges::count(keys, one.key) > 0; });
+    };
+    if (work.protocol == "streams")
+        erase({"commit", "from", "assignor", "static", "read-committed"});
+    if (!work.output.empty()) {
+        erase({"commit", "read-committed"});
+        add_transaction_options(work.transactions, options);
+    }
     if (work.protocol != "classic") return options;
     options.push_back({"session", timeout_field(work.session_timeout)});
     options.push_back({"heartbeat", timeout_field(work.heartbeat_interval)});
     return options;
 }
 
+std::vector<LoadOption> options_in(WorkerLoad& work) {
+    return {{"work", TimeField{&work.work}},
+            {"batch", CountField{&work.poll_records_max, 1, poll_records_limit}},
+            {"fail-every", CountField{&work.fail_every, 0, INT32_MAX}},
+            {"reject-every", CountField{&work.reject_every, 0, INT32_MAX}},
+            {"request-timeout", timeout_field(work.request_timeout)}};
+}
+
 std::vector<LoadOption> options_in(LoadSpec& load) {
-    auto* const producer = std::get_if<ProduceLoad>(&load.work);
-    auto* const member = std::get_if<MemberLoad>(&load.work);
-    if (producer != nullptr && producer->transaction_records == 0) return options_in(*producer);
-    if (member != nullptr && is_plain(load)) return options_in(*member);
+    if (auto* const producer = std::get_if<ProduceLoad>(&load.work)) return options_in(*producer);
+    if (auto* const member = std::get_if<MemberLoad>(&load.work)) return options_in(*member);
+    if (auto* const worker = std::get_if<WorkerLoad>(&load.work)) return options_in(*worker);
     return {};
 }
 
@@ -190,11 +225,23 @@ bool is_plain(const LoadSpec& load) {
 }
 
 Settings options_of(const LoadSpec& load) {
+    if (!is_plain(load)) return {};
     LoadSpec copy = load;
     Settings options;
     for (const LoadOption& option : options_in(copy))
         options.emplace_back(option.key, option_text(option));
     return options;
+}
+
+std::vector<std::string> option_keys(const LoadSpec& load) {
+    LoadSpec copy = load;
+    std::vector<std::string> keys;
+    for (const LoadOption& option : options_in(copy))
+        keys.emplace_back(option.key);
+    for (const TuningOption& option : tuning_options()) {
+        if (fits(option, load)) keys.emplace_back(option.key);
+    }
+    return keys;
 }
 
 std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key) {
@@ -210,14 +257,14 @@ std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key
 Expected<void, std::string> set_option(LoadSpec& load,
                                        const std::string& key,
                                        const std::string& value) {
-    std::vector<std::string> keys;
+    const TuningOption* const tuned = find_tuning_option(key);
+    if (tuned != nullptr && fits(*tuned, load)) return set_tuning(*tuned, value, load.tuning);
     for (const LoadOption& option : options_in(load)) {
-        keys.emplace_back(option.key);
         if (key != option.key) continue;
         return std::visit([&](const auto& field) { return read_field(field, value); },
                           option.field);
     }
-    return Unexpected{fmt::format("one of the options {}", fmt::join(keys, ", "))};
+    return Unexpected{fmt::format("one of the options {}", fmt::join(option_keys(load), ", "))};
 }
 
 }  // namespace glasslog::sim

@@ -1,6 +1,6 @@
 #pragma once
 
-// The options of producers and members that a `set` step can change, each as key=value.
+// The options of loads that a `set` step can change, each as key=value.
 
 #include "core/base/expected.hpp"
 #include "sim/language/loads.hpp"
@@ -28,10 +28,13 @@ std::vector<std::string> assignors_of(const MemberLoad& member);
 // schemas or streams. A step can add only such a load.
 bool is_plain(const LoadSpec& load);
 
-// Returns all options of the load with their present values, such as {"acks", "all"},
-// {"rate", "5/s"} and {"work", "2s"}. It is empty if the load has no options, and so is a
-// value that is not set.
+// Returns the options of a plain load with their present values, such as {"acks", "all"},
+// {"rate", "5/s"} and {"work", "2s"}, without those of tuning.hpp. A value that is not set is
+// empty.
 Settings options_of(const LoadSpec& load);
+
+// Returns the keys that set_option() accepts for this load.
+std::vector<std::string> option_keys(const LoadSpec& load);
 
 // Returns the values that an option of the load accepts, if these are a few words.
 std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key);

@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/language/ecosystem_loads.hpp"
+#include "sim/language/tuning.hpp"
 #include "sim/language/worker_load.hpp"
 #include "sim/language/zookeeper_loads.hpp"
 
@@ -119,6 +120,11 @@ struct PipelineLoad {
     Duration every = Duration::seconds(1);
 };
 
+// Sends random requests that change nothing, such as those that describe and list.
+struct InspectLoad {
+    Duration every = Duration::milliseconds(100);
+};
+
 // Gives partitions of a topic other replicas, cancels such changes, and elects preferred leaders.
 struct ReassignLoad {
     Duration every = Duration::seconds(1);
@@ -129,7 +135,7 @@ enum class TracedValues : std::uint8_t { none, numbers, names };
 
 struct LoadSpec {
     std::string client;
-    std::string topic;  // empty for `topics` and `voters`
+    std::string topic;  // empty for `topics`, `voters` and `inspect`
     std::variant<ProduceLoad,
                  ConsumeLoad,
                  MemberLoad,
@@ -138,6 +144,7 @@ struct LoadSpec {
                  VotersLoad,
                  ReassignLoad,
                  PipelineLoad,
+                 InspectLoad,
                  SourceLoad,
                  JobLoad,
                  RegistryLoad,
@@ -146,6 +153,7 @@ struct LoadSpec {
         work;
     TextPlace place;
     TracedValues values = TracedValues::none;
+    Tuning tuning = {};
 };
 
 }  // namespace glasslog::sim

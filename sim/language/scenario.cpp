@@ -112,6 +112,7 @@ std::string print_work(const LoadSpec& load) {
             [&](const PipelineLoad& p) {
                 return fmt::format("pipeline {} every {}", load.topic, duration_text(p.every));
             },
+            [](const InspectLoad& i) { return "inspect every " + duration_text(i.every); },
             [&](const SourceLoad& s) { return fmt::format("source {} {}", load.topic, print(s)); },
             [&](const JobLoad& j) { return fmt::format("count {} {}", load.topic, print(j)); },
             [&](const RegistryLoad& r) {
@@ -141,6 +142,8 @@ std::string print_cluster(const Scenario& s) {
     for (const std::string& broker : s.late_brokers)
         out += "   later " + broker;
     if (!s.release.empty()) out += "   release " + s.release;
+    if (s.is_quorum_static) out += "   quorum static";
+    if (!s.client_versions.empty()) out += "   clients " + s.client_versions;
     if (s.directories > 1) out += fmt::format("   directories {}", s.directories);
     return out + fmt::format("   reactors {}{}\n", s.reactors, print_settings(s.broker_configs));
 }
@@ -163,8 +166,8 @@ std::string print_trigger(const Block& block) {
 
 std::vector<std::string> server_names(const Scenario& scenario) {
     std::vector<std::string> names = scenario.brokers;
-    if (!scenario.is_combined) {
-        names.insert(names.end(), scenario.controllers.begin(), scenario.controllers.end());
+    for (const std::string& controller : scenario.controllers) {
+        if (std::ranges::count(scenario.brokers, controller) == 0) names.push_back(controller);
     }
     return names;
 }
@@ -207,7 +210,7 @@ std::string print(const TopicSpec& topic) {
 }
 
 std::string print(const LoadSpec& load) {
-    return load.client + " " + print_work(load);
+    return load.client + " " + print_work(load) + print(load.tuning);
 }
 
 std::string print_settings(const Settings& settings) {

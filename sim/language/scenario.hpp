@@ -104,14 +104,16 @@ struct Scenario {
 
     std::vector<std::string> brokers;
     std::vector<std::string> late_brokers;  // those `brokers` that a `restart` step starts
-    std::vector<std::string> controllers;   // empty: b1 is the only controller
-    bool is_combined = false;               // `controllers` are the brokers
+    std::vector<std::string> controllers;   // may name brokers; empty: b1 is the only controller
+    bool is_combined = false;               // `controllers` are all the brokers
+    bool is_quorum_static = false;          // the voters are in the files: kraft.version 0
     std::vector<std::string> ensemble;      // ZooKeeper servers
     Settings ensemble_configs;              // keys of zoo.cfg
     bool is_zookeeper_mode = false;         // if true, there are no `controllers`
     std::int32_t reactors = 1;
     std::int32_t directories = 1;  // log directories per broker: data, data2, …
     std::string release;           // what all servers run at the start, "3.9"; empty: the newest
+    std::string client_versions;   // Tuning::versions of the loads that have none
     Settings broker_configs;
     Latency latency = NetworkConfig{}.latency;
     DiskConfig disk;

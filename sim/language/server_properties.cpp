@@ -67,6 +67,20 @@ std::string connection_string(const std::vector<std::string>& servers) {
     return text;
 }
 
+std::pair<std::string, std::string> quorum_property(const Scenario& scenario) {
+    const std::vector<std::string> names = server_names(scenario);
+    std::string list;
+    for (const std::string& one : scenario.controllers) {
+        if (!list.empty()) list += ",";
+        if (scenario.is_quorum_static)
+            list += fmt::format("{}@", std::ranges::find(names, one) - names.begin() + 1);
+        list += fmt::format("{}:{}", one, controller_port);
+    }
+    return {scenario.is_quorum_static ? settings::controller_quorum_voters.key
+                                      : settings::controller_quorum_bootstrap_servers.key,
+            list};
+}
+
 broker::Properties server_properties(const Scenario& scenario, const std::string& name) {
     const auto names = server_names(scenario);
     const auto number = std::ranges::find(names, name) - names.begin() + 1;
@@ -99,10 +113,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     if (!scenario.controllers.empty()) {
         properties[settings::process_roles.key] = "broker";
         properties[settings::controller_listener_names.key] = "CONTROLLER";
-        std::string servers;
-        for (const std::string& one : scenario.controllers)
-            servers += fmt::format("{}{}:{}", servers.empty() ? "" : ",", one, controller_port);
-        properties[settings::controller_quorum_bootstrap_servers.key] = servers;
+        properties.insert(quorum_property(scenario));
     }
     if (is_controller) {
         properties[settings::process_roles.key] = is_broker ? "broker,controller" : "controller";
@@ -122,8 +133,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
 }
 
 NodeId ensemble_node(const Scenario& scenario, const std::string& name) {
-    const std::size_t before =
-        scenario.brokers.size() + (scenario.is_combined ? 0 : scenario.controllers.size());
+    const std::size_t before = server_names(scenario).size();
     const auto index = std::ranges::find(scenario.ensemble, name) - scenario.ensemble.begin();
     return NodeId(static_cast<std::int32_t>(before) + static_cast<std::int32_t>(index) + 1);
 }

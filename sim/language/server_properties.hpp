@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
@@ -30,6 +31,9 @@ std::string security_protocol(const SecuritySpec& spec);
 
 // "z1:2181,z2:2181".
 std::string connection_string(const std::vector<std::string>& servers);
+
+// Returns the setting with which all servers find the controllers.
+std::pair<std::string, std::string> quorum_property(const Scenario& scenario);
 
 // The configuration of a broker or controller: defaults of the simulator, overridden by the
 // settings of the scenario. Its node.id is its number in the world, unless a step has added or

@@ -136,10 +136,9 @@ Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     if (setup.is_zookeeper_mode && member->protocol != "classic")
         return "ZooKeeper mode has only the classic protocol";
     const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
-        const auto* const worker = std::get_if<WorkerLoad>(&other.work);
         const auto* const peer = std::get_if<MemberLoad>(&other.work);
-        if (worker != nullptr) return worker->group == member->group;
-        return peer != nullptr && peer->group == member->group && !is_plain(other);
+        return group_of_load(other) == member->group &&
+               (peer == nullptr || peer->protocol == "streams");
     });
     if (is_of_other_kind) return fmt::format("{} is a group of another kind", member->group);
     return session_conflict(setup, load);
@@ -213,6 +212,24 @@ Conflict step_conflict(const Scenario& setup, const ReassignStep& step) {
     if (auto conflict = missing_topic(setup, step.partition.substr(0, step.partition.rfind('-'))))
         return conflict;
     return removed_node(setup, step.brokers);
+}
+
+Conflict step_conflict(const Scenario& setup, const AdminStep& step) {
+    if (setup.brokers.empty()) return "the cluster has no brokers";
+    if (!step.topic.empty()) {
+        if (auto conflict = missing_topic(setup, step.topic)) return conflict;
+        if (step.partition >= find_topic(setup, step.topic)->partitions)
+            return fmt::format("{}-{} is not added yet", step.topic, *step.partition);
+    }
+    const bool is_for_addresses = step.subject == all_addresses_word;
+    if (step.kind->operation == AdminOperation::quota &&
+        is_for_addresses != (step.word == address_quota_key))
+        return fmt::format("{} and {} go only with each other",
+                           all_addresses_word,
+                           address_quota_key);
+    if (step.kind->parameters.front().type == AdminParameter::Type::group)
+        return removed_group(setup, step.subject);
+    return removed_node(setup, {step.subject});
 }
 
 Conflict step_conflict(const Scenario& setup, const ZnodeStep& step) {
@@ -349,15 +366,35 @@ bool starts_later(const LoadSpec& load) {
     return std::visit(is_late, load.work);
 }
 
+std::string group_of_load(const LoadSpec& load) {
+    if (const auto* const member = std::get_if<MemberLoad>(&load.work)) return member->group;
+    const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+    return worker == nullptr ? "" : worker->group;
+}
+
+bool feeds_itself(const Scenario& setup, const LoadSpec& load) {
+    const auto output_of = [](const LoadSpec& one) {
+        const auto* const member = std::get_if<MemberLoad>(&one.work);
+        return member == nullptr ? "" : member->output;
+    };
+    std::vector<std::string> reached{output_of(load)};
+    if (reached.front().empty()) return false;
+    for (std::size_t i = 0; i < reached.size(); ++i) {
+        for (const LoadSpec& other : setup.loads) {
+            const std::string output = output_of(other);
+            if (other.topic == reached[i] && !output.empty() && !lists_name(reached, output))
+                reached.push_back(output);
+        }
+    }
+    return lists_name(reached, load.topic);
+}
+
 std::vector<std::string> loads_removed_by(const Scenario& setup, const RemoveStep& step) {
     std::vector<std::string> names;
     for (const LoadSpec& load : setup.loads) {
         const auto is_removed = [&](const auto& work) {
             if (step.what == RemoveStep::What::node) return load.client == step.name;
-            if (step.what == RemoveStep::What::group) {
-                if constexpr (requires { work.group; }) return work.group == step.name;
-                return false;
-            }
+            if (step.what == RemoveStep::What::group) return group_of_load(load) == step.name;
             if constexpr (requires { work.output; }) {
                 if (work.output == step.name) return true;
             }

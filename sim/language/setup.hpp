@@ -39,6 +39,12 @@ const LoadSpec* find_load(const Scenario& setup, const std::string& name);
 // True if the load waits for a `restart` step.
 bool starts_later(const LoadSpec& load);
 
+// Returns the group of a member or a worker, and an empty name for other loads.
+std::string group_of_load(const LoadSpec& load);
+
+// True for a member whose results come back to its topic, so that it never runs out of records.
+bool feeds_itself(const Scenario& setup, const LoadSpec& load);
+
 // Returns the loads that are removed by this step, or together with its topic or group.
 std::vector<std::string> loads_removed_by(const Scenario& setup, const RemoveStep& step);
 

@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/language/admin_steps.hpp"
 #include "sim/language/loads.hpp"
 #include "sim/language/security.hpp"
 #include "sim/language/zookeeper_loads.hpp"
@@ -154,7 +155,7 @@ struct SetTopicStep {
     Settings configs;
 };
 
-// Changes a producer or a member, also after its restarts. load_options.hpp has the options.
+// Changes options of a load, also after its restarts. load_options.hpp has the options.
 struct SetLoadStep {
     std::string load;
     Settings options;
@@ -238,6 +239,7 @@ using Step = std::variant<SayStep,
                           SpreadStep,
                           SeekStep,
                           ReassignStep,
+                          AdminStep,
                           ZnodeStep,
                           AclStep,
                           HealStep,

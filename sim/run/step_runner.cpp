@@ -191,6 +191,7 @@ void StepRunner::perform(const Step& step) {
             [&](const SeekStep& s) { change(step, "seek", s.group); },
             [&](const SendStep& s) { cluster_.send(s); },
             [&](const ReassignStep& s) { reassign(s); },
+            [&](const AdminStep& s) { administer(s); },
             [&](const ZnodeStep& s) { request(s); },
             [&](const AclStep& s) { cluster_.change_acl(s); },
             [&](const HealStep& s) {
@@ -259,6 +260,7 @@ std::optional<std::string> StepRunner::change_refusal(const Step& step) {
                        return "the topics of the scenario are still being created";
                    },
                    [&](const SeekStep& s) { return seek_refusal(s); },
+                   [&](const AdminStep&) { return queue_refusal(); },
                    [&](const SetTopicStep&) { return queue_refusal(); },
                    [&](const SetBrokerStep&) { return queue_refusal(); },
                    [&](const SpreadStep&) { return queue_refusal(); },
@@ -308,6 +310,26 @@ void StepRunner::reassign(const ReassignStep& step) {
                                                       .name = "reassign",
                                                       .targets = targets});
     cluster_.operator_client().reassign(step.partition, std::move(replicas));
+}
+
+// An operator who finds nobody in a role does nothing, so that does not fail the run.
+void StepRunner::administer(AdminStep step) {
+    NodeId node = no_node;
+    if (names_server(*step.kind)) {
+        const std::vector<NodeId> nodes = nodes_of(step.subject);
+        if (nodes.empty()) return skip(step, missing_node(step.subject));
+        node = nodes.front();
+        step.subject = cluster_.world().name_of(node);
+    }
+    trace::NameList targets;
+    if (!step.subject.empty()) targets.add(step.subject);
+    if (!step.topic.empty()) targets.add(step.topic);
+    cluster_.world().emit(no_node,
+                          trace::kinds::FaultInjected{.text = print_admin_step(step),
+                                                      .name = std::string(step.kind->name),
+                                                      .targets = targets,
+                                                      .sort = FaultSort::adjustment});
+    cluster_.operator_client().errands().push({std::move(step), node});
 }
 
 void StepRunner::request(const ZnodeStep& step) {

@@ -90,6 +90,7 @@ private:
     std::optional<std::string> seek_refusal(const SeekStep& step);
     void define(const LetStep& step);
     void reassign(const ReassignStep& step);
+    void administer(AdminStep step);
     void request(const ZnodeStep& step);
     void inject(const FaultStep& step);
     bool inject_for_each(const FaultStep& step);

@@ -214,6 +214,8 @@ private:
             if (scenario.brokers.size() > 3) scenario.brokers.pop_back();
         });
         attempt([](Scenario& scenario) { scenario.reactors = 1; });
+        attempt([](Scenario& scenario) { scenario.client_versions.clear(); });
+        attempt([](Scenario& scenario) { scenario.is_quorum_static = false; });
         for (std::size_t at = 0; at < best_.topics.size(); ++at)
             attempt([at](Scenario& scenario) { scenario.topics[at].partitions = 1; });
     }
@@ -229,6 +231,9 @@ private:
                 if (producer != nullptr && producer->rate_per_second >= 20)
                     producer->rate_per_second /= 4;
             });
+            for (const TuningOption& option : tuning_options())
+                attempt(
+                    [&](Scenario& scenario) { clear_tuning(option, scenario.loads[at].tuning); });
         }
     }
 

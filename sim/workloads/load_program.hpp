@@ -2,9 +2,11 @@
 
 // The bases of the programs that the `cluster` and `load` lines of a scenario run.
 
+#include "sim/language/steps.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -32,6 +34,13 @@ public:
     // The topic of the load has this many partitions, or will have them soon.
     virtual void expect_partitions(std::int32_t /*count*/) {}
 
+    // Only producers accept a record.
+    virtual void send_record(const SendStep& /*step*/) {}
+
+    // From now on the load alternates between work and pauses, if its options ask for that.
+    void begin_pauses(const runtime::Runtime& runtime, const Tuning& tuning);
+    void end_pauses();
+
     // True when every request has its response.
     virtual bool is_idle() const { return true; }
 
@@ -41,8 +50,23 @@ public:
 protected:
     void fail(std::string reason) { failed_(std::move(reason)); }
 
+    // Returns true during a pause, and then calls `resume` at its end.
+    bool sleeps_until(UniqueFunction<void()> resume);
+
 private:
+    struct Pauses {
+        runtime::Runtime runtime;
+        Instant since;
+        Duration active;
+        Duration cycle;
+    };
+
+    void wake_at(Instant when);
+
     UniqueFunction<void(std::string)> failed_;
+    std::optional<Pauses> pauses_;
+    UniqueFunction<void()> resume_;
+    runtime::Timer pause_timer_;
 };
 
 }  // namespace glasslog::sim

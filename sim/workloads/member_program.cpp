@@ -3,6 +3,7 @@
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "sim/language/parser/member_parser.hpp"
+#include "sim/workloads/tuned.hpp"
 
 #include <utility>
 
@@ -22,10 +23,11 @@ client::Assignor classic_assignor(const std::string& name) {
 
 }  // namespace
 
-client::GroupConfig member_config(const std::string& name, const MemberLoad& load) {
+client::GroupConfig member_config(const LoadSpec& spec) {
+    const auto& load = std::get<MemberLoad>(spec.work);
     client::GroupConfig config;
     config.group_id = load.group;
-    if (load.is_static) config.instance_id = name;
+    if (load.is_static) config.instance_id = spec.client;
     if (load.protocol == "classic") {
         config.assignors = {classic_assignor(load.assignor)};
     } else {
@@ -40,6 +42,7 @@ client::GroupConfig member_config(const std::string& name, const MemberLoad& loa
     config.auto_commit_interval.reset();
     if (load.commit == "auto") config.auto_commit_interval = member_auto_commit_interval;
     if (load.from == "latest") config.fetching.out_of_range = client::OutOfRange::latest;
+    tune(spec.tuning, config.fetching);
     return config;
 }
 
@@ -61,9 +64,9 @@ MemberProgram::MemberProgram(const runtime::Runtime& runtime,
     : runtime_(runtime),
       history_(history),
       name_(load.client),
-      topic_(load.topic),
+      subscription_(subscription_of(load)),
       load_(std::get<MemberLoad>(load.work)),
-      consumer_(runtime, cluster, member_config(load.client, load_), listener()) {}
+      consumer_(runtime, cluster, member_config(load), listener()) {}
 
 client::RebalanceListener MemberProgram::listener() {
     client::RebalanceListener out;
@@ -96,7 +99,7 @@ void MemberProgram::release(trace::AssignmentChange change,
 
 void MemberProgram::start() {
     history_.journal().add({JournalEntry::What::started, name_});
-    consumer_.subscribe({.topics = {topic_}, .pattern = {}});
+    consumer_.subscribe(subscription_);
     poll();
 }
 
@@ -107,6 +110,7 @@ bool MemberProgram::leave(UniqueFunction<void()> done) {
 
 void MemberProgram::poll() {
     if (stopped_) return consumer_.close(gate_.wrap([this](const auto& /*left*/) { stopped_(); }));
+    if (sleeps_until([this] { poll(); })) return;
     consumer_.poll(
         static_cast<std::size_t>(load_.poll_records_max),
         member_poll_timeout,

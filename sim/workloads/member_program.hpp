@@ -16,7 +16,7 @@
 
 namespace glasslog::sim {
 
-client::GroupConfig member_config(const std::string& name, const MemberLoad& load);
+client::GroupConfig member_config(const LoadSpec& spec);
 
 // Returns the error code of a commit as the trace events of a member have it.
 std::int16_t commit_error(const Expected<void, client::ClientError>& result);
@@ -63,7 +63,7 @@ private:
     runtime::Runtime runtime_;
     History& history_;
     std::string name_;
-    std::string topic_;
+    client::Subscription subscription_;
     MemberLoad load_;
     client::GroupConsumer consumer_;
     client::PartitionSet unread_;  // unread since they were assigned

@@ -2,12 +2,13 @@
 
 // OperatorProgram: the admin client that executes the steps `finalize`, `grow`, `recreate`,
 // `reassign`, `set` for a topic, and the changes of ACLs. Its ChangeQueue builds a cluster
-// while it runs.
+// while it runs, and its AdminQueue carries out the admin steps.
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
 #include "core/runtime/gate.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/workloads/admin/admin_queue.hpp"
 #include "sim/workloads/changes/change_queue.hpp"
 #include "sim/world/world.hpp"
 
@@ -21,15 +22,19 @@ class OperatorProgram final : public Program {
 public:
     OperatorProgram(const runtime::Runtime& runtime,
                     const client::ClusterConfig& cluster,
-                    Machines& machines)
+                    Machines& machines,
+                    const AdminContext& context)
         : runtime_(runtime),
           admin_(runtime, cluster),
           replicas_(runtime, cluster),
-          changes_(runtime, machines) {}
+          changes_(runtime, machines),
+          errands_(runtime, machines, context) {}
 
     void start() override {}
 
     ChangeQueue& changes() { return changes_; }
+
+    AdminQueue& errands() { return errands_; }
 
     // Requests the feature levels of the newest release, like `kafka-features upgrade`.
     void finalize();
@@ -60,6 +65,7 @@ private:
     client::Admin admin_;
     client::ReplicaAdmin replicas_;
     ChangeQueue changes_;
+    AdminQueue errands_;
     std::deque<AclStep> acl_changes_;
     runtime::Timer retry_;
     runtime::Gate gate_;

@@ -4,6 +4,7 @@
 #include "core/trace/kinds/stage.hpp"
 #include "sim/history/numbered_record.hpp"
 #include "sim/history/values.hpp"
+#include "sim/workloads/tuned.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -69,7 +70,8 @@ void ProducerProgram::open_producer() {
         if (is_staged_ && old->buffered_bytes() == 0) old.reset();
     }
     std::erase(producers_, nullptr);
-    const client::ProducerConfig config = producer_config(work_);
+    client::ProducerConfig config = producer_config(work_);
+    tune(load_.tuning, config);
     cluster_.request_timeout = work_.request_timeout;
     producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
     ProducerHistory& mine = history_.producer(load_.client);
@@ -101,11 +103,16 @@ void ProducerProgram::start() {
 void ProducerProgram::tick() {
     if (!work_.is_automatic()) return;
     const Instant now = runtime_.clock.now();
+    const auto resume = [this] {
+        next_ = runtime_.clock.now();
+        tick();
+    };
+    if (sleeps_until(resume)) return;
     while (!is_finished_ && *next_ <= now) {
         const auto so_far = std::ssize(history_.producer(load_.client).records);
         if (work_.count && so_far >= *work_.count) return;
-        send({load_.client});
-        next_ = *next_ + work_.gap();
+        send_record({load_.client});
+        next_ = *next_ + gap_before(load_.tuning, so_far + 1, work_.gap());
     }
     if (is_finished_) return;
     // At most once in a millisecond: a high rate produces several records at a time.
@@ -113,7 +120,7 @@ void ProducerProgram::tick() {
     timer_ = runtime_.executor.at(wake, [this] { tick(); });
 }
 
-void ProducerProgram::send(const SendStep& step) {
+void ProducerProgram::send_record(const SendStep& step) {
     const std::int64_t number = history_.produced(load_.client);
     client::NewRecord record = numbered_record(load_, work_, number);
     if (record.value && !work_.schema.fields.empty()) {
@@ -121,6 +128,7 @@ void ProducerProgram::send(const SendStep& step) {
         record.headers.push_back(name_header(load_, number));
     }
     if (step.key || step.value) apply_send(step, name_header(load_, number), record);
+    vary(runtime_, load_, number, record);
     history_.set_key(load_.client, number, record);
     ++outstanding_;
     if (is_staged_) {

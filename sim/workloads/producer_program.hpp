@@ -30,7 +30,7 @@ public:
     // first one completes the records that it has accepted.
     void change(const ProduceLoad& work);
 
-    void send(const SendStep& step);
+    void send_record(const SendStep& step) override;
 
     // Holds records back for a short time, until the client knows these partitions. Otherwise a key
     // that is sent right after a `grow` step would choose among the old ones.

@@ -5,6 +5,7 @@
 #include "core/trace/kinds/group.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/workloads/member_program.hpp"
+#include "sim/workloads/tuned.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -58,6 +59,12 @@ client::PartitionSet tasks_without(client::PartitionSet some, const client::Part
     return some;
 }
 
+client::ConsumerConfig streams_consumer_config(const LoadSpec& load) {
+    client::ConsumerConfig config{.fetch_wait_max = std::get<MemberLoad>(load.work).fetch_wait_max};
+    tune(load.tuning, config);
+    return config;
+}
+
 }  // namespace
 
 StreamsProgram::StreamsProgram(const runtime::Runtime& runtime,
@@ -67,7 +74,7 @@ StreamsProgram::StreamsProgram(const runtime::Runtime& runtime,
     : runtime_(runtime),
       load_(std::get<MemberLoad>(load.work)),
       source_(source),
-      consumer_(runtime, cluster, {.fetch_wait_max = load_.fetch_wait_max}),
+      consumer_(runtime, cluster, streams_consumer_config(load)),
       producer_(runtime, cluster, {}),
       link_(consumer_.cluster(), load_.group) {
     if (load_.process.empty()) load_.process = load.client;
@@ -134,6 +141,7 @@ void StreamsProgram::answered(const Answer& answer) {
 }
 
 void StreamsProgram::advance() {
+    if (sleeps_until([this] { advance(); })) return;
     adopt_target();
     if (held_.active.empty()) return advance_later();
     // A former coordinator that is cut off could return outdated offsets.

@@ -5,6 +5,7 @@
 #include "sim/history/numbered_record.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/workloads/member_program.hpp"
+#include "sim/workloads/tuned.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -50,6 +51,7 @@ client::ProducerConfig TransactionalProgram::producer_config() const {
     config.transactional_id = transactional_id_of(load_);
     config.transaction_timeout = config.delivery_timeout = options_.timeout;
     if (options_.keeps_epoch) config.epoch_renewal = client::EpochRenewal::never;
+    tune(load_.tuning, config);
     return config;
 }
 
@@ -96,9 +98,13 @@ void TransactionalProgram::after(Duration delay, UniqueFunction<void()> action) 
 
 void TransactionProgram::open() {
     client::ProducerConfig config = producer_config();
-    config.linger = std::get<ProduceLoad>(load_.work).linger;
+    const auto& work = std::get<ProduceLoad>(load_.work);
+    config.linger = work.linger;
     producer_.emplace(runtime_, cluster_, config);
-    recover();
+    serializer_.emplace(runtime_, work.schema);
+    serializer_->register_schema(load_.topic, [this](std::optional<std::string> problem) {
+        problem ? fail(*std::move(problem)) : recover();
+    });
 }
 
 // Ends whatever is open, and continues when the producer is ready.
@@ -122,24 +128,57 @@ bool TransactionProgram::is_done() const {
     return is_finished_ || (count && std::ssize(history_.producer(load_.client).records) >= *count);
 }
 
+void TransactionProgram::send_record(const SendStep& step) {
+    sent_.push_back(step);
+    if (is_waiting_) produce_next();
+}
+
+// A producer without a rate would wait for ever for the rest of its transaction.
+void TransactionProgram::finish() {
+    is_finished_ = true;
+    if (is_waiting_ && !std::get<ProduceLoad>(load_.work).is_automatic()) produce_next();
+}
+
 void TransactionProgram::produce_next() {
+    is_waiting_ = false;
+    if (sleeps_until([this] { produce_next(); })) return;
     const auto& work = std::get<ProduceLoad>(load_.work);
-    after(work.gap(), [this, &work] {
-        if (is_done() && record_count_ == 0) return;
-        const std::int64_t number = next_number();
-        client::NewRecord record = numbered_record(load_, work, number);
-        history_.set_key(load_.client, number, record);
-        if (!record.key) record.partition = PartitionIndex(std::int32_t(number % partitions_));
-        ++record_count_;
-        const Result accepted = producer_->produce(std::move(record), acknowledgement(number));
-        if (!accepted) history_.failed(load_.client, number);
-        if (accepted && record_count_ < work.transaction_records && !is_done())
-            return produce_next();
-        after(options_.hold, [this, is_whole = accepted.has_value()] {
-            const bool commits = is_whole && !is_abort_due();
-            set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
-            commits ? commit() : recover();
-        });
+    is_waiting_ = true;
+    Duration gap;
+    if (sent_.empty() && work.is_automatic()) {
+        const auto number = std::ssize(history_.producer(load_.client).records);
+        gap = gap_before(load_.tuning, number, work.gap());
+    } else if (sent_.empty() && !is_finished_) {
+        return;
+    }
+    after(gap, [this] { produce(); });
+}
+
+void TransactionProgram::produce() {
+    if (is_done() && record_count_ == 0 && sent_.empty()) return;
+    is_waiting_ = false;
+    const auto& work = std::get<ProduceLoad>(load_.work);
+    const std::int64_t number = next_number();
+    client::NewRecord record = numbered_record(load_, work, number);
+    if (record.value && !work.schema.fields.empty()) {
+        record.value = serializer_->encode(number);
+        record.headers.push_back(name_header(load_, number));
+    }
+    if (!sent_.empty()) {
+        apply_send(sent_.front(), name_header(load_, number), record);
+        sent_.pop_front();
+    }
+    vary(runtime_, load_, number, record);
+    history_.set_key(load_.client, number, record);
+    if (!record.key) record.partition = PartitionIndex(std::int32_t(number % partitions_));
+    ++record_count_;
+    const Result accepted = producer_->produce(std::move(record), acknowledgement(number));
+    if (!accepted) history_.failed(load_.client, number);
+    if (accepted && record_count_ < work.transaction_records && !is_done()) return produce_next();
+    after(options_.hold, [this, is_whole = accepted.has_value()] {
+        const bool commits = is_whole && !is_abort_due();
+        set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
+        commits ? commit() : recover();
     });
 }
 
@@ -164,8 +203,8 @@ void ProcessorProgram::open() {
     listener.lost = [this](const client::PartitionSet& all) {
         report_change(trace::AssignmentChange::lost, all);
     };
-    const client::ProcessorConfig config{{.topics = {load_.topic}, .pattern = {}},
-                                         member_config(load_.client, member()),
+    const client::ProcessorConfig config{subscription_of(load_),
+                                         member_config(load_),
                                          producer_config()};
     processor_.emplace(runtime_, cluster_, config, std::move(listener));
     is_closed_ = false;
@@ -199,6 +238,7 @@ void ProcessorProgram::poll() {
             left_ ? left_() : handle_fencing();
         });
     }
+    if (sleeps_until([this] { poll(); })) return;
     processor_->poll(static_cast<std::size_t>(member().poll_records_max),
                      processor_poll_timeout,
                      [this](const Expected<Records, client::ClientError>& records) {
@@ -214,7 +254,8 @@ void ProcessorProgram::process_next() {
     if (!has_transaction_) return commit();
     if (unprocessed_.empty()) {
         return after(options_.hold, [this] {
-            const bool commits = !is_abort_due();
+            // A member that aborts every transaction could not catch up after the end.
+            const bool commits = !is_abort_due() || (is_finished_ && options_.abort_every == 1);
             set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
             commits ? commit() : poll();
         });

@@ -25,6 +25,8 @@ public:
 
     void start() final;
 
+    void finish() override { is_finished_ = true; }
+
 protected:
     using Result = Expected<void, client::ClientError>;
     using Place = Expected<client::RecordPlace, client::ClientError>;
@@ -56,6 +58,7 @@ protected:
     TransactionOptions options_;
     History& history_;
     std::int32_t partitions_ = 1;  // how many the load's topic has
+    bool is_finished_ = false;
 
 private:
     bool has_rival_ = false;
@@ -67,7 +70,8 @@ class TransactionProgram final : public TransactionalProgram {
 public:
     using TransactionalProgram::TransactionalProgram;
 
-    void finish() override { is_finished_ = true; }
+    void send_record(const SendStep& step) override;
+    void finish() override;
 
     bool is_idle() const override { return record_count_ == 0; }
 
@@ -75,12 +79,15 @@ private:
     void open() override;
     void recover();
     void produce_next();
+    void produce();
     void commit();
     bool is_done() const;
 
     std::optional<client::Producer> producer_;
+    std::optional<RegistryClient> serializer_;
     std::int64_t record_count_ = 0;  // records in the open transaction
-    bool is_finished_ = false;
+    std::deque<SendStep> sent_;      // they come before the next automatic record
+    bool is_waiting_ = false;        // for the time of the next record, or for a `send` step
 };
 
 // A member of a group that writes one record for each record that it reads.

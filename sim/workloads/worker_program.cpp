@@ -59,6 +59,7 @@ bool WorkerProgram::leave(UniqueFunction<void()> done) {
 
 void WorkerProgram::poll() {
     if (leaving_) return consumer_.close([this] { runtime_.executor.post(std::move(leaving_)); });
+    if (sleeps_until([this] { poll(); })) return;
     consumer_.poll(static_cast<std::size_t>(load_.poll_records_max),
                    worker_poll_wait,
                    [this](const auto& polled) {

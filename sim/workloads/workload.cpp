@@ -2,6 +2,7 @@
 
 #include "core/broker/reactor.hpp"
 #include "sim/history/values.hpp"
+#include "sim/workloads/tuned.hpp"
 
 #include <fmt/format.h>
 
@@ -199,10 +200,11 @@ client::Isolation isolation_of(const LoadSpec& load) {
                                                               : client::Isolation::read_uncommitted;
 }
 
-client::ConsumerConfig consumer_config(client::Isolation isolation) {
+client::ConsumerConfig consumer_config(client::Isolation isolation, const Tuning& tuning = {}) {
     client::ConsumerConfig config;
     config.isolation = isolation;
     config.fetch_wait_max = Duration::milliseconds(200);
+    tune(tuning, config);
     return config;
 }
 
@@ -217,7 +219,7 @@ ConsumerProgram::ConsumerProgram(const runtime::Runtime& runtime,
       load_(load),
       partitions_(partitions),
       history_(history),
-      consumer_(runtime, cluster, consumer_config(isolation_of(load))),
+      consumer_(runtime, cluster, consumer_config(isolation_of(load), load.tuning)),
       deserializer_(runtime, std::get<ConsumeLoad>(load.work).schema) {}
 
 void ConsumerProgram::start() {
@@ -244,6 +246,7 @@ void ConsumerProgram::expect_partitions(std::int32_t count) {
 }
 
 void ConsumerProgram::poll() {
+    if (sleeps_until([this] { poll(); })) return;
     const bool needs_fields = !std::get<ConsumeLoad>(load_.work).schema.fields.empty();
     consumer_.poll(
         needs_fields ? 1 : poll_records_max,

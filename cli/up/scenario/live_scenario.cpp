@@ -22,6 +22,10 @@ public:
         if (!scenario.late_brokers.empty()) return refuse({}, "a broker that starts later");
         if (!scenario.mistake.empty()) return refuse({}, "a mistake");
         if (!scenario.release.empty()) return refuse({}, "an older release");
+        if (scenario.is_quorum_static) return refuse({}, "a static quorum");
+        if (!scenario.is_combined && sim::server_names(scenario).size() <
+                                         scenario.brokers.size() + scenario.controllers.size())
+            return refuse({}, "a list of controllers that names brokers");
         TRY(add_blocks());
         for (const sim::Branch& branch : scenario.branches)
             TRY(add(branch.time, branch.step, {}));

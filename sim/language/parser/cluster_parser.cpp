@@ -37,6 +37,8 @@ public:
             TRY(take_option());
         if (scenario_.is_zookeeper_mode) TRY(replace_controllers());
         TRY(check_coordination());
+        const bool needs_format = !scenario_.release.empty() || scenario_.is_quorum_static;
+        if (needs_format && scenario_.controllers.empty()) combine_all();
         return check_settings();
     }
 
@@ -57,15 +59,20 @@ private:
             scenario_.is_zookeeper_mode = mode == "zookeeper";
         } else if (has_brokers && line_.skip("later")) {
             TRY(take_late_broker());
-        } else if (!scenario_.controllers.empty() && line_.skip("release")) {
+        } else if (has_brokers && line_.skip("release")) {
             scenario_.release = TRY(take_release(line_));
+        } else if (has_brokers && line_.skip("quorum")) {
+            scenario_.is_quorum_static = TRY(line_.take_one_of({"static", "dynamic"})) == "static";
+        } else if (has_brokers && line_.skip("clients")) {
+            const auto choices = find_tuning_option("versions")->choices;
+            scenario_.client_versions = TRY(line_.take_one_of({choices.begin(), choices.end()}));
         } else if (word.find('=') != std::string::npos) {
             TRY(take_setting(
                 line_,
                 is_of_ensemble(word) ? scenario_.ensemble_configs : scenario_.broker_configs));
         } else {
             return Unexpected{line_.error(
-                has_brokers ? "controllers, release (after controllers), ensemble, coordination, "
+                has_brokers ? "controllers, quorum, release, clients, ensemble, coordination, "
                               "reactors, directories, later or key=value"
                             : "key=value, as in zoo.cfg",
                 {"controllers", "ensemble", "coordination", "reactors"})};
@@ -83,7 +90,8 @@ private:
         const std::string& text = line_.peek().text;
         return text == "reactors" || text == "controllers" || text == "release" ||
                text == "later" || text == "ensemble" || text == "coordination" ||
-               text == "directories" || text.find('=') != std::string::npos;
+               text == "directories" || text == "quorum" || text == "clients" ||
+               text.find('=') != std::string::npos;
     }
 
     // The first broker always starts, so that clients have a bootstrap server.
@@ -94,16 +102,20 @@ private:
         return {};
     }
 
-    // "controllers c1 c2 c3", "controllers 3", "controllers combined": the brokers.
+    // Takes "3", "combined" for all brokers, or names, of which some may be those of brokers.
     Taken take_controllers() {
         const bool is_c_taken = std::ranges::any_of(loads_, [](const std::string& name) {
             return name.starts_with('c') && parse_number<int>(name.substr(1));
         });
         if (!line_.skip("combined"))
             return take_members(is_c_taken ? "k" : "c", scenario_.controllers);
+        combine_all();
+        return {};
+    }
+
+    void combine_all() {
         scenario_.is_combined = true;
         scenario_.controllers = scenario_.brokers;
-        return {};
     }
 
     // Names, or a number: "3" with the letter c means c1 c2 c3.
@@ -114,7 +126,12 @@ private:
             return add_numbered(letter, count, place, into);
         }
         do {
-            into.push_back(TRY(take_node_name(line_, names_)));
+            const std::string name = line_.peek().text;
+            const bool is_combined = &into == &scenario_.controllers &&
+                                     std::ranges::count(scenario_.brokers, name) > 0 &&
+                                     std::ranges::count(into, name) == 0;
+            if (!is_combined || !line_.skip(name)) TRY(take_node_name(line_, names_));
+            into.push_back(name);
         } while (!line_.is_at_end() && !is_at_option());
         return {};
     }
@@ -138,11 +155,13 @@ private:
 
     // Separate controllers become ZooKeeper servers and keep their names, which steps may use.
     Taken replace_controllers() {
-        const std::vector<std::string> controllers = std::exchange(scenario_.controllers, {});
-        const bool was_combined = std::exchange(scenario_.is_combined, false);
+        std::vector<std::string> controllers = std::exchange(scenario_.controllers, {});
+        for (const std::string& broker : scenario_.brokers)
+            std::erase(controllers, broker);
+        scenario_.is_combined = scenario_.is_quorum_static = false;
         scenario_.release.clear();
         if (!scenario_.ensemble.empty()) return {};
-        if (!controllers.empty() && !was_combined) {
+        if (!controllers.empty()) {
             scenario_.ensemble = controllers;
             return {};
         }

@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
 #include <vector>
 
 namespace glasslog::sim {
@@ -62,13 +61,6 @@ Expected<std::string, InputError> take_model_topic(TokenReader& line,
                                     "this load is a small model, which uses only one")};
 }
 
-// The topic that gets a result for each record that the load reads; empty for other loads.
-std::string output_of(const LoadSpec& load) {
-    if (const auto* const job = std::get_if<JobLoad>(&load.work)) return job->output;
-    const auto* const member = std::get_if<MemberLoad>(&load.work);
-    return member == nullptr ? "" : member->output;
-}
-
 }  // namespace
 
 Expected<void, InputError> take_source(TokenReader& line, const Scenario& above, LoadSpec& into) {
@@ -92,14 +84,14 @@ Expected<void, InputError> take_job(TokenReader& line, const Scenario& above, Lo
     JobLoad load;
     into.topic = TRY(take_model_topic(line, above, {}));
     TRY(line.take_one_of({"writes"}));
-    load.output = TRY(take_model_topic(line, above, into.topic));
+    load.output = TRY(take_model_topic(line, above, {}));
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of({"store-every", "offset-only"}));
         if (word == "store-every") load.store_every = TRY(line.take_count(1));
         if (word == "offset-only") load.is_offset_only = true;
     }
     into.work = load;
-    return reject_cycle(line, above, into);
+    return {};
 }
 
 Expected<void, InputError> take_registry(TokenReader& line, const Scenario& above, LoadSpec& into) {
@@ -111,24 +103,6 @@ Expected<void, InputError> take_registry(TokenReader& line, const Scenario& abov
     }
     into.work = load;
     return {};
-}
-
-Expected<void, InputError> reject_cycle(const TokenReader& line,
-                                        const Scenario& above,
-                                        const LoadSpec& load) {
-    if (output_of(load).empty()) return {};
-    std::multimap<std::string, std::string> unvisited;  // from input to output
-    for (const LoadSpec& other : above.loads) {
-        if (!output_of(other).empty()) unvisited.emplace(other.topic, output_of(other));
-    }
-    std::vector<std::string> reached{output_of(load)};
-    for (std::size_t i = 0; i < reached.size(); ++i) {
-        while (auto step = unvisited.extract(reached[i]))
-            reached.push_back(step.mapped());
-    }
-    if (std::ranges::count(reached, load.topic) == 0) return {};
-    const std::string what = fmt::format("its results come back to '{}'", load.topic);
-    return Unexpected{line.error_at(load.place, what, {}, "write them to another topic")};
 }
 
 Expected<SchemaUse, InputError> take_schema_use(TokenReader& line, const Scenario& above) {

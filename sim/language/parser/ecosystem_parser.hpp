@@ -13,12 +13,6 @@ Expected<void, InputError> take_source(TokenReader& line, const Scenario& above,
 Expected<void, InputError> take_job(TokenReader& line, const Scenario& above, LoadSpec& into);
 Expected<void, InputError> take_registry(TokenReader& line, const Scenario& above, LoadSpec& into);
 
-// Rejects a job or a member whose results come back to its input through the loads above. A record
-// would go around until the time limits after the end of the run.
-Expected<void, InputError> reject_cycle(const TokenReader& line,
-                                        const Scenario& above,
-                                        const LoadSpec& load);
-
 // What follows `fields` or `needs`: "id, price [registry R]".
 Expected<SchemaUse, InputError> take_schema_use(TokenReader& line, const Scenario& above);
 

@@ -343,12 +343,21 @@ private:
             TRY((scenario_.brokers.empty() ? take_new_name : take_node_name)(line, names_));
         if (std::ranges::count(zookeeper_load_words(), line.peek().text) > 0)
             return read_zookeeper_load(line, std::move(load));
+        const TokenReader tuning = extract_tuning(line);
+        TRY(read_work(line, load));
+        TRY(take_tuning(tuning, load));
+        scenario_.loads.push_back(std::move(load));
+        return {};
+    }
+
+    Read<void> read_work(TokenReader& line, LoadSpec& load) {
         std::vector<std::string> verbs{"produce",
                                        "consume",
                                        "topics",
                                        "voters",
                                        "reassign",
                                        "pipeline",
+                                       "inspect",
                                        "source",
                                        "count",
                                        "registry"};
@@ -366,10 +375,11 @@ private:
         if (work != "produce" && work != "consume" && work != "reassign" && work != "pipeline") {
             if (work == "topics") load.work = TRY(take_topics_load(line));
             if (work == "voters") load.work = VotersLoad{TRY(take_every(line))};
+            if (work == "inspect")
+                load.work = InspectLoad{TRY(take_every(line, InspectLoad().every))};
             if (work == "source") TRY(take_source(line, scenario_, load));
             if (work == "count") TRY(take_job(line, scenario_, load));
             if (work == "registry") TRY(take_registry(line, scenario_, load));
-            scenario_.loads.push_back(std::move(load));
             return {};
         }
         std::vector<std::string> topics;
@@ -390,11 +400,6 @@ private:
         } else {
             load.work = ReassignLoad{TRY(take_every(line))};
         }
-        if (const std::string conflict = conflict_of(load, scenario_.loads); !conflict.empty())
-            return Unexpected{
-                line.error_at(load.place, conflict, {}, "it cannot process each record once")};
-        TRY(reject_cycle(line, scenario_, load));
-        scenario_.loads.push_back(std::move(load));
         return {};
     }
 

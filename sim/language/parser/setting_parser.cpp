@@ -77,29 +77,11 @@ Expected<void, InputError> check_producer(const TokenReader& line, const Produce
                                         "acks=all",
                                         "Kafka rejects this combination, too")};
     }
-    if (!load.schema.fields.empty() && has_transactions) {
-        return Unexpected{line.error_at(line.place(),
-                                        "fields in a producer with transactions",
-                                        "only one of fields and transaction",
-                                        "the simulator does not combine them")};
-    }
-    if (load.is_automatic() || !has_transactions) return {};
-    return Unexpected{line.error_at(line.place(),
-                                    "rate 0/s in a producer with transactions",
-                                    "a higher rate",
-                                    "a send step cannot give it records")};
+    return {};
 }
 
 Expected<Step, InputError> take_load_options(TokenReader& line, LoadSpec load) {
-    std::vector<std::string> keys;
-    for (const auto& option : options_of(load))
-        keys.push_back(option.first);
-    if (keys.empty()) {
-        return Unexpected{line.error_at(line.place(),
-                                        fmt::format("set for {}", load.client),
-                                        "a producer or a member of a group, without transactions",
-                                        "its settings are fixed")};
-    }
+    const std::vector<std::string> keys = option_keys(load);
     SetLoadStep step{load.client, {}};
     do {
         const TokenReader before = line;
@@ -113,6 +95,14 @@ Expected<Step, InputError> take_load_options(TokenReader& line, LoadSpec load) {
         return Unexpected{error};
     } while (!line.is_at_end());
     return Step(std::move(step));
+}
+
+// Returns the key of the table in tuning.hpp that is equal or similar, or nothing.
+std::string nearest_tuning_key(const std::string& key) {
+    std::vector<std::string> keys;
+    for (const TuningOption& option : tuning_options())
+        keys.emplace_back(option.key);
+    return key == "acks" ? "" : nearest_word(key, keys);
 }
 
 // Whether the settings fit together is a matter of setup_conflict().
@@ -281,8 +271,35 @@ Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line) {
     return load;
 }
 
-Expected<Duration, InputError> take_every(TokenReader& line) {
-    Duration every = Duration::seconds(1);
+TokenReader extract_tuning(TokenReader& line) {
+    return line.extract([](const std::string& word) {
+        const std::size_t equals = word.find('=');
+        return equals != std::string::npos && !nearest_tuning_key(word.substr(0, equals)).empty();
+    });
+}
+
+Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load) {
+    while (!words.is_at_end()) {
+        const TokenReader before = words;
+        Settings taken;
+        TRY(take_setting(words, taken));
+        const auto& [key, value] = taken.front();
+        const TuningOption* const option = find_tuning_option(key);
+        if (option == nullptr) {
+            const std::string hint = fmt::format("did you mean '{}'?", nearest_tuning_key(key));
+            return Unexpected{words.error_at(before.place(), "unknown option " + key, {}, hint)};
+        }
+        if (!fits(*option, load)) {
+            const std::string what = fmt::format("this kind of load has no option {}", key);
+            return Unexpected{words.error_at(before.place(), what, {}, "remove it")};
+        }
+        if (const auto set = set_tuning(*option, value, load.tuning); !set)
+            return Unexpected{before.error(set.error())};
+    }
+    return {};
+}
+
+Expected<Duration, InputError> take_every(TokenReader& line, Duration every) {
     while (!line.is_at_end()) {
         TRY(line.take_one_of({"every"}));
         every = TRY(take_interval(line));
@@ -293,11 +310,12 @@ Expected<Duration, InputError> take_every(TokenReader& line) {
 Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& words) {
     const Scenario& setup = *words.setup;
     std::vector<std::string> names = words.topics;
-    for (const auto* more : {&words.producers, &words.members, &setup.brokers})
-        names.insert(names.end(), more->begin(), more->end());
+    for (const LoadSpec& load : setup.loads) {
+        if (!option_keys(load).empty()) names.push_back(load.client);
+    }
+    names.insert(names.end(), setup.brokers.begin(), setup.brokers.end());
     names.emplace_back("cluster");
-    const std::string name =
-        TRY(line.take_name("a topic, a producer, a member of a group, a broker or cluster", names));
+    const std::string name = TRY(line.take_name("a topic, a load, a broker or cluster", names));
     if (const LoadSpec* const load = find_load(setup, name)) return take_load_options(line, *load);
     if (find_topic(setup, name) == nullptr)
         return take_broker_settings(line, std::ranges::count(setup.brokers, name) > 0 ? name : "");

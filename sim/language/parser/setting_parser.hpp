@@ -34,8 +34,13 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
 Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above);
 Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line);
 
-// "every 2s": how often a load changes something; by default once a second.
-Expected<Duration, InputError> take_every(TokenReader& line);
+// The options of tuning.hpp may stand anywhere in the rest of a load line. The first function
+// removes them from it. The second applies them, once the kind of the load is known.
+TokenReader extract_tuning(TokenReader& line);
+Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load);
+
+// Takes "every 2s", which says how often a load acts. Without it, the result is `every`.
+Expected<Duration, InputError> take_every(TokenReader& line, Duration every = Duration::seconds(1));
 
 // The rest of a `set` step.
 Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& words);

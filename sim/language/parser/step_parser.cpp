@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/metadata/image/releases.hpp"
+#include "sim/language/parser/admin_parser.hpp"
 #include "sim/language/parser/fault_parser.hpp"
 #include "sim/language/parser/lesson_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
@@ -67,6 +68,8 @@ const std::vector<std::string>& step_words() {
             {"let", "heal", "check", "finalize", "recreate", "grow", "set", "reassign", "zk"});
         words.insert(words.end(), {"add-acl", "remove-acl"});
         words.insert(words.end(), workshop_words().begin(), workshop_words().end());
+        for (const AdminKind& kind : admin_kinds())
+            words.emplace_back(kind.name);
         for (std::string& word : fault_words())
             words.push_back(std::move(word));
         return words;
@@ -101,6 +104,8 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
     if (std::ranges::count(workshop_words(), word) > 0)
         return take_workshop_step(line, words, word);
     if (find_fault_kind(word) != nullptr) return Step(TRY(take_fault(line, words, word)));
+    if (const AdminKind* const kind = find_admin_kind(word))
+        return Step(TRY(take_admin_step(line, words, *kind)));
     TRY(require_security(line, word, words.security));
     if (word == "add-acl" || word == "remove-acl")
         return Step(AclStep{TRY(take_acl(line, words.security)), word == "add-acl"});
@@ -213,6 +218,7 @@ std::string print(const Step& step) {
             [](const ReassignStep& s) {
                 return fmt::format("reassign {} to {}", s.partition, fmt::join(s.brokers, " "));
             },
+            [](const AdminStep& s) { return print_admin_step(s); },
             [](const ZnodeStep& s) { return print_znode_step(s); },
             [](const AclStep& s) { return print_acl_step(s); },
             [](const HealStep& s) { return "heal " + s.label; },

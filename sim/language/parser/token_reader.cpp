@@ -52,6 +52,17 @@ std::string_view sign_at(std::string_view rest) {
     return short_signs.find(rest.front()) == std::string_view::npos ? "" : rest.substr(0, 1);
 }
 
+// Returns the end of the word that begins at `at`. A comma within the value of key=value belongs
+// to the word, as in cleanup.policy=compact,delete.
+std::size_t end_of_word(std::string_view line, std::size_t at) {
+    for (bool is_value = false; at < line.size(); ++at) {
+        const bool continues = at + 1 < line.size() && !ends_word(line[at + 1]);
+        if (ends_word(line[at]) && !(is_value && line[at] == ',' && continues)) break;
+        is_value = is_value || line[at] == '=';
+    }
+    return at;
+}
+
 }  // namespace
 
 bool ends_word(char c) {
@@ -91,8 +102,7 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
             at += sign.size();
         } else {
             const std::size_t begin = at;
-            while (at < line.size() && !ends_word(line[at]))
-                ++at;
+            at = end_of_word(line, at);
             token.kind = TokenKind::word;
             token.text = usual_spelling(line.substr(begin, at - begin));
         }
@@ -113,6 +123,23 @@ void TokenReader::append(const TokenReader& other) {
     tokens_.pop_back();
     const auto unread = other.tokens_.begin() + static_cast<std::ptrdiff_t>(other.at_);
     tokens_.insert(tokens_.end(), unread, other.tokens_.end());
+}
+
+TokenReader TokenReader::extract(bool (*is_wanted)(const std::string& word)) {
+    TokenReader extracted = *this;
+    const auto is_extracted = [&](const Token& token) {
+        return token.kind == TokenKind::word && is_wanted(token.text);
+    };
+    const auto is_left = [&](const Token& token) {
+        return token.kind != TokenKind::end && !is_extracted(token);
+    };
+    const auto erase_unread = [this](std::vector<Token>& tokens, const auto& predicate) {
+        const auto unread = tokens.begin() + static_cast<std::ptrdiff_t>(at_);
+        tokens.erase(std::remove_if(unread, tokens.end(), predicate), tokens.end());
+    };
+    erase_unread(tokens_, is_extracted);
+    erase_unread(extracted.tokens_, is_left);
+    return extracted;
 }
 
 InputError TokenReader::error_at(TextPlace place,

@@ -56,6 +56,9 @@ public:
     // Appends the tokens that `other` has not read yet. They keep their positions.
     void append(const TokenReader& other);
 
+    // Moves the unread words that `is_wanted` accepts into a reader of their own.
+    TokenReader extract(bool (*is_wanted)(const std::string& word));
+
     Read<std::string> take_word(const std::string& expected);
     Read<std::string> take_text();
 

@@ -33,7 +33,7 @@ Expected<void, InputError> take_transaction_option(TokenReader& line,
     if (word == "id") options.id = TRY(line.take_word("a transactional id"));
     if (word == "abort-every") options.abort_every = TRY(line.take_count(0));
     if (word == "hold") options.hold = TRY(line.take_duration());
-    if (word == "timeout") options.timeout = TRY(line.take_timeout(Duration::seconds(900)));
+    if (word == "timeout") options.timeout = TRY(line.take_timeout());
     if (word == "keeps-epoch") options.keeps_epoch = true;
     return {};
 }
@@ -54,20 +54,6 @@ const TransactionOptions* transactions_of(const LoadSpec& load) {
         return producer->transaction_records > 0 ? &producer->transactions : nullptr;
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     return member != nullptr && !member->output.empty() ? &member->transactions : nullptr;
-}
-
-std::string conflict_of(const LoadSpec& load, const std::vector<LoadSpec>& earlier) {
-    const auto* const member = std::get_if<MemberLoad>(&load.work);
-    if (member == nullptr) return {};
-    if (member->output == load.topic) return "a member that writes to the topic that it reads";
-    if (member->transactions.abort_every == 1) return "a member that aborts every transaction";
-    for (const LoadSpec& one : earlier) {
-        const auto* const other = std::get_if<MemberLoad>(&one.work);
-        if (other != nullptr && other->group == member->group &&
-            other->output.empty() != member->output.empty())
-            return "a group in which only some members write";
-    }
-    return {};
 }
 
 std::string transactional_id_of(const LoadSpec& load) {

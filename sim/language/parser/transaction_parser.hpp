@@ -27,10 +27,6 @@ std::string print_transaction_options(const TransactionOptions& options);
 // nullptr if the load has no transactions.
 const TransactionOptions* transactions_of(const LoadSpec& load);
 
-// Why the properties of transactions cannot be checked with this load after the earlier ones; empty
-// if they can.
-std::string conflict_of(const LoadSpec& load, const std::vector<LoadSpec>& earlier);
-
 // The name of the load, unless it has another id.
 std::string transactional_id_of(const LoadSpec& load);
 

@@ -41,6 +41,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
                               [&](const JobLoad&) { words.resumers.push_back(load.client); },
                               [&](const RegistryLoad&) { words.registries.push_back(load.client); },
                               [&](const SessionLoad&) { words.sessions.push_back(load.client); },
+                              [](const InspectLoad&) {},
                               [](const ResourceLoad&) {}},
                    load.work);
     }

@@ -48,6 +48,7 @@ Expected<LoadSpec, InputError> take_added_load(TokenReader& line, const Vocabula
     LoadSpec load;
     load.place = line.place();
     load.client = TRY(take_added_name(line, words));
+    const TokenReader tuning = extract_tuning(line);
     const bool is_producer = TRY(line.take_one_of({"produce", "consume"})) == "produce";
     load.topic = TRY(line.take_name("a topic", words.topics));
     if (is_producer) {
@@ -57,6 +58,7 @@ Expected<LoadSpec, InputError> take_added_load(TokenReader& line, const Vocabula
     } else {
         load.work = TRY(take_consume_load(line, *words.setup));
     }
+    TRY(take_tuning(tuning, load));
     return load;
 }
 
@@ -84,9 +86,9 @@ Expected<Step, InputError> take_remove(TokenReader& line, const Vocabulary& word
 Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words) {
     std::vector<std::string> producers = words.producers;
     std::erase_if(producers, [&](const std::string& name) {
-        return !is_plain(*find_load(*words.setup, name));
+        return !std::get<ProduceLoad>(find_load(*words.setup, name)->work).schema.fields.empty();
     });
-    SendStep step{TRY(line.take_name("a producer without transactions or fields", producers))};
+    SendStep step{TRY(line.take_name("a producer without fields", producers))};
     while (!line.is_at_end()) {
         const bool is_key = TRY(line.take_one_of({"key", "value"})) == "key";
         (is_key ? step.key : step.value) = TRY(take_word_or_text(line));

@@ -1,0 +1,108 @@
+#include "sim/language/parser/admin_parser.hpp"
+
+#include "core/config/values.hpp"
+#include "core/protocol/messages/partitions/special_timestamps.hpp"
+#include "sim/language/parser/setting_parser.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+const char* admin_noun(AdminParameter::Type type) {
+    using enum AdminParameter::Type;
+    switch (type) {
+        case partition:
+            return "a partition";
+        case topic:
+            return "a topic";
+        case group:
+            return "a group";
+        case static_member:
+            return "a static member of a group";
+        case writer:
+            return "a load with transactions";
+        case quota_owner:
+            return "a load, a user, or a word for all of a kind";
+        case broker:
+            return "a broker";
+        case controller:
+            return "a controller of the cluster line";
+        case feature:
+            return "a feature of KRaft mode";
+        case quota_key:
+            return "a quota";
+        default:
+            return "a log directory";
+    }
+}
+
+Expected<std::string, InputError> take_group_setting(TokenReader& line) {
+    const TextPlace place = line.place();
+    Settings settings;
+    TRY(take_setting(line, settings));
+    const auto& [key, value] = settings.front();
+    const config::Definition* const setting = config::find(config::Resource::group, key);
+    if (setting == nullptr) {
+        const std::string hint = similar_setting(config::Resource::group, key);
+        return Unexpected{line.error_at(place, "unknown group setting " + key, {}, hint)};
+    }
+    if (const auto complaint = config::complaint(*setting, value))
+        return Unexpected{line.error_at(place, *complaint, {}, {})};
+    return key + "=" + value;
+}
+
+Expected<void, InputError> take_log_position(TokenReader& line, AdminStep& step) {
+    if (line.skip("earliest")) {
+        step.number = protocol::earliest_timestamp;
+    } else if (line.skip("latest")) {
+        step.number = protocol::latest_timestamp;
+    } else if (const auto age = line.take_duration()) {
+        step.time = *age;
+    } else {
+        return Unexpected{
+            line.error("earliest, latest, or an age such as 2s", {"earliest", "latest"})};
+    }
+    return {};
+}
+
+Expected<std::string, InputError> take_admin_word(TokenReader& line,
+                                                  const Vocabulary& words,
+                                                  AdminParameter::Type type) {
+    using enum AdminParameter::Type;
+    if (type == user) return line.take_word("the name of a user");
+    if (type == group_setting) return take_group_setting(line);
+    std::vector<std::string> names = admin_words(type, *words.setup);
+    if (type != broker && type != controller) return line.take_name(admin_noun(type), names);
+    const std::string& next = line.peek().text;
+    const bool is_variable = next == "{" || std::ranges::count(words.lets, next) > 0;
+    if (is_variable || line.is_at_call()) return take_node(line, words);
+    if (type == controller && !names.empty()) names.insert(names.end(), {"controller", "follower"});
+    return line.take_name(admin_noun(type), names);
+}
+
+}  // namespace
+
+Expected<AdminStep, InputError> take_admin_step(TokenReader& line,
+                                                const Vocabulary& words,
+                                                const AdminKind& kind) {
+    using enum AdminParameter::Type;
+    AdminStep step{&kind};
+    for (const AdminParameter& parameter : kind.parameters) {
+        if (parameter.type == absent || (parameter.is_optional && line.is_at_end())) break;
+        if (!parameter.keyword.empty()) TRY(line.take_one_of({std::string(parameter.keyword)}));
+        if (parameter.type == number) {
+            step.number = TRY(line.take_count(parameter.legal.low, parameter.legal.high));
+        } else if (parameter.type == AdminParameter::Type::time) {
+            step.time = TRY(line.take_duration());
+        } else if (parameter.type == position) {
+            TRY(take_log_position(line, step));
+        } else {
+            const std::string word = TRY(take_admin_word(line, words, parameter.type));
+            set_admin_word(parameter.type, word, step);
+        }
+    }
+    return step;
+}
+
+}  // namespace glasslog::sim

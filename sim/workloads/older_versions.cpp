@@ -1,0 +1,214 @@
+#include "sim/workloads/older_versions.hpp"
+
+#include "core/base/random.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/protocol/api_list.hpp"
+#include "core/protocol/codec/codec.hpp"
+#include "core/protocol/frame.hpp"
+#include "core/rpc/client.hpp"
+#include "core/rpc/frame_buffer.hpp"
+#include "core/runtime/gate.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/server_properties.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim {
+namespace {
+
+// The highest version of a request in each of the client_releases.
+struct ReleasedVersions {
+    protocol::ApiKey key;
+    std::array<std::int16_t, std::size(client_releases)> highest;
+};
+
+constexpr ReleasedVersions released_versions[]{
+    {protocol::ProduceRequest::key, {7, 8, 9, 9, 11}},
+    {protocol::FetchRequest::key, {10, 11, 12, 13, 17}},
+    {protocol::ListOffsetsRequest::key, {4, 5, 6, 7, 9}},
+    {protocol::MetadataRequest::key, {7, 9, 11, 12, 12}},
+    {protocol::OffsetCommitRequest::key, {6, 8, 8, 8, 9}},
+    {protocol::OffsetFetchRequest::key, {5, 6, 7, 8, 9}},
+    {protocol::FindCoordinatorRequest::key, {2, 3, 3, 4, 6}},
+    {protocol::JoinGroupRequest::key, {3, 6, 7, 9, 9}},
+    {protocol::HeartbeatRequest::key, {2, 4, 4, 4, 4}},
+    {protocol::LeaveGroupRequest::key, {2, 4, 4, 5, 5}},
+    {protocol::SyncGroupRequest::key, {2, 4, 5, 5, 5}},
+    {protocol::DescribeGroupsRequest::key, {2, 5, 5, 5, 5}},
+    {protocol::ListGroupsRequest::key, {2, 3, 4, 4, 5}},
+    {protocol::CreateTopicsRequest::key, {3, 5, 7, 7, 7}},
+    {protocol::InitProducerIdRequest::key, {1, 2, 4, 4, 5}},
+    {protocol::OffsetForLeaderEpochRequest::key, {2, 3, 4, 4, 4}},
+    {protocol::AddPartitionsToTxnRequest::key, {1, 1, 3, 3, 5}},
+    {protocol::AddOffsetsToTxnRequest::key, {1, 1, 3, 3, 4}},
+    {protocol::EndTxnRequest::key, {1, 1, 3, 3, 4}},
+    {protocol::TxnOffsetCommitRequest::key, {2, 2, 3, 3, 4}},
+    {protocol::DescribeConfigsRequest::key, {2, 2, 4, 4, 4}},
+    {protocol::DescribeLogDirsRequest::key, {1, 1, 2, 4, 4}},
+    {protocol::ConsumerGroupHeartbeatRequest::key, {0, 0, 0, 0, 0}},
+};
+
+// Steps can switch zstd on at any time, and old clients can then neither write nor read.
+bool mentions_zstd(const Scenario& setup) {
+    return print(setup).find("zstd") != std::string::npos;
+}
+
+// Returns the oldest versions that have the fields on which the load relies.
+VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
+    using namespace protocol;
+    // Older versions cannot forbid the creation of topics, or ask for read_committed.
+    VersionLimits needed{{MetadataRequest::key, 4}, {ListOffsetsRequest::key, 2}};
+    const auto need = [&](ApiKey key, std::int16_t version) {
+        needed[key] = std::max(needed[key], version);
+    };
+    if (mentions_zstd(setup)) {
+        need(ProduceRequest::key, 7);
+        need(FetchRequest::key, 10);
+    }
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (transactions_of(load) != nullptr) {  // KIP-360 and KIP-447
+        need(FindCoordinatorRequest::key, 1);
+        need(InitProducerIdRequest::key, 3);
+        need(TxnOffsetCommitRequest::key, 3);
+        need(OffsetFetchRequest::key, 7);
+    }
+    if (member != nullptr && member->is_static) {  // KIP-345
+        need(JoinGroupRequest::key, 5);
+        need(SyncGroupRequest::key, 3);
+        need(HeartbeatRequest::key, 3);
+        need(OffsetCommitRequest::key, 7);
+    }
+    if (member != nullptr && member->protocol != "classic") need(OffsetCommitRequest::key, 9);
+    if (load.tuning.subscribe == "pattern") need(ConsumerGroupHeartbeatRequest::key, 1);
+    return needed;
+}
+
+class VersionFilter final : public LayeredConnection {
+public:
+    VersionFilter(ConnectionPtr inner, runtime::Executor& executor, VersionLimits limits)
+        : LayeredConnection(std::move(inner)), executor_(executor), limits_(std::move(limits)) {}
+
+    void write(Payload payload, runtime::MessageTag tag, WriteDone done) override {
+        if (protocol::ApiKey(tag.api_key) == protocol::ApiVersionsRequest::key)
+            asked_[CorrelationId(tag.correlation_id)] = protocol::Version(tag.api_version);
+        LayeredConnection::write(std::move(payload), tag, std::move(done));
+    }
+
+    void read(std::size_t max, ReadDone done) override {
+        if (!ready_.empty()) {
+            return executor_.post(
+                gate_.wrap([this, max, done = std::move(done)]() mutable { done(take(max)); }));
+        }
+        LayeredConnection::read(
+            rpc::read_bytes_usual,
+            gate_.wrap([this, max, done = std::move(done)](Expected<Bytes, IoError> chunk) mutable {
+                if (!chunk || chunk->empty()) return done(std::move(chunk));
+                collect(*std::move(chunk));
+                ready_.empty() ? read(max, std::move(done)) : done(take(max));
+            }));
+    }
+
+private:
+    void collect(Bytes chunk) {
+        frames_.append(std::move(chunk));
+        rpc::FrameBuffer::Next next = frames_.next();
+        for (; std::holds_alternative<Bytes>(next); next = frames_.next())
+            pass_on(std::get<Bytes>(next));
+        // The client closes the connection when it sees this length.
+        if (const auto* const bad = std::get_if<rpc::BadFrameLength>(&next))
+            append_be(ready_, static_cast<std::int32_t>(bad->announced_bytes));
+    }
+
+    void pass_on(const Bytes& frame) {
+        const std::optional<Bytes> lowered = lower(frame);
+        if (!lowered) append_be(ready_, static_cast<std::int32_t>(frame.size()));
+        const ByteView bytes = lowered ? lowered->view() : frame.view();
+        ready_.insert(ready_.end(), bytes.begin(), bytes.end());
+    }
+
+    // Returns a new frame with its length, if this is a response to ApiVersions.
+    std::optional<Bytes> lower(const Bytes& frame) {
+        constexpr protocol::ApiKey key = protocol::ApiVersionsRequest::key;
+        const auto id = protocol::peek_response_correlation_id(frame.view());
+        const auto asked = id ? asked_.find(*id) : asked_.end();
+        if (asked == asked_.end()) return std::nullopt;
+        const protocol::Version version = asked_.extract(asked).mapped();
+        const auto opened = protocol::decode_response_frame(key, version, frame);
+        if (!opened) return std::nullopt;
+        auto response = protocol::decode<protocol::ApiVersionsResponse>(opened->body, version);
+        if (!response) return std::nullopt;
+        for (auto& api : response->api_keys) {
+            if (const auto limit = limits_.find(api.api_key); limit != limits_.end())
+                api.max_version = std::min(api.max_version, limit->second);
+        }
+        if (!knows_new_transactions()) {
+            std::erase_if(response->finalized_features, [](const auto& feature) {
+                return feature.name == metadata::transaction_version;
+            });
+        }
+        return protocol::encode_response_frame({key, version, *id},
+                                               protocol::encode(*response, version))
+            .flatten();
+    }
+
+    // Source: KIP-890.
+    bool knows_new_transactions() const {
+        return limits_.at(protocol::ProduceRequest::key) >= 12 &&
+               limits_.at(protocol::EndTxnRequest::key) >= 5 &&
+               limits_.at(protocol::TxnOffsetCommitRequest::key) >= 5;
+    }
+
+    Bytes take(std::size_t max) {
+        const auto end = ready_.begin() + static_cast<std::ptrdiff_t>(std::min(max, ready_.size()));
+        std::vector<std::uint8_t> taken(ready_.begin(), end);
+        ready_.erase(ready_.begin(), end);
+        return Bytes::from(std::move(taken));
+    }
+
+    runtime::Executor& executor_;
+    VersionLimits limits_;
+    std::map<CorrelationId, protocol::Version> asked_;  // the open ApiVersions requests
+    rpc::FrameBuffer frames_{rpc::ClientConfig().response_bytes_max};
+    std::vector<std::uint8_t> ready_;  // whole frames that the client has not read
+    runtime::Gate gate_;
+};
+
+}  // namespace
+
+VersionLimits version_limits_of(const LoadSpec& load,
+                                const Scenario& setup,
+                                runtime::Random& random) {
+    const std::string& word =
+        load.tuning.versions.empty() ? setup.client_versions : load.tuning.versions;
+    if (word.empty() || !fits(*find_tuning_option("versions"), load)) return {};
+    const auto release = std::ranges::find(client_releases, word) - std::begin(client_releases);
+    VersionLimits limits = needed_versions(load, setup);
+    for (const auto& [key, highest] : released_versions) {
+        const protocol::VersionRange all = protocol::find_api(key)->versions;
+        std::int16_t& limit = limits[key];
+        limit = std::max(limit, all.first);
+        limit = word == random_versions
+                    ? static_cast<std::int16_t>(
+                          between(random.draw("versions", load.client), limit, all.last))
+                    : std::max(limit, highest.at(static_cast<std::size_t>(release)));
+    }
+    return limits;
+}
+
+std::unique_ptr<LayeredTransport> limit_versions(const runtime::Runtime& runtime,
+                                                 VersionLimits limits) {
+    const auto wrap = [&executor = runtime.executor, limits](ConnectionPtr inner) -> ConnectionPtr {
+        const bool is_to_broker =
+            inner->peer().port == broker_port || inner->peer().port == plaintext_port;
+        if (!is_to_broker) return inner;
+        return std::make_unique<VersionFilter>(std::move(inner), executor, limits);
+    };
+    return std::make_unique<LayeredTransport>(runtime.transport,
+                                              wrap,
+                                              runtime.transport.credentials());
+}
+
+}  // namespace glasslog::sim

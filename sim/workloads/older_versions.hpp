@@ -1,0 +1,31 @@
+#pragma once
+
+// Makes a client send older versions of its requests. A layer on its connections lowers the highest
+// versions in each response to ApiVersions, so the client negotiates as it would with an old
+// broker, and the broker sees what an old client would send.
+
+#include "core/protocol/api.hpp"
+#include "core/runtime/runtime.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/workloads/layers.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+
+namespace glasslog::sim {
+
+// The highest version of each request. An API without an entry has no limit.
+using VersionLimits = std::map<protocol::ApiKey, std::int16_t>;
+
+// Returns the limits that the load or the cluster line asks for. No limit is below the version that
+// the options of the load need, such as JoinGroup 5 for a static member.
+VersionLimits version_limits_of(const LoadSpec& load,
+                                const Scenario& setup,
+                                runtime::Random& random);
+
+// Returns a transport on top of that of the runtime. It must outlive its connections.
+std::unique_ptr<LayeredTransport> limit_versions(const runtime::Runtime& runtime,
+                                                 VersionLimits limits);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,28 @@
+#pragma once
+
+// Applies the options of sim/language/tuning.hpp to clients and their records.
+
+#include "core/client/consumer/consumer.hpp"
+#include "core/client/producer/producer.hpp"
+#include "sim/language/loads.hpp"
+
+#include <cstdint>
+#include <string>
+
+namespace glasslog::sim {
+
+void tune(const Tuning& tuning, client::ProducerConfig& config);
+void tune(const Tuning& tuning, client::ConsumerConfig& config);
+
+client::Subscription subscription_of(const LoadSpec& load);
+
+// Draws the size and the timestamp of the record with this number, if the load varies them.
+void vary(const runtime::Runtime& runtime,
+          const LoadSpec& load,
+          std::int64_t number,
+          client::NewRecord& record);
+
+// Returns the time before the record with this number. Bursts keep the average of `gap`.
+Duration gap_before(const Tuning& tuning, std::int64_t number, Duration gap);
+
+}  // namespace glasslog::sim
