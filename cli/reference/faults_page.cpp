@@ -7,6 +7,7 @@
 #include "sim/language/parser/token_reader.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace glasslog::cli {
 namespace {
@@ -34,7 +35,8 @@ a wrong clock reading. If a step never had one, the run has not tested it: it is
 and exits with 4. This check leaves out `stop`, `resume`, and the faults of whole servers and of
 security.
 
-The column *In chaos* says whether a `chaos` line can choose the fault, and with which arguments.
+The column *In chaos* says whether a `chaos` line can choose the fault, and with which arguments
+unless the line says `varied`.
 *Real* marks the faults that `glasslog up --scenario` also plays on real processes.
 
 A NODE is a name, such as `b1` or `p1`, the name of a `let`, or a role at the time of the step:
@@ -96,10 +98,19 @@ constexpr FaultSection fault_sections[]{
      "Security",
      "These faults need a `security` line. Use `expect` or `sometimes` to show that they had an "
      "effect. At the end of a run the attackers leave and certificates are renewed, but the ACLs "
-     "stay."}};
+     "stay."},
+    {FaultPart::code,
+     "Rare paths",
+     "This fault breaks nothing. It makes the nodes choose what they seldom would."}};
 
-const char* placeholder_of(sim::FaultParameter::Type type) {
+std::string placeholder_of(const sim::FaultParameter& parameter) {
     using enum sim::FaultParameter::Type;
+    constexpr std::size_t listed_words_max = 3;
+    const sim::FaultParameter::Type type = parameter.type;
+    if (type == word) {
+        const std::vector<std::string> words = parameter.words();
+        return words.size() > listed_words_max ? "WORD" : fmt::format("{}", fmt::join(words, "|"));
+    }
     if (type == time || type == signed_time) return "TIME";
     if (type == path) return "PATH";
     if (type == directory) return "DIRECTORY";
@@ -118,7 +129,7 @@ std::string fault_syntax(const FaultKind& kind) {
                                               parameter.keyword,
                                               parameter.keyword.empty() ? "" : " ",
                                               parameter.prefix,
-                                              placeholder_of(parameter.type),
+                                              placeholder_of(parameter),
                                               parameter.suffix);
         out += parameter.is_optional ? " [" + words + "]" : " " + words;
     }
@@ -135,7 +146,7 @@ std::string fault_meaning(const FaultKind& kind) {
 
 std::string fault_ending(const FaultKind& kind) {
     if (kind.ends_by == sim::FaultEnding::nothing) return "";
-    const std::string how = kind.ends_by == sim::FaultEnding::restart ? "restart" : "healed";
+    const std::string how = kind.ends_by == sim::FaultEnding::healing ? "healed" : "restart";
     if (kind.lasts == Duration()) return how;
     return how + ", by default after " + sim::duration_text(kind.lasts);
 }
@@ -144,7 +155,11 @@ std::string fault_in_chaos(const FaultKind& kind) {
     if (kind.in_chaos == nullptr) return "no";
     std::string out = "yes";
     if (!kind.keyword.empty()) out += ", as " + markdown::code(kind.name);
-    if (*kind.in_chaos != '\0') out += ", with " + markdown::code(kind.in_chaos);
+    if (kind.is_always_varied()) {
+        out += ", with random arguments";
+    } else if (*kind.in_chaos != '\0') {
+        out += ", with " + markdown::code(kind.in_chaos);
+    }
     if (kind.harm == sim::FaultHarm::offline_partitions) out += "; ends with a restart";
     return out;
 }

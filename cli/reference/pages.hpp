@@ -14,6 +14,7 @@ namespace glasslog::cli {
 std::string commands_page(const manual::Command& program);
 std::string settings_page();
 std::string faults_page();
+std::string rare_paths_page();
 std::string conditions_page();
 std::string properties_page();
 std::string mistakes_page();

@@ -30,6 +30,7 @@ ReferencePages reference_pages(const CLI::App& program) {
             {"metrics", metrics_page},
             {"mistakes", mistakes_page},
             {"properties", properties_page},
+            {"rare-paths", rare_paths_page},
             {"settings", settings_page}};
 }
 

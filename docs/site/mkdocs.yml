@@ -88,6 +88,7 @@ nav:
           - reference/scenario-lessons.md
           - reference/scenario-workshop.md
           - reference/faults.md
+          - reference/rare-paths.md
           - reference/conditions.md
           - reference/properties.md
           - reference/verdicts.md

@@ -138,6 +138,7 @@ void ScenarioCluster::add_broker_node(const std::string& name,
     const bool is_broker = is_one_of(scenario_.brokers, name) || !is_controller;
     NodeConfig config =
         node_config(name, is_broker ? trace::NodeRole::broker : trace::NodeRole::controller);
+    if (is_controller) config.controller_port = controller_port;
     config.reactors = is_broker ? scenario_.reactors : 1;
     config.disk = scenario_.disk;
     read_config(name, properties);
@@ -206,16 +207,14 @@ void ScenarioCluster::format_as(const std::string& name, const Uuid& directory_i
     }
 }
 
-bool ScenarioCluster::clone(const std::string& name) {
+void ScenarioCluster::clone(const std::string& name) {
     const std::string copy = name + copy_suffix;
-    const auto earlier = world_.find_node(copy);
-    if (earlier && world_.is_running(*earlier)) return false;
-    if (!earlier) add_copy(name, copy);
+    CHECK(!has_running_copy(name));
+    if (!world_.find_node(copy)) add_copy(name, copy);
     const NodeId node = *world_.find_node(copy);
     world_.disk(node) = world_.disk(*world_.find_node(name));
     world_.disk(node).drop_pins();
     world_.restart(node);
-    return true;
 }
 
 void ScenarioCluster::add_copy(const std::string& name, const std::string& copy) {
@@ -259,13 +258,10 @@ void ScenarioCluster::backup(const std::string& name) {
     copy.drop_pins();
 }
 
-bool ScenarioCluster::restore(const std::string& name) {
-    const auto copy = backups_.find(name);
-    if (copy == backups_.end()) return false;
+void ScenarioCluster::restore(const std::string& name) {
     const NodeId node = *world_.find_node(name);
     ignore(world_.power_loss(node, CrashModel{}), "the disk is replaced");
-    world_.disk(node) = copy->second;
-    return true;
+    world_.disk(node) = backups_.at(name);
 }
 
 void ScenarioCluster::upgrade(const std::string& name, const std::string& release) {

@@ -147,8 +147,9 @@ public:
     void stop(NodeId node);
 
     // Starts a second machine, "b1-copy", with a copy of the node's disk and its configuration,
-    // except the host name. Returns false if the copy is still running.
-    bool clone(const std::string& name);
+    // except the host name. The copy must not be running.
+    void clone(const std::string& name);
+    bool has_running_copy(const std::string& name);
 
     // The copy of the node, or every copy, loses power.
     void end_clone(const std::string& name);
@@ -161,8 +162,10 @@ public:
     // Copies all files of the node, while it may be running. Replaces its previous backup.
     void backup(const std::string& name);
 
-    // The machine loses power and gets the files of its backup. Returns false if it has no backup.
-    bool restore(const std::string& name);
+    // The machine loses power and gets the files of its backup.
+    void restore(const std::string& name);
+
+    bool has_backup(const std::string& name) const { return backups_.contains(name); }
 
     // True while the node is stopping.
     bool is_stopping(NodeId node);
@@ -201,7 +204,6 @@ private:
     void add_server(const std::string& name);
     void add_zookeeper_server(const std::string& name);
     void add_copy(const std::string& name, const std::string& copy);
-    bool has_running_copy(const std::string& name);
     void add_broker_node(const std::string& name, const broker::Properties& properties);
     broker::Properties properties_of(const std::string& name) const;
     void read_config(const std::string& name, const broker::Properties& properties);

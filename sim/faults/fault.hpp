@@ -62,6 +62,30 @@ struct Busy {
     auto arguments() { return std::tie(node); }
 };
 
+// What a trigger counts. A change of the disk is a write, a truncation, a sync, or an operation
+// that creates, renames or removes a name.
+enum class CountedStep : std::uint8_t { disk_change, sent_message, received_message };
+
+// Injects a Crash at the node's `number`-th step from now on: in place of a change of the disk, or
+// right after a message. It counts across restarts, and has one effect when it fires.
+struct CrashAt {
+    NodeId node;
+    CountedStep step = CountedStep::disk_change;
+    std::uint64_t number = 1;
+
+    auto arguments() { return std::tie(node, step, number); }
+};
+
+// Works like CrashAt, but injects a PowerLoss.
+struct PowerLossAt {
+    NodeId node;
+    CountedStep step = CountedStep::disk_change;
+    std::uint64_t number = 1;
+    CrashModel model = {};
+
+    auto arguments() { return std::tie(node, step, number, model); }
+};
+
 // --- network. These have an effect on each packet that they lose, hold or delay. A loss overrides
 // a hold, a hold overrides delays, and delays add up.
 
@@ -81,6 +105,22 @@ struct CutOneWay {
     auto arguments() { return std::tie(from, to); }
 };
 
+// ZooKeeper servers count as controllers.
+enum class PeerRole : std::uint8_t { brokers, controllers, clients };
+
+// Seen from the node that is cut off.
+enum class CutDirection : std::uint8_t { both_ways, inbound, outbound };
+
+// Drops the packets between the node and all others that have this role. A peer that is both broker
+// and controller has the role of the listener to which the connection was opened.
+struct CutOff {
+    NodeId node;
+    PeerRole peers = PeerRole::brokers;
+    CutDirection direction = CutDirection::both_ways;
+
+    auto arguments() { return std::tie(node, peers, direction); }
+};
+
 // Holds packets in both directions; healing delivers them.
 struct Clog {
     NodeId a;
@@ -98,6 +138,25 @@ struct StallConnections {
     std::int64_t last_connection = 0;  // set by the network
 
     auto arguments() { return std::tie(a, b); }
+};
+
+enum class MessageSort : std::uint8_t { request, response };
+
+// Holds the `number`-th message of an API, and so all that follow it on its connection. As with
+// StallConnections, it arrives even if its sender has closed the connection.
+struct HoldMessage {
+    // The values of `api`. From first_named on, they stand for the rows of protocol::apis().
+    static constexpr std::int64_t any = 0;
+    static constexpr std::int64_t first_of_kind = 1;  // only the first message of each API counts
+    static constexpr std::int64_t first_named = 2;
+
+    NodeId from;
+    NodeId to;
+    std::int64_t api = any;
+    MessageSort sort = MessageSort::request;
+    std::uint64_t number = 1;
+
+    auto arguments() { return std::tie(from, to, api, sort, number); }
 };
 
 // Delays every packet in both directions by `extra`.
@@ -288,15 +347,34 @@ struct StaleStore {
     auto arguments() { return std::tie(delay); }
 };
 
+// --- the code. This has an effect each time a node takes a path because of it.
+
+// All nodes take a rare path (core/runtime/rare_paths.hpp) at some of their visits.
+struct ForceRarePath {
+    // The values of `path`. From first_named on, they stand for the rows of runtime::rare_paths().
+    static constexpr std::int64_t some = 0;
+    static constexpr std::int64_t all = 1;
+    static constexpr std::int64_t first_named = 2;
+
+    std::int64_t path = some;
+    std::uint64_t every = 1;
+
+    auto arguments() { return std::tie(path, every); }
+};
+
 using Fault = std::variant<Crash,
                            PowerLoss,
                            Restart,
                            Pause,
                            Busy,
+                           CrashAt,
+                           PowerLossAt,
                            Cut,
+                           CutOff,
                            CutOneWay,
                            Clog,
                            StallConnections,
+                           HoldMessage,
                            SlowLink,
                            Throttle,
                            Reset,
@@ -319,7 +397,8 @@ using Fault = std::variant<Crash,
                            SlowStore,
                            FlakyStore,
                            DeadStore,
-                           StaleStore>;
+                           StaleStore,
+                           ForceRarePath>;
 
 using FaultId = Strong<struct FaultIdTag, std::int32_t>;
 

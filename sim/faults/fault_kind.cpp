@@ -15,7 +15,7 @@ namespace {
 
 template <typename T>
 FaultArgument to_fault_argument(const T& member) {
-    if constexpr (std::is_integral_v<T>) {
+    if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
         return static_cast<std::int64_t>(member);
     } else {
         return member;
@@ -58,8 +58,13 @@ std::string arguments_text(const FaultKind& kind,
     if (kind.has_two_nodes()) out += (kind.nodes == FaultNodes::link ? " | " : " -> ") + nodes[1];
     for (std::size_t at = 0; at < values.size(); ++at) {
         const FaultParameter& parameter = kind.parameters.at(at);
+        const auto number_text = [&](std::int64_t number) {
+            if (parameter.words == nullptr) return std::to_string(number);
+            return std::string(parameter.words().at(static_cast<std::size_t>(number)));
+        };
         const std::string value =
             std::visit(overloaded{[](std::monostate) { return std::string(); },
+                                  number_text,
                                   [&](Duration time) { return time_text(time); },
                                   [](const CrashModel& model) { return text(model); },
                                   [](const auto& plain) { return fmt::format("{}", plain); }},
@@ -93,8 +98,16 @@ const FaultKind& kind_of(FaultOperation operation) {
     return *std::ranges::find(fault_kinds(), operation, &FaultKind::operation);
 }
 
+const FaultKind& reported_kind(const FaultKind& kind) {
+    if (!kind.is_in_world()) return kind;
+    return *std::ranges::find(fault_kinds(), kind.world.is, [](const FaultKind& one) {
+        return one.world.is;
+    });
+}
+
 bool heals(const Fault& fault) {
-    return kind_of(fault).ends_by == FaultEnding::healing;
+    const FaultEnding ending = kind_of(fault).ends_by;
+    return ending == FaultEnding::healing || ending == FaultEnding::disarming;
 }
 
 std::vector<NodeId> nodes_of(const Fault& fault) {

@@ -26,7 +26,16 @@ using FaultArgument =
 
 // What a fault strikes. The world hands a fault of the network, a disk, a clock or the store to
 // that device.
-enum class FaultPart : std::uint8_t { process, network, disk, server, clock, store, security };
+enum class FaultPart : std::uint8_t {
+    process,
+    network,
+    disk,
+    server,
+    clock,
+    store,
+    security,
+    code
+};
 
 // The nodes that follow the name of a fault.
 enum class FaultNodes : std::uint8_t {
@@ -54,6 +63,7 @@ struct FaultParameter {
         directory,  // a string that is a log directory
         release,    // a string such as "4.0"
         crash_model,
+        word,  // one of `words`; the value is its index
     };
 
     std::string_view keyword = {};  // precedes the value, and may be empty
@@ -65,6 +75,13 @@ struct FaultParameter {
     std::string_view suffix = {};
     std::int64_t low = 0;
     std::int64_t high = INT64_MAX;
+    std::vector<std::string> (*words)() = nullptr;
+
+    // What drawn_values() chooses from: the size of a number, or of a time in milliseconds. Without
+    // a range it keeps the value of FaultKind::in_chaos. Without `drawn_words` it takes any word.
+    std::int64_t drawn_low = 0;
+    std::int64_t drawn_high = 0;
+    std::span<const std::string_view> drawn_words = {};
 };
 
 // The state in which the first node must be. Otherwise `glasslog sim serve` skips the command.
@@ -106,7 +123,8 @@ enum class FaultOperation : std::uint8_t {
 enum class FaultEnding : std::uint8_t {
     nothing,  // the fault is over at once, or permanent
     healing,
-    restart,  // the process starts again, unless it is running
+    restart,    // the process starts again, unless it is running
+    disarming,  // a trigger is healed, and then the process starts again, unless it is running
 };
 
 // The worst that a fault does to a broker. Chaos stays within what replication can survive.
@@ -148,6 +166,9 @@ struct FaultKind {
         return nodes == FaultNodes::link || nodes == FaultNodes::direction;
     }
 
+    // A word selects what the fault strikes, so with a fixed one, chaos would test only that.
+    bool is_always_varied() const { return parameters.front().type == FaultParameter::Type::word; }
+
     // The world counts the effects of its own faults only.
     bool is_in_world() const { return operation == FaultOperation::inject_into_world; }
 };
@@ -161,6 +182,9 @@ const FaultKind* find_fault_kind(std::string_view name);
 // Returns the first row that makes this struct, or that has this operation.
 const FaultKind& kind_of(const Fault& fault);
 const FaultKind& kind_of(FaultOperation operation);
+
+// Returns the row under which a report lists the effects of this kind: `crash` for `bounce`.
+const FaultKind& reported_kind(const FaultKind& kind);
 
 // Returns true if the fault lasts until it is healed.
 bool heals(const Fault& fault);

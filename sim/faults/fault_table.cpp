@@ -2,6 +2,8 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/phrase.hpp"
+#include "core/protocol/api.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "sim/faults/fault_kind.hpp"
 
 #include <tuple>
@@ -13,7 +15,7 @@ namespace {
 // An argument that was left out keeps the initial value of the member.
 template <typename T>
 void assign_argument(T& member, const FaultArgument& argument) {
-    using Stored = std::conditional_t<std::is_integral_v<T>, std::int64_t, T>;
+    using Stored = std::conditional_t<std::is_integral_v<T> || std::is_enum_v<T>, std::int64_t, T>;
     if (!std::holds_alternative<std::monostate>(argument))
         member = static_cast<T>(std::get<Stored>(argument));
 }
@@ -39,7 +41,64 @@ constexpr WorldFault in_world{make_fault<F>, is_fault<F>};
 
 using ParameterType = FaultParameter::Type;
 
-constexpr FaultParameter by_duration{.keyword = "by", .type = ParameterType::time};
+// Each list of words is in the order of the values that fault.hpp declares.
+
+std::vector<std::string> counted_step_words() {
+    return {"disk-change", "sent-message", "received-message"};
+}
+
+std::vector<std::string> peer_role_words() {
+    return {"brokers", "controllers", "clients"};
+}
+
+std::vector<std::string> cut_direction_words() {
+    return {"both-ways", "inbound", "outbound"};
+}
+
+std::vector<std::string> message_sort_words() {
+    return {"request", "response"};
+}
+
+std::vector<std::string> held_api_words() {
+    std::vector<std::string> words{"any", "first-of-kind"};
+    for (const protocol::Api& api : protocol::apis())
+        words.emplace_back(api.name);
+    return words;
+}
+
+std::vector<std::string> rare_path_words() {
+    std::vector<std::string> words{"some", "all"};
+    for (const runtime::RarePathKind& kind : runtime::rare_paths())
+        words.emplace_back(kind.name);
+    return words;
+}
+
+// Most nodes never send most APIs, so the words that fit every node are drawn more often. The named
+// requests change state, and are harmful if they arrive after their retry.
+constexpr std::string_view drawn_apis[]{"first-of-kind",
+                                        "first-of-kind",
+                                        "first-of-kind",
+                                        "first-of-kind",
+                                        "first-of-kind",
+                                        "first-of-kind",
+                                        "any",
+                                        "any",
+                                        "Produce",
+                                        "Fetch",
+                                        "AlterPartition",
+                                        "BrokerHeartbeat",
+                                        "WriteTxnMarkers",
+                                        "EndTxn",
+                                        "AddPartitionsToTxn",
+                                        "OffsetCommit"};
+
+constexpr FaultParameter counted_step{.type = ParameterType::word, .words = counted_step_words};
+constexpr FaultParameter step_number{
+    .type = ParameterType::number, .low = 1, .drawn_low = 1, .drawn_high = 60};
+constexpr FaultParameter optional_crash_model{.type = ParameterType::crash_model,
+                                              .is_optional = true};
+constexpr FaultParameter by_duration{
+    .keyword = "by", .type = ParameterType::time, .drawn_low = 1, .drawn_high = 5'000};
 constexpr FaultParameter a_path{.type = ParameterType::path};
 constexpr Duration bounce_time = Duration::milliseconds(50);
 
@@ -61,7 +120,7 @@ constexpr FaultKind fault_table[]{
      .part = FaultPart::process,
      .about = "Cuts the power of the machine. Peers get no reset, and the crash model decides "
               "which unsynced data survives. Without MODEL, that of the scenario applies.",
-     .parameters = {{{.type = ParameterType::crash_model, .is_optional = true}}},
+     .parameters = {optional_crash_model},
      .example = "power-loss b1 lose-unsynced+tear",
      .needs = NodeNeed::running_or_unsynced,
      .world = in_world<PowerLoss>,
@@ -77,6 +136,8 @@ constexpr FaultKind fault_table[]{
      .world = in_world<Crash>,
      .ends_by = FaultEnding::restart,
      .lasts = bounce_time,
+     .harm = FaultHarm::unclean_end,
+     .in_chaos = "",
      .real = RealFault::kill},
     {.name = "restart",
      .part = FaultPart::process,
@@ -122,6 +183,26 @@ constexpr FaultKind fault_table[]{
      .example = "busy b1 for 1s",
      .world = in_world<Busy>,
      .in_chaos = ""},
+    {.name = "crash-at",
+     .part = FaultPart::process,
+     .about = "Crashes the process at its Nth step of this sort from now on: in place of a change "
+              "of the disk, or right after a message. The count goes on across restarts, so the "
+              "crash can hit a recovery.",
+     .parameters = {counted_step, step_number},
+     .example = "crash-at b1 disk-change 5 for 2s",
+     .world = in_world<CrashAt>,
+     .ends_by = FaultEnding::disarming,
+     .harm = FaultHarm::unclean_end,
+     .in_chaos = "disk-change 3"},
+    {.name = "power-loss-at",
+     .part = FaultPart::process,
+     .about = "Works like `crash-at`, but cuts the power.",
+     .parameters = {counted_step, step_number, optional_crash_model},
+     .example = "power-loss-at b1 sent-message 7 lose-suffix",
+     .world = in_world<PowerLossAt>,
+     .ends_by = FaultEnding::disarming,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "disk-change 3"},
 
     // --- the network
     {.name = "cut",
@@ -144,6 +225,17 @@ constexpr FaultKind fault_table[]{
      .world = in_world<CutOneWay>,
      .in_chaos = "",
      .real = RealFault::cut},
+    {.name = "cut-off",
+     .part = FaultPart::network,
+     .about = "Drops the packets between the node and all others of one role, or only those that "
+              "it would receive or send. ZooKeeper servers count as controllers. A combined node "
+              "counts as a controller on connections to a controller's listener.",
+     .parameters =
+         {{{.keyword = "from", .type = ParameterType::word, .words = peer_role_words},
+           {.type = ParameterType::word, .is_optional = true, .words = cut_direction_words}}},
+     .example = "cut-off b1 from controllers outbound for 10s",
+     .world = in_world<CutOff>,
+     .in_chaos = "from controllers"},
     {.name = "clog",
      .part = FaultPart::network,
      .about = "Holds all packets between the two nodes, and delivers them when it is healed.",
@@ -161,6 +253,21 @@ constexpr FaultKind fault_table[]{
      .example = "stall-connections p1 | b1 for 5s",
      .world = in_world<StallConnections>,
      .in_chaos = ""},
+    {.name = "hold-message",
+     .part = FaultPart::network,
+     .about =
+         "Holds the Nth request or response of an API, and what follows on its connection, "
+         "as `stall-connections` does. The API is a name such as `Produce`, or `any`. With "
+         "`first-of-kind`, only the first message of each API counts, which favours rare ones.",
+     .nodes = FaultNodes::direction,
+     .others = OthersAllowed::either,
+     .parameters =
+         {{{.type = ParameterType::word, .words = held_api_words, .drawn_words = drawn_apis},
+           {.type = ParameterType::word, .words = message_sort_words},
+           {.type = ParameterType::number, .low = 1, .drawn_low = 1, .drawn_high = 5}}},
+     .example = "hold-message p1 -> b1 Produce request 2 for 40s",
+     .world = in_world<HoldMessage>,
+     .in_chaos = "any request 1"},
     {.name = "slow-link",
      .part = FaultPart::network,
      .about = "Delays every packet between the two nodes by this time.",
@@ -178,7 +285,9 @@ constexpr FaultKind fault_table[]{
                       .type = ParameterType::number,
                       .suffix = "/s",
                       .low = 1,
-                      .high = 1'000'000'000'000}}},
+                      .high = 1'000'000'000'000,
+                      .drawn_low = 2'000,
+                      .drawn_high = 1'000'000}}},
      .example = "throttle b1 | p1 to 1000/s",
      .world = in_world<Throttle>,
      .in_chaos = "to 200000/s"},
@@ -226,7 +335,12 @@ constexpr FaultKind fault_table[]{
     {.name = "slow-disk",
      .part = FaultPart::disk,
      .about = "Every operation of the disk takes this many times as long.",
-     .parameters = {{{.type = ParameterType::number, .prefix = "x", .low = 1, .high = 100'000}}},
+     .parameters = {{{.type = ParameterType::number,
+                      .prefix = "x",
+                      .low = 1,
+                      .high = 100'000,
+                      .drawn_low = 2,
+                      .drawn_high = 1'000}}},
      .example = "slow-disk b1 x10",
      .world = in_world<SlowDisk>,
      .in_chaos = "x20"},
@@ -241,7 +355,10 @@ constexpr FaultKind fault_table[]{
      .part = FaultPart::disk,
      .about = "Writes fail after this many more bytes. Then no file or directory can be created "
               "either.",
-     .parameters = {{{.keyword = "after", .type = ParameterType::number}}},
+     .parameters = {{{.keyword = "after",
+                      .type = ParameterType::number,
+                      .drawn_low = 1,
+                      .drawn_high = 100'000}}},
      .example = "full-disk b1 after 1000",
      .world = in_world<FullDisk>,
      .harm = FaultHarm::offline_partitions,
@@ -319,7 +436,8 @@ constexpr FaultKind fault_table[]{
               "ended. Healing cuts the power of the copy.",
      .nodes = FaultNodes::server,
      .example = "clone b1 for 5s",
-     .operation = FaultOperation::clone},
+     .operation = FaultOperation::clone,
+     .in_chaos = ""},
     {.name = "wipe",
      .part = FaultPart::server,
      .about = "Cuts the power of the server, and gives it an empty, newly formatted disk. A "
@@ -329,6 +447,8 @@ constexpr FaultKind fault_table[]{
      .example = "wipe b1 for 1s",
      .operation = FaultOperation::wipe,
      .ends_by = FaultEnding::restart,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "",
      .sort = FaultSort::disk_replaced},
     {.name = "backup",
      .part = FaultPart::server,
@@ -336,7 +456,8 @@ constexpr FaultKind fault_table[]{
      .nodes = FaultNodes::server,
      .example = "backup b1",
      .operation = FaultOperation::backup,
-     .ends_by = FaultEnding::nothing},
+     .ends_by = FaultEnding::nothing,
+     .in_chaos = ""},
     {.name = "restore",
      .part = FaultPart::server,
      .about = "Cuts the power of the server, and gives it the files of its last `backup`.",
@@ -344,6 +465,8 @@ constexpr FaultKind fault_table[]{
      .example = "restore b1 for 1s",
      .operation = FaultOperation::restore,
      .ends_by = FaultEnding::restart,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "",
      .sort = FaultSort::disk_restored},
     {.name = "move-replicas",
      .part = FaultPart::server,
@@ -357,7 +480,10 @@ constexpr FaultKind fault_table[]{
     {.name = "clock-skew",
      .part = FaultPart::clock,
      .about = "The wall clock is ahead by this time, or behind if it is negative.",
-     .parameters = {{{.keyword = "by", .type = ParameterType::signed_time}}},
+     .parameters = {{{.keyword = "by",
+                      .type = ParameterType::signed_time,
+                      .drawn_low = 100,
+                      .drawn_high = 600'000}}},
      .example = "clock-skew b1 by 5s",
      .world = in_world<ClockSkew>,
      .in_chaos = "by 30s"},
@@ -369,7 +495,9 @@ constexpr FaultKind fault_table[]{
                       .type = ParameterType::number,
                       .suffix = "ppm",
                       .low = -900'000,
-                      .high = 1'000'000}}},
+                      .high = 1'000'000,
+                      .drawn_low = 100,
+                      .drawn_high = 200'000}}},
      .example = "clock-drift b1 by 100ppm",
      .world = in_world<ClockDrift>,
      .in_chaos = "by 50000ppm"},
@@ -378,7 +506,11 @@ constexpr FaultKind fault_table[]{
      .about = "The monotonic clock jumps forward by the first time. The wall clock jumps by the "
               "second, which may be negative.",
      .parameters = {{by_duration,
-                     {.keyword = "wall", .type = ParameterType::signed_time, .is_optional = true}}},
+                     {.keyword = "wall",
+                      .type = ParameterType::signed_time,
+                      .is_optional = true,
+                      .drawn_low = 100,
+                      .drawn_high = 600'000}}},
      .example = "clock-jump b1 by 5s wall 3s",
      .world = in_world<ClockJump>,
      .ends_by = FaultEnding::nothing,
@@ -399,7 +531,11 @@ constexpr FaultKind fault_table[]{
      .about = "One in this many calls fails, at random. A put or remove that fails has no effect, "
               "has it at once, or has it within a second.",
      .nodes = FaultNodes::none,
-     .parameters = {{{.keyword = "every", .type = ParameterType::number, .low = 1}}},
+     .parameters = {{{.keyword = "every",
+                      .type = ParameterType::number,
+                      .low = 1,
+                      .drawn_low = 2,
+                      .drawn_high = 10}}},
      .example = "flaky-store every 3",
      .world = in_world<FlakyStore>,
      .in_chaos = "every 3",
@@ -470,6 +606,23 @@ constexpr FaultKind fault_table[]{
      .security = SecurityNeed::acls,
      .operation = FaultOperation::change_acl,
      .in_chaos = ""},
+
+    // --- the code
+    {.name = "rare-path",
+     .part = FaultPart::code,
+     .about = "All nodes take a [rare path](rare-paths.md) more often, the smaller N is. The word "
+              "is its name, `all`, or `some` for a quarter of them that the seed chooses.",
+     .nodes = FaultNodes::none,
+     .parameters = {{{.type = ParameterType::word, .words = rare_path_words},
+                     {.keyword = "every",
+                      .type = ParameterType::number,
+                      .low = 1,
+                      .high = 1'000'000,
+                      .drawn_low = 2,
+                      .drawn_high = 20}}},
+     .example = "rare-path early-segment-roll every 3",
+     .world = in_world<ForceRarePath>,
+     .in_chaos = "some every 5"},
 };
 
 }  // namespace

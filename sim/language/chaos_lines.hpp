@@ -16,6 +16,7 @@ struct ChaosKind {
     std::int64_t per_thousand_seconds = 0;  // 0 in a line with an event
     Duration lasting_min;
     Duration lasting_max = Duration::seconds(1);
+    bool is_past_timeout = false;  // it outlasts one of timeouts_of(), whatever the two above say
 };
 
 // Faults from `from` to `to`: at random times, or at nodes that have just had an event.
@@ -24,6 +25,8 @@ struct Chaos {
     Duration to = Duration::max();  // without a limit: until the end of the scenario
     bool is_swarm = false;          // each seed omits some of the kinds
     bool is_paired = false;         // a fault is often followed by the same one on another node
+    bool is_together = false;       // each strike hits `at_most` targets at the same instant
+    bool is_varied = false;         // the arguments of each fault are drawn
     std::string event;              // one of event_words(); empty: at random times
     std::int64_t percent = 0;       // the share of these events that cause a fault
     std::vector<ChaosKind> kinds;

@@ -3,6 +3,7 @@
 #include "core/base/random.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/fault_parser.hpp"
+#include "sim/language/timeouts.hpp"
 
 #include <fmt/format.h>
 
@@ -40,20 +41,22 @@ std::string name_of(const TimedFault& fault) {
 
 void ChaosPlay::begin(const Scenario& scenario) {
     // The end of a staged run can move, so nothing before it may depend on it.
-    const Instant end = scenario.stage ? Instant::never() : Instant() + scenario.end;
+    end_ = scenario.stage ? Instant::never() : Instant() + scenario.end;
     for (const Chaos& chaos : scenario.chaos) {
         counts_.injected.try_emplace(name_of(chaos));
+        if (std::ranges::any_of(chaos.kinds, &ChaosKind::is_past_timeout))
+            timeouts_ = timeouts_of(scenario);
         lines_.push_back({.chaos = chaos,
                           .key = fmt::format("line {}", lines_.size() + 1),
                           .nodes = targets_of(chaos, scenario),
-                          .end = chaos.to == Duration::max() ? end : Instant() + chaos.to,
+                          .end = chaos.to == Duration::max() ? end_ : Instant() + chaos.to,
                           .budget = budget_of(chaos),
                           .event = find_event_word(chaos.event)});
         if (chaos.event.empty() && !lines_.back().nodes.empty()) choose_kinds(lines_.back());
     }
     for (const TimedFault& fault : scenario.timed_faults) {
         counts_.injected.try_emplace(name_of(fault));
-        if (Instant() + fault.time > end) continue;
+        if (Instant() + fault.time > end_) continue;
         world_.at(Instant() + fault.time, [this, &fault] { inject(name_of(fault), fault.step); });
     }
 }
@@ -86,9 +89,40 @@ void ChaosPlay::plan(const Line& line, const ChaosKind& kind, Instant after) {
     world_.at(at, [this, &line, &kind, at] {
         const auto target = std::size_t(draw(line, "target", kind, line.nodes.size()));
         const std::optional<Duration> lasting = strike(line, kind, target);
+        if (lasting && line.chaos.is_together) strike_together(line, kind, target);
         if (lasting && line.chaos.is_paired) plan_second(line, kind, target, *lasting);
         plan(line, kind, at);
     });
+}
+
+// The budget ends the round when `at_most` targets are faulty.
+void ChaosPlay::strike_together(const Line& line, const ChaosKind& kind, std::size_t first) {
+    const std::size_t count = line.nodes.size();
+    const auto start = std::size_t(draw(line, "together", kind, count));
+    for (std::size_t i = 0; i < count; ++i) {
+        if ((start + i) % count != first) strike(line, kind, (start + i) % count);
+    }
+}
+
+Duration ChaosPlay::draw_lasting(const Line& line, const ChaosKind& kind) {
+    Duration shortest = kind.lasting_min;
+    Duration longest = kind.lasting_max;
+    if (kind.is_past_timeout) {
+        // The end of the scenario heals the fault, so a later timeout would never expire.
+        const auto fitting = std::ranges::count_if(timeouts_, [this](Duration timeout) {
+            return world_.now() + timeout < end_;
+        });
+        const auto count = std::uint64_t(std::max<std::ptrdiff_t>(fitting, 1));
+        const Duration timeout = timeouts_[std::size_t(draw(line, "timeout", kind, count))];
+        shortest = timeout + timeout / 10;
+        longest = timeout + timeout / 2;
+    }
+    const auto range = std::uint64_t((longest - shortest).nanoseconds());
+    const Duration lasting =
+        shortest + Duration::nanoseconds(std::int64_t(draw(line, "time", kind, range) + 1));
+    // A bounce differs from a crash only in that it is brief.
+    const bool is_brief = kind.fault->is_in_world() && kind.fault->lasts > Duration();
+    return is_brief ? std::min(lasting, kind.fault->lasts) : lasting;
 }
 
 // While the first fault lasts, if the budget allows two, and else as soon as it allows the next.
@@ -129,9 +163,7 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
                                           std::size_t target) {
     const std::string& node = line.nodes[target];
     const auto other = std::size_t(draw(line, "other", kind, line.nodes.size() + 1));
-    const auto range = std::uint64_t((kind.lasting_max - kind.lasting_min).nanoseconds());
-    const Duration lasting =
-        kind.lasting_min + Duration::nanoseconds(std::int64_t(draw(line, "time", kind, range) + 1));
+    const Duration lasting = draw_lasting(line, kind);
     const Instant now = world_.now();
     Budget& faulty = *line.budget;
     std::erase_if(faulty, [now](const auto& entry) { return entry.second <= now; });
@@ -141,6 +173,8 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     }
     faulty[node] = now + lasting + settling_time;
     FaultStep step = random_fault(*kind.fault, node, lasting);
+    if (line.chaos.is_varied || kind.fault->is_always_varied())
+        step.values = drawn_values(*kind.fault, draw(line, "values", kind, UINT64_MAX));
     if (kind.fault->has_two_nodes() && other < line.nodes.size() && other != target)
         step.nodes.back() = line.nodes[other];
     inject(name_of(line.chaos), std::move(step));

@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -57,6 +58,8 @@ private:
     void choose_kinds(const Line& line);
     void plan(const Line& line, const ChaosKind& kind, Instant after);
     std::optional<Duration> strike(const Line& line, const ChaosKind& kind, std::size_t target);
+    void strike_together(const Line& line, const ChaosKind& kind, std::size_t first);
+    Duration draw_lasting(const Line& line, const ChaosKind& kind);
     void plan_second(const Line& line, const ChaosKind& kind, std::size_t first, Duration lasting);
     void inject(const std::string& line, FaultStep step);
     std::uint64_t draw(const Line& line,
@@ -67,6 +70,8 @@ private:
     World& world_;
     Happen happen_;
     ChaosCounts counts_;
+    Instant end_;
+    std::vector<Duration> timeouts_;  // empty unless a line needs them
     std::deque<Line> lines_;
     std::deque<Budget> budgets_;
 };

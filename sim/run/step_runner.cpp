@@ -363,11 +363,28 @@ std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
         if (nodes.front() != no_node && cluster_.is_removed(nodes.front()))
             return name + " has been removed";
     }
+    if (step.kind->nodes == FaultNodes::server)
+        return operation_refusal(*step.kind, nodes_of(step.nodes.front()).front());
     if (step.kind->needs == NodeNeed::nothing) return std::nullopt;
     const std::string& name = step.nodes.front();
     if (name.starts_with(followers_of)) return std::nullopt;
     const std::optional<std::string> state = unmet_need(step.kind->needs, *node_of(name));
     return state ? std::optional(name + " " + *state) : std::nullopt;
+}
+
+// Says why an operator cannot do this to the node now.
+std::optional<std::string> StepRunner::operation_refusal(const FaultKind& kind, NodeId node) {
+    if (kind.nodes != FaultNodes::server) return std::nullopt;
+    const std::string name = cluster_.world().name_of(node);
+    const bool is_clone = kind.operation == FaultOperation::clone;
+    if (std::ranges::count(is_clone ? server_names(scenario_) : all_server_names(scenario_),
+                           name) == 0)
+        return name + " is not a broker or controller";
+    if (is_clone && cluster_.has_running_copy(name))
+        return name + copy_suffix + " is still running";
+    if (kind.operation == FaultOperation::restore && !cluster_.has_backup(name))
+        return "there is no backup of " + name;
+    return std::nullopt;
 }
 
 // Returns the rest of a sentence that begins with the name of the node.
@@ -487,19 +504,15 @@ void StepRunner::operate(const FaultStep& step, NodeId server) {
     World& world = cluster_.world();
     const FaultOperation operation = step.kind->operation;
     const std::string name = world.name_of(server);
-    const std::vector<std::string> servers =
-        operation == FaultOperation::clone ? server_names(scenario_) : all_server_names(scenario_);
-    if (std::ranges::count(servers, name) == 0)  // possible only with a let
-        return report_problem(step, name + " is not a broker or controller");
+    if (const auto refusal = operation_refusal(*step.kind, server))
+        return report_problem(step, *refusal);
     const FaultArgument arguments[]{server};
     world.emit(no_node, fault_event(*step.kind, arguments, world.node_names()));
     if (operation == FaultOperation::wipe) cluster_.wipe(name);
     if (operation == FaultOperation::move_replicas) cluster_.move_replicas(server);
     if (operation == FaultOperation::backup) cluster_.backup(name);
-    if (operation == FaultOperation::restore && !cluster_.restore(name))
-        report_problem(step, "there is no backup of " + name);
-    if (operation == FaultOperation::clone && !cluster_.clone(name))
-        report_problem(step, name + copy_suffix + " is still running");
+    if (operation == FaultOperation::restore) cluster_.restore(name);
+    if (operation == FaultOperation::clone) cluster_.clone(name);
     if (operation == FaultOperation::upgrade) {
         const auto* const release = std::get_if<std::string>(&step.values.front());
         cluster_.upgrade(name, release == nullptr ? "" : *release);
@@ -526,6 +539,7 @@ void StepRunner::end_fault(const Injected& fault) {
     if (kind.operation == FaultOperation::clone) cluster_.end_clone(world.name_of(fault.node));
     if (!kind.is_in_world()) return;
     world.heal(fault.id);
+    if (kind.ends_by == FaultEnding::disarming) return start_again(fault.id, fault.node);
     if (!by_chance_.contains(fault.id) || fault.node == no_node) return;
     // After an error of the disk, the process has ended, or some of its partitions are offline.
     if (kind.harm == FaultHarm::offline_partitions) cluster_.stop(fault.node);
@@ -564,6 +578,7 @@ std::optional<Skip> StepRunner::happen(FaultStep step) {
         if (!node) return Skip::no_target;
         nodes.push_back(*node);
     }
+    if (!nodes.empty() && operation_refusal(kind, nodes.front())) return Skip::no_target;
     if (const auto skip = nodes.empty() ? std::nullopt : admit_by_chance(kind, nodes.front()))
         return skip;
     if (on_random_fault_) on_random_fault_({cluster_.world().now() - Instant(), step});

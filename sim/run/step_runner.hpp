@@ -106,6 +106,7 @@ private:
     bool is_replicated_broker(const std::string& name) const;
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
+    std::optional<std::string> operation_refusal(const FaultKind& kind, NodeId node);
     std::vector<NodeId> nodes_of(const std::string& name);
     std::optional<std::string> unmet_need(NodeNeed need, NodeId node);
     Fault fault_of(const FaultStep& step, const std::vector<NodeId>& nodes) const;

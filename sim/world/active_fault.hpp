@@ -16,6 +16,7 @@ struct ActiveFault {
     bool is_healed = false;
     std::uint64_t effects = 0;
     std::uint64_t held_before = 0;  // Pause: Engine::held_count of its node when it began
+    std::uint64_t counted = 0;  // the steps of a trigger, or the messages of a HoldMessage, so far
 };
 
 }  // namespace glasslog::sim

@@ -110,20 +110,20 @@ struct Node::Reactor {
     SimTrace trace;
 };
 
-Node::Node(Engine& engine,
-           SimNetwork& network,
+Node::Node(const Surroundings& around,
            const WorldConfig& world,
            NodeConfig config,
            ProgramFactory factory)
-    : engine_(engine),
-      network_(network),
+    : engine_(around.engine),
+      network_(around.network),
+      forced_paths_(around.forced_paths),
       config_(std::move(config)),
       factory_(std::move(factory)),
-      id_(engine.add_node()),
-      clock_(engine, id_, world, config_.clock),
-      drive_(engine, id_, config_.disk, clock_) {
+      id_(engine_.add_node()),
+      clock_(engine_, id_, world, config_.clock),
+      drive_(engine_, id_, config_.disk, clock_) {
     CHECK(config_.reactors > 0, "{}", config_.reactors);
-    network_.add_node(id_, config_.name);
+    network_.add_node(id_, config_);
 }
 
 Node::~Node() = default;
@@ -140,6 +140,7 @@ void Node::begin() {
         pair.key = KeyedRandom::key_of("mailbox", id_, std::to_string(i));
         pair.lane.key = KeyedRandom::key_of("mailbox-order", id_, std::to_string(i));
     }
+    runtime::RarePaths& rare_paths = forced_paths_.attach(owner_);
     std::vector<runtime::Runtime> runtimes;
     for (std::size_t i = 0; i < count; ++i) {
         const ReactorId reactor(static_cast<std::int32_t>(i));
@@ -162,6 +163,7 @@ void Node::begin() {
                             *now.disks.back(),
                             r.random,
                             r.trace});
+        runtimes.back().rare_paths = &rare_paths;
     }
     program_ = factory_(std::move(runtimes));
     now.reactors.front()->executor.post([this] { program_->start(); });

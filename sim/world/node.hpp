@@ -5,6 +5,7 @@
 
 #include "core/runtime/runtime.hpp"
 #include "sim/world/disk/sim_disk.hpp"
+#include "sim/world/forced_paths.hpp"
 #include "sim/world/network/sim_network.hpp"
 #include "sim/world/node_clock.hpp"
 #include "sim/world/world.hpp"
@@ -18,8 +19,14 @@ namespace glasslog::sim {
 
 class Node {
 public:
-    Node(Engine& engine,
-         SimNetwork& network,
+    // The parts of the world that all nodes share.
+    struct Surroundings {
+        Engine& engine;
+        SimNetwork& network;
+        ForcedPaths& forced_paths;
+    };
+
+    Node(const Surroundings& around,
          const WorldConfig& world,
          NodeConfig config,
          ProgramFactory factory);
@@ -69,6 +76,7 @@ private:
 
     Engine& engine_;
     SimNetwork& network_;
+    ForcedPaths& forced_paths_;
     NodeConfig config_;
     ProgramFactory factory_;
     NodeId id_;

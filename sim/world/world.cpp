@@ -29,10 +29,13 @@ struct World::Parts {
     WorldConfig config;
     Engine engine;
     SimNetwork network;
+    ForcedPaths forced_paths{engine};
     std::vector<std::unique_ptr<Node>> nodes;
     std::deque<ActiveFault> faults;
     SimStore store{engine};  // after the nodes, because it can have files of theirs
     std::map<NodeId, trace::EventId> last_crash;  // each node's last crash event
+    std::vector<ActiveFault*> triggers;           // those that have neither fired nor been healed
+    bool counts_messages = false;
     Lane lane;
     Lane inspections{.key = 1};
 };
@@ -52,11 +55,9 @@ World::~World() {
 
 NodeId World::add_node(NodeConfig config, ProgramFactory factory) {
     CHECK(!find_node(config.name), "two nodes named {}", config.name);
-    parts_->nodes.push_back(std::make_unique<Node>(parts_->engine,
-                                                   parts_->network,
-                                                   parts_->config,
-                                                   std::move(config),
-                                                   std::move(factory)));
+    const Node::Surroundings around{parts_->engine, parts_->network, parts_->forced_paths};
+    parts_->nodes.push_back(
+        std::make_unique<Node>(around, parts_->config, std::move(config), std::move(factory)));
     return parts_->nodes.back()->id();
 }
 
@@ -196,6 +197,7 @@ void World::Parts::inject_into_device(ActiveFault& active) {
     const FaultPart part = kind_of(active.fault).part;
     if (part == FaultPart::network) return network.inject(active);
     if (part == FaultPart::store) return store.inject(active);
+    if (part == FaultPart::code) return forced_paths.inject(active);
     auto& node = at(nodes_of(active.fault).front());
     if (part == FaultPart::disk) return node.drive().inject(active);
     CHECK(part == FaultPart::clock, "a fault of a process needs a case in World::inject");
@@ -205,6 +207,8 @@ void World::Parts::inject_into_device(ActiveFault& active) {
 // The store needs no call, because it skips the faults that are marked as healed.
 void World::Parts::heal_in_device(ActiveFault& active) {
     const FaultPart part = kind_of(active.fault).part;
+    if (part == FaultPart::process) std::erase(triggers, &active);
+    if (part == FaultPart::code) forced_paths.heal(active);
     if (part == FaultPart::network) network.heal(active);
     if (part == FaultPart::disk) at(nodes_of(active.fault).front()).drive().heal(active);
     if (part == FaultPart::clock) at(nodes_of(active.fault).front()).clock().heal(active);
@@ -243,10 +247,51 @@ FaultId World::inject(Fault fault) {
                               active.held_before = parts_->engine.held_count(f.node);
                               parts_->engine.set_busy(f.node, f.reactor, true);
                           },
+                          [&](const CrashAt& f) { arm_trigger(id, f.node); },
+                          [&](const PowerLossAt& f) { arm_trigger(id, f.node); },
                           [&](const auto&) { parts_->inject_into_device(active); }},
                active.fault);
     parts_->engine.set_cause(outer);
     return id;
+}
+
+void World::arm_trigger(FaultId id, NodeId node) {
+    parts_->triggers.push_back(&parts_->faults.at(static_cast<std::size_t>(id.value()) - 1));
+    parts_->at(node).drive().before_change([this, node] {
+        const std::optional<Fault> due = count_step(node, CountedStep::disk_change);
+        if (due) inject(*due);
+        return due.has_value();
+    });
+    if (std::exchange(parts_->counts_messages, true)) return;
+    observe([this](const trace::Event& event) {
+        const bool is_sent = event.kind.value() == trace::kinds::MessageSent::kind.number;
+        if (!is_sent && event.kind.value() != trace::kinds::MessageDelivered::kind.number) return;
+        const auto due =
+            count_step(event.node,
+                       is_sent ? CountedStep::sent_message : CountedStep::received_message);
+        if (!due) return;
+        // The node is in the middle of a task, which its checkers must see completed.
+        at(now(), [this, node = event.node, fault = *due] {
+            if (is_running(node)) inject(fault);
+        });
+    });
+}
+
+// Returns the fault of a trigger that fires at this step.
+std::optional<Fault> World::count_step(NodeId node, CountedStep step) {
+    if (parts_->triggers.empty() || !is_running(node)) return std::nullopt;
+    for (ActiveFault* const active : parts_->triggers) {
+        const auto is_due = [&](const auto* trigger) {
+            return trigger != nullptr && trigger->node == node && trigger->step == step &&
+                   ++active->counted == trigger->number;
+        };
+        const auto* const power = std::get_if<PowerLossAt>(&active->fault);
+        if (!is_due(power) && !is_due(std::get_if<CrashAt>(&active->fault))) continue;
+        ++active->effects;
+        std::erase(parts_->triggers, active);
+        return power != nullptr ? Fault(PowerLoss{node, power->model}) : Crash{node};
+    }
+    return std::nullopt;
 }
 
 void World::heal(FaultId id) {

@@ -174,6 +174,8 @@ public:
 private:
     struct Parts;
 
+    void arm_trigger(FaultId id, NodeId node);
+    std::optional<Fault> count_step(NodeId node, CountedStep step);
     trace::EventId emit_bytes(NodeId node, trace::EventKind kind, ByteView bytes);
 
     std::unique_ptr<Parts> parts_;

@@ -28,9 +28,12 @@ std::vector<std::string> chaos_words() {
     return words;
 }
 
-// Parses "..2s" or "50ms..2s".
+// Parses "..2s", "50ms..2s" or "past-timeout".
 Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
-    const std::string expected = "the maximum duration, such as ..2s, or a range such as 50ms..2s";
+    kind.is_past_timeout = line.skip("past-timeout");
+    if (kind.is_past_timeout) return {};
+    const std::string expected =
+        "the maximum duration, such as ..2s, a range such as 50ms..2s, or past-timeout";
     const std::string_view text = line.peek().text;
     const std::size_t dots = text.find("..");
     if (dots == text.npos) return Unexpected{line.error(expected)};
@@ -78,6 +81,8 @@ Read<void> take_random_times(TokenReader& line, Chaos& chaos) {
     TRY(take_period(line, chaos));
     chaos.is_swarm = line.skip("swarm");
     chaos.is_paired = line.skip("paired");
+    chaos.is_together = line.skip("together");
+    chaos.is_varied = line.skip("varied");
     TRY(line.take_sign("{"));
     do {
         chaos.kinds.push_back(TRY(take_kind(line)));
@@ -135,6 +140,7 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
 }
 
 std::string print_lasting(const ChaosKind& kind) {
+    if (kind.is_past_timeout) return "past-timeout";
     const std::string low = kind.lasting_min == Duration() ? "" : duration_text(kind.lasting_min);
     return low + ".." + duration_text(kind.lasting_max);
 }
@@ -190,10 +196,12 @@ std::string print(const Chaos& chaos) {
                                     thousandths_text(kind.per_thousand_seconds),
                                     print_lasting(kind)));
     }
-    return fmt::format("chaos    {}{}{}{{ {} }} {}",
+    return fmt::format("chaos    {}{}{}{}{}{{ {} }} {}",
                        period,
                        chaos.is_swarm ? "swarm " : "",
                        chaos.is_paired ? "paired " : "",
+                       chaos.is_together ? "together " : "",
+                       chaos.is_varied ? "varied " : "",
                        fmt::join(kinds, ", "),
                        targets);
 }

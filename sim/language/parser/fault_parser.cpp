@@ -1,6 +1,7 @@
 #include "sim/language/parser/fault_parser.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/random.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/security_parser.hpp"
@@ -8,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace glasslog::sim {
@@ -82,6 +84,12 @@ Read<std::string> take_path(TokenReader& line) {
     return line.take_word(expected);
 }
 
+std::int64_t index_of_word(const std::vector<std::string>& words, std::string_view word) {
+    const auto found = std::ranges::find(words, word);
+    CHECK(found != words.end(), "{}", word);
+    return found - words.begin();
+}
+
 Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& parameter) {
     using enum FaultParameter::Type;
     switch (parameter.type) {
@@ -101,6 +109,11 @@ Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& pa
             return FaultArgument(TRY(take_release(line)));
         case crash_model:
             return FaultArgument(TRY(take_crash_model(line)));
+        case word: {
+            const std::vector<std::string> words = parameter.words();
+            const std::string taken = TRY(line.take_one_of(words));
+            return FaultArgument(index_of_word(words, taken));
+        }
         case absent:
             break;
     }
@@ -124,6 +137,36 @@ Read<std::vector<FaultArgument>> take_fault_values(TokenReader& line, const Faul
         values.back() = TRY(take_fault_value(line, parameter));
     }
     return values;
+}
+
+// Each order of magnitude is equally likely, because 1 ms and 1 s are different faults, whereas 4 s
+// and 5 s are hardly so.
+std::int64_t draw_size(const FaultParameter& parameter, StableHash random) {
+    const auto bits_of = [](std::int64_t size) {
+        return static_cast<std::int64_t>(std::bit_width(static_cast<std::uint64_t>(size)));
+    };
+    const std::int64_t bits = between(random.add("bits").value(),
+                                      bits_of(parameter.drawn_low),
+                                      bits_of(parameter.drawn_high));
+    const std::int64_t first = std::int64_t{1} << (bits - 1);
+    return between(random.add("size").value(),
+                   std::max(first, parameter.drawn_low),
+                   std::min(2 * first - 1, parameter.drawn_high));
+}
+
+std::optional<FaultArgument> draw_fault_value(const FaultParameter& parameter, StableHash random) {
+    using enum FaultParameter::Type;
+    if (parameter.type == word) {
+        const std::vector<std::string> words = parameter.words();
+        const auto usual = parameter.drawn_words;
+        if (usual.empty()) return between(random.value(), 0, std::ssize(words) - 1);
+        return index_of_word(words, usual[below(random.value(), usual.size())]);
+    }
+    if (parameter.drawn_high == 0) return std::nullopt;
+    const bool is_signed = parameter.type == signed_time || parameter.low < 0;
+    const std::int64_t sign = is_signed && random.value() % 2 == 0 ? -1 : 1;
+    const std::int64_t value = sign * draw_size(parameter, random);
+    return parameter.type == number ? FaultArgument(value) : Duration::milliseconds(value);
 }
 
 }  // namespace
@@ -158,6 +201,16 @@ std::vector<FaultArgument> values_in_chaos(const FaultKind& kind) {
     auto values = take_fault_values(line, kind);
     CHECK(values.has_value(), "{}: {}", kind.name, values.error().text());
     return std::move(*values);
+}
+
+std::vector<FaultArgument> drawn_values(const FaultKind& kind, std::uint64_t random) {
+    std::vector<FaultArgument> values = values_in_chaos(kind);
+    for (std::size_t at = 0; at < values.size(); ++at) {
+        const StableHash own = StableHash().add(random).add(std::uint64_t{at});
+        if (auto value = draw_fault_value(kind.parameters.at(at), own))
+            values[at] = std::move(*value);
+    }
+    return values;
 }
 
 std::string print_fault(const FaultStep& step) {

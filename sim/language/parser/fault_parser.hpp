@@ -20,6 +20,9 @@ Expected<FaultStep, InputError> take_fault(TokenReader& line,
 // Returns the values that chaos gives to the parameters of a kind that it can choose.
 std::vector<FaultArgument> values_in_chaos(const FaultKind& kind);
 
+// Returns legal values for such a kind, which `random` selects from the ranges of its parameters.
+std::vector<FaultArgument> drawn_values(const FaultKind& kind, std::uint64_t random);
+
 std::string print_fault(const FaultStep& step);
 
 }  // namespace glasslog::sim

@@ -437,6 +437,7 @@ bool DiskDrive::pass_boundary() {
         crash_();
         return false;
     }
+    if (strikes_ && strikes_()) return false;
     ++boundaries_;
     return true;
 }

@@ -48,6 +48,9 @@ public:
     // `crash` is called instead of the change with this number.
     void crash_at(std::uint64_t boundary, runtime::Task crash);
 
+    // `strikes` is called before each change, and returns true if it has ended the process instead.
+    void before_change(UniqueFunction<bool()> strikes) { strikes_ = std::move(strikes); }
+
     void inject(ActiveFault& fault);
     void heal(ActiveFault& fault);
 
@@ -152,6 +155,7 @@ private:
     std::uint64_t boundaries_ = 0;
     std::optional<std::uint64_t> crash_boundary_;
     runtime::Task crash_;
+    UniqueFunction<bool()> strikes_;
 
     std::vector<ActiveFault*> faults_;
     std::map<FaultId, std::uint64_t> full_at_;  // used bytes at which a FullDisk is full

@@ -30,6 +30,7 @@ struct Packet {
     std::int64_t position = 0;  // the offset of its first byte in this direction of the stream
     std::size_t bytes = 0;
     runtime::MessageTag tag;  // identifies the message that it is part of
+    std::uint16_t port = 0;   // the one to which the connection was opened
 };
 
 struct Pass {

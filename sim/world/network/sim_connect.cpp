@@ -210,11 +210,12 @@ SimNetwork::Attempt* SimNetwork::find_attempt(std::uint64_t id) {
     return found == attempts_.end() ? nullptr : &found->second;
 }
 
-Packet SimNetwork::connect_packet(NodeId from, NodeId to) const {
+Packet SimNetwork::connect_packet(NodeId from, NodeId to, std::uint16_t port) const {
     Packet packet;
     packet.kind = PacketKind::connect;
     packet.from = from;
     packet.to = to;
+    packet.port = port;
     return packet;
 }
 
@@ -252,7 +253,8 @@ void SimNetwork::connect(Owner owner,
 void SimNetwork::try_connect(std::uint64_t id) {
     Attempt* const attempt = find_attempt(id);
     if (attempt == nullptr) return;
-    const Fate fate = fate_of(connect_packet(attempt->owner.node, attempt->to));
+    const Fate fate =
+        fate_of(connect_packet(attempt->owner.node, attempt->to, attempt->endpoint.port));
     attempt->is_held = fate.is_held;
     if (fate.is_held) return;
     if (fate.is_lost) {
@@ -332,7 +334,8 @@ std::uint64_t SimNetwork::join(Attempt& attempt, ListenerState& listener) {
 // Sends the answer of the other machine back.
 void SimNetwork::answer_connect(std::uint64_t id, std::optional<IoError> refusal) {
     Attempt* const attempt = find_attempt(id);
-    const Fate fate = fate_of(connect_packet(attempt->to, attempt->owner.node));
+    const Fate fate =
+        fate_of(connect_packet(attempt->to, attempt->owner.node, attempt->endpoint.port));
     attempt->is_held = fate.is_held;
     if (fate.is_held) return;
     if (fate.is_lost) {

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/protocol/api.hpp"
 
 #include <algorithm>
 #include <type_traits>
@@ -30,8 +31,16 @@ NodeId first_node(const F& fault) {
     }
 }
 
-// What a fault does to a packet.
-Verdict verdict_of(const Fault& fault, const Packet& packet) {
+bool is_candidate(const HoldMessage& wanted, const Packet& message) {
+    if (!matches(wanted.from, message.from) || !matches(wanted.to, message.to)) return false;
+    if (message.tag.is_response != (wanted.sort == MessageSort::response)) return false;
+    if (wanted.api < HoldMessage::first_named) return true;
+    const auto row = static_cast<std::size_t>(wanted.api - HoldMessage::first_named);
+    return protocol::apis()[row].key == protocol::ApiKey{message.tag.api_key};
+}
+
+// What a fault that needs no knowledge of the network does to a packet.
+Verdict plain_verdict(const Fault& fault, const Packet& packet) {
     return std::visit(overloaded{[&](const Cut& f) -> Verdict {
                                      if (!is_between(packet, f.a, f.b)) return Pass{};
                                      return Drop{};
@@ -71,8 +80,9 @@ SimNetwork::SimNetwork(Engine& engine, const NetworkConfig& config)
 
 SimNetwork::~SimNetwork() = default;
 
-void SimNetwork::add_node(NodeId node, const std::string& name) {
-    machines_.push_back({name, true, 32'768});
+void SimNetwork::add_node(NodeId node, const NodeConfig& config) {
+    machines_.push_back(
+        {.name = config.name, .role = config.role, .controller_port = config.controller_port});
     CHECK(static_cast<std::size_t>(node.value()) == machines_.size());
 }
 
@@ -114,11 +124,11 @@ SimNetwork::Fate SimNetwork::fate_of(const Packet& packet) {
     for (LinkFilter* filter : filters_)
         add(filter->filter(packet));
     for (const ActiveFault* fault : faults_)
-        add(verdict_of(fault->fault, packet));
+        add(verdict_of(*fault, packet));
     fate.is_held = fate.is_held && !fate.is_lost;
     if (fate.is_lost) fate.reason = "cut";
     for (ActiveFault* fault : faults_) {
-        const Verdict verdict = verdict_of(fault->fault, packet);
+        const Verdict verdict = verdict_of(*fault, packet);
         const auto* const deliver = std::get_if<Deliver>(&verdict);
         const bool is_hold = deliver != nullptr && deliver->delay == Duration::max();
         const bool is_delay = deliver != nullptr && !is_hold && deliver->delay > Duration{};
@@ -126,10 +136,49 @@ SimNetwork::Fate SimNetwork::fate_of(const Packet& packet) {
                                 (is_hold && fate.is_held) ||
                                 (is_delay && !fate.is_held && !fate.is_lost);
         fault->effects += has_effect ? 1 : 0;
-        if (has_effect && std::holds_alternative<StallConnections>(fault->fault))
-            fate.is_in_transit = true;
+        const bool is_on_the_way = std::holds_alternative<StallConnections>(fault->fault) ||
+                                   std::holds_alternative<HoldMessage>(fault->fault);
+        if (has_effect && is_on_the_way) fate.is_in_transit = true;
     }
     return fate;
+}
+
+Verdict SimNetwork::verdict_of(const ActiveFault& fault, const Packet& packet) const {
+    if (const auto* const cut = std::get_if<CutOff>(&fault.fault))
+        return is_cut_off(*cut, packet) ? Verdict(Drop{}) : Pass{};
+    if (!std::holds_alternative<HoldMessage>(fault.fault))
+        return plain_verdict(fault.fault, packet);
+    const std::optional<Packet>& chosen = holds_.at(fault.id).chosen;
+    const bool is_chosen = chosen && packet.connection == chosen->connection &&
+                           packet.is_from_opener == chosen->is_from_opener &&
+                           packet.position == chosen->position;
+    return is_chosen ? Verdict(Deliver{Duration::max()}) : Pass{};
+}
+
+bool SimNetwork::is_cut_off(const CutOff& cut, const Packet& packet) const {
+    const bool is_outbound = packet.from == cut.node;
+    if (!is_outbound && packet.to != cut.node) return false;
+    if (cut.direction == (is_outbound ? CutDirection::inbound : CutDirection::outbound))
+        return false;
+    const NodeId other = is_outbound ? packet.to : packet.from;
+    const Machine& peer = machines_[static_cast<std::size_t>(other.value()) - 1];
+    if (!trace::is_server(peer.role)) return cut.peers == PeerRole::clients;
+    const bool is_controller = peer.role != trace::NodeRole::broker ||
+                               (peer.controller_port != 0 && peer.controller_port == packet.port);
+    return cut.peers == (is_controller ? PeerRole::controllers : PeerRole::brokers);
+}
+
+// Called once for each message that a node writes.
+void SimNetwork::choose_held(const Packet& message) {
+    if (message.from == message.to) return;
+    for (ActiveFault* fault : faults_) {
+        const auto* const wanted = std::get_if<HoldMessage>(&fault->fault);
+        if (wanted == nullptr || !is_candidate(*wanted, message)) continue;
+        Hold& hold = holds_.at(fault->id);
+        const bool is_first_of_kind = hold.api_keys.insert(message.tag.api_key).second;
+        if (wanted->api == HoldMessage::first_of_kind && !is_first_of_kind) continue;
+        if (++fault->counted == wanted->number) hold.chosen = message;
+    }
 }
 
 // Sends held packets again at once, in the order of the connections.
@@ -225,7 +274,7 @@ trace::LinkState SimNetwork::state_of(NodeId from, NodeId to) const {
     bool is_clogged = false;
     bool is_slow = false;
     for (const ActiveFault* fault : faults_) {
-        const Verdict verdict = verdict_of(fault->fault, packet);
+        const Verdict verdict = verdict_of(*fault, packet);
         if (std::holds_alternative<Drop>(verdict)) return trace::LinkState::cut;
         const auto* const deliver = std::get_if<Deliver>(&verdict);
         const auto* const throttle = std::get_if<Throttle>(&fault->fault);
@@ -257,6 +306,7 @@ void SimNetwork::emit_links(const Fault& fault) {
     };
     std::visit(overloaded{[&](const Cut& f) { both(f.a, f.b); },
                           [&](const CutOneWay& f) { emit_link(f.from, f.to); },
+                          [&](const CutOff& f) { both(f.node, no_node); },
                           [&](const Clog& f) { both(f.a, f.b); },
                           [&](const SlowLink& f) { both(f.a, f.b); },
                           [&](const Throttle& f) { both(f.a, f.b); },
@@ -275,12 +325,14 @@ void SimNetwork::inject(ActiveFault& fault) {
     }
     if (auto* const stall = std::get_if<StallConnections>(&fault.fault))
         stall->last_connection = std::ssize(joints_);
+    if (std::holds_alternative<HoldMessage>(fault.fault)) holds_.try_emplace(fault.id);
     faults_.push_back(&fault);
     emit_links(fault.fault);
 }
 
 void SimNetwork::heal(ActiveFault& fault) {
     std::erase(faults_, &fault);
+    holds_.erase(fault.id);
     emit_links(fault.fault);
     retry_held();
 }

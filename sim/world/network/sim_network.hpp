@@ -19,6 +19,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,8 +31,8 @@ public:
     SimNetwork(Engine& engine, const NetworkConfig& config);
     ~SimNetwork();
 
-    // Nodes must be added in the order of their numbers. `name` is the host name.
-    void add_node(NodeId node, const std::string& name);
+    // Nodes must be added in the order of their numbers.
+    void add_node(NodeId node, const NodeConfig& config);
     std::optional<NodeId> find_host(std::string_view host, NodeId asking) const;
 
     // See World::set_alias.
@@ -167,6 +168,14 @@ private:
         std::string name;
         bool is_on = true;
         std::uint16_t next_port = 32'768;
+        trace::NodeRole role = trace::NodeRole::broker;
+        std::uint16_t controller_port = 0;
+    };
+
+    // What a HoldMessage has seen.
+    struct Hold {
+        std::set<std::int16_t> api_keys;
+        std::optional<Packet> chosen;
     };
 
     // The result of one attempt to send a packet, with its latency.
@@ -180,6 +189,9 @@ private:
 
     // --- packets (sim_network.cpp)
     Fate fate_of(const Packet& packet);
+    Verdict verdict_of(const ActiveFault& fault, const Packet& packet) const;
+    bool is_cut_off(const CutOff& cut, const Packet& packet) const;
+    void choose_held(const Packet& message);
     void retry_held();
     Duration latency_of(NodeId from, NodeId to, const runtime::MessageTag& tag);
     Instant departure(NodeId from, NodeId to, std::size_t bytes);
@@ -212,7 +224,7 @@ private:
     void close_listener(std::uint64_t listener);
     ListenerState* find_listener(std::uint64_t id);
     Attempt* find_attempt(std::uint64_t id);
-    Packet connect_packet(NodeId from, NodeId to) const;
+    Packet connect_packet(NodeId from, NodeId to, std::uint16_t port) const;
 
     // --- streams (sim_stream.cpp)
     Joint* find(std::uint64_t id);
@@ -265,6 +277,7 @@ private:
     std::vector<LinkFilter*> filters_;
     Tap tap_;
     std::vector<ActiveFault*> faults_;
+    std::map<FaultId, Hold> holds_;
     std::map<std::pair<NodeId, NodeId>, Link> links_;
     std::vector<std::unique_ptr<Joint>> joints_;  // by id - 1
     std::map<std::uint64_t, Attempt> attempts_;

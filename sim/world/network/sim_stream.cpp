@@ -48,7 +48,8 @@ Packet SimNetwork::packet_of(const Joint& joint, std::size_t side, const Chunk& 
             side == 0,
             chunk.message_position,
             chunk.bytes.size(),
-            chunk.tag};
+            chunk.tag,
+            joint.sides[0].peer.port};
 }
 
 // --- writing ------------------------------------------------------------------------------------
@@ -76,6 +77,7 @@ void SimNetwork::write(Joint& joint,
         chunk.message_position = position;
         chunk.message_bytes = static_cast<std::int64_t>(bytes.size());
     }
+    if (!holds_.empty()) choose_held(packet_of(joint, side, write.chunks.front()));
     if (tap_) tap_(packet_of(joint, side, write.chunks.front()), bytes);
     pipe.position += static_cast<std::int64_t>(bytes.size());
     pipe.queued_bytes += bytes.size();

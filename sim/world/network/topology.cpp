@@ -37,6 +37,8 @@ Topology::Topology(std::set<NodeId> live, std::span<const FaultReport> faults)
                               [this](const CutOneWay& cut) { unlink(cut.from, cut.to); },
                               [this](const Clog& clog) { unlink(clog.a, clog.b); },
                               [](const Pause&) {},
+                              [](const CrashAt&) {},
+                              [](const PowerLossAt&) {},
                               [this](const auto&) { is_exact_ = false; }},
                    report.fault);
     }

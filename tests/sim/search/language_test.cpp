@@ -40,7 +40,7 @@ TEST(ScenarioLanguageTest, NamesWhatIsWrongWithALine) {
         {"chaos on event truncation chance 0% crash node", "a chance from 1% to 100%"},
         {"chaos on event truncation chance 5% crash node for 2s..1s", "a range such as"},
         {"chaos at 1s crash b1", "does not end by itself"},
-        {"chaos at 1s wipe b1 for 1s", "a kind of random fault"},
+        {"chaos at 1s restart b1 for 1s", "a kind of random fault"},
         {"always one leader per epoch of order-0", "did you mean 'orders-0'?"},
         {"sometimes truncaton", "did you mean 'truncation'?"},
         {"expect leader(orders-0) in {}", "x:5:"}};
