@@ -3,6 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/optimization.hpp"
 #include "cli/node/zookeeper/habits.hpp"
+#include "cli/sim/aborts.hpp"
 #include "core/base/text/nearest_word.hpp"
 
 #include <fmt/format.h>
@@ -122,6 +123,7 @@ int run(int argc, char** argv) {
     if (!is_parsed) {
         return exit_code == 0 ? 0 : static_cast<int>(glasslog::cli::ExitCode::unusable);
     }
+    if (app.got_subcommand("sim")) glasslog::cli::exit_on_abort();
     const glasslog::cli::ExitCode code = action();
     const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
     if (is_written || code != glasslog::cli::ExitCode::done) return static_cast<int>(code);

@@ -1,6 +1,7 @@
 #include "cli/sim/program.hpp"
 
 #include "cli/common/optimization.hpp"
+#include "cli/sim/aborts.hpp"
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/explore/results.hpp"
 
@@ -21,6 +22,7 @@ int simulator_main(int argc, char** argv, const sim::Extensions& extensions) {
     add_testing_commands(*command, action, extensions);
     const auto [is_parsed, exit_code] = app.parse(argc, argv);
     if (!is_parsed) return exit_code == 0 ? 0 : static_cast<int>(ExitCode::unusable);
+    exit_on_abort();
     return static_cast<int>(action());
 }
 

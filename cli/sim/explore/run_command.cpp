@@ -47,7 +47,8 @@ constexpr const char* run_examples =
     "  glasslog sim run my.scenario --seed 7 --check-determinism\n"
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
     "run,\n"
-    "4 a requested fault had no effect, or a named property was never exercised.";
+    "4 a requested fault had no effect, or a named property was never exercised,\n"
+    "70 an assertion failed.";
 
 // Lists the names that the steps and checks of a scenario can use.
 std::string scenario_words_help() {

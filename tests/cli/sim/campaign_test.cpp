@@ -2,6 +2,8 @@
 
 #include "cli/sim/campaign.hpp"
 
+#include "cli/sim/aborts.hpp"
+
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -42,6 +44,17 @@ TEST(CampaignTest, ReportsAnAbortAndRunsTheOtherSeeds) {
     EXPECT_THAT(text, HasSubstr("7 seeds, 7 different hashes, 7 events, 3 findings"));
     EXPECT_THAT(text, HasSubstr("seed 3: the simulator process killed by signal 6"));
     EXPECT_THAT(text, HasSubstr("seed 10: "));
+}
+
+TEST(CampaignTest, AnAbortOutsideOfAWorkerEndsWithTheCodeOfAnInternalError) {
+    const auto abort_everywhere = [] {
+        exit_on_abort();
+        const RunSeed run = [](std::uint64_t) -> std::string { std::abort(); };
+        if (summary(run, {1, 1}, ExitCode::failed).find("signal 6") != std::string::npos)
+            std::abort();
+    };
+
+    EXPECT_EXIT(abort_everywhere(), testing::ExitedWithCode(70), "");
 }
 
 std::string failure_of(std::uint64_t seed) {
