@@ -8,6 +8,8 @@
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
+#include "sim/history/group_record.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/workloads/attackers.hpp"
 
@@ -81,10 +83,31 @@ std::string AccessChecks::lack_of(const Asker& asker,
                        resource);
 }
 
-bool AccessChecks::may_read(const LoadSpec& load) {
+// A streams group creates its topics, and a worker changes the settings of its group.
+bool AccessChecks::may_complete(const LoadSpec& load) {
     const Asker asker{load.client, cluster_.latest_image()};
-    return asker.image == nullptr ||
-           lack_of(asker, AclOperation::read, ResourceType::topic, load.topic).empty();
+    if (asker.image == nullptr || load.topic.empty()) return true;
+    const auto may = [&](AclOperation operation, ResourceType type, const std::string& name) {
+        return lack_of(asker, operation, type, name).empty();
+    };
+    using enum AclOperation;
+    if (transactions_of(load) != nullptr &&
+        !may(write, ResourceType::transactional_id, transactional_id_of(load)))
+        return false;
+    if (std::holds_alternative<ProduceLoad>(load.work))
+        return transactions_of(load) == nullptr || may(write, ResourceType::topic, load.topic);
+    if (!may(read, ResourceType::topic, load.topic)) return false;
+    if (const auto* const worker = std::get_if<WorkerLoad>(&load.work)) {
+        return may(read, ResourceType::group, worker->group) &&
+               may(alter_configs, ResourceType::group, worker->group);
+    }
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr) return true;
+    if (!may(read, ResourceType::group, member->group)) return false;
+    if (!member->output.empty()) return may(write, ResourceType::topic, member->output);
+    return member->protocol != "streams" ||
+           (may(all, ResourceType::topic, repartition_topic(member->group)) &&
+            may(all, ResourceType::topic, changelog_topic(member->group)));
 }
 
 // Every client begins with ApiVersions, whose response shows the reactor of the connection.

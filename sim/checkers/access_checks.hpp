@@ -25,8 +25,8 @@ public:
 
     void see_event(const trace::Event& event) override;
 
-    // True if the newest ACLs allow the load to read its topic.
-    bool may_read(const LoadSpec& load);
+    // False if the newest ACLs refuse a request that the load repeats until it succeeds.
+    bool may_complete(const LoadSpec& load);
 
 private:
     struct Sending {

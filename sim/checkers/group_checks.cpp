@@ -7,104 +7,208 @@
 #include <set>
 
 namespace glasslog::sim {
+namespace {
+
+bool has_mixed_topics(const GroupRecord& group, const std::string& partition) {
+    const auto found = group.partitions.find(partition);
+    return found != group.partitions.end() && found->second.has_mixed_topics;
+}
+
+std::optional<Evidence> with_excuse(const std::optional<std::string>& text, std::string excuse) {
+    if (!text) return std::nullopt;
+    return Evidence{.text = *text, .excuse = std::move(excuse)};
+}
+
+}  // namespace
 
 void GroupChecks::note(const Property& property,
                        const std::string& group,
                        std::optional<Evidence> evidence) const {
-    if (!evidence) return;
-    evidence->text = group + ": " + evidence->text;
-    evidence->affected.group = group;
+    if (evidence) {
+        evidence->text = group + ": " + evidence->text;
+        evidence->affected.group = group;
+    }
     report_(property, evidence);
 }
 
-void GroupChecks::note(const Property& property,
-                       const std::string& group,
-                       const std::optional<std::string>& text) const {
-    if (text) note(property, group, Evidence{*text});
+// A coordinator that has lost records can return to former members and generations.
+void GroupChecks::note_of_coordinator(const Property& property,
+                                      const std::string& group,
+                                      const std::optional<std::string>& text) const {
+    if (!text) return report_.compared(property);
+    const auto loss = promises_.damage(groups_.groups().at(group).offsets_partition);
+    note(property, group, with_excuse(text, excuse_for(loss)));
 }
 
+// --- during the run -----------------------------------------------------------------------------
+
 void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
-    const GroupHistory& history = conditions_.group_history();
-    const auto& groups = history.groups();
-    if (history.is_of_other_group(kind)) return;
+    if (groups_.is_of_other_group(kind)) return;
     kind.match(
         [&](const trace::kinds::GroupChanged& e) {
-            note(property::generation_monotonic,
-                 e.group,
-                 generation_monotonic(history.view_at(node, e.group), e));
+            const CoordinatorView& view = groups_.view_at(node, e.group);
+            if (view.generation == 0) return;
+            note_of_coordinator(property::generation_monotonic,
+                                e.group,
+                                generation_monotonic(view, e));
         },
         [&](const trace::kinds::MemberAssigned& e) {
-            note(property::generation_monotonic,
-                 e.group,
-                 generation_monotonic(history.view_at(node, e.group), e));
+            const CoordinatorView& view = groups_.view_at(node, e.group);
+            if (!view.members.contains(e.member)) return;
+            note_of_coordinator(property::generation_monotonic,
+                                e.group,
+                                generation_monotonic(view, e));
         },
         [&](const trace::kinds::OffsetCommitted& e) {
-            if (e.member.empty()) return;
-            const CoordinatorView& view = history.view_at(node, e.group);
-            note(property::commit_fenced, e.group, commit_fenced(view, e));
-            note(property::committed_no_regress, e.group, committed_no_regress(view, e));
-            note(property::offsets_survive_failover,
-                 e.group,
-                 offsets_survive_failover(groups.at(e.group)));
+            if (!e.member.empty()) see_commit(node, e);
+            if (e.member.empty() && e.offset == no_offset) see_deletion(node, e);
         },
         [&](const trace::kinds::PartitionsChanged& e) { see_change(node, e); },
-        [&](const trace::kinds::ReadingResumed& e) {
-            const GroupRecord& group = groups.at(e.group);
-            const Offset start =
-                std::max(Offset(0), Offset(conditions_.partition(partition_text(e)).log_start));
-            note(property::resume_rule,
-                 e.group,
-                 resume_rule(group, group.applications.at(node), e, start));
-        },
-        [&](const trace::kinds::RecordProcessed& e) {
-            note(property::at_most_once, e.group, at_most_once(groups.at(e.group), e));
-        });
+        [&](const trace::kinds::ReadingResumed& e) { see_first_record(node, e); },
+        [&](const trace::kinds::RecordProcessed& e) { see_record(e); });
+}
+
+void GroupChecks::see_commit(NodeId node, const trace::kinds::OffsetCommitted& commit) const {
+    const CoordinatorView& view = groups_.view_at(node, commit.group);
+    note_of_coordinator(property::commit_fenced, commit.group, commit_fenced(view, commit));
+    const std::string name = partition_text(commit);
+    const GroupRecord& group = groups_.groups().at(commit.group);
+    if (!group.partitions.contains(name) || has_mixed_topics(group, name)) return;
+    if (view.committed(name) != no_offset)
+        note(property::committed_no_regress, commit.group, committed_no_regress(view, commit));
+    check_offset(commit.group, name, {});
+}
+
+// The coordinator may keep the offset of a deleted topic for a while, without serving it.
+// A transaction that cannot end keeps its offsets back, so the obstacle excuses their absence.
+void GroupChecks::check_offset(const std::string& id,
+                               const std::string& partition,
+                               const std::string& obstacle) const {
+    const GroupRecord& group = groups_.groups().at(id);
+    const GroupPartition& own = group.partitions.at(partition);
+    if (own.has_mixed_topics || own.acknowledged == own.first_of_topic) return;
+    std::optional<Evidence> lost = offset_survives(group, partition, promises_);
+    if (lost && lost->excuse.empty() && group.has(&ApplicationView::writes))
+        lost->excuse = obstacle;
+    note(property::offsets_survive_failover, id, std::move(lost));
+}
+
+void GroupChecks::see_deletion(NodeId node, const trace::kinds::OffsetCommitted& deletion) const {
+    const GroupRecord& group = groups_.groups().at(deletion.group);
+    const auto partition = group.partitions.find(partition_text(deletion));
+    const OperatorHistory& operations = conditions_.history().operations();
+    const bool is_asked_for = group.is_removed ||
+                              promises_.of_topic(deletion.topic).may_be_deleted ||
+                              operations.offset_change_count(deletion.group, deletion.topic) > 0;
+    if (is_asked_for || partition == group.partitions.end()) return;
+    // A former coordinator lacks the later commits, and nothing that it deletes is committed.
+    const CoordinatorView& view = groups_.view_at(node, deletion.group);
+    if (&view != &group.newest()) return;
+    const Duration retention =
+        groups_.are_clocks_exact()
+            ? groups_.brokers().group_limits(node, deletion.group).offsets_retention
+            : Duration();
+    auto evidence = offset_has_expired(view, partition->second, retention, promises_.now());
+    if (evidence) evidence->excuse = excuse_for(promises_.damage(group.offsets_partition));
+    note(property::offsets_survive_failover, deletion.group, std::move(evidence));
 }
 
 void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const {
+    const GroupRecord& group = groups_.groups().at(change.group);
+    if (change.change == trace::AssignmentChange::lost && group.applications.at(node).is_static) {
+        note_of_coordinator(property::offsets_survive_failover,
+                            change.group,
+                            static_member_survives(group, change.member));
+    }
     const bool is_active = change.change == trace::AssignmentChange::assigned;
     if (!is_active && change.change != trace::AssignmentChange::standby) return;
-    const GroupRecord& group = conditions_.group_history().groups().at(change.group);
     for (const std::string& name : change.partitions.items()) {
-        const auto second = is_active ? single_owner(group, change.member, name) : std::nullopt;
-        note(property::single_owner, change.group, second);
-        if (!group.is_streams) continue;
-        note(property::one_active_task, change.group, second);
-        note(property::one_copy_per_process,
-             change.group,
-             one_copy_per_process(group, node, change, name));
+        if (group.is_streams) {
+            note_of_coordinator(property::one_copy_per_process,
+                                change.group,
+                                one_copy_per_process(group, node, change, name));
+        }
+        // The consumer protocol assigns by topic id, so the former topic has its own owners.
+        const bool has_two_topics =
+            !group.is_streams && !group.newest().is_classic && has_mixed_topics(group, name);
+        if (!is_active || group.applications.size() < 2 || has_two_topics) continue;
+        const auto second = single_owner(group, node, change.member, name);
+        note_of_coordinator(property::single_owner, change.group, second);
+        if (group.is_streams) note_of_coordinator(property::one_active_task, change.group, second);
     }
 }
 
-std::optional<std::string> GroupChecks::missing_of(const std::string& id,
-                                                   const GroupRecord& group) const {
+void GroupChecks::see_first_record(NodeId node, const trace::kinds::ReadingResumed& first) const {
+    const GroupRecord& group = groups_.groups().at(first.group);
+    const ApplicationView& application = group.applications.at(node);
+    if (!group.newest().members.contains(application.member)) return;
+    if (has_mixed_topics(group, partition_text(first))) return;
+    note(property::resume_rule, first.group, resume_rule(group, application, first, promises_));
+}
+
+void GroupChecks::see_record(const trace::kinds::RecordProcessed& record) const {
+    const GroupRecord& group = groups_.groups().at(record.group);
+    if (has_mixed_topics(group, partition_text(record))) return;
+    note(property::at_most_once, record.group, at_most_once(group, record, promises_));
+}
+
+// --- at the end ---------------------------------------------------------------------------------
+
+GroupLimits GroupChecks::limits_of(const std::string& id) const {
+    return groups_.brokers().group_limits(groups_.groups().at(id).newest().node, id);
+}
+
+// True for a streams group whose running members should all have their tasks.
+bool GroupChecks::has_tasks(const std::string& id) const {
+    const GroupRecord& group = groups_.groups().at(id);
+    return group.is_streams && group.has(&ApplicationView::is_running) &&
+           !has_outgrown_topology(group, id) && has_room_for_all(group, limits_of(id));
+}
+
+std::optional<std::string> GroupChecks::missing_of(const std::string& id) const {
+    const GroupRecord& group = groups_.groups().at(id);
+    if (!group.has(&ApplicationView::is_running)) return std::nullopt;
+    const GroupLimits limits = limits_of(id);
+    if (auto missing = members_converge(group, id, limits)) return missing;
+    if (has_outgrown_topology(group, id)) return std::nullopt;
+    const bool are_all_members = has_room_for_all(group, limits);
     std::set<std::string> topics;
     for (const auto& [node, application] : group.applications) {
-        if (application.is_running) topics.insert(application.topic);
+        if (!application.is_running || (!are_all_members && application.owned.empty())) continue;
+        topics.insert(application.topic);
+        if (application.protocol == "streams") topics.insert(repartition_topic(id));
     }
-    if (topics.empty()) return std::nullopt;
-    if (group.is_streams) topics.insert(repartition_topic(id));
-    if (auto missing = members_converge(group)) return missing;
     for (const auto& [name, partition] : group.partitions) {
-        if (!topics.contains(partition.topic)) continue;
+        if (!topics.contains(partition.name.topic)) continue;
         const Offset log_end(conditions_.partition(name).log_end);
-        if (auto missing = partition_converges(group, name, log_end)) return missing;
+        if (auto missing = partition_converges(group, name, log_end, promises_)) return missing;
     }
     return std::nullopt;
 }
 
 bool GroupChecks::have_converged() const {
-    return std::ranges::none_of(conditions_.group_history().groups(), [this](const auto& entry) {
-        return missing_of(entry.first, entry.second) || tasks_assigned(entry.first, entry.second);
+    return std::ranges::none_of(groups_.groups(), [this](const auto& entry) {
+        const std::string& id = entry.first;
+        return missing_of(id) || (has_tasks(id) && tasks_assigned(entry.second, id, limits_of(id)));
     });
 }
 
-void GroupChecks::check_convergence() const {
-    for (const auto& [id, group] : conditions_.group_history().groups()) {
-        note(property::offsets_survive_failover, id, offsets_survive_failover(group));
-        note(property::groups_converge, id, missing_of(id, group));
-        note(property::tasks_assigned, id, tasks_assigned(id, group));
-        note(property::at_least_once, id, at_least_once(group));
+void GroupChecks::check_convergence(const std::string& obstacle) const {
+    for (const auto& [id, group] : groups_.groups()) {
+        for (const auto& [name, partition] : group.partitions)
+            check_offset(id, name, obstacle);
+        if (group.has(&ApplicationView::is_running))
+            note(property::groups_converge, id, with_excuse(missing_of(id), obstacle));
+        if (has_tasks(id)) {
+            const auto missing = tasks_assigned(group, id, limits_of(id));
+            note(property::tasks_assigned, id, with_excuse(missing, obstacle));
+        }
+        for (const auto& [name, partition] : group.partitions) {
+            if (partition.has_mixed_topics) continue;
+            report_.compared(property::at_least_once, partition.processed_count);
+            if (auto skipped = at_least_once(group, name, promises_))
+                note(property::at_least_once, id, std::move(skipped));
+        }
     }
 }
 

@@ -7,38 +7,55 @@
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace glasslog::sim {
 
 class GroupChecks final : public Checker {
 public:
     GroupChecks(const ConditionEvaluator& conditions, Reporter report)
-        : conditions_(conditions), report_(std::move(report)) {}
+        : conditions_(conditions),
+          groups_(conditions.group_history()),
+          promises_(conditions.history().promises()),
+          report_(std::move(report)) {}
 
     void see(NodeId node, const trace::AnyKind& kind) override;
 
     // True when all groups keep "groups-converge" and "tasks-assigned".
     bool have_converged() const;
 
-    // Called once, when the groups have converged or have had enough time.
-    void check_convergence() const;
+    // Called once, when the groups have converged or have had enough time. obstacle: why Kafka
+    // allows that they never converge; empty if it does not.
+    void check_convergence(const std::string& obstacle = {}) const;
 
 private:
+    void see_commit(NodeId node, const trace::kinds::OffsetCommitted& commit) const;
+    void see_deletion(NodeId node, const trace::kinds::OffsetCommitted& deletion) const;
     void see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const;
-    std::optional<std::string> missing_of(const std::string& id, const GroupRecord& group) const;
+    void see_first_record(NodeId node, const trace::kinds::ReadingResumed& first) const;
+    void see_record(const trace::kinds::RecordProcessed& record) const;
+    void check_offset(const std::string& id,
+                      const std::string& partition,
+                      const std::string& obstacle) const;
+    GroupLimits limits_of(const std::string& id) const;
+    bool has_tasks(const std::string& id) const;
+    std::optional<std::string> missing_of(const std::string& id) const;
+
+    // Reports a comparison of a group.
     void note(const Property& property,
               const std::string& group,
               std::optional<Evidence> evidence) const;
-    void note(const Property& property,
-              const std::string& group,
-              const std::optional<std::string>& text) const;
+
+    // Works like note(), for a property that holds only while the coordinator's log loses nothing.
+    void note_of_coordinator(const Property& property,
+                             const std::string& group,
+                             const std::optional<std::string>& text) const;
 
     const ConditionEvaluator& conditions_;
+    const GroupHistory& groups_;
+    const Promises& promises_;
     Reporter report_;
 };
 

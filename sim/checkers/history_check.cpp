@@ -2,11 +2,13 @@
 
 #include "core/base/check.hpp"
 #include "sim/properties/anomalies/checker.hpp"
+#include "sim/properties/transactions.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
+#include <tuple>
 
 namespace glasslog::sim {
 namespace {
@@ -57,6 +59,28 @@ public:
         return evidence;
     }
 
+    // Says why Kafka allows the anomaly. It must be called for all of them, in their order.
+    std::string excuse_of(const jepsen::Anomaly& anomaly) {
+        using enum jepsen::AnomalyKind;
+        if (anomaly.kind == never_sent || jepsen::is_cycle(anomaly.kind)) return {};
+        if (anomaly.kind == aborted_read || anomaly.kind == precommitted_read)
+            return excuse_of_record(anomaly.value);
+        const auto damage = history_.promises().damage(partitions_.at(std::size_t(anomaly.key)));
+        // A record with two places, or with one that it has lost, confuses the order of its key.
+        // The checker reports such records before it compares that order.
+        if (anomaly.kind >= int_poll_skip)
+            return damage ? excuse_for(damage) : disturbed_[anomaly.key];
+        std::string excuse = anomaly.kind == duplicate ? excuse_of_duplicate(anomaly)
+                                                       : excuse_of_record(anomaly.value);
+        if (excuse.empty() && anomaly.kind == inconsistent_offsets)
+            excuse = excuse_of_record(anomaly.other);
+        const bool is_about_offsets =
+            anomaly.kind == duplicate || anomaly.kind == inconsistent_offsets;
+        if (excuse.empty() && is_about_offsets) excuse = excuse_for(damage);
+        if (!excuse.empty()) disturbed_[anomaly.key] = excuse;
+        return excuse;
+    }
+
     std::int64_t record_count() const { return std::ssize(places_); }
 
     const std::string& load_of(Process process) const { return loads_.at(std::size_t(process)); }
@@ -98,8 +122,7 @@ private:
             const jepsen::Value value = value_of(entry.producer, entry.number);
             const std::string& topic = entry.partition.topic;
             if (entry.what == What::polled) locate(value, entry.partition);
-            if (entry.what == What::sent && !history_.is_compacted(topic))
-                places_[value] = key_of({topic, PartitionIndex(0)});
+            if (entry.what == What::sent) places_[value] = key_of({topic, PartitionIndex(0)});
         }
         for (const auto& [partition, log] : final_logs()) {
             for (const AuditedRecord& record : log)
@@ -108,19 +131,43 @@ private:
         omit_deleted();
     }
 
-    // Retention has left a suffix of each log, which is checked.
+    // Jepsen's logs keep everything, so records that were removed on purpose are left out.
     void omit_deleted() {
         for (const JournalEntry& entry : history_.journal().entries()) {
             const jepsen::Value value = value_of(entry.producer, entry.number);
             if (!places_.contains(value)) continue;
-            const ProducedRecord& sent =
-                history_.producers().at(entry.producer).records.at(std::size_t(entry.number));
-            const bool is_deleted = entry.what == What::polled
-                                        ? history_.may_be_deleted(entry.partition, entry.offset)
-                                        : sent.outcome == Outcome::acked &&
-                                              history_.may_be_deleted(sent.partition, sent.offset);
-            if (is_deleted) places_.erase(value);
+            const Instant sent_at = history_.sent_at(entry.producer, entry.number);
+            const auto gone =
+                entry.what == What::polled
+                    ? history_.promises().why_gone({entry.partition, entry.offset, sent_at})
+                    : history_.why_gone(entry.producer, entry.number);
+            if (gone && is_intended(*gone)) places_.erase(value);
         }
+    }
+
+    const std::string& producer_of(jepsen::Value value) const {
+        return scenario_.loads.at(std::size_t(value / values_per_load)).client;
+    }
+
+    // Says why Kafka allows that the record is lost, or visible although it was aborted.
+    std::string excuse_of_record(jepsen::Value value) const {
+        const std::string& producer = producer_of(value);
+        const std::int64_t number = value % values_per_load;
+        if (const auto gone = history_.why_gone(producer, number)) return excuse_for(gone);
+        if (history_.transactions().find(producer, number) == nullptr) return {};
+        return why_not_atomic(history_, producer, number);
+    }
+
+    std::string excuse_of_duplicate(const jepsen::Anomaly& anomaly) const {
+        const std::string& producer = producer_of(anomaly.value);
+        if (!history_.producers().at(producer).is_idempotent)
+            return producer + " is not idempotent";
+        const TopicPartition& partition = partitions_.at(std::size_t(anomaly.key));
+        if (history_.promises().may_repeat(partition,
+                                           Offset(anomaly.offset),
+                                           Offset(anomaly.other_offset)))
+            return "the leader had forgotten the producer";
+        return excuse_of_record(anomaly.value);
     }
 
     void locate(jepsen::Value value, const TopicPartition& partition) {
@@ -235,19 +282,9 @@ private:
         if (is_unknown) client.process.reset();
     }
 
-    // Jepsen's consumers never receive aborted records.
-    bool is_isolated(const std::string& name) const {
-        const LoadSpec* const load = find_load(name);
-        if (!history_.has_transactions()) return true;
-        if (const auto* const member = std::get_if<MemberLoad>(&load->work))
-            return member->is_read_committed;
-        const auto* const consumer = std::get_if<ConsumeLoad>(&load->work);
-        return consumer != nullptr && consumer->is_read_committed;
-    }
-
     void poll(const JournalEntry& entry) {
         const jepsen::Value value = value_of(entry.producer, entry.number);
-        if (!places_.contains(value) || !is_isolated(entry.client)) return;
+        if (!places_.contains(value)) return;
         Client& client = clients_[entry.client];
         client.polled.push_back({key_of(entry.partition), entry.offset.value(), value});
         if (client.transaction == nullptr) polling_ = entry.client;
@@ -283,6 +320,7 @@ private:
     std::map<TopicPartition, jepsen::Key> keys_;
     std::vector<TopicPartition> partitions_;  // by key
     std::map<jepsen::Value, jepsen::Key> places_;
+    std::map<jepsen::Key, std::string> disturbed_;  // with the excuse
     std::map<std::string, Client> clients_;
     std::vector<std::string> loads_;  // by process
     std::string polling_;             // the client whose poll is being collected; may be empty
@@ -303,16 +341,21 @@ void HistoryChecks::conclude() {
         expectations_.problem({.text = name + ": " + added.error(), .name = name});
     }
     if (!added || !history_.is_audited()) return;
-    std::map<std::pair<jepsen::AnomalyKind, std::string>, std::pair<Evidence, bool>> found;
+    // An anomaly with an excuse must not hide one of the same kind and load that has none.
+    using Sort = std::tuple<jepsen::AnomalyKind, std::string, bool>;
+    std::map<Sort, std::pair<Evidence, bool>> found;
     const auto judged = checker.finish([&](const jepsen::Anomaly& anomaly, bool is_allowed) {
+        std::string excuse = translator.excuse_of(anomaly);
         const auto [at, is_first] =
-            found.try_emplace({anomaly.kind, translator.load_of(anomaly.process)});
-        if (is_first) at->second = {translator.evidence_of(anomaly), is_allowed};
+            found.try_emplace({anomaly.kind, translator.load_of(anomaly.process), !excuse.empty()});
+        if (!is_first) return;
+        at->second = {translator.evidence_of(anomaly), is_allowed};
+        at->second.first.excuse = std::move(excuse);
     });
     CHECK(judged.has_value(), "{}", judged.error());
-    for (const auto& [key, first] : found) {
+    for (const auto& [sort, first] : found) {
         const auto& [evidence, is_allowed] = first;
-        const Property& anomaly = property_of(key.first);
+        const Property& anomaly = property_of(std::get<jepsen::AnomalyKind>(sort));
         if (is_allowed) {
             expectations_.count_as(anomaly, anomaly, evidence);
         } else {

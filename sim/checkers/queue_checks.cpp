@@ -2,13 +2,21 @@
 
 #include "core/config/values.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/properties/log_files.hpp"
-#include "sim/world/world.hpp"
+#include "sim/specification/groups.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
 
 namespace glasslog::sim {
 namespace {
 
-void add_letters(const FileBatch& batch, ShareHistory::Letters& letters) {
+void add_letters(const FileBatch& batch, const std::string& group, ShareHistory::Letters& letters) {
     const auto view = protocol::BatchView::read(batch.bytes.view());
     const auto section = protocol::RecordSection::open(*view, 1 << 24);
     if (!section) return;
@@ -18,45 +26,99 @@ void add_letters(const FileBatch& batch, ShareHistory::Letters& letters) {
         for (protocol::HeaderIterator headers(records.record()); headers.next(header);)
             texts[header.key] = as_text(header.value.value_or(ByteView()));
         const auto offset = config::parse_integer(texts["__dlq.errors.offset"]);
-        if (!offset) continue;
-        letters[fmt::format("{} {}-{}",
-                            texts["__dlq.errors.group"],
-                            texts["__dlq.errors.topic"],
-                            texts["__dlq.errors.partition"])]
-            .emplace(*offset);
+        if (!offset || texts["__dlq.errors.group"] != group) continue;
+        const std::string partition =
+            fmt::format("{}-{}", texts["__dlq.errors.topic"], texts["__dlq.errors.partition"]);
+        letters.offsets[partition].emplace(*offset);
     }
 }
 
-void read_letters(const DiskImage& disk,
-                  const std::string& partition,
-                  ShareHistory::Letters& letters) {
-    const std::string folder = folder_of(disk, partition);
-    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
-        FileSegment segment{folder, base, ""};
-        read_batches(disk, segment);
-        for (const FileBatch& batch : segment.batches)
-            add_letters(batch, letters);
-    }
+bool accepts_letters(const TopicSpec& topic) {
+    const Settings::value_type enabled{"errors.deadletterqueue.group.enable", "true"};
+    return std::ranges::count(topic.configs, enabled) > 0;
 }
 
 }  // namespace
 
-void conclude_queues(const Scenario& scenario, const ConditionEvaluator& conditions, World& world) {
-    conditions.share_history().conclude();
-    ShareHistory::Letters letters;
-    for (const TopicSpec& topic : scenario.topics) {
-        const bool has_letters = std::ranges::any_of(scenario.loads, [&](const LoadSpec& load) {
-            const auto* const worker = std::get_if<WorkerLoad>(&load.work);
-            return worker != nullptr && worker->dead_letters == topic.name;
-        });
-        for (std::int32_t index = 0; has_letters && index < topic.partitions; ++index) {
-            const std::string name = fmt::format("{}-{}", topic.name, index);
-            const auto leader = static_cast<std::int32_t>(conditions.partition(name).leader);
-            if (leader < 0) return;  // its letters cannot be read
-            read_letters(world.disk(NodeId(leader)), name, letters);
+bool QueueChecks::is_running_worker(const LoadSpec& load) const {
+    World& world = cluster_.world();
+    return std::holds_alternative<WorkerLoad>(load.work) &&
+           world.is_running(*world.find_node(load.client));
+}
+
+// A record counts as finished when the start offset has passed it at the latest leader. What a
+// former leader has finished may not have been stored.
+std::optional<Evidence> QueueChecks::backlog_of(const LoadSpec& worker) const {
+    const std::string& group = std::get<WorkerLoad>(worker.work).group;
+    for (std::int32_t i = 0; i < find_topic(cluster_.setup(), worker.topic)->partitions; ++i) {
+        const TopicPartition partition{worker.topic, PartitionIndex(i)};
+        const Offset start = conditions_.share_history().start_of(group, partition);
+        const Offset end(conditions_.partition(partition.text()).high_watermark);
+        if (start >= end) continue;
+        return Evidence{
+            fmt::format("{}: the start offset of {} stays at {}, but the log ends at {}",
+                        group,
+                        partition.text(),
+                        start,
+                        end),
+            {.partition = partition.text(), .offset = start, .group = group}};
+    }
+    return std::nullopt;
+}
+
+bool QueueChecks::have_drained() const {
+    return std::ranges::none_of(cluster_.setup().loads, [this](const LoadSpec& load) {
+        return is_running_worker(load) && backlog_of(load);
+    });
+}
+
+// The letters are read from the disks of the leaders. A compacted topic refuses those without a
+// key.
+ShareHistory::Letters QueueChecks::read_letters(const std::string& group,
+                                                const std::string& topic) const {
+    const Promises& promises = conditions_.history().promises();
+    const TopicSpec* const spec = find_topic(cluster_.setup(), topic);
+    const TopicFate& fate = promises.of_topic(topic);
+    ShareHistory::Letters letters{.loss = promises.topic_damage(topic)};
+    letters.are_complete =
+        spec != nullptr && accepts_letters(*spec) && !fate.may_be_deleted && !fate.has_compacted;
+    for (std::int32_t i = 0; spec != nullptr && i < spec->partitions; ++i) {
+        const std::string name = TopicPartition{topic, PartitionIndex(i)}.text();
+        const PartitionValues values = conditions_.partition(name);
+        if (values.leader < 0 || values.log_start > 0 || values.local_start > 0)
+            letters.are_complete = false;
+        if (values.leader < 0) continue;
+        const DiskImage& disk = cluster_.world().disk(NodeId(std::int32_t(values.leader)));
+        const std::string folder = folder_of(disk, name);
+        for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
+            FileSegment segment{folder, base, ""};
+            read_batches(disk, segment);
+            for (const FileBatch& batch : segment.batches)
+                add_letters(batch, group, letters);
         }
     }
-    conditions.share_history().check_letters(std::move(letters));
+    return letters;
+}
+
+void QueueChecks::conclude(const std::string& obstacle) const {
+    const ShareHistory& shares = conditions_.share_history();
+    std::map<std::string, std::set<std::string>> letter_topics;  // by group
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+        if (worker != nullptr && !worker->dead_letters.empty())
+            letter_topics[worker->group].insert(worker->dead_letters);
+        if (!is_running_worker(load)) continue;
+        std::optional<Evidence> backlog = backlog_of(load);
+        if (backlog)
+            backlog->excuse = obstacle.empty() ? excuse_for(shares.state_loss()) : obstacle;
+        report_(property::queue_drains, backlog);
+    }
+    shares.conclude();
+    for (const auto& [group, topics] : letter_topics) {
+        ShareHistory::Letters letters = read_letters(group, *topics.begin());
+        if (topics.size() > 1) letters.are_complete = false;  // each worker redirects the letters
+        shares.check_letters(group, letters);
+    }
 }
 
 }  // namespace glasslog::sim

@@ -1,13 +1,36 @@
 #pragma once
 
-// The checks of share groups at the end of a run.
+// QueueChecks: the checks of share groups at the end of a run. ShareHistory makes all others.
 
 #include "sim/checkers/conditions/condition_evaluator.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+
+#include <optional>
+#include <string>
+#include <utility>
 
 namespace glasslog::sim {
 
-// Checks "no-record-passed" and "dead-letters-exact". The letters are read from the disks of the
-// leaders of their topics.
-void conclude_queues(const Scenario& scenario, const ConditionEvaluator& conditions, World& world);
+class QueueChecks {
+public:
+    QueueChecks(ScenarioCluster& cluster, const ConditionEvaluator& conditions, Reporter report)
+        : cluster_(cluster), conditions_(conditions), report_(std::move(report)) {}
+
+    // True if each group with a running worker has finished all records of its topic.
+    bool have_drained() const;
+
+    // Called once, when the queues have drained or have had enough time. obstacle: why Kafka allows
+    // that they never drain; empty if it does not.
+    void conclude(const std::string& obstacle) const;
+
+private:
+    bool is_running_worker(const LoadSpec& load) const;
+    std::optional<Evidence> backlog_of(const LoadSpec& worker) const;
+    ShareHistory::Letters read_letters(const std::string& group, const std::string& topic) const;
+
+    ScenarioCluster& cluster_;
+    const ConditionEvaluator& conditions_;
+    Reporter report_;
+};
 
 }  // namespace glasslog::sim

@@ -4,23 +4,84 @@
 #include "core/coordinator/transaction/machine/log_format.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
+#include "sim/properties/groups.hpp"
 #include "sim/properties/transactions.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::sim {
 
+// --- excuses ------------------------------------------------------------------------------------
+
+// The ledger has every batch that was ever committed, so it differs from a log that has lost some.
+Evidence TransactionChecks::evidence_in(const Partition& where,
+                                        ProducerId producer,
+                                        const std::string& text) const {
+    Evidence evidence{where.name.text() + ": " + text, {.partition = where.name.text()}};
+    const Promises& promises = history_.promises();
+    auto loss = promises.damage(where.name);
+    if (!loss) loss = promises.topic_damage(std::string(coordinator::transaction_topic));
+    if (!loss && where.is_ambiguous) loss = LossReason::topic_deleted;
+    evidence.excuse = excuse_for(loss);
+    const auto ledger = producers_.find(producer);
+    if (loss || ledger == producers_.end()) return evidence;
+    for (const auto& [name, client] : history_.transactions().clients()) {
+        if (client.transactional_id == ledger->second.transactional_id)
+            evidence.excuse = client.excuse;
+    }
+    return evidence;
+}
+
 void TransactionChecks::note(const Property& property,
                              const Partition& where,
+                             ProducerId producer,
                              const std::optional<std::string>& text) {
-    if (text) report_(property, where.name.text() + ": " + *text, {.partition = where.name.text()});
+    if (!text) return report_.compared(property);
+    report_(property, evidence_in(where, producer, *text));
 }
+
+void TransactionChecks::note_of_coordinator(const std::optional<std::string>& text) {
+    if (!text) return report_.compared(property::decision_durable);
+    const auto loss = history_.promises().topic_damage(std::string(coordinator::transaction_topic));
+    report_(property::decision_durable, Evidence{.text = *text, .excuse = excuse_for(loss)});
+}
+
+GroupExcuses TransactionChecks::excuses_of(const std::string& id,
+                                           const TopicPartition& name) const {
+    const GroupRecord& group = conditions_.group_history().groups().at(id);
+    const GroupPartition& partition = group.partitions.at(name.text());
+    const auto writes = [](const auto& entry) { return entry.second.writes; };
+    std::string both;
+    if (partition.is_moved) both = "an operator has set the offset of the group";
+    if (!std::ranges::all_of(group.applications, writes))
+        both = "a member of the group commits outside transactions";
+    const Promises& promises = history_.promises();
+    const std::string again = why_read_again(group, partition, promises);
+    GroupExcuses excuses{both.empty() ? again : both, both};
+    if (both.empty()) excuses.for_none = excuse_for(promises.damage(name));
+    excuses.starts_at_latest = group.has(&ApplicationView::has_started_at_latest);
+    const bool may_have_reset = !again.empty() || promises.log_start(name) > Offset(0);
+    if (excuses.starts_at_latest && may_have_reset)
+        excuses.for_none = "a member without a usable offset starts at the end of the log";
+    return excuses;
+}
+
+// --- during the run -----------------------------------------------------------------------------
 
 TransactionChecks::Partition& TransactionChecks::partition(const TopicPartition& name) {
     Partition& found = partitions_[name];
     found.name = name;
+    const std::int32_t incarnation = history_.promises().of_topic(name.topic).incarnation;
+    if (found.incarnation == incarnation) return found;
+    for (auto& [node, replica] : found.replicas)
+        replica.is_former = true;
+    found = {.name = name,
+             .replicas = std::move(found.replicas),
+             .incarnation = incarnation,
+             .is_check_planned = found.is_check_planned};
     return found;
 }
 
@@ -34,7 +95,7 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             one.replicas.erase(node);
     }
     kind.match(
-        [&](const kinds::LogOpened& e) { of(e).replicas[node] = {.log_start = e.log_start}; },
+        [&](const kinds::LogOpened& e) { see_opened(node, of(e), e.log_start); },
         [&](const kinds::PartitionDeleted& e) { of(e).replicas.erase(node); },
         [&](const kinds::LogStartMoved& e) { of(e).replicas[node].log_start = e.to; },
         [&](const kinds::StartedFromStore& e) { of(e).replicas[node].log_start = e.log_start; },
@@ -43,15 +104,30 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LastStableOffsetMoved& e) {
             of(e).replicas[node].held_at = e.is_held ? std::optional(e.to) : std::nullopt;
         },
-        [&](const kinds::MarkerAppended& e) {
-            note(property::decision_durable,
-                 of(e),
-                 marker_is_decided(producers_[e.producer_id], e));
-        });
+        [&](const kinds::MarkerAppended& e) { see_appended(of(e), e); });
+}
+
+void TransactionChecks::see_opened(NodeId node, Partition& where, Offset log_start) {
+    const bool is_former =
+        where.incarnation > 0 && brokers().has_former_topic(node, where.name.topic);
+    where.replicas[node] = {.is_former = is_former, .log_start = log_start};
+}
+
+void TransactionChecks::see_appended(Partition& where, const trace::kinds::MarkerAppended& marker) {
+    const ProducerLedger& producer = producers_[marker.producer_id];
+    if (marker.result == trace::MarkerResult::abort &&
+        history_.operations().may_have_aborted(where.name, marker.producer_id)) {
+        history_.transactions().excuse(producer.transactional_id,
+                                       "an operator has aborted a transaction in one partition");
+    }
+    note(property::decision_durable,
+         where,
+         marker.producer_id,
+         marker_is_decided(producer, marker));
 }
 
 void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset to) {
-    if (where.name.topic == "__cluster_metadata") return;
+    if (where.name.topic == "__cluster_metadata" || where.replicas[node].is_former) return;
     where.replicas[node].high_watermark = to;
     const Offset before = where.log.end();
     where.log.read(world_.disk(node),
@@ -71,97 +147,128 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
 void TransactionChecks::see_states(const CommittedBatch& batch) {
     coordinator::transaction::Transactions states;
     const auto applied = apply_batch(*protocol::BatchView::read(batch.bytes.view()), states);
-    if (!applied)
-        report_(property::decision_durable, "__transaction_state: " + applied.error().text());
+    if (!applied) note_of_coordinator("__transaction_state: " + applied.error().text());
     for (const auto& [id, state] : states) {
         // The completion of a transaction that has used the last epoch has the next producer id.
         if (state.previous_id != state.producer.id && producers_.contains(state.previous_id))
             producers_[state.previous_id].advance(state);
         ProducerLedger& producer = producers_[state.producer.id];
         producer.transactional_id = id;
-        report_(property::decision_durable, decision_is_kept(producer, state));
+        if (is_prepared(producer.stored.phase))
+            note_of_coordinator(decision_is_kept(producer, state));
         producer.advance(state);
+        // Before KIP-890, all transactions of a producer have the same epoch. A request that has
+        // timed out can then arrive in the next transaction (KAFKA-17754).
+        if (!is_prepared(state.phase) || state.client_version >= 2) continue;
+        for (const auto& [name, client] : history_.transactions().clients()) {
+            if (client.keeps_epoch && client.transactional_id == producer.transactional_id)
+                history_.transactions().excuse(id, name + " uses one epoch for all transactions");
+        }
     }
 }
 
 void TransactionChecks::see_batch(Partition& where, const log::BatchFacts& facts) {
-    const ProducerLedger& producer = producers_[facts.producer_id];
-    note(property::added_before_data, where, added_before_data(producer, where.name, facts));
-    const OpenTransaction begun{facts.base_offset, producer.number};
-    const OpenTransaction& open =
-        where.ledger.open.try_emplace(facts.producer_id, begun).first->second;
-    note(property::marker_matches_decision, where, marker_precedes_next(producer, open, facts));
+    const ProducerId id = facts.producer_id;
+    const ProducerLedger& producer = producers_[id];
+    const auto [open, is_first] =
+        where.ledger.open.try_emplace(id, OpenTransaction{facts.base_offset, producer.number});
+    if (is_first && where.incarnation > 0 && !where.is_ambiguous)
+        where.is_ambiguous = brokers().has_former_topic(no_node, where.name.topic);
+    const auto outside = added_before_data(producer, where.name, facts);
+    if (outside && !brokers().verifies_transactions()) {
+        history_.transactions().excuse(producer.transactional_id,
+                                       "transaction.partition.verification.enable is false");
+    }
+    note(property::added_before_data, where, id, outside);
+    if (is_first) return;
+    note(property::marker_matches_decision,
+         where,
+         id,
+         marker_precedes_next(producer, open->second, facts));
 }
 
 void TransactionChecks::see_marker(Partition& where, const log::BatchFacts& facts) {
-    const auto ended = where.ledger.open.extract(facts.producer_id);
-    if (!ended.empty()) {
+    const ProducerId id = facts.producer_id;
+    if (const auto ended = where.ledger.open.extract(id)) {
         note(property::marker_matches_decision,
              where,
-             marker_matches_decision(producers_[facts.producer_id], ended.mapped(), facts));
+             id,
+             marker_matches_decision(producers_[id], ended.mapped(), facts));
     }
-    note(property::coordinator_fenced, where, coordinator_fenced(where.ledger, facts));
-    where.ledger.coordinator_epochs[facts.producer_id] = facts.marker->coordinator_epoch;
-
-    GroupHistory& groups = conditions_.group_history();
-    groups.hide(where.name, facts.base_offset);
-    if (ended.empty() || facts.marker->kind == log::EndMarker::Kind::commit) return;
-    for (const CommittedBatch& batch : where.log.from(ended.mapped().first)) {
-        if (batch.marker != facts.base_offset) continue;
-        for (const FileRecord& record : batch.records)
-            groups.hide(where.name, record.offset);
-    }
+    // A partition forgets a producer, and the epoch of its coordinator, with its last batch.
+    const auto last = where.last_markers.find(id);
+    if (last != where.last_markers.end() &&
+        last->second >= history_.promises().log_start(where.name))
+        note(property::coordinator_fenced, where, id, coordinator_fenced(where.ledger, facts));
+    where.ledger.coordinator_epochs[id] = facts.marker->coordinator_epoch;
+    where.last_markers[id] = facts.base_offset;
 }
 
 void TransactionChecks::check_stable_offsets(Partition& where) {
     where.is_check_planned = false;
     for (const auto& [node, replica] : where.replicas) {
-        if (!replica.is_leader || replica.high_watermark != where.log.end()) continue;
+        if (!replica.is_leader || replica.is_former || replica.high_watermark != where.log.end())
+            continue;
         const StableOffsets reported{replica.log_start,
                                      replica.held_at.value_or(replica.high_watermark),
                                      replica.high_watermark};
-        note(property::last_stable_offset_exact,
-             where,
-             last_stable_offset_exact(producers_, where.ledger, reported));
+        const auto wrong = last_stable_offset_exact(producers_, where.ledger, reported);
+        const bool has_transactions = !where.ledger.open.empty() || !where.last_markers.empty();
+        if (wrong || has_transactions)
+            note(property::last_stable_offset_exact, where, no_producer_id, wrong);
     }
 }
 
 void TransactionChecks::see_history() {
-    report_(property::no_precommitted_read, history_.transactions().precommitted_read());
-    report_(property::no_aborted_read, history_.transactions().aborted_read());
+    report_wrong_reads(history_, report_);
 }
 
-std::optional<Evidence> TransactionChecks::unfinished() const {
-    const auto in = [](const TopicPartition& name, const std::string& text) {
-        return Evidence{name.text() + ": " + text, {.partition = name.text()}};
-    };
+// --- at the end ---------------------------------------------------------------------------------
+
+std::vector<Evidence> TransactionChecks::unfinished() const {
+    const Promises& promises = history_.promises();
+    std::vector<Evidence> found;
     for (const auto& [name, one] : partitions_) {
-        if (const auto text = no_hanging_transaction(producers_, one.ledger))
-            return in(name, *text);
+        if (one.incarnation != promises.of_topic(name.topic).incarnation) continue;
+        for (const auto& [id, open] : one.ledger.open)
+            found.push_back(evidence_in(one, id, hanging_text(producers_.at(id), open)));
         // The ledger has every marker that was committed, also one that an unclean election lost.
         for (const auto& [node, replica] : one.replicas) {
-            if (!replica.is_leader || !replica.held_at) continue;
-            return in(
-                name,
-                fmt::format("the last stable offset of the leader stays at {}", *replica.held_at));
+            if (!replica.is_leader || replica.is_former || !replica.held_at) continue;
+            if (!one.ledger.open.empty()) continue;
+            const std::string text =
+                fmt::format("the last stable offset of the leader stays at {}", *replica.held_at);
+            found.push_back(evidence_in(one, no_producer_id, text));
         }
     }
-    if (const auto text = no_hanging_transaction(producers_)) return Evidence{*text};
-    return std::nullopt;
+    const auto loss = promises.topic_damage(std::string(coordinator::transaction_topic));
+    for (const auto& [id, producer] : producers_) {
+        if (const auto text = no_hanging_transaction(producer))
+            found.push_back({.text = *text, .excuse = excuse_for(loss)});
+    }
+    return found;
 }
 
-void TransactionChecks::check_hanging() {
-    report_(property::no_hanging_transaction, unfinished());
+void TransactionChecks::check_hanging(const std::string& obstacle) {
+    for (const auto& [id, producer] : producers_)
+        report_.compared(property::no_hanging_transaction, producer.number);
+    for (Evidence& evidence : unfinished()) {
+        if (evidence.excuse.empty()) evidence.excuse = obstacle;
+        if (!evidence.excuse.empty()) history_.transactions().set_obstacle(evidence.excuse);
+        report_(property::no_hanging_transaction, evidence);
+    }
 }
 
 void TransactionChecks::conclude() {
     if (!history_.is_audited()) return;
     GroupPositions committed;
     for (const auto& [id, group] : conditions_.group_history().groups()) {
-        for (const auto& [name, one] : partitions_)
-            committed[{id, name}] = group.newest().committed(name.text());
+        for (const auto& [name, one] : group.partitions)
+            committed[{id, one.name}] = group.position(name);
     }
-    check_transactions(history_, committed, report_);
+    check_transactions(history_, committed, report_, [this](const auto& group, const auto& name) {
+        return excuses_of(group, name);
+    });
 }
 
 }  // namespace glasslog::sim

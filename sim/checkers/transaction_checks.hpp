@@ -9,10 +9,11 @@
 #include "sim/properties/uncompacted_log.hpp"
 #include "sim/world/world.hpp"
 
-#include <functional>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
@@ -20,8 +21,8 @@ namespace glasslog::sim {
 class TransactionChecks final : public Checker {
 public:
     TransactionChecks(World& world,
-                      const History& history,
-                      ConditionEvaluator& conditions,
+                      History& history,
+                      const ConditionEvaluator& conditions,
                       Reporter report)
         : world_(world), history_(history), conditions_(conditions), report_(std::move(report)) {}
 
@@ -29,11 +30,12 @@ public:
 
     void see_history() override;
 
-    // Describes a transaction that has not ended everywhere; empty if all have ended.
-    std::optional<Evidence> unfinished() const;
+    // True if every transaction has ended everywhere.
+    bool have_all_ended() const { return unfinished().empty(); }
 
-    // Called once, when all transactions have had enough time to end.
-    void check_hanging();
+    // Called when all transactions have had enough time to end. obstacle: why Kafka allows that any
+    // of them hangs; empty if it does not.
+    void check_hanging(const std::string& obstacle);
 
     void conclude() override;
 
@@ -41,6 +43,7 @@ private:
     // The last values of a replica in the trace.
     struct Replica {
         bool is_leader = false;
+        bool is_former = false;  // it belongs to a deleted topic with this name
         Offset log_start{0};
         Offset high_watermark{0};
         std::optional<Offset> held_at;  // the last stable offset, if it is below the high watermark
@@ -48,25 +51,44 @@ private:
 
     struct Partition {
         TopicPartition name;
-        UncompactedLog log;
-        PartitionLedger ledger;
-        std::map<NodeId, Replica> replicas;
+        UncompactedLog log = {};
+        PartitionLedger ledger = {};
+        std::map<NodeId, Replica> replicas = {};
+        std::map<ProducerId, Offset> last_markers = {};
+        std::int32_t incarnation = 0;  // as in TopicFate
+
+        // A transaction has begun while a broker still had the deleted topic with this name. A
+        // coordinator names a partition without the id of its topic, so it may mark the wrong one.
+        bool is_ambiguous = false;
         bool is_check_planned = false;
     };
 
     Partition& partition(const TopicPartition& name);
-    void note(const Property& property,
-              const Partition& where,
-              const std::optional<std::string>& text);
+    void see_opened(NodeId node, Partition& where, Offset log_start);
     void see_high_watermark(NodeId node, Partition& where, Offset to);
+    void see_appended(Partition& where, const trace::kinds::MarkerAppended& marker);
     void see_states(const CommittedBatch& batch);
     void see_batch(Partition& where, const log::BatchFacts& facts);
     void see_marker(Partition& where, const log::BatchFacts& facts);
     void check_stable_offsets(Partition& where);
+    std::vector<Evidence> unfinished() const;
+    GroupExcuses excuses_of(const std::string& group, const TopicPartition& partition) const;
+
+    // producer: no_producer_id if the comparison is about all transactions of the partition.
+    Evidence evidence_in(const Partition& where,
+                         ProducerId producer,
+                         const std::string& text) const;
+    void note(const Property& property,
+              const Partition& where,
+              ProducerId producer,
+              const std::optional<std::string>& text);
+    void note_of_coordinator(const std::optional<std::string>& text);
+
+    BrokerFacts& brokers() const { return conditions_.group_history().brokers(); }
 
     World& world_;
-    const History& history_;
-    ConditionEvaluator& conditions_;
+    History& history_;
+    const ConditionEvaluator& conditions_;
     Reporter report_;
     ProducerLedgers producers_;
     std::map<TopicPartition, Partition> partitions_;

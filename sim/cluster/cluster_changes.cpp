@@ -66,13 +66,21 @@ ChangeQueue& ScenarioCluster::queue() {
 
 std::size_t ScenarioCluster::open_change_count() {
     if (!world_.find_node("operator")) return restarts_.size();
-    return restarts_.size() + queue().open_count() + operator_client().errands().open_count();
+    OperatorProgram& client = operator_client();
+    return restarts_.size() + client.topics().open_count() + client.changes().open_count() +
+           client.errands().open_count();
 }
 
 std::string ScenarioCluster::oldest_change_text() {
-    if (restarts_.empty() && queue().is_idle()) return operator_client().errands().oldest_text();
-    if (restarts_.empty()) return queue().oldest_text();
-    return "the restart of " + world_.name_of(restarts_.front());
+    if (!restarts_.empty()) return "the restart of " + world_.name_of(restarts_.front());
+    OperatorProgram& client = operator_client();
+    if (client.topics().open_count() > 0) return client.topics().oldest_text();
+    return client.changes().is_idle() ? client.errands().oldest_text()
+                                      : client.changes().oldest_text();
+}
+
+const TopicSpec* ScenarioCluster::wanted_topic(const std::string& name) {
+    return find_topic(scenario_, name);
 }
 
 // A client never changes its bootstrap servers, so it finds later brokers by the names that
@@ -338,10 +346,11 @@ Machines::Seeker ScenarioCluster::seek(const SeekStep& step,
     for (const LoadSpec& load : scenario_.loads) {
         const auto* const work = std::get_if<MemberLoad>(&load.work);
         if (work == nullptr || work->group != step.group) continue;
+        if (running_load(load) == nullptr) continue;
         auto* const member = dynamic_cast<MemberProgram*>(running_load(load));
-        if (member == nullptr) continue;
-        if (seeker != Seeker::member)
-            seeker = load.topic == step.topic ? Seeker::member : Seeker::nobody;
+        const bool can_seek = member != nullptr && load.topic == step.topic;
+        if (seeker != Seeker::member) seeker = can_seek ? Seeker::member : Seeker::nobody;
+        if (!can_seek) continue;
         const bool is_paused = world_.is_paused(*world_.find_node(load.client));
         if (!is_paused && member->seek(step, id, done)) changed_(step);
     }

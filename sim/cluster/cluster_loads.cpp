@@ -38,6 +38,20 @@ std::optional<Duration> request_timeout_of(const LoadSpec& load) {
         load.work);
 }
 
+constexpr Duration growing_metadata_age = Duration::seconds(5);
+
+// Only the members of a classic group notice that their topic has grown. With the default of
+// metadata.max.age.ms, the end of a run would have to wait five minutes for them.
+bool watches_partitions(const LoadSpec& load, const Scenario& scenario) {
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr || member->protocol != "classic") return false;
+    const auto is_growth = [](const Step& step) { return std::holds_alternative<GrowStep>(step); };
+    return std::ranges::any_of(scenario.branches, is_growth, &Branch::step) ||
+           std::ranges::any_of(scenario.blocks, [&](const Block& block) {
+               return std::ranges::any_of(block.steps, is_growth);
+           });
+}
+
 std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
                                             const client::ClusterConfig& cluster,
                                             const LoadSpec& load,
@@ -67,8 +81,24 @@ runtime::Runtime ScenarioCluster::runtime_of(const LoadSpec& load, const runtime
 void ScenarioCluster::finish_load(const LoadSpec& load, LoadProgram& program) {
     program.end_pauses();
     program.finish();
+    if (are_loads_sped_up_) program.speed_up();
+    if (!may_members_write_) program.stop_writing();
     if (!feeds_itself(scenario_, load)) return;
     world_.at(world_.now(), [this, node = *world_.find_node(load.client)] { stop(node); });
+}
+
+void ScenarioCluster::speed_up_loads() {
+    are_loads_sped_up_ = true;
+    for (const LoadSpec& load : scenario_.loads) {
+        if (LoadProgram* const program = running_load(load)) program->speed_up();
+    }
+}
+
+void ScenarioCluster::stop_writing_members() {
+    may_members_write_ = false;
+    for (const LoadSpec& load : scenario_.loads) {
+        if (LoadProgram* const program = running_load(load)) program->stop_writing();
+    }
 }
 
 std::unique_ptr<LoadProgram> ScenarioCluster::voters_program(const LoadSpec& load,
@@ -88,6 +118,8 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
     client::ClusterConfig cluster = client_config_;
     cluster.client_id = load.client;
     cluster.request_timeout = request_timeout_of(load).value_or(cluster.request_timeout);
+    if (watches_partitions(load, first_))
+        cluster.metadata_age_max = std::min(cluster.metadata_age_max, growing_metadata_age);
     for (runtime::Endpoint& broker : cluster.bootstrap) {
         if (scenario_.security.plaintext.contains(load.client)) broker.port = plaintext_port;
     }

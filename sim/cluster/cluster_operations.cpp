@@ -46,9 +46,9 @@ void ScenarioCluster::change_acl(const AclStep& step) {
     operator_client().change_acl(step);
 }
 
-// Outside a workshop, the request is sent only once, so that a scenario can show it failing.
+// Outside a workshop the controller places the partitions, and the set-up follows when they exist.
 void ScenarioCluster::grow_at_once(const GrowStep& step) {
-    operator_client().grow(step, [this, step] { extend_setup(scenario_, step); });
+    operator_client().topics().grow(step, [this, step] { extend_setup(scenario_, step); });
 }
 
 }  // namespace glasslog::sim

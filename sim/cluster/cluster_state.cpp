@@ -73,6 +73,19 @@ metadata::ImagePtr ScenarioCluster::latest_image() {
     return latest;
 }
 
+// A broker can be ahead of a controller that replays its log.
+std::optional<Uuid> ScenarioCluster::topic_id(const std::string& name) {
+    metadata::ImagePtr newest = latest_image();
+    for (const std::string& broker : scenario_.brokers) {
+        metadata::Service* const service = metadata(*world_.find_node(broker));
+        const metadata::ImagePtr own = service == nullptr ? nullptr : service->image();
+        if (own != nullptr && (newest == nullptr || own->offset > newest->offset)) newest = own;
+    }
+    if (newest == nullptr) return std::nullopt;
+    const metadata::Topic* const topic = newest->find_topic(name);
+    return topic == nullptr ? Uuid() : topic->id;
+}
+
 bool ScenarioCluster::are_replicas_in_sync() {
     const metadata::ImagePtr image = latest_image();
     if (image == nullptr) return false;

@@ -174,6 +174,10 @@ public:
     void finish_loads();
     bool are_loads_idle();
 
+    // These call the function of LoadProgram for each load, also for one that starts later.
+    void speed_up_loads();
+    void stop_writing_members();
+
     // Starts every server that is down, with a release that the cluster accepts.
     void start_brokers();
     bool are_brokers_ready();
@@ -183,6 +187,11 @@ public:
 
     // The latest image of all controllers; nullptr while no controller is running.
     metadata::ImagePtr latest_image();
+
+    std::optional<Uuid> topic_id(const std::string& name) override;
+
+    // The settings for the next start of each broker and controller, by its name.
+    const std::map<std::string, broker::Config>& configs() const { return configs_; }
 
     // True when every partition has a leader, and all its replicas are in sync.
     bool are_replicas_in_sync();
@@ -234,6 +243,7 @@ private:
 
     // These are in cluster_changes.cpp.
     std::vector<Broker> brokers() override;
+    const TopicSpec* wanted_topic(const std::string& name) override;
     void wake(NodeId broker) override;
     bool retire(NodeId broker) override;
     Seeker seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) override;
@@ -272,6 +282,8 @@ private:
     bool is_workshop_ = false;
     bool have_loads_started_ = false;
     bool are_loads_finished_ = false;
+    bool are_loads_sped_up_ = false;
+    bool may_members_write_ = true;
     std::vector<SendStep> early_sends_;  // they wait for the start of their producers
     std::set<NodeId> leaving_;           // they are removed when their process ends
     std::set<NodeId> retired_;           // the brokers that are gone

@@ -2,86 +2,93 @@
 
 #include "core/base/check.hpp"
 #include "core/timeline/snapshot/group_picture.hpp"
-#include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/transaction.hpp"
+#include "sim/faults/fault_kind.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace glasslog::sim {
 namespace {
 
 namespace kinds = trace::kinds;
 
-// If several commits have this offset, only the first one is certain.
-void acknowledge_commit(GroupPartition& partition, Offset offset) {
-    const std::vector<Offset>& commits = partition.commits;
-    const auto found =
-        std::find(commits.begin() + std::ptrdiff_t(partition.acknowledged), commits.end(), offset);
-    if (found != commits.end()) partition.acknowledged = std::size_t(found - commits.begin());
+constexpr std::string_view group_offsets_topic = "__consumer_offsets";
+
+bool is_clock_fault(const kinds::FaultInjected& fault) {
+    const FaultKind* const kind = find_fault_kind(fault.name);
+    return kind != nullptr && kind->part == FaultPart::clock;
 }
 
-void change_ownership(GroupRecord& group, NodeId node, const kinds::PartitionsChanged& change) {
-    ApplicationView& application = group.applications.at(node);
-    application.member = change.member;
-    if (change.change == trace::AssignmentChange::standby) application.standby.clear();
-    for (const std::string& name : change.partitions.items()) {
-        if (change.change == trace::AssignmentChange::assigned) {
-            application.owned[name] = group.partitions[name].acknowledged;
-        } else if (change.change == trace::AssignmentChange::standby) {
-            application.standby.insert(name);
-        } else {
-            application.owned.erase(name);
-        }
+void mix_topics(GroupRecord& group, const std::string& topic) {
+    for (auto& [name, partition] : group.partitions) {
+        if (partition.name.topic == topic) partition.has_mixed_topics = true;
     }
 }
 
 }  // namespace
+
+// --- steps --------------------------------------------------------------------------------------
 
 void GroupHistory::add_application(NodeId node,
                                    const LoadSpec& load,
                                    PartitionIndex offsets_partition) {
     const auto& work = std::get<MemberLoad>(load.work);
     GroupRecord& group = groups_[work.group];
-    group.offsets_partition = fmt::format("__consumer_offsets-{}", offsets_partition);
+    group.offsets_partition = {std::string(group_offsets_topic), offsets_partition};
+    group.rebalance_timeout_min = std::min(group.rebalance_timeout_min, work.poll_interval_max);
     ApplicationView& added = group.applications[node];
     added.name = load.client;
     added.topic = load.topic;
-    added.is_static = work.is_static;
-    added.starts_at_latest = work.from == "latest";
+    added.protocol = work.protocol;
+    added.assignor = work.assignor.empty() ? "range" : work.assignor;
+    added.is_static |= work.is_static;
     added.commits = work.commit != "never";
-    for (const client::TopicPartition& partition : opened_)
+    added.writes = !work.output.empty();
+    added.has_started_at_latest |= work.from == "latest";
+    added.has_read_committed |= work.is_read_committed;
+    (work.commit == "before" ? added.has_committed_before : added.has_committed_later) = true;
+    incarnations_.try_emplace(load.topic, promises().of_topic(load.topic).incarnation);
+    if (work.protocol == "streams") {
+        group.is_streams = true;
+        added.process = work.process.empty() ? load.client : work.process;
+    }
+    for (const TopicPartition& partition : opened_)
         add_partition(partition);
-    if (work.protocol != "streams") return;
-    group.is_streams = true;
-    added.process = work.process.empty() ? load.client : work.process;
 }
 
 void GroupHistory::seek(const SeekStep& step) {
-    const Offset target(step.offset);
-    GroupPartition& partition =
-        groups_.at(step.group).partitions[fmt::format("{}-{}", step.topic, step.partition)];
-    if (partition.commits.back() != target) partition.commits.push_back(target);
-    partition.rewound.insert(partition.processed.lower_bound(target), partition.processed.end());
-    for (Offset offset = partition.processed_end(); offset < target; ++offset)
-        partition.hidden.insert(offset);
+    move_position(groups_.at(step.group),
+                  {step.topic, PartitionIndex(step.partition)},
+                  Offset(step.offset));
 }
 
-void GroupHistory::remove(const RemoveStep& step) {
-    for (auto& [id, group] : groups_) {
-        for (auto& [name, partition] : group.partitions) {
-            if (step.what == RemoveStep::What::node) continue;
-            if (step.name == (step.what == RemoveStep::What::group ? id : partition.topic))
-                partition.is_deleted = true;
-        }
+void GroupHistory::move_position(GroupRecord& group,
+                                 const TopicPartition& name,
+                                 Offset target) const {
+    GroupPartition& partition = group.partitions[name.text()];
+    const bool is_beyond_end = target.value() > std::ssize(promises().of(name).offsets);
+    if (partition.commits.back().offset != target)
+        partition.commits.push_back({target, promises().now(), is_beyond_end});
+    if (is_beyond_end) partition.why_position_is_back = "its offset was set beyond the log end";
+    partition.is_moved = true;
+    partition.progress.seek(target);
+    for (auto& [node, application] : group.applications) {
+        const auto owned = application.owned.find(name.text());
+        if (owned != application.owned.end()) owned->second = {owned->second.first_commit};
     }
 }
 
-void GroupHistory::set_standby_count(std::int64_t count) {
-    for (auto& [id, group] : groups_)
-        group.standby_count = count;
+void GroupHistory::remove(const RemoveStep& step) {
+    const auto group = groups_.find(step.name);
+    if (step.what == RemoveStep::What::group && group != groups_.end())
+        group->second.is_removed = true;
 }
 
+// --- events -------------------------------------------------------------------------------------
+
 bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
+    follow_deletions();
     if (see_cluster(node, kind)) return !groups_.empty();
     if (groups_.empty() || is_of_other_group(kind)) return false;
     return see_coordinator(node, kind) || see_application(node, kind);
@@ -93,82 +100,61 @@ bool GroupHistory::is_of_other_group(const trace::AnyKind& kind) const {
                [&](const kinds::GroupChanged& e) { group = &e.group; },
                [&](const kinds::MemberJoined& e) { group = &e.group; },
                [&](const kinds::MemberAssigned& e) { group = &e.group; },
-               [&](const kinds::MemberRemoved& e) { group = &e.group; });
+               [&](const kinds::MemberRemoved& e) { group = &e.group; },
+               [&](const kinds::OffsetCommitted& e) { group = &e.group; },
+               [&](const kinds::CommitRefused& e) { group = &e.group; });
     return group != nullptr && !groups_.contains(*group);
 }
+
+// --- topics and processes -----------------------------------------------------------------------
 
 bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
     return kind.match(
         [&](const kinds::LeaderChanged& e) {
-            if (e.leader == node) led_[{node, partition_text(e)}] = e.leader_epoch;
+            if (e.topic != group_offsets_topic) return;
+            Epochs& epochs = epochs_[{node, e.partition}];
+            epochs.seen = e.leader_epoch;
+            if (e.leader == node) epochs.led = e.leader_epoch;
         },
         [&](const kinds::LogOpened& e) {
             add_partition(*opened_.insert({e.topic, e.partition}).first);
         },
+        [&](const kinds::FaultInjected& e) { are_clocks_exact_ &= !is_clock_fault(e); },
         [&](const kinds::NodeStarted&) { see_process(node, true); },
         [&](const kinds::NodeCrashed&) { see_process(node, false); },
         [&](const kinds::NodeStopped&) { see_process(node, false); });
 }
 
-bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
-    return kind.match(
-        [&](const kinds::GroupLoaded& e) { edit_view(node, e.group) = {.node = node}; },
-        [&](const kinds::GroupChanged& e) {
-            CoordinatorView& view = edit_view(node, e.group);
-            view.is_classic = e.protocol == trace::GroupProtocol::classic;
-            view.is_stable = e.state == trace::GroupState::stable;
-            view.generation = e.state == trace::GroupState::dead ? 0 : e.generation;
-        },
-        [&](const kinds::MemberJoined& e) {
-            edit_view(node, e.group).members.try_emplace(e.member);
-        },
-        [&](const kinds::MemberAssigned& e) {
-            edit_view(node, e.group).members[e.member] = {e.generation, e.partitions.items()};
-        },
-        [&](const kinds::MemberRemoved& e) { edit_view(node, e.group).members.erase(e.member); },
-        [&](const kinds::OffsetCommitted& e) {
-            edit_view(node, e.group).commits[partition_text(e)] = {e.offset, e.member};
-            const bool is_loaded = e.member.empty() && e.offset != no_offset;
-            if (!is_loaded)
-                groups_.at(e.group).partitions[partition_text(e)].commits.push_back(e.offset);
-        },
-        [&](const kinds::OffsetPending& e) {
-            groups_.at(e.group).partitions[partition_text(e)].commits.push_back(e.offset);
-        },
-        [&](const kinds::CommitRefused& e) { ++groups_.at(e.group).refused; });
-}
-
-bool GroupHistory::see_application(NodeId node, const trace::AnyKind& kind) {
-    return kind.match(
-        [&](const kinds::PartitionsChanged& e) { change_ownership(groups_.at(e.group), node, e); },
-        [&](const kinds::RecordProcessed& e) {
-            GroupRecord& group = groups_.at(e.group);
-            ++group.applications.at(node).processed;
-            GroupPartition& partition = group.partitions[partition_text(e)];
-            if (!partition.processed.insert(e.offset).second) ++group.repeated;
-            partition.rewound.erase(e.offset);
-        },
-        [&](const kinds::CommitAnswered& e) {
-            if (e.error == 0)
-                acknowledge_commit(groups_.at(e.group).partitions[partition_text(e)], e.offset);
-        });
-}
-
-void GroupHistory::hide(const client::TopicPartition& partition, Offset offset) {
-    for (auto& [id, group] : groups_) {
-        const auto found = group.partitions.find(partition.text());
-        if (found != group.partitions.end()) found->second.hidden.insert(offset);
-    }
-}
-
-void GroupHistory::add_partition(const client::TopicPartition& log) {
+void GroupHistory::add_partition(const TopicPartition& log) {
     const auto subscribes = [&](const auto& entry) { return entry.second.topic == log.topic; };
     for (auto& [id, group] : groups_) {
         const bool is_repartition = group.is_streams && log.topic == repartition_topic(id);
         if (is_repartition || (group.is_streams && log.topic == changelog_topic(id)))
-            group.internal_partitions.insert(partition_text(log));
+            group.internal_partitions.insert(log);
         if (is_repartition || std::ranges::any_of(group.applications, subscribes))
-            group.partitions[partition_text(log)].topic = log.topic;
+            group.partitions[log.text()].name = log;
+    }
+}
+
+void GroupHistory::follow_deletions() {
+    for (auto& [topic, known] : incarnations_) {
+        const std::int32_t present = promises().of_topic(topic).incarnation;
+        if (std::exchange(known, present) == present) continue;
+        for (auto& [id, group] : groups_)
+            begin_topic(group, topic);
+    }
+}
+
+// The next topic with this name has no commits, and nothing of it is processed. A commit of a
+// member that has crashed can arrive as long as the coordinator counts that member.
+void GroupHistory::begin_topic(GroupRecord& group, const std::string& topic) const {
+    for (auto& [name, partition] : group.partitions) {
+        if (partition.name.topic != topic) continue;
+        partition.first_of_topic = partition.acknowledged = partition.commits.size();
+        partition.commits.push_back({no_offset, promises().now()});
+        partition.progress = {};
+        partition.has_mixed_topics =
+            group.has(&ApplicationView::is_running) || !group.newest().members.empty();
     }
 }
 
@@ -176,16 +162,178 @@ void GroupHistory::see_process(NodeId node, bool is_running) {
     for (auto& [id, group] : groups_) {
         const auto found = group.applications.find(node);
         if (found == group.applications.end()) continue;
-        found->second.is_running = is_running;
-        found->second.owned.clear();
-        found->second.standby.clear();
+        ApplicationView& application = found->second;
+        application.is_running = is_running;
+        while (!application.owned.empty())
+            release(group, application, std::string(application.owned.begin()->first));
+        application.standby.clear();
+        const std::string& topic = application.topic;
+        if (is_running && incarnations_.at(topic) > 0 && brokers_->has_former_topic(no_node, topic))
+            mix_topics(group, topic);
     }
 }
 
+// --- coordinators -------------------------------------------------------------------------------
+
+bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
+    return kind.match(
+        [&](const kinds::GroupLoaded& e) {
+            edit_view(node, e.group) = {.node = node, .loaded_at = promises().now()};
+        },
+        [&](const kinds::GroupChanged& e) { see_state(node, e); },
+        [&](const kinds::MemberJoined& e) {
+            edit_view(node, e.group).members.try_emplace(e.member);
+        },
+        [&](const kinds::MemberAssigned& e) {
+            edit_view(node, e.group).members[e.member] = {e.generation, e.partitions.items()};
+        },
+        [&](const kinds::MemberRemoved& e) {
+            CoordinatorView& view = edit_view(node, e.group);
+            view.members.erase(e.member);
+            view.member_removed_at = promises().now();
+            GroupRecord& group = groups_.at(e.group);
+            if (group.has(&ApplicationView::is_static)) group.removed_members.insert(e.member);
+        },
+        [&](const kinds::OffsetCommitted& e) { see_commit(node, e); },
+        [&](const kinds::OffsetPending& e) {
+            GroupPartition& partition = groups_.at(e.group).partitions[partition_text(e)];
+            partition.commits.push_back({e.offset, promises().now()});
+        },
+        [&](const kinds::CommitRefused& e) { ++groups_.at(e.group).refused; });
+}
+
+// A join phase ends when all members have joined, or else after the rebalance timeout (KIP-345).
+// Its first event can wait for a write, so it may seem a little shorter than it was.
+void GroupHistory::see_state(NodeId node, const kinds::GroupChanged& change) {
+    using trace::GroupState;
+    GroupRecord& group = groups_.at(change.group);
+    CoordinatorView& view = edit_view(node, change.group);
+    view.is_classic = change.protocol == trace::GroupProtocol::classic;
+    view.is_stable = change.state == GroupState::stable;
+    view.is_not_ready = change.state == GroupState::not_ready;
+    view.generation = change.state == GroupState::dead ? 0 : change.generation;
+    const Instant now = promises().now();
+    if (change.state == GroupState::preparing_rebalance) {
+        view.joining_since = view.joining_since.value_or(now);
+        return;
+    }
+    const std::optional<Instant> since = std::exchange(view.joining_since, std::nullopt);
+    if (!since) return;
+    const bool has_timed_out =
+        now - *since >= group.rebalance_timeout_min / 10 * 9 || !are_clocks_exact_;
+    if (&view == &group.newest()) group.maybe_absent.clear();
+    if (!has_timed_out) return;
+    for (const auto& [id, member] : view.members)
+        group.maybe_absent.insert(id);
+}
+
+// An event without a member repeats a known offset after a load or a transaction, unless an
+// operator has set or deleted it.
+void GroupHistory::see_commit(NodeId node, const kinds::OffsetCommitted& commit) {
+    GroupRecord& group = groups_.at(commit.group);
+    CoordinatorView& view = edit_view(node, commit.group);
+    const std::string name = partition_text(commit);
+    const CoordinatorView::Commit before =
+        std::exchange(view.commits[name], {commit.offset, commit.member});
+    const Instant now = promises().now();
+    if (commit.member.empty() && commit.offset != no_offset) {
+        if (view.loaded_at != now && is_set_by_operator(commit))
+            move_position(group, {commit.topic, commit.partition}, commit.offset);
+        return;
+    }
+    GroupPartition& partition = group.partitions[name];
+    const Offset last = partition.commits.back().offset;
+    partition.commits.push_back({commit.offset, now});
+    if (commit.offset == no_offset && last != no_offset) {
+        partition.why_position_is_back = "its committed offset was deleted, or has expired";
+    } else if (commit.member == before.member && commit.offset < before.offset &&
+               !partition.is_moved) {
+        partition.why_position_is_back = "a commit that had timed out has arrived late";
+    }
+}
+
+bool GroupHistory::is_set_by_operator(const kinds::OffsetCommitted& commit) const {
+    return std::ranges::any_of(history_.operations().offset_changes(), [&](const auto& change) {
+        const auto offset = change.offsets.find(commit.partition);
+        return !change.is_refused && change.group == commit.group && change.topic == commit.topic &&
+               offset != change.offsets.end() && offset->second == commit.offset;
+    });
+}
+
+// --- applications -------------------------------------------------------------------------------
+
+bool GroupHistory::see_application(NodeId node, const trace::AnyKind& kind) {
+    return kind.match([&](const kinds::PartitionsChanged& e) { see_ownership(node, e); },
+                      [&](const kinds::RecordProcessed& e) { see_record(node, e); },
+                      [&](const kinds::CommitAnswered& e) { see_answer(node, e); });
+}
+
+void GroupHistory::see_ownership(NodeId node, const kinds::PartitionsChanged& change) {
+    GroupRecord& group = groups_.at(change.group);
+    ApplicationView& application = group.applications.at(node);
+    application.member = change.member;
+    if (change.change == trace::AssignmentChange::standby) application.standby.clear();
+    for (const std::string& name : change.partitions.items()) {
+        if (change.change == trace::AssignmentChange::assigned) {
+            application.owned[name] = {group.partitions[name].acknowledged};
+        } else if (change.change == trace::AssignmentChange::standby) {
+            application.standby.insert(name);
+        } else {
+            release(group, application, name);
+        }
+    }
+}
+
+// The owner may have committed the end of the log without processing a record.
+void GroupHistory::release(GroupRecord& group,
+                           ApplicationView& owner,
+                           const std::string& name) const {
+    const auto owned = owner.owned.extract(name);
+    if (owned.empty()) return;
+    GroupPartition& partition = group.partitions.at(name);
+    if (!may_be_at_latest(owner, partition, owned.mapped(), promises())) return;
+    partition.progress.reset_to_latest(Offset(std::ssize(promises().of(partition.name).offsets)));
+}
+
+void GroupHistory::see_record(NodeId node, const kinds::RecordProcessed& record) {
+    GroupRecord& group = groups_.at(record.group);
+    ApplicationView& application = group.applications.at(node);
+    const std::string name = partition_text(record);
+    GroupPartition& partition = group.partitions[name];
+    ++application.processed;
+    if (const auto owned = application.owned.find(name); owned != application.owned.end()) {
+        if (may_be_at_latest(application, partition, owned->second, promises()))
+            partition.progress.reset_to_latest(record.offset);
+        owned->second.next = record.offset + 1;
+    }
+    const GroupInput input{promises(),
+                           partition.name,
+                           group.has(&ApplicationView::has_read_committed)};
+    ++(partition.progress.process(record.offset, input) ? partition.processed_count
+                                                        : group.repeated);
+}
+
+// If several commits have this offset, only the first one is certain.
+void GroupHistory::see_answer(NodeId node, const kinds::CommitAnswered& answer) {
+    if (answer.error != 0) return;
+    GroupRecord& group = groups_.at(answer.group);
+    const std::string name = partition_text(answer);
+    GroupPartition& partition = group.partitions[name];
+    const auto open = partition.commits_since(partition.acknowledged);
+    const auto found = std::ranges::find(open, answer.offset, &AppendedCommit::offset);
+    if (found != open.end()) partition.acknowledged += std::size_t(found - open.begin());
+    auto& owned = group.applications.at(node).owned;
+    if (const auto own = owned.find(name); own != owned.end())
+        own->second.committed = answer.offset;
+}
+
+// --- views --------------------------------------------------------------------------------------
+
+// The copy of a broker leads under the id of its original, so it never finds itself as the leader.
 LeaderEpoch GroupHistory::epoch_at(NodeId node, const GroupRecord& group) const {
-    const auto found = led_.find({node, group.offsets_partition});
-    CHECK(found != led_.end(), "broker {} has never led {}", node, group.offsets_partition);
-    return found->second;
+    const auto found = epochs_.find({node, group.offsets_partition.partition});
+    CHECK(found != epochs_.end(), "broker {} lacks {}", node, group.offsets_partition.text());
+    return found->second.led == no_leader_epoch ? found->second.seen : found->second.led;
 }
 
 CoordinatorView& GroupHistory::edit_view(NodeId node, const std::string& group) {

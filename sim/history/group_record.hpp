@@ -4,13 +4,17 @@
 // Partitions are named by their text, "orders-0".
 
 #include "core/base/ids.hpp"
+#include "core/base/time.hpp"
+#include "sim/history/partition_progress.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -35,6 +39,10 @@ struct CoordinatorView {
     struct Member {
         std::int32_t generation = 0;  // as in its last assignment
         std::vector<std::string> partitions;
+
+        bool has(const std::string& partition) const {
+            return std::ranges::count(partitions, partition) > 0;
+        }
     };
 
     struct Commit {
@@ -45,9 +53,13 @@ struct CoordinatorView {
     NodeId node = no_node;
     bool is_classic = true;
     bool is_stable = false;
+    bool is_not_ready = false;  // the topics of a streams group do not fit its topology
     std::int32_t generation = 0;
     std::map<std::string, Member> members;  // by member id
     std::map<std::string, Commit> commits;
+    std::optional<Instant> loaded_at = {};
+    std::optional<Instant> joining_since = {};  // set during the join phase of a classic group
+    Instant member_removed_at = {};
 
     // Returns no_offset if nothing is committed.
     Offset committed(const std::string& partition) const {
@@ -56,72 +68,109 @@ struct CoordinatorView {
     }
 };
 
-// One application. `owned` has the partitions that its rebalance listener has received, each with
-// GroupPartition::acknowledged at that time.
+// What an application has done with a partition since its rebalance listener received it.
+struct Ownership {
+    std::size_t first_commit = 0;  // GroupPartition::acknowledged at that time
+    Offset next = no_offset;       // the offset after the last record that it has processed
+    Offset committed = no_offset;  // its last commit that has succeeded
+};
+
+// One application. A step can change its options, so some flags tell what it has ever had.
 struct ApplicationView {
     std::string name;
     std::string topic;
+    std::string protocol;
+    std::string assignor;
     bool is_static = false;
-    bool starts_at_latest = false;
     bool commits = true;
+    bool writes = false;  // it commits in transactions
+    bool has_started_at_latest = false;
+    bool has_read_committed = false;
+    bool has_committed_before = false;  // before it processes the records
+    bool has_committed_later = false;   // after that, or never
+
     bool is_running = false;
     std::string member;
-    std::map<std::string, std::size_t> owned;
+    std::map<std::string, Ownership> owned;
     std::int64_t processed = 0;
     std::string process;  // only in a streams group, where `owned` has the active tasks
     std::set<std::string> standby;
 };
 
+// An offset that a coordinator has appended, or is asked to append.
+struct AppendedCommit {
+    Offset offset = no_offset;  // no_offset: the committed offset is deleted
+    Instant at = {};
+    bool is_beyond_end = false;  // an operator has set it, and the log did not reach that far
+};
+
 // The commits and the processed records of one partition.
 struct GroupPartition {
-    std::string topic;
-    std::vector<Offset> commits{no_offset};  // as appended by any coordinator, after "no commit"
-    std::size_t acknowledged = 0;            // the index of the last one that a client saw succeed
-    std::set<Offset> processed;
-    std::set<Offset> hidden;   // markers, aborted records, and what a `seek` step has skipped
-    std::set<Offset> rewound;  // processed, and then requested again by a `seek` step
-    bool is_deleted = false;   // by a `remove` step for its topic or its group
+    TopicPartition name;                      // the topic is empty until a broker opens the log
+    std::vector<AppendedCommit> commits{{}};  // the first one stands for "no commit"
+    std::size_t acknowledged = 0;             // the index of the last one that a client saw succeed
+    PartitionProgress progress;
+    std::int64_t processed_count = 0;  // each record counts once
 
-    // The first offset from `offset` on that a read_committed consumer can receive.
-    Offset next_visible(Offset offset) const {
-        while (hidden.contains(offset))
-            ++offset;
-        return offset;
-    }
+    bool is_moved = false;             // an operator has set the position
+    std::string why_position_is_back;  // empty unless Kafka allows that the group reads again
+
+    // The group has had members while the topic was deleted. A client names a partition by the name
+    // of its topic, so its records, commits and partitions may belong to the former topic.
+    bool has_mixed_topics = false;
+    std::size_t first_of_topic = 0;  // the index of the first commit after the last deletion
 
     // A commit without a response may or may not count, so a read can return any later one.
-    bool is_commit_since(std::size_t index, Offset offset) const {
-        const auto end = commits.rend() - std::ptrdiff_t(index);
-        return std::find(commits.rbegin(), end, offset) != end;
+    std::span<const AppendedCommit> commits_since(std::size_t index) const {
+        return std::span(commits).subspan(index);
     }
 
-    Offset processed_end() const { return processed.empty() ? Offset(0) : *processed.rbegin() + 1; }
+    bool is_commit_since(std::size_t index, Offset offset) const {
+        const auto all = commits_since(index);
+        return std::any_of(all.rbegin(), all.rend(), [offset](const AppendedCommit& commit) {
+            return commit.offset == offset;
+        });
+    }
 };
 
 // All that a run has shown about one group.
 struct GroupRecord {
-    std::string offsets_partition;  // "__consumer_offsets-1"
+    TopicPartition offsets_partition;
     std::map<LeaderEpoch, CoordinatorView> coordinators{{no_leader_epoch, {}}};
     std::map<NodeId, ApplicationView> applications;
     std::map<std::string, GroupPartition> partitions;  // those of all its topics
     std::int64_t repeated = 0;                         // records that were processed again
     std::int64_t refused = 0;                          // commits that were refused
     bool is_streams = false;
-    std::int64_t standby_count = 0;             // group.streams.num.standby.replicas
-    std::set<std::string> internal_partitions;  // a streams group's, as brokers open them
+    bool is_removed = false;                       // by a `remove` step
+    std::set<TopicPartition> internal_partitions;  // a streams group's, as brokers open them
+
+    // The following are kept for static members, by their member ids.
+    Duration rebalance_timeout_min = Duration::max();
+    std::set<std::string> maybe_absent;  // the members of a join phase that has timed out
+    std::set<std::string> removed_members;
 
     // An older coordinator may still run, but nothing that it appends is committed.
     const CoordinatorView& newest() const { return coordinators.rbegin()->second; }
 
-    // The records that the group has passed without processing them.
-    std::int64_t skipped(const std::string& name) const {
-        const GroupPartition& partition = partitions.at(name);
-        const Offset passed = std::max(newest().committed(name), partition.processed_end());
-        const auto hidden = std::ranges::count_if(partition.hidden, [&](Offset offset) {
-            return offset < passed && !partition.processed.contains(offset);
-        });
-        return passed.value() - std::ssize(partition.processed) - hidden;
+    // True if any application has this flag.
+    bool has(bool ApplicationView::* flag) const {
+        return std::ranges::any_of(applications,
+                                   [flag](const auto& entry) { return entry.second.*flag; });
     }
+
+    // The committed offset. It is no_offset if the coordinator still has that of a deleted topic.
+    Offset position(const std::string& name) const;
+
+    // The records that the group has passed without processing them.
+    PartitionProgress::Gaps gaps(const std::string& name, const Promises& promises) const;
 };
+
+// True if `owner` may have found no usable offset, and have gone to the end of the log. If so, this
+// has happened after the last record that it has processed.
+bool may_be_at_latest(const ApplicationView& owner,
+                      const GroupPartition& partition,
+                      const Ownership& ownership,
+                      const Promises& promises);
 
 }  // namespace glasslog::sim

@@ -107,16 +107,19 @@ void History::failed(const std::string& name, std::int64_t number) {
     notify();
 }
 
-void History::polled(const std::string& name, const client::ConsumedRecord& record) {
-    if (!journal_.has_begun()) return;
+// Jepsen's consumers never receive aborted records.
+void History::polled(const std::string& name,
+                     const client::ConsumedRecord& record,
+                     bool is_read_committed) {
+    if (!journal_.has_begun() || (!is_read_committed && has_transactions())) return;
     const AuditedRecord found = identify(record);
     const auto what = JournalEntry::What::polled;
     journal_.add({what, name, found.producer, found.number, record.partition, record.offset});
 }
 
 void History::consumed(const std::string& name, const client::ConsumedRecord& record) {
-    polled(name, record);
     ConsumerHistory& consumer = consumers_[name];
+    polled(name, record, consumer.is_read_committed);
     const auto [next, is_new] = consumer.next.try_emplace(record.partition, record.offset);
     if (record.offset != next->second) {
         const std::string& topic = record.partition.topic;
@@ -172,7 +175,7 @@ void History::received_committed(const std::string& name, const client::Consumed
 }
 
 void History::processed(const std::string& name, const client::ConsumedRecord& record) {
-    polled(name, record);
+    polled(name, record, true);
     transactions_.processed(name, {record.partition, record.offset});
     received_committed(name, record);
 }

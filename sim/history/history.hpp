@@ -6,8 +6,8 @@
 #include "core/base/uuid.hpp"
 #include "core/client/records.hpp"
 #include "sim/history/journal.hpp"
-#include "sim/history/promises.hpp"
 #include "sim/history/operator_history.hpp"
+#include "sim/history/promises.hpp"
 #include "sim/history/transaction_history.hpp"
 #include "sim/specification/evidence.hpp"
 
@@ -138,7 +138,9 @@ public:
     void consumed(const std::string& name, const client::ConsumedRecord& record);
 
     // Records a poll in the journal. consumed() and processed() already do this.
-    void polled(const std::string& name, const client::ConsumedRecord& record);
+    void polled(const std::string& name,
+                const client::ConsumedRecord& record,
+                bool is_read_committed);
     void clear_table(const std::string& name);
 
     // The consumer has skipped markers and aborted records, up to `position`.

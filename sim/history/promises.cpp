@@ -134,6 +134,23 @@ std::optional<LossReason> Promises::topic_loss_since(const std::string& topic,
     return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
 }
 
+std::optional<LossReason> Promises::damage(const TopicPartition& partition) const {
+    const PartitionFate& fate = of(partition);
+    for (const Loss& loss : fate.losses) {
+        if (!is_intended(loss.reason) && loss.from < loss.to) return loss.reason;
+    }
+    return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
+}
+
+std::optional<LossReason> Promises::topic_damage(const std::string& topic) const {
+    for (auto at = partitions_.lower_bound({topic, PartitionIndex(0)});
+         at != partitions_.end() && at->first.topic == topic;
+         ++at) {
+        if (const auto reason = damage(at->first)) return reason;
+    }
+    return std::nullopt;
+}
+
 std::optional<LossReason> Promises::why_unavailable(const TopicPartition& partition) const {
     const PartitionFate& fate = of(partition);
     if (is_metadata_lost_) return LossReason::metadata_lost;

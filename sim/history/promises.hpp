@@ -140,6 +140,12 @@ public:
     // Like loss_since(), for any partition of the topic.
     std::optional<LossReason> topic_loss_since(const std::string& topic, Instant since) const;
 
+    // Says why the partition has ever lost committed records that nobody meant to delete.
+    std::optional<LossReason> damage(const TopicPartition& partition) const;
+
+    // Like damage(), for any partition of the topic.
+    std::optional<LossReason> topic_damage(const std::string& topic) const;
+
     // Says why the partition may stay unavailable after all faults are healed.
     std::optional<LossReason> why_unavailable(const TopicPartition& partition) const;
 

@@ -7,10 +7,17 @@
 #include "core/coordinator/share/machine/progress.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "sim/history/broker_facts.hpp"
+#include "sim/history/history.hpp"
 #include "sim/specification/evidence.hpp"
 
+#include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <set>
+#include <string>
+#include <string_view>
 
 namespace glasslog::sim {
 
@@ -34,11 +41,13 @@ class ShareHistory {
 public:
     using EndOf = std::function<Offset(const std::string& partition)>;
 
-    void add_queue(const std::string& group, const client::TopicPartition& partition) {
-        groups_[group].queues.try_emplace(partition.text());
-    }
+    explicit ShareHistory(const History& history) : history_(history) {}
 
-    void watch(std::int64_t delivery_count_max, Reporter report);
+    // Must be called before the first event.
+    void watch(BrokerFacts& brokers, Reporter report);
+
+    // Declares a partition that a group reads. Partitions that are added later need no call.
+    void add_queue(const std::string& group, const TopicPartition& partition);
 
     // Returns true if the event concerns a share group.
     bool see(NodeId node, const trace::AnyKind& kind);
@@ -46,14 +55,24 @@ public:
     // end_of returns the high watermark of a partition.
     QueueCounts counts(const std::string& group, const EndOf& end_of) const;
 
+    // The start offset at the latest leader, or the log start if no leader has loaded the state.
+    Offset start_of(const std::string& group, const TopicPartition& partition) const;
+
     // Checks "no-record-passed". Called once, at the end.
     void conclude() const;
 
-    // The offsets that dead letters name, by "GROUP TOPIC-PARTITION".
-    using Letters = std::map<std::string, std::set<Offset>>;
+    // The dead letters of one group.
+    struct Letters {
+        std::map<std::string, std::set<Offset>> offsets;  // those that they name, by partition
+        bool are_complete = true;  // false if some were deleted on purpose, or were not accepted
+        std::optional<LossReason> loss = {};
+    };
 
-    // Checks "dead-letters-exact". Called once, at the end.
-    void check_letters(Letters letters) const;
+    // Checks "dead-letters-exact". Called once for each group with letters, at the end.
+    void check_letters(const std::string& group, const Letters& letters) const;
+
+    // Says why the coordinators of share groups may have lost their state.
+    std::optional<LossReason> state_loss() const;
 
     std::int64_t processed_count() const { return processed_count_; }
 
@@ -66,41 +85,56 @@ private:
     // What has happened at a broker since it last loaded the state.
     struct Leader {
         LeaderEpoch epoch;
-        Ranges<std::string> locks;  // with their members
+        Offset start;
+        Ranges<std::string> locks = {};  // with their members
         Ranges<bool> archiving = {};
     };
 
+    // It begins again when its topic is deleted, or an operator sets or deletes its start offset.
     struct Queue {
+        TopicPartition name;
+        std::int32_t incarnation = 0;  // as in TopicFate
+        bool has_begun_again = false;
         Offset first = no_offset;  // the start that the first leader has chosen
         Offset start = no_offset;
         NodeId latest = no_node;  // the leader with the highest epoch
-        std::map<NodeId, Leader> leaders;
-        Ranges<bool> finished;          // true: acknowledged; false: archived
-        Ranges<LeaderEpoch> confirmed;  // with the highest epoch at that time
-        std::set<Offset> processed;
-        std::set<Offset> accepted;  // those whose acceptance was confirmed
-        Ranges<bool> given_up;      // archived after archiving
+        std::map<NodeId, Leader> leaders = {};
+        Ranges<bool> finished = {};          // true: acknowledged; false: archived
+        Ranges<LeaderEpoch> confirmed = {};  // with the highest epoch at that time
+        std::set<Offset> processed = {};
+        std::set<Offset> accepted = {};  // those whose acceptance was confirmed
+        Ranges<bool> given_up = {};      // archived after archiving
     };
 
     struct Group {
         std::map<std::string, Queue> queues;
         QueueCounts counts;  // without the present states
+
+        // The highest limit so far: a record that was released under it gets one more delivery.
+        std::int64_t delivery_count_max = 0;
     };
 
+    Queue& queue_of(const std::string& group, const TopicPartition& partition);
+    bool is_set_by_operator(const trace::kinds::ShareLoaded& loaded) const;
+    void see_loaded(NodeId node, const trace::kinds::ShareLoaded& loaded);
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);
+    void see_delivery(const Queue& queue,
+                      LeaderEpoch epoch,
+                      const trace::kinds::ShareChanged& change);
     void see_work(const trace::kinds::WorkReported& work);
+    void check_passed(const Queue& queue) const;
+    void check_letters(const Queue& queue, const Letters& letters) const;
+
     // Reports that a record of a queue violates a property. what: "is processed a second time".
     void note(const Property& property,
-              const std::string& queue,
+              const Queue& queue,
               Offset record,
-              std::string_view what) const;
-    void check_passed(const std::string& name, const Queue& queue) const;
-    void check_letters(const std::string& name,
-                       const Queue& queue,
-                       const std::set<Offset>& letters) const;
+              std::string_view what,
+              std::optional<LossReason> excuse = {}) const;
 
+    const History& history_;
+    BrokerFacts* brokers_ = nullptr;
     std::map<std::string, Group> groups_;
-    std::int64_t delivery_count_max_ = 0;
     std::int64_t processed_count_ = 0;
     Reporter report_;
 };

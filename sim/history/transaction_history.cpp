@@ -75,26 +75,37 @@ void TransactionHistory::received(const Receipt& receipt) {
     ClientTransaction* const transaction = find_in(clients_, receipt.producer, receipt.number);
     if (transaction == nullptr) return;
     ++transaction->received[receipt.consumer];
-    if (!receipt.is_read_committed || !transaction->isolated_reader.empty()) return;
+    if (!receipt.is_read_committed) return;
+    ++isolated_read_count_;
+    if (!transaction->isolated_reader.empty()) return;
     transaction->isolated_reader = receipt.consumer;
     check_aborted(receipt.producer, *transaction);
-    if (transaction->outcome != TransactionOutcome::open || precommitted_read_) return;
-    precommitted_read_ =
-        Evidence{fmt::format("{} received record {} of {} before a commit was requested",
-                             receipt.consumer,
-                             receipt.number,
-                             receipt.producer),
-                 {.client = receipt.consumer}};
+    std::optional<WrongRead>& first = clients_.at(receipt.producer).precommitted_read;
+    if (transaction->outcome != TransactionOutcome::open || first) return;
+    first = WrongRead{{fmt::format("{} received record {} of {} before a commit was requested",
+                                   receipt.consumer,
+                                   receipt.number,
+                                   receipt.producer),
+                       {.client = receipt.consumer}},
+                      transaction->first};
 }
 
 void TransactionHistory::check_aborted(const std::string& name,
                                        const ClientTransaction& transaction) {
     if (transaction.outcome != TransactionOutcome::aborted) return;
-    if (transaction.isolated_reader.empty() || aborted_read_) return;
-    aborted_read_ = Evidence{fmt::format("{} is aborted, but {} received it with read_committed",
-                                         transaction_text(name, transaction),
-                                         transaction.isolated_reader),
-                             {.client = transaction.isolated_reader}};
+    std::optional<WrongRead>& first = clients_.at(name).aborted_read;
+    if (transaction.isolated_reader.empty() || first) return;
+    first = WrongRead{{fmt::format("{} is aborted, but {} received it with read_committed",
+                                   transaction_text(name, transaction),
+                                   transaction.isolated_reader),
+                       {.client = transaction.isolated_reader}},
+                      transaction.first};
+}
+
+void TransactionHistory::excuse(const std::string& transactional_id, const std::string& reason) {
+    for (auto& [name, one] : clients_) {
+        if (one.transactional_id == transactional_id && one.excuse.empty()) one.excuse = reason;
+    }
 }
 
 const ClientTransaction* TransactionHistory::find(const std::string& name,

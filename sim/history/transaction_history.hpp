@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
@@ -44,15 +45,30 @@ struct Initialization {
     std::uint64_t completed_at = 0;
 };
 
+// A read_committed consumer has received a record that it must not see.
+struct WrongRead {
+    Evidence evidence;
+    std::int64_t number = 0;  // the first record of the transaction
+};
+
 // A load with a transactional id. It has a new producer after each restart.
 struct TransactionalClient {
     std::string transactional_id;
     std::string group;  // consumes its inputs; empty without inputs
+    std::string topic;  // gets its records
+    bool keeps_epoch = false;
     std::vector<Initialization> initializations;
     std::vector<ClientTransaction> transactions;  // in the order of their records
     std::int64_t commits = 0;
     std::int64_t aborts = 0;
     std::int64_t fenced = 0;
+
+    // Why Kafka does not promise that its transactions are atomic; empty if it does.
+    std::string excuse;
+
+    // The first of its transactions that violates "no-precommitted-read" or "no-aborted-read".
+    std::optional<WrongRead> precommitted_read;
+    std::optional<WrongRead> aborted_read;
 };
 
 // A record that a consumer has received.
@@ -90,10 +106,16 @@ public:
     // The number of records of aborted transactions that a consumer has received.
     std::int64_t aborted_received(const std::string& consumer) const;
 
-    // The first violations of "no-precommitted-read" and "no-aborted-read".
-    const std::optional<Evidence>& precommitted_read() const { return precommitted_read_; }
+    // How many records of transactions read_committed consumers have received.
+    std::int64_t isolated_read_count() const { return isolated_read_count_; }
 
-    const std::optional<Evidence>& aborted_read() const { return aborted_read_; }
+    // Sets the excuse of all clients with this transactional id, unless they have one.
+    void excuse(const std::string& transactional_id, const std::string& reason);
+
+    // A transaction hangs for a reason that Kafka allows, and hides all later ones from the audit.
+    void set_obstacle(std::string reason) { obstacle_ = std::move(reason); }
+
+    const std::string& obstacle() const { return obstacle_; }
 
     const std::map<std::string, TransactionalClient>& clients() const { return clients_; }
 
@@ -104,8 +126,8 @@ private:
 
     std::map<std::string, TransactionalClient> clients_;
     std::uint64_t moment_ = 0;
-    std::optional<Evidence> precommitted_read_;
-    std::optional<Evidence> aborted_read_;
+    std::int64_t isolated_read_count_ = 0;
+    std::string obstacle_;
     UniqueFunction<void()> changed_ = [] {};
 };
 

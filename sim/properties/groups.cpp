@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 namespace glasslog::sim {
@@ -25,16 +27,69 @@ std::optional<std::string> task_assigned(const GroupRecord& group,
     return fmt::format("{} has {} active and {} standby tasks", task, active, standby);
 }
 
+// True if the coordinator may hand the partition on although the application has not revoked it.
+// That is so for an expelled member, and for two kinds of static members, which stay in the group
+// (KIP-345): one that has missed a rebalance, and one that has left, for example because its
+// application did not poll.
+bool is_dispossessed(const GroupRecord& group,
+                     const ApplicationView& application,
+                     const std::string& id,
+                     const std::string& partition) {
+    const auto member = group.newest().members.find(id);
+    if (member == group.newest().members.end()) return true;
+    if (!application.is_static || member->second.has(partition)) return false;
+    const bool has_left = member->second.generation < 0;
+    return has_left || group.maybe_absent.contains(id);
+}
+
+// True if a reader that is asked to start at `start` can receive `first` as its first record.
+bool is_first_from(Offset start, Offset first, const GroupInput& input) {
+    return start >= Offset(0) && start <= first &&
+           !input.promises.first_due(input.partition, start, first, input.is_read_committed);
+}
+
+std::int64_t partition_count_of(const GroupRecord& group, const std::string& internal_topic) {
+    return std::ranges::count(group.internal_partitions, internal_topic, &TopicPartition::topic);
+}
+
+std::int64_t source_partition_count(const GroupRecord& group, const std::string& id) {
+    const std::string repartition = repartition_topic(id);
+    return std::ranges::count_if(group.partitions, [&](const auto& entry) {
+        return !entry.second.name.topic.empty() && entry.second.name.topic != repartition;
+    });
+}
+
+bool can_share_group(const ApplicationView& a, const ApplicationView& b, bool may_migrate) {
+    if (a.protocol == "streams" || b.protocol == "streams")
+        return a.protocol == b.protocol && a.topic == b.topic;
+    if (a.protocol != b.protocol) return may_migrate;
+    return a.protocol != "classic" || a.assignor == b.assignor;
+}
+
+std::string excuse_for_bypass(Bypass bypass, const GroupInput& input) {
+    switch (bypass) {
+        case Bypass::unexplained:
+            return {};
+        case Bypass::deleted:
+            return excuse_for(LossReason::below_log_start);
+        case Bypass::latest:
+            return "a member without a usable offset starts at the end of the log";
+        case Bypass::lost:
+            return excuse_for(input.promises.damage(input.partition));
+    }
+    return {};
+}
+
 }  // namespace
 
 std::optional<std::string> single_owner(const GroupRecord& group,
+                                        NodeId node,
                                         const std::string& member,
                                         const std::string& partition) {
-    const CoordinatorView& view = group.newest();
-    if (!view.members.contains(member)) return std::nullopt;
-    for (const auto& [node, other] : group.applications) {
+    if (is_dispossessed(group, group.applications.at(node), member, partition)) return std::nullopt;
+    for (const auto& [id, other] : group.applications) {
         if (other.member == member || !other.owned.contains(partition)) continue;
-        if (!view.members.contains(other.member) || other.is_static) continue;
+        if (is_dispossessed(group, other, other.member, partition)) continue;
         return fmt::format("{} receives {}, which {} still owns", member, partition, other.name);
     }
     return std::nullopt;
@@ -64,9 +119,7 @@ std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
         commit.member == last->second.member)
         return std::nullopt;
     const auto member = view.members.find(commit.member);
-    if (member != view.members.end() &&
-        std::ranges::count(member->second.partitions, partition) > 0)
-        return std::nullopt;
+    if (member != view.members.end() && member->second.has(partition)) return std::nullopt;
     return Evidence{fmt::format("the committed offset of {} goes back from {} to {}",
                                 partition,
                                 last->second.offset,
@@ -74,20 +127,50 @@ std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
                     {.partition = partition}};
 }
 
-std::optional<Evidence> offsets_survive_failover(const GroupRecord& group) {
-    for (const auto& [name, partition] : group.partitions) {
-        const Offset offset = group.newest().committed(name);
-        if (partition.is_deleted || partition.is_commit_since(partition.acknowledged, offset))
-            continue;
-        return Evidence{
-            fmt::format("the commit of {} offset {} was acknowledged, but broker {} has {}",
-                        name,
-                        partition.commits[partition.acknowledged],
-                        group.newest().node,
-                        offset),
-            {.partition = name}};
+std::optional<Evidence> offset_survives(const GroupRecord& group,
+                                        const std::string& name,
+                                        const Promises& promises) {
+    const GroupPartition& partition = group.partitions.at(name);
+    const Offset offset = group.newest().committed(name);
+    if (partition.is_commit_since(partition.acknowledged, offset)) return std::nullopt;
+    const AppendedCommit& acknowledged = partition.commits[partition.acknowledged];
+    return Evidence{
+        .text = fmt::format("the commit of {} offset {} was acknowledged, but broker {} has {}",
+                            name,
+                            acknowledged.offset,
+                            group.newest().node,
+                            offset),
+        .affected = {.partition = name},
+        .excuse = excuse_for(promises.loss_since(group.offsets_partition, acknowledged.at))};
+}
+
+// An offset expires when its topic has had no subscriber for the retention time (KIP-211). The
+// coordinator's clock counts whole milliseconds, and its events can wait for a write.
+std::optional<Evidence> offset_has_expired(const CoordinatorView& view,
+                                           const GroupPartition& partition,
+                                           Duration retention,
+                                           Instant now) {
+    const std::string name = partition.name.text();
+    const auto evidence = [&](std::string_view why) {
+        return Evidence{fmt::format("the committed offset of {} is deleted {}", name, why),
+                        {.partition = name}};
+    };
+    for (const auto& [id, member] : view.members) {
+        if (member.has(name)) return evidence("while a member has the partition");
     }
-    return std::nullopt;
+    Instant since = partition.commits[partition.acknowledged].at;
+    if (view.members.empty()) since = std::max(since, view.member_removed_at);
+    if (now - since >= retention / 10 * 9) return std::nullopt;
+    return evidence(fmt::format("after {}, but the retention is {}", now - since, retention));
+}
+
+std::optional<std::string> static_member_survives(const GroupRecord& group,
+                                                  const std::string& member) {
+    if (group.newest().members.contains(member) || group.removed_members.contains(member))
+        return std::nullopt;
+    return fmt::format("the static member {} had partitions, but broker {} does not know it",
+                       member,
+                       group.newest().node);
 }
 
 std::optional<std::string> generation_monotonic(const CoordinatorView& view,
@@ -115,73 +198,143 @@ std::optional<std::string> generation_monotonic(const CoordinatorView& view,
 std::optional<Evidence> resume_rule(const GroupRecord& group,
                                     const ApplicationView& application,
                                     const trace::kinds::ReadingResumed& first,
-                                    Offset log_start) {
+                                    const Promises& promises) {
     const std::string name = partition_text(first);
     const auto owned = application.owned.find(name);
     if (owned == application.owned.end())
         return Evidence{fmt::format("{} reads {}, which it does not own", application.name, name),
                         {.partition = name}};
-    if (!group.newest().members.contains(application.member)) return std::nullopt;
     const GroupPartition& partition = group.partitions.at(name);
-    Offset from = first.offset;  // it may have skipped markers and aborted records
-    for (; partition.hidden.contains(from - 1); from = from - 1) {
-        if (partition.is_commit_since(owned->second, from)) return std::nullopt;
-    }
-    if (partition.is_commit_since(owned->second, from)) return std::nullopt;
-    const Offset committed = partition.commits[owned->second];
-    if (committed < log_start && (application.starts_at_latest || from <= log_start))
-        return std::nullopt;
-    return Evidence{fmt::format("{} reads {} from offset {}, but the committed offset is {}",
-                                application.name,
-                                name,
-                                first.offset,
-                                committed),
-                    {.partition = name, .offset = first.offset}};
+    const GroupInput input{promises, partition.name, application.has_read_committed};
+    const Offset log_start = promises.log_start(partition.name);
+    const bool fits_reset =
+        application.has_started_at_latest || is_first_from(log_start, first.offset, input);
+    const auto commits = partition.commits_since(owned->second.first_commit);
+    const auto explains = [&](const AppendedCommit& commit) {
+        const bool is_outside = commit.offset < log_start || commit.is_beyond_end;
+        return (is_outside && fits_reset) || is_first_from(commit.offset, first.offset, input);
+    };
+    if (std::any_of(commits.rbegin(), commits.rend(), explains)) return std::nullopt;
+    auto loss = promises.loss_since(group.offsets_partition, commits.front().at);
+    if (!loss && fits_reset) loss = promises.damage(partition.name);
+    return Evidence{
+        .text = fmt::format("{} reads {} from offset {}, but the committed offset is {}",
+                            application.name,
+                            name,
+                            first.offset,
+                            commits.front().offset),
+        .affected = {.partition = name, .offset = first.offset},
+        .excuse = excuse_for(loss)};
 }
 
-std::optional<std::string> members_converge(const GroupRecord& group) {
+bool has_room_for_all(const GroupRecord& group, const GroupLimits& limits) {
+    std::int64_t running = 0;
+    for (const auto& [node, one] : group.applications) {
+        if (!one.is_running) continue;
+        ++running;
+        const auto fits = [&](const auto& other) {
+            return !other.second.is_running ||
+                   can_share_group(one, other.second, limits.may_migrate);
+        };
+        if (!std::ranges::all_of(group.applications, fits)) return false;
+    }
+    if (group.is_streams) return running <= limits.streams_member_count_max;
+    return running <= (group.newest().is_classic ? limits.classic_member_count_max
+                                                 : limits.consumer_member_count_max);
+}
+
+bool has_outgrown_topology(const GroupRecord& group, const std::string& id) {
+    if (!group.is_streams) return false;
+    const auto is_too_small = [&](const std::string& topic) {
+        const std::int64_t count = partition_count_of(group, topic);
+        return count > 0 && count < source_partition_count(group, id);
+    };
+    return is_too_small(repartition_topic(id)) || is_too_small(changelog_topic(id));
+}
+
+std::optional<std::string> members_converge(const GroupRecord& group,
+                                            const std::string& id,
+                                            const GroupLimits& limits) {
     const CoordinatorView& view = group.newest();
     const auto running = std::ranges::count_if(group.applications, [](const auto& entry) {
         return entry.second.is_running;
     });
-    if (std::ssize(view.members) != running)
-        return fmt::format("{} members, but {} running applications", view.members.size(), running);
+    const auto members = std::ssize(view.members);
+    if (members > running || members < (has_room_for_all(group, limits) ? running : 1))
+        return fmt::format("{} members, but {} running applications", members, running);
+    if (has_outgrown_topology(group, id)) {
+        if (view.is_not_ready) return std::nullopt;
+        return "its internal topics have too few partitions, but the group is ready";
+    }
     if (!view.is_stable) return "the rebalance has not ended";
     return std::nullopt;
 }
 
+// The last commit that the owner saw succeed counts, because an earlier one that had timed out can
+// arrive later and leave a lag.
 std::optional<std::string> partition_converges(const GroupRecord& group,
                                                const std::string& name,
-                                               Offset log_end) {
+                                               Offset log_end,
+                                               const Promises& promises) {
     const auto owns = [&](const auto& entry) { return entry.second.owned.contains(name); };
     const auto owners = std::ranges::count_if(group.applications, owns);
     if (owners != 1) return fmt::format("{} has {} owners", name, owners);
     const ApplicationView& owner = std::ranges::find_if(group.applications, owns)->second;
-    const Offset committed = group.newest().committed(name);
-    if (owner.starts_at_latest && committed == no_offset) return std::nullopt;
-    const Offset reached =
-        std::max(committed, owner.commits ? Offset(0) : group.partitions.at(name).processed_end());
-    if (group.partitions.at(name).next_visible(reached) >= log_end) return std::nullopt;
+    const Ownership& ownership = owner.owned.at(name);
+    const GroupPartition& partition = group.partitions.at(name);
+    const Offset own = owner.commits ? ownership.committed : ownership.next;
+    const Offset reached = std::max({group.position(name), own, Offset(0)});
+    if (!promises.first_due(partition.name, reached, log_end, owner.has_read_committed))
+        return std::nullopt;
+    if (reached >= ownership.next && may_be_at_latest(owner, partition, ownership, promises))
+        return std::nullopt;
     return fmt::format("{} has reached offset {} of {} in {}", owner.name, reached, log_end, name);
 }
 
-std::optional<Evidence> at_least_once(const GroupRecord& group) {
-    for (const auto& [name, partition] : group.partitions) {
-        if (group.skipped(name) > 0)
-            return Evidence{fmt::format("{} records of {} were skipped", group.skipped(name), name),
-                            {.partition = name}};
+// A gap that Kafka does not allow is preferred, so that no other gap hides it.
+std::optional<Evidence> at_least_once(const GroupRecord& group,
+                                      const std::string& name,
+                                      const Promises& promises) {
+    const PartitionProgress::Gaps gaps = group.gaps(name, promises);
+    const GroupInput input{promises, group.partitions.at(name).name};
+    std::int64_t count = 0;
+    const PartitionProgress::Gaps::Piece* worst = nullptr;
+    for (const auto& [last, piece] : gaps.pieces()) {
+        count += piece.range.count();
+        if (worst == nullptr || piece.value < worst->value) worst = &piece;
     }
-    return std::nullopt;
+    if (worst == nullptr) return std::nullopt;
+    Evidence evidence{fmt::format("{} records of {} were skipped", count, name),
+                      {.partition = name}};
+    evidence.excuse = excuse_for_bypass(worst->value, input);
+    if (!evidence.excuse.empty()) return evidence;
+    if (group.has(&ApplicationView::has_committed_before)) {
+        evidence.excuse = "a member commits records before it processes them";
+    } else if (group.has(&ApplicationView::has_started_at_latest)) {
+        evidence.excuse = excuse_for(promises.damage(group.offsets_partition));
+    }
+    return evidence;
 }
 
 std::optional<Evidence> at_most_once(const GroupRecord& group,
-                                     const trace::kinds::RecordProcessed& record) {
+                                     const trace::kinds::RecordProcessed& record,
+                                     const Promises& promises) {
     const std::string name = partition_text(record);
     const GroupPartition& partition = group.partitions.at(name);
-    if (!partition.processed.contains(record.offset) || partition.rewound.contains(record.offset))
-        return std::nullopt;
-    return Evidence{fmt::format("{} offset {} is processed twice", name, record.offset),
-                    {.partition = name, .offset = record.offset}};
+    if (!partition.progress.is_done(record.offset)) return std::nullopt;
+    return Evidence{.text = fmt::format("{} offset {} is processed twice", name, record.offset),
+                    .affected = {.partition = name, .offset = record.offset},
+                    .excuse = group.has(&ApplicationView::has_committed_later)
+                                  ? "a member processes records before it commits them"
+                                  : why_read_again(group, partition, promises)};
+}
+
+std::string why_read_again(const GroupRecord& group,
+                           const GroupPartition& partition,
+                           const Promises& promises) {
+    if (!partition.why_position_is_back.empty()) return partition.why_position_is_back;
+    const auto loss = promises.damage(group.offsets_partition);
+    return excuse_for(loss ? loss : promises.damage(partition.name));
 }
 
 std::optional<std::string> one_copy_per_process(const GroupRecord& group,
@@ -204,21 +357,20 @@ std::optional<std::string> one_copy_per_process(const GroupRecord& group,
     return std::nullopt;
 }
 
-std::optional<std::string> tasks_assigned(const std::string& id, const GroupRecord& group) {
-    const auto runs = [](const auto& entry) { return entry.second.is_running; };
-    if (!group.is_streams || std::ranges::none_of(group.applications, runs)) return std::nullopt;
-    std::size_t source_count = 0;
+std::optional<std::string> tasks_assigned(const GroupRecord& group,
+                                          const std::string& id,
+                                          const GroupLimits& limits) {
     for (const auto& [name, partition] : group.partitions) {
-        if (partition.topic.empty()) continue;
-        const bool is_stateful = partition.topic == repartition_topic(id);
-        if (!is_stateful) ++source_count;
-        if (auto missing = task_assigned(group, name, is_stateful ? 1 + group.standby_count : 1))
+        if (partition.name.topic.empty()) continue;
+        const bool is_stateful = partition.name.topic == repartition_topic(id);
+        if (auto missing = task_assigned(group, name, is_stateful ? 1 + limits.standby_count : 1))
             return missing;
     }
-    if (group.internal_partitions.size() == 2 * source_count) return std::nullopt;
+    const std::int64_t wanted = 2 * source_partition_count(group, id);
+    if (std::ssize(group.internal_partitions) == wanted) return std::nullopt;
     return fmt::format("the internal topics have {} partitions instead of {}",
                        group.internal_partitions.size(),
-                       2 * source_count);
+                       wanted);
 }
 
 }  // namespace glasslog::sim

@@ -4,6 +4,7 @@
 // states. A result describes a violation, and is empty while the property holds.
 
 #include "core/trace/kinds/group.hpp"
+#include "sim/history/broker_facts.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/specification/evidence.hpp"
 
@@ -14,10 +15,9 @@ namespace glasslog::sim {
 
 // --- single-owner, one-active-task
 
-// A static member is exempt, because it stays a member although it has missed a rebalance, or has
-// left because it did not poll.
-// Called before `member` receives the partition.
+// Called before the application on `node`, whose id is `member`, receives the partition.
 std::optional<std::string> single_owner(const GroupRecord& group,
+                                        NodeId node,
                                         const std::string& member,
                                         const std::string& partition);
 
@@ -38,7 +38,20 @@ std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
 // --- offsets-survive-failover
 
 // Must not be called between the events that describe a loaded group.
-std::optional<Evidence> offsets_survive_failover(const GroupRecord& group);
+std::optional<Evidence> offset_survives(const GroupRecord& group,
+                                        const std::string& name,
+                                        const Promises& promises);
+
+// Called before a coordinator deletes an offset that no operator has asked it to delete.
+std::optional<Evidence> offset_has_expired(const CoordinatorView& view,
+                                           const GroupPartition& partition,
+                                           Duration retention,
+                                           Instant now);
+
+// Called when a static member finds that it has lost its partitions. If a coordinator has forgotten
+// its id, the application is fenced for good.
+std::optional<std::string> static_member_survives(const GroupRecord& group,
+                                                  const std::string& member);
 
 // --- generation-monotonic
 
@@ -54,30 +67,50 @@ std::optional<std::string> generation_monotonic(const CoordinatorView& view,
 
 // --- resume-rule
 
-// An expelled member is exempt: it may have read the offset from a former coordinator.
+// The application must be a member. An expelled one may have asked a former coordinator.
 std::optional<Evidence> resume_rule(const GroupRecord& group,
                                     const ApplicationView& application,
                                     const trace::kinds::ReadingResumed& first,
-                                    Offset log_start);
+                                    const Promises& promises);
 
 // --- groups-converge
 
-// Returns what is still missing of the membership.
-std::optional<std::string> members_converge(const GroupRecord& group);
+// True if the coordinator must accept all running applications. It refuses one if the group is
+// full, or if it has no protocol in common with the members.
+bool has_room_for_all(const GroupRecord& group, const GroupLimits& limits);
 
-// Returns what is still missing of a partition to which a running application subscribes.
+// True if the topic of a streams group has outgrown its internal topics. The coordinator then
+// assigns no tasks until an operator deletes them (KIP-1071, INCORRECTLY_PARTITIONED_TOPICS).
+bool has_outgrown_topology(const GroupRecord& group, const std::string& id);
+
+// Returns what is still missing of the membership. An application must be running.
+std::optional<std::string> members_converge(const GroupRecord& group,
+                                            const std::string& id,
+                                            const GroupLimits& limits);
+
+// Returns what is still missing of a partition to which a member subscribes.
 std::optional<std::string> partition_converges(const GroupRecord& group,
                                                const std::string& name,
-                                               Offset log_end);
+                                               Offset log_end,
+                                               const Promises& promises);
 
 // --- at-least-once, at-most-once
 
 // Called at the end: until then, a slow member may still process the records.
-std::optional<Evidence> at_least_once(const GroupRecord& group);
+std::optional<Evidence> at_least_once(const GroupRecord& group,
+                                      const std::string& name,
+                                      const Promises& promises);
 
 // Called before the record counts as processed.
 std::optional<Evidence> at_most_once(const GroupRecord& group,
-                                     const trace::kinds::RecordProcessed& record);
+                                     const trace::kinds::RecordProcessed& record,
+                                     const Promises& promises);
+
+// Says why Kafka allows that the group processes records of the partition again although it has
+// committed them. It is empty if Kafka does not.
+std::string why_read_again(const GroupRecord& group,
+                           const GroupPartition& partition,
+                           const Promises& promises);
 
 // --- one-copy-per-process, tasks-assigned
 
@@ -88,7 +121,9 @@ std::optional<std::string> one_copy_per_process(const GroupRecord& group,
                                                 const trace::kinds::PartitionsChanged& change,
                                                 const std::string& task);
 
-// Returns what is still missing. It holds for other groups, and without a running member.
-std::optional<std::string> tasks_assigned(const std::string& id, const GroupRecord& group);
+// Returns what is still missing of a streams group with a running member.
+std::optional<std::string> tasks_assigned(const GroupRecord& group,
+                                          const std::string& id,
+                                          const GroupLimits& limits);
 
 }  // namespace glasslog::sim

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <string_view>
 #include <utility>
 
 namespace glasslog::sim {
@@ -36,6 +38,30 @@ private:
     std::set<std::pair<std::string, std::int64_t>> numbers_;
 };
 
+Evidence excused(Evidence evidence, std::string excuse) {
+    evidence.excuse = std::move(excuse);
+    return evidence;
+}
+
+// Reports the first violation that has an excuse, and the first one that has none.
+class Findings {
+public:
+    Findings(const Property& property, const Reporter& report)
+        : property_(property), report_(report) {}
+
+    void add(const std::optional<Evidence>& evidence) {
+        if (!evidence || std::exchange(evidence->excuse.empty() ? has_real_ : has_excused_, true))
+            return report_.compared(property_);
+        report_(property_, evidence);
+    }
+
+private:
+    const Property& property_;
+    const Reporter& report_;
+    bool has_real_ = false;
+    bool has_excused_ = false;
+};
+
 // A commit without a result may have had either outcome.
 std::optional<Evidence> all_or_nothing(const History& history,
                                        const VisibleRecords& visible,
@@ -46,56 +72,59 @@ std::optional<Evidence> all_or_nothing(const History& history,
                             transaction.outcome == TransactionOutcome::in_doubt;
     for (std::int64_t number = transaction.first; number < transaction.end; ++number) {
         if (visible.has(name, number) == may_commit) continue;
-        if (may_commit && history.may_be_removed(name, number)) continue;
-        return Evidence{fmt::format("{} is {}, but record {} is {}",
+        const auto gone = may_commit ? history.why_gone(name, number) : std::nullopt;
+        if (gone && is_intended(*gone)) continue;
+        return excused({fmt::format("{} is {}, but record {} is {}",
                                     transaction_text(name, transaction),
                                     may_commit ? "committed" : "aborted",
                                     number,
                                     may_commit ? "missing" : "visible"),
-                        {.client = name}};
+                        {.client = name}},
+                       gone ? excuse_for(gone) : why_not_atomic(history, name, number));
     }
     return std::nullopt;
 }
 
 // Up to its last record, the visible log is the log without some records of transactions. The two
-// were read at different times, so this does not hold if records can be removed.
+// were read at different times, so either can lack a record that was removed.
 std::optional<Evidence> only_transactions_are_hidden(const History& history,
-                                                     const TopicPartition& partition) {
-    const auto visible = history.visible_log().find(partition);
-    if (visible == history.visible_log().end() || history.is_compacted(partition.topic) ||
-        history.may_be_deleted(partition, no_offset))
-        return std::nullopt;
-    const std::vector<AuditedRecord>& log = history.log().at(partition);
+                                                     const TopicPartition& partition,
+                                                     const std::vector<AuditedRecord>& log,
+                                                     const std::vector<AuditedRecord>& visible) {
+    const auto is_due = [&](const AuditedRecord& record) {
+        const Instant sent_at = history.sent_at(record.producer, record.number);
+        return !history.promises().why_gone({partition, record.offset, sent_at});
+    };
+    const auto evidence = [&](const AuditedRecord& record, std::string_view what) {
+        return Evidence{fmt::format("{} offset {} is {}", partition.text(), record.offset, what),
+                        {.partition = partition.text(), .offset = record.offset}};
+    };
     auto next = log.begin();
-    for (const AuditedRecord& record : visible->second) {
+    for (const AuditedRecord& record : visible) {
         for (; next != log.end() && next->offset < record.offset; ++next) {
-            if (history.transactions().find(next->producer, next->number) == nullptr)
-                return Evidence{fmt::format("{} offset {} is in no transaction, but hidden",
-                                            partition.text(),
-                                            next->offset),
-                                {.partition = partition.text(), .offset = next->offset}};
+            if (history.transactions().find(next->producer, next->number) == nullptr &&
+                is_due(*next))
+                return evidence(*next, "in no transaction, but hidden");
         }
-        if (next == log.end() || next->offset != record.offset ||
-            next->value_hash != record.value_hash)
-            return Evidence{fmt::format("{} offset {} is visible, but not in the log",
-                                        partition.text(),
-                                        record.offset),
-                            {.partition = partition.text(), .offset = record.offset}};
-        ++next;
+        const bool is_there = next != log.end() && next->offset == record.offset;
+        if (is_there ? next->value_hash != record.value_hash : is_due(record))
+            return evidence(record, "visible, but not in the log");
+        if (is_there) ++next;
     }
     return std::nullopt;
 }
 
-std::optional<Evidence> all_or_nothing(const History& history, const VisibleRecords& visible) {
+void check_atomicity(const History& history, const VisibleRecords& visible, Findings findings) {
     for (const auto& [partition, log] : history.log()) {
-        if (auto found = only_transactions_are_hidden(history, partition)) return found;
+        const auto shown = history.visible_log().find(partition);
+        if (shown == history.visible_log().end()) continue;
+        if (auto found = only_transactions_are_hidden(history, partition, log, shown->second))
+            findings.add(found);
     }
     for (const auto& [name, client] : history.transactions().clients()) {
-        for (const ClientTransaction& transaction : client.transactions) {
-            if (auto found = all_or_nothing(history, visible, name, transaction)) return found;
-        }
+        for (const ClientTransaction& transaction : client.transactions)
+            findings.add(all_or_nothing(history, visible, name, transaction));
     }
-    return std::nullopt;
 }
 
 // The client that has replaced the producer of this transaction before its commit, or nullptr. If
@@ -114,27 +143,36 @@ const std::string* successor_of(const TransactionHistory& history,
     return nullptr;
 }
 
-std::optional<Evidence> zombie_fenced(const TransactionHistory& history,
-                                      const VisibleRecords& visible) {
-    for (const auto& [name, client] : history.clients()) {
+std::optional<Evidence> zombie_commit(const History& history,
+                                      const std::string& name,
+                                      const ClientTransaction& transaction,
+                                      const std::string& successor) {
+    return excused({fmt::format("{} was committed after {} had taken over the id {}",
+                                transaction_text(name, transaction),
+                                successor,
+                                history.transactions().clients().at(name).transactional_id),
+                    {.client = name}},
+                   why_not_atomic(history, name, transaction.first));
+}
+
+void check_zombies(const History& history, const VisibleRecords& visible, Findings findings) {
+    for (const auto& [name, client] : history.transactions().clients()) {
         for (const ClientTransaction& transaction : client.transactions) {
-            const std::string* const successor = successor_of(history, client, transaction);
-            if (successor == nullptr || !visible.has_effect(name, transaction)) continue;
-            return Evidence{fmt::format("{} was committed after {} had taken over the id {}",
-                                        transaction_text(name, transaction),
-                                        *successor,
-                                        client.transactional_id),
-                            {.client = name}};
+            const std::string* const successor =
+                successor_of(history.transactions(), client, transaction);
+            if (successor == nullptr) continue;
+            findings.add(visible.has_effect(name, transaction)
+                             ? zombie_commit(history, name, transaction, *successor)
+                             : std::nullopt);
         }
     }
-    return std::nullopt;
 }
 
 // The client and the first record of a transaction.
 using TransactionKey = std::pair<std::string, std::int64_t>;
 
-// Only write-read dependencies count, because the writes of transactions interleave in Kafka.
-// The transaction that has written an input.
+// Returns the transaction that has written an input. Only such dependencies count, because the
+// writes of transactions interleave in Kafka.
 std::optional<TransactionKey> writer_of(const History& history, const TransactionInput& input) {
     const auto log = history.log().find(input.partition);
     if (log == history.log().end()) return std::nullopt;
@@ -159,6 +197,11 @@ void add_reads(const History& history,
                ReadGraph& graph) {
     ReadVertex& reader = graph[{name, transaction.first}];
     for (const TransactionInput& input : transaction.inputs) {
+        // Another record may have the offset of the input by now.
+        const Promises& promises = history.promises();
+        if (promises.damage(input.partition) ||
+            promises.of_topic(input.partition.topic).incarnation > 0)
+            continue;
         const std::optional<TransactionKey> writer = writer_of(history, input);
         if (!writer) continue;
         graph[*writer].readers.push_back(&reader);
@@ -167,7 +210,7 @@ void add_reads(const History& history,
 }
 
 // Removes transactions whose writers are all removed. What remains is in a cycle, or behind one.
-std::optional<std::string> no_circular_read(const History& history) {
+void check_circular_reads(const History& history, const Reporter& report) {
     const TransactionHistory& transactions = history.transactions();
     ReadGraph graph;
     for (const auto& [name, client] : transactions.clients()) {
@@ -176,6 +219,7 @@ std::optional<std::string> no_circular_read(const History& history) {
     }
     std::vector<ReadVertex*> removed;
     for (auto& [key, vertex] : graph) {
+        report.compared(property::no_circular_read, vertex.writer_count);
         if (vertex.writer_count == 0) removed.push_back(&vertex);
     }
     for (std::size_t i = 0; i < removed.size(); ++i) {
@@ -185,63 +229,113 @@ std::optional<std::string> no_circular_read(const History& history) {
     }
     for (const auto& [key, vertex] : graph) {
         if (vertex.writer_count == 0) continue;
-        return transaction_text(key.first, *transactions.find(key.first, key.second)) +
-               " depends on transactions that have read their own results";
+        return report(property::no_circular_read,
+                      transaction_text(key.first, *transactions.find(key.first, key.second)) +
+                          " depends on transactions that have read their own results");
     }
-    return std::nullopt;
 }
 
-// How often each offset was processed, by group and partition.
-using ProcessedOffsets = std::map<std::pair<std::string, TopicPartition>, std::map<Offset, int>>;
+// The committed transactions that have processed one input.
+struct ResultCount {
+    int certain = 0;
+    int possible = 0;    // their outcome is unknown, and their records are deleted
+    std::string excuse;  // for one of the transactions that have processed it
+};
 
-ProcessedOffsets processed_offsets(const History& history, const VisibleRecords& visible) {
-    ProcessedOffsets processed;
-    for (const auto& [name, client] : history.transactions().clients()) {
-        for (const ClientTransaction& transaction : client.transactions) {
-            const int count = visible.has_effect(name, transaction) ? 1 : 0;
-            for (const TransactionInput& input : transaction.inputs)
-                processed[{client.group, input.partition}][input.offset] += count;
+using ResultCounts = std::map<Offset, ResultCount>;
+
+// Only its records could show whether a commit without a response has succeeded.
+bool is_outcome_hidden(const History& history,
+                       const std::string& name,
+                       const ClientTransaction& transaction) {
+    if (transaction.outcome != TransactionOutcome::in_doubt) return false;
+    for (std::int64_t number = transaction.first; number < transaction.end; ++number) {
+        if (!history.why_gone(name, number)) return false;
+    }
+    return true;
+}
+
+void count_results(const History& history,
+                   const VisibleRecords& visible,
+                   const std::string& name,
+                   std::map<std::pair<std::string, TopicPartition>, ResultCounts>& counts) {
+    const TransactionalClient& client = history.transactions().clients().at(name);
+    for (const ClientTransaction& transaction : client.transactions) {
+        if (transaction.inputs.empty()) continue;
+        const bool is_committed = visible.has_effect(name, transaction);
+        const bool is_hidden = !is_committed && is_outcome_hidden(history, name, transaction);
+        const std::string excuse = why_not_atomic(history, name, transaction.first);
+        for (const TransactionInput& input : transaction.inputs) {
+            ResultCount& count = counts[{client.group, input.partition}][input.offset];
+            count.certain += is_committed ? 1 : 0;
+            count.possible += is_hidden ? 1 : 0;
+            if (!excuse.empty()) count.excuse = excuse;
         }
     }
-    return processed;
 }
 
 // Inputs below the first one that the group has received do not count: it may start at `latest`.
-std::optional<Evidence> exactly_once(const std::map<Offset, int>& processed,
+std::optional<Evidence> exactly_once(const ResultCounts& counts,
                                      const std::vector<AuditedRecord>& inputs,
-                                     Offset committed) {
-    for (const auto& [offset, count] : processed) {
-        if (count > 1)
-            return Evidence{fmt::format("offset {} has {} committed results", offset, count),
-                            {.offset = offset}};
-        if (count == 1) committed = std::max(committed, offset + 1);
+                                     Offset committed,
+                                     const GroupExcuses& excuses) {
+    std::optional<Evidence> allowed;
+    const auto is_real = [&](std::string text, Offset offset, const std::string& of_group) {
+        const auto count = counts.find(offset);
+        const bool has_own = count != counts.end() && !count->second.excuse.empty();
+        const std::string& excuse = has_own ? count->second.excuse : of_group;
+        if (!allowed || excuse.empty())
+            allowed = excused({std::move(text), {.offset = offset}}, excuse);
+        return excuse.empty();
+    };
+    std::optional<Offset> first;
+    for (const auto& [offset, count] : counts) {
+        if (!first && (count.certain > 0 || !excuses.starts_at_latest)) first = offset;
+        if (count.certain > 0) committed = std::max(committed, offset + 1);
+        if (count.certain > 1 &&
+            is_real(fmt::format("offset {} has {} committed results", offset, count.certain),
+                    offset,
+                    excuses.for_two))
+            return allowed;
     }
     for (const AuditedRecord& input : inputs) {
-        if (input.offset < processed.begin()->first || input.offset >= committed) continue;
-        const auto found = processed.find(input.offset);
-        if (found == processed.end() || found->second == 0)
-            return Evidence{fmt::format("offset {} has no committed result", input.offset),
-                            {.offset = input.offset}};
+        if (!first || input.offset < *first || input.offset >= committed) continue;
+        const auto count = counts.find(input.offset);
+        if (count != counts.end() && count->second.certain + count->second.possible > 0) continue;
+        if (is_real(fmt::format("offset {} has no committed result", input.offset),
+                    input.offset,
+                    excuses.for_none))
+            return allowed;
     }
-    return std::nullopt;
+    return allowed;
 }
 
-std::optional<Evidence> exactly_once(const History& history,
-                                     const VisibleRecords& visible,
-                                     const GroupPositions& committed) {
+// An offset does not tell an input of a deleted topic from one of its successor.
+void check_results(const History& history,
+                   const VisibleRecords& visible,
+                   const GroupPositions& committed,
+                   const ExcusesOfGroup& excuses_of,
+                   const Reporter& report) {
     static const std::vector<AuditedRecord> empty;
-    for (const auto& [key, processed] : processed_offsets(history, visible)) {
-        const auto log = history.visible_log().find(key.second);
+    std::map<std::pair<std::string, TopicPartition>, ResultCounts> all;
+    for (const auto& [name, client] : history.transactions().clients())
+        count_results(history, visible, name, all);
+    for (const auto& [key, counts] : all) {
+        const auto& [group, partition] = key;
+        if (history.promises().of_topic(partition.topic).incarnation > 0) continue;
+        const auto log = history.visible_log().find(partition);
         const auto position = committed.find(key);
-        const auto found = exactly_once(processed,
-                                        log == history.visible_log().end() ? empty : log->second,
-                                        position == committed.end() ? no_offset : position->second);
+        auto found = exactly_once(counts,
+                                  log == history.visible_log().end() ? empty : log->second,
+                                  position == committed.end() ? no_offset : position->second,
+                                  excuses_of ? excuses_of(group, partition) : GroupExcuses());
+        report.compared(property::exactly_once, std::ssize(counts));
         if (!found) continue;
-        return Evidence{
-            fmt::format("{}: {} {}", key.first, key.second.text(), found->text),
-            {.partition = key.second.text(), .offset = found->affected.offset, .group = key.first}};
+        found->text = fmt::format("{}: {} {}", group, partition.text(), found->text);
+        found->affected.partition = partition.text();
+        found->affected.group = group;
+        report(property::exactly_once, found);
     }
-    return std::nullopt;
 }
 
 const char* decision_text(log::EndMarker::Kind kind) {
@@ -252,14 +346,39 @@ const char* decision_text(log::EndMarker::Kind kind) {
 
 void check_transactions(const History& history,
                         const GroupPositions& committed,
-                        const Reporter& report) {
+                        const Reporter& report,
+                        const ExcusesOfGroup& excuses_of) {
     const VisibleRecords visible(history);
-    report(property::no_precommitted_read, history.transactions().precommitted_read());
-    report(property::no_aborted_read, history.transactions().aborted_read());
-    report(property::all_or_nothing, all_or_nothing(history, visible));
-    report(property::zombie_fenced, zombie_fenced(history.transactions(), visible));
-    report(property::no_circular_read, no_circular_read(history));
-    report(property::exactly_once, exactly_once(history, visible, committed));
+    report_wrong_reads(history, report);
+    report.compared(property::no_precommitted_read, history.transactions().isolated_read_count());
+    report.compared(property::no_aborted_read, history.transactions().isolated_read_count());
+    check_atomicity(history, visible, {property::all_or_nothing, report});
+    check_zombies(history, visible, {property::zombie_fenced, report});
+    check_circular_reads(history, report);
+    check_results(history, visible, committed, excuses_of, report);
+}
+
+void report_wrong_reads(const History& history, const Reporter& report) {
+    for (const auto& [name, client] : history.transactions().clients()) {
+        const auto check = [&, &writer = name](const Property& rule,
+                                               const std::optional<WrongRead>& read) {
+            if (!read) return;
+            report(rule, excused(read->evidence, why_not_atomic(history, writer, read->number)));
+        };
+        check(property::no_precommitted_read, client.precommitted_read);
+        check(property::no_aborted_read, client.aborted_read);
+    }
+}
+
+// A coordinator that has lost records can repeat an epoch, so every later transaction is at risk. A
+// partition can lose only the records and markers that it already has.
+std::string why_not_atomic(const History& history, const std::string& client, std::int64_t number) {
+    const TransactionalClient& own = history.transactions().clients().at(client);
+    if (!own.excuse.empty()) return own.excuse;
+    const Promises& promises = history.promises();
+    auto loss = promises.topic_damage("__transaction_state");
+    if (!loss) loss = promises.topic_loss_since(own.topic, history.sent_at(client, number));
+    return loss ? excuse_for(loss) : history.transactions().obstacle();
 }
 
 void ProducerLedger::advance(const coordinator::transaction::Transaction& next) {
@@ -367,23 +486,18 @@ std::optional<std::string> last_stable_offset_exact(const ProducerLedgers& produ
                        lowest);
 }
 
-std::optional<std::string> no_hanging_transaction(const ProducerLedgers& producers,
-                                                  const PartitionLedger& partition) {
-    if (partition.open.empty()) return std::nullopt;
-    const auto& [id, open] = *partition.open.begin();
+std::string hanging_text(const ProducerLedger& producer, const OpenTransaction& open) {
     return fmt::format("the transaction of {} at {} has no marker; its coordinator is in state {}",
-                       producers.at(id).transactional_id,
+                       producer.transactional_id,
                        open.first,
-                       name_of(producers.at(id).stored.phase));
+                       name_of(producer.stored.phase));
 }
 
-std::optional<std::string> no_hanging_transaction(const ProducerLedgers& producers) {
-    for (const auto& [id, producer] : producers) {
-        const auto phase = producer.stored.phase;
-        if (phase != coordinator::transaction::Phase::ongoing && !is_prepared(phase)) continue;
-        return fmt::format("{} stays in state {}", producer.transactional_id, name_of(phase));
-    }
-    return std::nullopt;
+std::optional<std::string> no_hanging_transaction(const ProducerLedger& producer) {
+    const auto phase = producer.stored.phase;
+    if (phase != coordinator::transaction::Phase::ongoing && !is_prepared(phase))
+        return std::nullopt;
+    return fmt::format("{} stays in state {}", producer.transactional_id, name_of(phase));
 }
 
 }  // namespace glasslog::sim

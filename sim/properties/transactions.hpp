@@ -11,6 +11,7 @@
 #include "sim/specification/evidence.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -23,11 +24,28 @@ namespace glasslog::sim {
 // The offset that each group has committed for each partition.
 using GroupPositions = std::map<std::pair<std::string, TopicPartition>, Offset>;
 
+// Why Kafka allows that a group has two results for an input of a partition, or none.
+struct GroupExcuses {
+    std::string for_two;
+    std::string for_none;
+    bool starts_at_latest = false;  // then inputs before its first commit need no result
+};
+
+using ExcusesOfGroup = std::function<GroupExcuses(const std::string& group, const TopicPartition&)>;
+
 // Decides the properties that need only the History, after the audit; so they also apply to real
-// clusters. committed: the positions at the end, as far as they are known.
+// clusters. committed: the positions at the end, as far as they are known. excuses_of: optional.
 void check_transactions(const History& history,
                         const GroupPositions& committed,
-                        const Reporter& report);
+                        const Reporter& report,
+                        const ExcusesOfGroup& excuses_of = {});
+
+// Reports the violations of "no-precommitted-read" and "no-aborted-read" so far.
+void report_wrong_reads(const History& history, const Reporter& report);
+
+// Says why Kafka does not promise atomicity for the transaction of a client that has the record
+// `number`. It is empty if Kafka does.
+std::string why_not_atomic(const History& history, const std::string& client, std::int64_t number);
 
 // --- the transactions of a cluster, as its committed logs show them
 
@@ -104,10 +122,10 @@ std::optional<std::string> last_stable_offset_exact(const ProducerLedgers& produ
                                                     const PartitionLedger& partition,
                                                     const StableOffsets& reported);
 
-// Both are called after the longest timeout has passed without faults.
-std::optional<std::string> no_hanging_transaction(const ProducerLedgers& producers,
-                                                  const PartitionLedger& partition);
+// Both are called after the longest timeout has passed without faults. The first describes a
+// transaction that is still open in a partition.
+std::string hanging_text(const ProducerLedger& producer, const OpenTransaction& open);
 
-std::optional<std::string> no_hanging_transaction(const ProducerLedgers& producers);
+std::optional<std::string> no_hanging_transaction(const ProducerLedger& producer);
 
 }  // namespace glasslog::sim

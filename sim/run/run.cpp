@@ -5,17 +5,17 @@
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/writer.hpp"
 #include "sim/checkers/checkers.hpp"
+#include "sim/checkers/cluster_facts.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
-#include "sim/checkers/queue_checks.hpp"
 #include "sim/language/head.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/run/marks.hpp"
+#include "sim/run/settling.hpp"
 #include "sim/run/step_runner.hpp"
 #include "sim/run/testbed.hpp"
-#include "sim/workloads/worker_program.hpp"
 
 #include <fmt/format.h>
 
@@ -37,9 +37,10 @@ struct Run::Parts {
           expectations(scenario, options.checks_only_named ? CheckScope::named : CheckScope::all),
           steps(scenario, cluster, conditions, expectations) {
         conditions.measure_in(cluster);
+        conditions.group_history().consult(facts);
+        conditions.share_history().watch(facts, expectations.reporter());
         for (const LoadSpec& load : scenario.loads)
             add_application(load);
-        watch_workers(scenario, conditions.share_history(), expectations.reporter());
         checkers.emplace(Checkers::Context{scenario,
                                            cluster,
                                            history,
@@ -73,6 +74,7 @@ struct Run::Parts {
     std::list<Testbed> testbeds;
     std::optional<Checkers> checkers;  // empty while the cluster is destroyed
     ScenarioCluster cluster;
+    ClusterFacts facts{cluster};
     Expectations expectations;
     StepRunner steps;
     std::optional<Marks> marks;                          // only if the scenario has some
@@ -110,9 +112,6 @@ struct Run::Parts {
     void add_partitions(const LoadSpec& load, std::int32_t from);
     void note_removal_settings();
     void see_change(const Step& step);
-    void wait_for_changes();
-    Duration idle_time_max() const;
-    void wait_for_queues();
     void attach_extensions();
     void abort_run(const BrokenRule& rule);
     bool run_until(UniqueFunction<bool()> finished, Duration limit);
@@ -120,28 +119,9 @@ struct Run::Parts {
     void check_final_state();
     void end_of_run(RunReport& report);
     void count_records(RunReport& report);
-    void wait_for_quiet();
-    void wait_for_transactions();
-    void wait_for_groups();
-    void wait_for_consumers();
-    bool are_records_committed() const;
-    bool are_commits_replicated() const;
-    std::optional<Problem> audit();
 };
 
 namespace {
-
-// Limits, in virtual time, for what happens after the end of the scenario.
-constexpr Duration ready_limit = Duration::seconds(60);
-constexpr Duration changes_limit = Duration::seconds(180);
-constexpr Duration idle_margin = Duration::seconds(60);  // beyond the delivery timeout
-constexpr Duration quiet_limit = Duration::seconds(60);
-constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
-constexpr Duration in_sync_limit = Duration::seconds(60);
-constexpr Duration catch_up_limit = Duration::seconds(30);
-constexpr Duration converge_limit = Duration::seconds(120);  // several sessions of 45 s
-constexpr Duration converge_step = Duration::milliseconds(50);
-constexpr Duration audit_limit = Duration::seconds(30);
 
 // The settings of a topic, with the defaults of the cluster for the removal of records.
 Settings removal_settings(const Settings& broker_configs, const TopicSpec& topic) {
@@ -203,18 +183,20 @@ void Run::Parts::add_application(const LoadSpec& load) {
     if (transactions_of(load) != nullptr) {
         TransactionalClient& client = history.transactions().client(load.client);
         client.transactional_id = transactional_id_of(load);
+        client.topic = member == nullptr ? load.topic : member->output;
+        client.keeps_epoch |= transactions_of(load)->keeps_epoch;
         if (member != nullptr) client.group = member->group;
         conditions.coordinates(load.client,
                                transaction_partition_of(scenario, client.transactional_id));
+    }
+    if (const auto* const worker = std::get_if<WorkerLoad>(&load.work)) {
+        for (std::int32_t i = 0; i < find_topic(cluster.setup(), load.topic)->partitions; ++i)
+            conditions.share_history().add_queue(worker->group, {load.topic, PartitionIndex(i)});
     }
     if (member == nullptr) return;
     conditions.group_history().add_application(*cluster.world().find_node(load.client),
                                                load,
                                                offsets_partition_of(scenario, member->group));
-    if (member->protocol != "streams") return;
-    const std::string& name = scenario.brokers.front();
-    const auto config = broker::config_from(server_properties(scenario, name), name);
-    conditions.group_history().set_standby_count(config->groups.streams.standby_count);
 }
 
 // A consumer without a group reads all partitions of its topic, from the index `from` on.
@@ -260,25 +242,6 @@ void Run::Parts::see_change(const Step& step) {
                           [&](const auto&) { note_removal_settings(); }},
                step);
     extend_setup(scenario, step);
-}
-
-void Run::Parts::wait_for_queues() {
-    for (const LoadSpec& load : scenario.loads) {
-        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
-        if (worker == nullptr ||
-            !cluster.world().is_running(*cluster.world().find_node(load.client)))
-            continue;
-        const auto queued = [&] { return conditions.queue(worker->group).queued; };
-        if (run_until([&] { return queued() == 0; }, converge_limit) || is_aborted) continue;
-        expectations.report(property::queue_drains,
-                            {fmt::format("{}: {} records are unfinished {} after the end",
-                                         worker->group,
-                                         queued(),
-                                         converge_limit),
-                             {.group = worker->group}});
-        break;
-    }
-    conclude_queues(scenario, conditions, cluster.world());
 }
 
 void Run::Parts::attach_extensions() {
@@ -415,189 +378,25 @@ void Run::flush() {
     if (parts_->writer) parts_->writer->flush();
 }
 
-// A group cannot be changed while the coordinator counts a member that has crashed.
-void Run::Parts::wait_for_changes() {
-    if (cluster.open_change_count() == 0) return;
-    Duration limit = changes_limit;
-    for (const LoadSpec& load : scenario.loads) {
-        if (const auto* const member = std::get_if<MemberLoad>(&load.work))
-            limit = std::max(limit, member->session_timeout + changes_limit);
-    }
-    if (run_until([this] { return cluster.open_change_count() == 0; }, limit)) return;
-    expectations.problem({.text = fmt::format("a change is unfinished {} after the end: {}",
-                                              limit,
-                                              cluster.oldest_change_text()),
-                          .name = "a change is unfinished"});
-}
-
-Duration Run::Parts::idle_time_max() const {
-    Duration timeout = ProduceLoad().delivery_timeout;
-    for (const Scenario* const setup : {&scenario, &cluster.setup()}) {
-        for (const LoadSpec& load : setup->loads) {
-            if (const auto* const producer = std::get_if<ProduceLoad>(&load.work))
-                timeout = std::max(timeout, producer->delivery_timeout);
-        }
-    }
-    return timeout + idle_margin;
-}
-
-// Heals all faults, starts all servers, and waits until clients and servers are idle.
-void Run::Parts::wait_for_quiet() {
-    World& world = cluster.world();
-    for (const FaultReport& fault : world.faults())
-        world.heal(fault.id);
-    cluster.security().heal_all();
-    cluster.end_clones();
-    cluster.start_brokers();
-    cluster.finish_loads();
-    run_until([this] { return cluster.are_brokers_ready() && cluster.are_topics_created(); },
-              ready_limit);
-    wait_for_changes();
-    const Duration idle_limit = idle_time_max();
-    if (!run_until([this] { return cluster.are_loads_idle(); }, idle_limit)) {
-        expectations.problem({fmt::format("{} still wait for responses {} after the end",
-                                          scenario.ensemble.empty() ? "producers" : "clients",
-                                          idle_limit)});
-    }
-    if (!run_until([this] { return cluster.is_metadata_quiet(); }, quiet_limit)) {
-        expectations.problem(
-            {fmt::format("controllers and brokers have different metadata {} after the end",
-                         quiet_limit)});
-    }
-    if (checkers->quorum)
-        run_until([this] { return checkers->quorum->has_common_leader(); }, leader_limit);
-    if (checkers->zookeeper)
-        run_until([this] { return checkers->zookeeper->has_settled(); }, quiet_limit);
-    const bool is_replicated = std::ranges::any_of(scenario.topics, [](const TopicSpec& topic) {
-        return topic.replicas > 1;
-    });
-    const bool has_internal_replicas =
-        (checkers->groups || checkers->transactions || !conditions.share_history().is_empty() ||
-         has_store(scenario)) &&
-        scenario.brokers.size() > 1;
-    if (!is_replicated && !has_internal_replicas) return;
-    run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },
-              in_sync_limit);
-    if (!is_aborted && !cluster.are_replicas_in_sync()) {
-        expectations.problem(
-            {fmt::format("some replicas are not in sync {} after the end", in_sync_limit)});
-    }
-}
-
-// The auditor reads up to the high watermark. A record with acks=1 can be above it for as long as a
-// follower that receives nothing stays in the ISR, and is not lost.
-bool Run::Parts::are_records_committed() const {
-    for (const TopicSpec& topic : scenario.topics) {
-        for (std::int32_t i = 0; topic.replicas > 1 && i < topic.partitions; ++i) {
-            const PartitionValues values =
-                conditions.partition(fmt::format("{}-{}", topic.name, i));
-            if (values.high_watermark < values.log_end && values.log_end > 0) return false;
-        }
-    }
-    return true;
-}
-
-// A transaction of a stopped producer ends by its timeout.
-void Run::Parts::wait_for_transactions() {
-    if (!checkers->transactions) return;
-    Duration timeout_max;
-    for (const LoadSpec& load : scenario.loads) {
-        if (const TransactionOptions* const own = transactions_of(load))
-            timeout_max = std::max(timeout_max, own->timeout);
-    }
-    const Instant deadline = cluster.world().now() + timeout_max + catch_up_limit;
-    while (!is_aborted && cluster.world().now() < deadline && checkers->transactions->unfinished())
-        run_until([] { return false; }, converge_step);
-    if (!is_aborted) checkers->transactions->check_hanging();
-}
-
-void Run::Parts::wait_for_consumers() {
-    run_until(
-        [this] {
-            return std::ranges::all_of(cluster.setup().loads, [this](const LoadSpec& load) {
-                return conditions.behind(load.client) == 0 ||
-                       (checkers->access && !checkers->access->may_read(load));
-            });
-        },
-        catch_up_limit);
-}
-
-void Run::Parts::wait_for_groups() {
-    const Instant deadline = cluster.world().now() + converge_limit;
-    while (!is_aborted && cluster.world().now() < deadline) {
-        if (checkers->groups->have_converged() && cluster.are_loads_idle()) break;
-        run_until([] { return false; }, converge_step);
-    }
-    if (!is_aborted) checkers->groups->check_convergence();
-}
-
-// Automatic commits continue after the end, so replicas are compared between two of them.
-bool Run::Parts::are_commits_replicated() const {
-    if (!conditions.are_transaction_states_replicated()) return false;
-    const PartitionValues copies = conditions.partition("__remote_log_metadata-0");
-    if (copies.high_watermark < copies.log_end && copies.log_end > 0) return false;
-    for (const char* name : {"__share_group_state-0", "__consumer_offsets-0"}) {
-        if (conditions.share_history().is_empty()) break;
-        if (const PartitionValues values = conditions.partition(name);
-            values.high_watermark < values.log_end)
-            return false;
-    }
-    return std::ranges::all_of(conditions.group_history().groups(), [this](const auto& entry) {
-        const PartitionValues values = conditions.partition(entry.second.offsets_partition);
-        return values.high_watermark >= values.log_end;
-    });
-}
-
-std::optional<Problem> Run::Parts::audit() {
-    World& world = cluster.world();
-    bool is_done = false;
-    std::optional<std::string> problem;
-    cluster.audit([&](std::optional<std::string> found) {
-        is_done = true;
-        problem = std::move(found);
-    });
-    run_until([&] { return is_done; }, audit_limit);
-    if (is_done && !problem) return std::nullopt;
-    const Phrase summary = phrase("the log cannot be read");
-    if (!is_done) {
-        problem = fmt::format("the log could not be read within {}: {}",
-                              audit_limit,
-                              cluster.audit_progress());
-        world.crash(*world.find_node("auditor"));  // its callback refers to this call
-    }
-    return Problem{.text = *problem, .name = summary.text(), .summary = summary};
-}
-
 // What only holds, or can only be read, after the end of the scenario.
 void Run::Parts::check_final_state() {
     has_ended = true;
     steps.end();
     for (Testbed& testbed : testbeds)
         testbed.end();
-    wait_for_quiet();
-    const bool was_in_sync = cluster.are_replicas_in_sync();
-    if (marks) run_until([this] { return marks->time_left() == Duration(); }, marks->time_left());
-    wait_for_transactions();
-    wait_for_consumers();
-    if (checkers->groups) wait_for_groups();
-    wait_for_queues();
-    if (checkers->groups && checkers->transactions) {  // members may have written more
-        wait_for_transactions();
-        wait_for_consumers();
-    }
-    const std::optional<Problem> unread =
-        is_aborted || scenario.brokers.empty() ? std::nullopt : audit();
-    // A leader may still remove a follower from the ISR for a fault that has just been healed.
-    run_until(
-        [&] {
-            return are_commits_replicated() && (!was_in_sync || cluster.are_replicas_in_sync());
-        },
-        catch_up_limit);
+    const auto advance = [this](const Settling::Condition& is_done, Duration limit) {
+        return run_until([&is_done] { return is_done(); }, limit);
+    };
+    const Marks* const goals = marks ? &*marks : nullptr;
+    Settling settling(
+        {scenario, cluster, conditions, *checkers, expectations, goals, is_aborted, advance});
+    const std::vector<Problem> late_problems = settling.settle();
     if (is_aborted) return;
     checkers->conclude();
     for (const ClusterProblem& problem : cluster.problems())
         expectations.problem({.text = problem.text, .name = problem.name});
-    if (unread) expectations.problem(*unread);
+    for (const Problem& problem : late_problems)
+        expectations.problem(problem);
     expectations.conclude(steps.bound(), conditions);
     cluster.world().run_for(Duration());  // emits the violations before the verdict
 }

@@ -172,7 +172,7 @@ void StepRunner::perform(const Step& step) {
             [&](const FinalizeStep&) { cluster_.operator_client().finalize(); },
             [&](const RecreateStep& s) {
                 const auto topic = std::ranges::find(scenario_.topics, s.topic, &TopicSpec::name);
-                cluster_.operator_client().recreate(*topic);
+                cluster_.operator_client().topics().recreate(*topic);
             },
             [&](const GrowStep& s) {
                 if (!cluster_.is_workshop()) return cluster_.change(step);

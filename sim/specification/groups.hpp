@@ -17,7 +17,8 @@ inline constexpr Property single_owner{
     .name = "single-owner",
     .part_of = &groups_sound,
     .statement =
-        "No two current members act as the owner of a partition. A static member is exempt.",
+        "No two current members act as the owner of a partition. A static member that has missed "
+        "a rebalance, or has left, does not count.",
     .violated = tr_later("two members own the same partition"),
     .source = "KIP-848, KIP-345"};
 
@@ -42,7 +43,7 @@ inline constexpr Property offsets_survive_failover{
     .part_of = &groups_sound,
     .statement =
         "The newest coordinator has the last acknowledged commit of every partition, or a later "
-        "one.",
+        "one, and knows each static member that has partitions. No offset expires early.",
     .violated = tr_later("a committed offset was lost")};
 
 inline constexpr Property generation_monotonic{
@@ -64,22 +65,24 @@ inline constexpr Property groups_converge{
     .name = "groups-converge",
     .part_of = &groups_sound,
     .statement =
-        "Within 120 s after the end, each group with a running member is stable, each partition "
-        "has one owner, and the lag is 0.",
+        "After the end, each group with a running member becomes stable, each partition gets one "
+        "owner, and this owner commits all records.",
     .violated = tr_later("a consumer group has not caught up")};
 
 inline constexpr Property at_least_once{
     .name = "at-least-once",
     .needs = Need::groups,
     .statement =
-        "A group processes every record below its position. This depends on when the application "
-        "commits.",
+        "A group processes every record below its position. Kafka allows a gap if a member "
+        "commits first or starts at `latest`, or if the records are gone.",
     .violated = tr_later("a consumer group has skipped records")};
 
 inline constexpr Property at_most_once{
     .name = "at-most-once",
     .needs = Need::groups,
-    .statement = "A group processes no record twice. This depends on when the application commits.",
+    .statement =
+        "A group processes no record twice. Kafka promises this only if all members commit first, "
+        "and the group keeps its offsets.",
     .violated = tr_later("a consumer group has processed records twice")};
 
 inline constexpr Property tasks_sound{
@@ -106,8 +109,8 @@ inline constexpr Property tasks_assigned{
     .name = "tasks-assigned",
     .part_of = &tasks_sound,
     .statement =
-        "Within 120 s after the end, the internal topics exist, and each task has its owner and "
-        "its standby copies.",
+        "After the end, the internal topics exist, and each task gets its owner and its standby "
+        "copies, unless the input has grown beyond those topics.",
     .violated = tr_later("a task lacks its owner or a standby copy"),
     .source = "KIP-1071"};
 

@@ -103,7 +103,7 @@ inline constexpr Property last_stable_offset_exact{
 inline constexpr Property no_hanging_transaction{
     .name = "no-hanging-transaction",
     .part_of = &transactions_sound,
-    .statement = "After the end, every transaction ends within its timeout and 30 s.",
+    .statement = "After the end, every transaction ends soon after its timeout.",
     .violated = tr_later("a transaction never ends"),
     .source = "KIP-664, KIP-890"};
 

@@ -41,6 +41,12 @@ public:
     void begin_pauses(const runtime::Runtime& runtime, const Tuning& tuning);
     void end_pauses();
 
+    // The application takes no further time for its work on a record.
+    virtual void speed_up() {}
+
+    // A member that writes results begins no further transaction.
+    virtual void stop_writing() {}
+
     // True when every request has its response.
     virtual bool is_idle() const { return true; }
 

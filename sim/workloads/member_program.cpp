@@ -116,6 +116,9 @@ void MemberProgram::poll() {
         member_poll_timeout,
         gate_.wrap([this](Expected<std::vector<client::ConsumedRecord>, client::ClientError> got) {
             if (got) return receive(*got);
+            // As in Kafka, a static member that is fenced cannot join again.
+            if (got.error().code == protocol::WireError::fenced_instance_id)
+                return fail(got.error().text());
             timer_ =
                 runtime_.executor.at(runtime_.clock.now() + member_backoff, [this] { poll(); });
         }));
@@ -127,7 +130,7 @@ void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) 
         if (unread_.erase(record.partition) > 0)
             trace::emit(runtime_.trace,
                         trace::kinds::ReadingResumed{load_.group, topic, index, record.offset});
-        history_.polled(name_, record);
+        history_.polled(name_, record, load_.is_read_committed);
         if (load_.is_read_committed) history_.received_committed(name_, record);
         uncommitted_[record.partition] = record.offset + 1;
         unprocessed_.push_back(record);
@@ -145,6 +148,11 @@ bool MemberProgram::change(const MemberLoad& load) {
     load_.poll_records_max = before.poll_records_max = load.poll_records_max;
     if (processing_since_) plan_processing();
     return print_member_load(before) == print_member_load(load);
+}
+
+void MemberProgram::speed_up() {
+    load_.work = Duration();
+    if (processing_since_) plan_processing();
 }
 
 // Records that were committed before their processing would be lost, so these are completed.

@@ -36,6 +36,8 @@ public:
 
     bool is_idle() const override { return unprocessed_.empty(); }
 
+    void speed_up() override;
+
     // Applies `work` and `batch` at once. Returns false if other options differ, which need a
     // restart.
     bool change(const MemberLoad& load);

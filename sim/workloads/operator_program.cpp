@@ -32,30 +32,6 @@ void OperatorProgram::finalize() {
     }));
 }
 
-void OperatorProgram::recreate(const TopicSpec& topic) {
-    admin_.describe_topic(topic.name, gate_.wrap([this, topic](const auto& view) {
-        if (!view) return report("recreate " + topic.name, view);
-        client::NewTopic again{.name = topic.name};
-        again.configs.insert(topic.configs.begin(), topic.configs.end());
-        // A partition that is being reassigned has more replicas, and its target comes first.
-        std::size_t count = SIZE_MAX;
-        for (const auto& [index, partition] : view->partitions)
-            count = std::min(count, partition.replicas.size());
-        for (const auto& [index, partition] : view->partitions)
-            again.assignment.emplace_back(partition.replicas).resize(count);
-        replace(again);
-    }));
-}
-
-void OperatorProgram::grow(const GrowStep& step, UniqueFunction<void()> done) {
-    auto answered = [this, step, done = std::move(done)](
-                        const Expected<void, client::ClientError>& grown) mutable {
-        report("grow " + step.topic, grown);
-        if (grown) done();
-    };
-    admin_.create_partitions(step.topic, step.partitions, gate_.wrap(std::move(answered)));
-}
-
 void OperatorProgram::configure(const SetTopicStep& step) {
     std::map<std::string, std::optional<std::string>> changes;
     for (const auto& [key, value] : step.configs)
@@ -121,15 +97,6 @@ void OperatorProgram::end_acl_change(bool is_done) {
     if (acl_changes_.empty()) return;
     const Instant later = runtime_.clock.now() + Duration::milliseconds(is_done ? 0 : 100);
     retry_ = runtime_.executor.at(later, [this] { send_acl_change(); });
-}
-
-// The deletion can fail because its first response was lost, so only the creation decides.
-void OperatorProgram::replace(const client::NewTopic& topic) {
-    admin_.delete_topic(topic.name, gate_.wrap([this, topic](const auto& /*deleted*/) {
-        admin_.create_topic(topic, gate_.wrap([this, name = topic.name](const auto& created) {
-            this->report("recreate " + name, created);
-        }));
-    }));
 }
 
 }  // namespace glasslog::sim

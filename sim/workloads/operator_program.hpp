@@ -10,6 +10,7 @@
 #include "sim/language/scenario.hpp"
 #include "sim/workloads/admin/admin_queue.hpp"
 #include "sim/workloads/changes/change_queue.hpp"
+#include "sim/workloads/changes/topic_changes.hpp"
 #include "sim/world/world.hpp"
 
 #include <deque>
@@ -27,6 +28,7 @@ public:
         : runtime_(runtime),
           admin_(runtime, cluster),
           replicas_(runtime, cluster),
+          topics_(runtime, admin_, machines),
           changes_(runtime, machines),
           errands_(runtime, machines, context) {}
 
@@ -34,16 +36,12 @@ public:
 
     ChangeQueue& changes() { return changes_; }
 
+    TopicChanges& topics() { return topics_; }
+
     AdminQueue& errands() { return errands_; }
 
     // Requests the feature levels of the newest release, like `kafka-features upgrade`.
     void finalize();
-
-    // Deletes the topic, and creates it again with the same replicas, also on fenced brokers.
-    void recreate(const TopicSpec& topic);
-
-    // Adds partitions to a topic. `done` is called if this succeeds.
-    void grow(const GrowStep& step, UniqueFunction<void()> done);
 
     void configure(const SetTopicStep& step);
 
@@ -56,7 +54,6 @@ public:
 private:
     void send_acl_change();
     void end_acl_change(bool is_done);
-    void replace(const client::NewTopic& topic);
 
     template <typename T>
     void report(const std::string& step, const Expected<T, client::ClientError>& result);
@@ -64,6 +61,7 @@ private:
     runtime::Runtime runtime_;
     client::Admin admin_;
     client::ReplicaAdmin replicas_;
+    TopicChanges topics_;
     ChangeQueue changes_;
     AdminQueue errands_;
     std::deque<AclStep> acl_changes_;

@@ -7,6 +7,8 @@
 #include "sim/workloads/member_program.hpp"
 #include "sim/workloads/tuned.hpp"
 
+#include <algorithm>
+
 namespace glasslog::sim {
 namespace {
 
@@ -63,6 +65,15 @@ client::ConsumerConfig streams_consumer_config(const LoadSpec& load) {
     client::ConsumerConfig config{.fetch_wait_max = std::get<MemberLoad>(load.work).fetch_wait_max};
     tune(load.tuning, config);
     return config;
+}
+
+// The checkers find the producer of a record by the name in its value, such as "p1/17". A result is
+// a record of the member, so it gets "p1:17".
+std::optional<Bytes> result_of(const client::ConsumedRecord& input) {
+    if (!input.value) return std::nullopt;
+    std::string text(as_text(input.value->view()));
+    std::ranges::replace(text, '/', ':');
+    return Bytes::copy_of(as_bytes(text));
 }
 
 }  // namespace
@@ -210,7 +221,7 @@ void StreamsProgram::process_next() {
         trace::emit(runtime_.trace,
                     trace::kinds::RecordProcessed{load_.group, topic, index, record.offset});
         uncommitted_[record.partition] = {record.offset + 1, record.leader_epoch};
-        client::NewRecord result{repartition_topic(load_.group), {}, record.key, record.value};
+        client::NewRecord result{repartition_topic(load_.group), {}, record.key, result_of(record)};
         if (topic != source_.name) {
             result.topic = changelog_topic(load_.group);
             result.partition = index;

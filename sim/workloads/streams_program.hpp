@@ -33,6 +33,8 @@ public:
     void start() override;
     bool leave(UniqueFunction<void()> done) override;
 
+    void speed_up() override { load_.work = Duration(); }
+
     bool is_idle() const override { return unprocessed_.empty() && unwritten_count_ == 0; }
 
 private:

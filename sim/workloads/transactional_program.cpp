@@ -30,11 +30,14 @@ TransactionalProgram::TransactionalProgram(const runtime::Runtime& runtime,
       load_(load),
       options_(*transactions_of(load)),
       history_(history),
-      partitions_(std::ranges::find(scenario.topics, load.topic, &TopicSpec::name)->partitions),
-      has_rival_(std::ranges::any_of(scenario.loads, [&load](const LoadSpec& other) {
-          return other.client != load.client && transactions_of(other) != nullptr &&
-                 transactional_id_of(other) == transactional_id_of(load);
-      })) {}
+      has_rival_(std::ranges::any_of(scenario.loads,
+                                     [&load](const LoadSpec& other) {
+                                         return other.client != load.client &&
+                                                transactions_of(other) != nullptr &&
+                                                transactional_id_of(other) ==
+                                                    transactional_id_of(load);
+                                     })),
+      partitions_(std::ranges::find(scenario.topics, load.topic, &TopicSpec::name)->partitions) {}
 
 void TransactionalProgram::start() {
     history_.journal().add({JournalEntry::What::started, load_.client});
@@ -220,6 +223,10 @@ void ProcessorProgram::report_change(trace::AssignmentChange change,
                                                 partition_names(partitions)});
 }
 
+void ProcessorProgram::speed_up() {
+    std::get<MemberLoad>(load_.work).work = options_.hold = Duration();
+}
+
 bool ProcessorProgram::leave(UniqueFunction<void()> done) {
     left_ = std::move(done);
     if (is_closed_) left_();
@@ -235,14 +242,17 @@ void ProcessorProgram::poll() {
     if (left_ || is_replaced || processor_->is_fenced()) {
         return processor_->close([this](const Result& /*aborted*/) {
             is_closed_ = true;
-            left_ ? left_() : handle_fencing();
+            if (left_) return left_();
+            handle_fencing();
+            if (has_rival_) fail("another load has taken over its transactional id");
         });
     }
     if (sleeps_until([this] { poll(); })) return;
     processor_->poll(static_cast<std::size_t>(member().poll_records_max),
                      processor_poll_timeout,
                      [this](const Expected<Records, client::ClientError>& records) {
-                         if (!records) return after(transaction_backoff, [this] { poll(); });
+                         if (!records || !may_write_)
+                             return after(transaction_backoff, [this] { poll(); });
                          history_.transactions().initialized(load_.client);
                          unprocessed_.assign(records->begin(), records->end());
                          has_transaction_ = !records->empty();

@@ -57,11 +57,11 @@ protected:
     LoadSpec load_;
     TransactionOptions options_;
     History& history_;
+    bool has_rival_ = false;       // another load has the same transactional id
     std::int32_t partitions_ = 1;  // how many the load's topic has
     bool is_finished_ = false;
 
 private:
-    bool has_rival_ = false;
     runtime::Timer timer_;
 };
 
@@ -97,6 +97,10 @@ public:
 
     bool leave(UniqueFunction<void()> done) override;
 
+    void speed_up() override;
+
+    void stop_writing() override { may_write_ = false; }
+
     bool is_idle() const override { return !has_transaction_; }
 
 private:
@@ -112,6 +116,7 @@ private:
     std::deque<client::ConsumedRecord> unprocessed_;
     bool is_closed_ = false;
     bool has_transaction_ = false;
+    bool may_write_ = true;
     UniqueFunction<void()> left_;
 };
 

@@ -2,7 +2,6 @@
 
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/log.hpp"
-#include "sim/language/server_properties.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -11,20 +10,6 @@ constexpr Duration worker_backoff = Duration::milliseconds(200);
 constexpr Duration worker_poll_wait = Duration::milliseconds(500);
 
 }  // namespace
-
-void watch_workers(const Scenario& scenario, ShareHistory& shares, Reporter report) {
-    for (const LoadSpec& load : scenario.loads) {
-        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
-        if (worker == nullptr) continue;
-        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
-        for (std::int32_t i = 0; i < topic->partitions; ++i)
-            shares.add_queue(worker->group, {load.topic, PartitionIndex(i)});
-    }
-    if (shares.is_empty()) return;
-    const std::string& name = scenario.brokers.front();
-    const auto config = broker::config_from(server_properties(scenario, name), name);
-    shares.watch(config->groups.share.delivery_count_max, std::move(report));
-}
 
 WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,
                              const client::ClusterConfig& cluster,

@@ -5,13 +5,12 @@
 #include "core/client/admin/admin.hpp"
 #include "core/client/share/share_consumer.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "sim/history/share_history.hpp"
+#include "sim/language/scenario.hpp"
 #include "sim/workloads/load_program.hpp"
 
-namespace glasslog::sim {
+#include <deque>
 
-// Declares the share groups of the scenario.
-void watch_workers(const Scenario& scenario, ShareHistory& shares, Reporter report);
+namespace glasslog::sim {
 
 class WorkerProgram final : public LoadProgram {
 public:
@@ -22,6 +21,8 @@ public:
 
     void start() override;
     bool leave(UniqueFunction<void()> done) override;
+
+    void speed_up() override { load_.work = Duration(); }
 
 private:
     void poll();

@@ -23,7 +23,9 @@ BrokerProgram::BrokerProgram(std::vector<runtime::Runtime> reactors,
                              broker::Config config,
                              const broker::BrokerRules& rules,
                              Ended ended)
-    : broker_(std::move(reactors), std::move(config), rules), ended_(std::move(ended)) {}
+    : group_options_(config.groups),
+      broker_(std::move(reactors), std::move(config), rules),
+      ended_(std::move(ended)) {}
 
 void BrokerProgram::start() {
     broker_.on_failure(gate_.wrap([this](const IoError& error) {

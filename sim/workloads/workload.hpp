@@ -51,11 +51,15 @@ public:
 
     zookeeper::kafka::Coordination* zookeeper_mode() { return broker_.zookeeper_mode(); }
 
+    // The settings with which the broker has started.
+    const coordinator::Options& group_options() const { return group_options_; }
+
     broker::Reactor& reactor(std::size_t index) { return broker_.reactor(index); }
 
     void stop(UniqueFunction<void()> done) override { broker_.stop(std::move(done)); }
 
 private:
+    coordinator::Options group_options_;
     broker::Broker broker_;
     Ended ended_;
     bool is_ready_ = false;

@@ -247,13 +247,6 @@ void ConditionEvaluator::coordinates(const std::string& writer, PartitionIndex p
     state_partitions_[writer] = fmt::format("__transaction_state-{}", partition);
 }
 
-bool ConditionEvaluator::are_transaction_states_replicated() const {
-    return std::ranges::all_of(state_partitions_, [this](const auto& entry) {
-        const PartitionValues values = partition(entry.second);
-        return values.high_watermark >= values.log_end;
-    });
-}
-
 PartitionValues ConditionEvaluator::transaction_state(const std::string& writer) const {
     return partition(state_partitions_.at(writer));
 }

@@ -78,7 +78,8 @@ class ScenarioCluster;
 
 class ConditionEvaluator {
 public:
-    explicit ConditionEvaluator(const History& history) : history_(history) {}
+    explicit ConditionEvaluator(const History& history)
+        : history_(history), groups_(history), shares_(history) {}
 
     // Returns true when the event changed a value that conditions can use.
     bool see(NodeId node, const trace::AnyKind& kind);
@@ -108,11 +109,13 @@ public:
     // Registers a partition that a consumer reads, for behind().
     void reads(const std::string& consumer, TopicPartition partition);
 
+    // The partitions that are registered for a consumer. It must have at least one.
+    const std::vector<TopicPartition>& partitions_of(const std::string& consumer) const {
+        return reading_.at(consumer);
+    }
+
     // Registers the partition of __transaction_state that coordinates a load.
     void coordinates(const std::string& writer, PartitionIndex partition);
-
-    // True if these partitions have committed all their records.
-    bool are_transaction_states_replicated() const;
 
     GroupHistory& group_history() { return groups_; }
 

@@ -131,15 +131,18 @@ GroupProgress progress_of(Asked c) {
         const Answer committed = std::max(Offset(0), group.newest().committed(name)).value();
         sum.committed += committed;
         sum.lag += std::max(c.run.partition(name).high_watermark, committed) - committed;
-        sum.processed += std::ssize(one.processed);
+        sum.processed += one.processed_count;
     }
     return sum;
 }
 
 Answer skipped_record_count(Asked c) {
     Answer sum = 0;
-    for (const auto& [name, one] : group_of(c).partitions)
-        sum += group_of(c).skipped(name);
+    for (const auto& [name, one] : group_of(c).partitions) {
+        const PartitionProgress::Gaps gaps = group_of(c).gaps(name, c.run.history().promises());
+        for (const auto& [last, piece] : gaps.pieces())
+            sum += piece.range.count();
+    }
     return sum;
 }
 
@@ -304,7 +307,7 @@ constexpr ConditionRow rows[]{
 
     {{"coordinator", Subject::group, Yields::node},
      "The broker that coordinates the group, or -1.",
-     [](Asked c) -> Answer { return c.run.partition(group_of(c).offsets_partition).leader; },
+     [](Asked c) -> Answer { return c.run.partition(group_of(c).offsets_partition.text()).leader; },
      {},
      "the group has no coordinator at this time"},
     {{"members", Subject::group},

@@ -91,6 +91,13 @@ public:
     // False while the admin client is still trying to create the topics of the scenario.
     virtual bool are_topics_created() = 0;
 
+    // The topic as the steps so far have asked for it; nullptr if they have removed it.
+    virtual const TopicSpec* wanted_topic(const std::string& name) = 0;
+
+    // The id of the topic in the newest metadata. It is zero if there is no such topic, and empty
+    // while no server can tell.
+    virtual std::optional<Uuid> topic_id(const std::string& name) = 0;
+
     // Starts a broker that is being removed, because its data is needed.
     virtual void wake(NodeId broker) = 0;
 

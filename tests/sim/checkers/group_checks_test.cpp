@@ -16,22 +16,70 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
+class FixedBrokers final : public BrokerFacts {
+public:
+    bool has_former_topic(NodeId /*broker*/, const std::string& /*topic*/) override {
+        return false;
+    }
+
+    GroupLimits group_limits(NodeId /*broker*/, const std::string& /*group*/) override {
+        return {.offsets_retention = Duration::seconds(60)};
+    }
+
+    bool verifies_transactions() override { return true; }
+};
+
 // The members a and b are in generation 2. a owns t-0, and its commit of offset 5 is acknowledged.
 class GroupChecksTest : public testing::Test {
 protected:
     GroupChecksTest() {
-        for (const NodeId node : {a_, b_}) {
-            const LoadSpec load{node == a_ ? "a" : "b", "t", MemberLoad{.group = "g"}, {}};
-            conditions_.group_history().add_application(node, load, zero_);
+        history_.promises().set_clock([this] { return now_; });
+        conditions_.group_history().consult(brokers_);
+        fate().offsets.resize(20);
+        declare({.group = "g"});
+        for (const NodeId node : {a_, b_})
             see(node, kinds::NodeStarted{});
-        }
         see(old_, kinds::LogOpened{.topic = "t", .partition = zero_});
         load_at(old_, LeaderEpoch(0));
         see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
-        for (Offset offset(0); offset < Offset(5); ++offset)
-            see(a_, kinds::RecordProcessed{"g", "t", zero_, offset});
+        process(a_, {0, 1, 2, 3, 4});
         commit(old_, "a", Offset(5));
         see(a_, kinds::CommitAnswered{"g", "t", zero_, Offset(5), 0});
+    }
+
+    void declare(const MemberLoad& options) {
+        for (const NodeId node : {a_, b_}) {
+            const LoadSpec load{node == a_ ? "a" : "b", "t", options, {}};
+            conditions_.group_history().add_application(node, load, zero_);
+        }
+    }
+
+    PartitionFate& fate() { return history_.promises().edit({"t", zero_}); }
+
+    void process(NodeId node, std::initializer_list<std::int64_t> offsets) {
+        for (const std::int64_t offset : offsets)
+            see(node, kinds::RecordProcessed{"g", "t", zero_, Offset(offset)});
+    }
+
+    void seek(std::int64_t offset) {
+        conditions_.group_history().seek({.group = "g", .topic = "t", .offset = offset});
+    }
+
+    // Lets a join phase last this long, and gives t-0 to b.
+    void rebalance(Duration join_phase) {
+        see(old_, kinds::GroupChanged{"g", "classic", "PreparingRebalance", 2, 2, ""});
+        now_ = now_ + join_phase;
+        see(old_, kinds::GroupChanged{"g", "classic", "CompletingRebalance", 3, 2, ""});
+        see(old_, kinds::MemberAssigned{"g", "a", 3, ""});
+        see(old_, kinds::MemberAssigned{"g", "b", 3, "t-0"});
+        see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+    }
+
+    void stop_members() {
+        for (const auto& [node, member] : {std::pair{a_, "a"}, std::pair{b_, "b"}}) {
+            see(node, kinds::NodeStopped{});
+            see(old_, kinds::MemberRemoved{"g", member, ""});
+        }
     }
 
     void see(NodeId node, const trace::AnyKind& kind) {
@@ -56,11 +104,15 @@ protected:
     const NodeId a_{3};
     const NodeId b_{4};
     const PartitionIndex zero_{0};
+    Instant now_;
+    FixedBrokers brokers_;
     std::vector<std::string> broken_;
+    std::vector<std::string> excused_;
     History history_;
     ConditionEvaluator conditions_{history_};
-    GroupChecks checks_{conditions_, Reporter([this](const Property& one, const Evidence&) {
-                            broken_.emplace_back(one.name);
+    GroupChecks checks_{conditions_,
+                        Reporter([this](const Property& one, const Evidence& evidence) {
+                            (evidence.excuse.empty() ? broken_ : excused_).emplace_back(one.name);
                         })};
 };
 
@@ -141,6 +193,166 @@ TEST_F(GroupChecksTest, FindsAPartitionWithoutOwnerAtTheEnd) {
     checks_.check_convergence();
 
     EXPECT_THAT(broken_, ElementsAre("groups-converge"));
+}
+
+TEST_F(GroupChecksTest, AStaticMemberThatHasMissedARebalanceMayStillActAsOwner) {
+    declare({.group = "g", .poll_interval_max = Duration::seconds(3), .is_static = true});
+
+    rebalance(Duration::seconds(3));
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsARebalanceThatHasNotWaitedForAStaticMember) {
+    declare({.group = "g", .poll_interval_max = Duration::seconds(3), .is_static = true});
+
+    rebalance(Duration::seconds(2));
+
+    EXPECT_THAT(broken_, ElementsAre("single-owner"));
+}
+
+TEST_F(GroupChecksTest, AStaticMemberThatHasLeftKeepsOnlyWhatItWasNotRevoking) {
+    declare({.group = "g", .is_static = true});
+    see(old_, kinds::MemberAssigned{"g", "a", -2, ""});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+    EXPECT_THAT(broken_, IsEmpty());
+
+    see(old_, kinds::MemberAssigned{"g", "a", -2, "t-0"});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    EXPECT_THAT(broken_, ElementsAre("single-owner"));
+}
+
+TEST_F(GroupChecksTest, FindsAStaticMemberThatAFailOverHasForgotten) {
+    declare({.group = "g", .is_static = true});
+    see(new_, kinds::LeaderChanged{"__consumer_offsets", zero_, new_, LeaderEpoch(1)});
+    see(new_, kinds::GroupLoaded{"g"});
+
+    see(a_, kinds::PartitionsChanged{"g", "a", "lost", "t-0"});
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, ASeekMaySkipRecords) {
+    seek(10);
+    process(a_, {10, 11});
+
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, testing::Not(testing::Contains("at-least-once")));
+}
+
+TEST_F(GroupChecksTest, FindsASkipRightAfterASeek) {
+    seek(10);
+    process(a_, {11});
+
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, testing::Contains("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, FindsASkipRightBeforeASeek) {
+    process(a_, {6});
+    seek(10);
+    process(a_, {10});
+
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, testing::Contains("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, ASeekMayRepeatOnlyTheRecordsFromItsOffsetOnAndOnlyOnce) {
+    seek(3);
+    process(a_, {3, 4});
+    EXPECT_THAT(excused_, IsEmpty());
+
+    process(a_, {2, 3});
+
+    EXPECT_THAT(excused_, ElementsAre("at-most-once", "at-most-once"));
+}
+
+TEST_F(GroupChecksTest, AGroupMaySkipOnlyWhatCompactionHasRemoved) {
+    fate().compacted_end = Offset(10);
+    fate().offsets[5].is_obsolete = true;
+    process(a_, {6});
+    checks_.check_convergence();
+    EXPECT_THAT(broken_, IsEmpty());
+
+    process(a_, {8});
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, ElementsAre("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, RetentionExcusesASkipOnlyIfItCameFirst) {
+    fate().log_start = Offset(7);
+    process(a_, {7});
+    checks_.check_convergence();
+    EXPECT_THAT(broken_, IsEmpty());
+    EXPECT_THAT(excused_, ElementsAre("at-least-once"));
+
+    process(a_, {9});
+    fate().log_start = Offset(10);
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, ElementsAre("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, LatestIsNoExcuseForAMemberWithAPosition) {
+    declare({.group = "g", .from = "latest"});
+
+    process(a_, {9});
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, ElementsAre("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, OnlyALossOfTheCoordinatorsLogExcusesALostCommit) {
+    history_.promises()
+        .edit({"__consumer_offsets", zero_})
+        .losses.push_back({LossReason::power_loss, Offset(0), Offset(3), now_});
+    load_at(new_, LeaderEpoch(1));
+
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, IsEmpty());
+    EXPECT_THAT(excused_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, TheRetentionOfAnOffsetBeginsWhenTheLastMemberLeaves) {
+    now_ = now_ + Duration::seconds(100);
+    stop_members();
+    now_ = now_ + Duration::seconds(30);
+    commit(old_, "", no_offset);
+    EXPECT_THAT(std::exchange(broken_, {}), ElementsAre("offsets-survive-failover"));
+
+    now_ = now_ + Duration::seconds(30);
+    commit(old_, "", no_offset);
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsTheOffsetOfADeletedTopicInItsSuccessor) {
+    stop_members();
+    ++history_.promises().edit_topic("t").incarnation;
+    see(b_, kinds::NodeStarted{});
+    see(old_, kinds::MemberAssigned{"g", "b", 4, "t-0"});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(5)});
+
+    EXPECT_THAT(broken_, ElementsAre("resume-rule"));
+}
+
+TEST_F(GroupChecksTest, ALateCommitMayLeaveALagButNotAnUnreadRecord) {
+    see(old_, kinds::BatchAppended{.topic = "t", .partition = zero_, .last = Offset(4)});
+    see(old_, kinds::LeaderChanged{"t", zero_, old_, LeaderEpoch(0)});
+    commit(old_, "a", Offset(3));
+    EXPECT_TRUE(checks_.have_converged());
+
+    see(old_, kinds::BatchAppended{.topic = "t", .partition = zero_, .last = Offset(5)});
+
+    EXPECT_FALSE(checks_.have_converged());
 }
 
 TEST(MemberParserTest, RejectsOptionsThatCannotApply) {

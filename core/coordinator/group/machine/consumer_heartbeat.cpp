@@ -185,6 +185,7 @@ void leave(Step& step, const Beat& beat) {
     if (current.state == MemberState::unrevoked_partitions) current.state = MemberState::stable;
     step.write(AssignmentRecord{id, std::move(current)});
     step.group.timers.cancel({TimerKind::rebalance, id});
+    report_consumer_assignment(step, id);
 }
 
 // The assignment is sent whenever the member may lack it: if it has changed, if the member's epoch

@@ -59,6 +59,16 @@ TEST_F(HistoryChecksTest, FindsALostTransaction) {
     EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
 }
 
+TEST_F(HistoryChecksTest, RetentionExcusesOnlyTheRecordsBelowTheLogStart) {
+    read({"acked p 0 in 0 0", "acked p 1 in 1 0", "transaction p 0 2 committed"});
+    history_.promises().edit({"in", PartitionIndex(0)}).log_start = Offset(1);
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+
+    read({"visible in 1 0 p/1 "});
+
+    EXPECT_THAT(broken(), IsEmpty());
+}
+
 TEST_F(HistoryChecksTest, FindsAVisibleRecordThatIsNotInTheLog) {
     commit_inputs();
     read({"visible in 0 5 p/0 "});

@@ -1,0 +1,63 @@
+#include "sim/checkers/cluster_facts.hpp"
+
+#include "core/config/settings/transactions.hpp"
+#include "core/coordinator/group/machine/group_settings.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim {
+
+metadata::ImagePtr ClusterFacts::image_of(NodeId broker) {
+    if (auto* const mode = cluster_.zookeeper_mode(broker)) return mode->image();
+    metadata::Service* const service = cluster_.metadata(broker);
+    return service == nullptr ? nullptr : service->image();
+}
+
+bool ClusterFacts::has_former_topic(NodeId broker, const std::string& topic) {
+    const std::optional<Uuid> id = cluster_.topic_id(topic);
+    const auto is_behind = [&](NodeId node) {
+        const metadata::ImagePtr image = image_of(node);
+        const metadata::Topic* const own = image == nullptr ? nullptr : image->find_topic(topic);
+        return own == nullptr || (id ? own->id != *id : broker == no_node);
+    };
+    if (broker != no_node) return is_behind(broker);
+    World& world = cluster_.world();
+    return std::ranges::any_of(cluster_.setup().brokers, [&](const std::string& name) {
+        const NodeId node = *world.find_node(name);
+        return world.is_running(node) && is_behind(node);
+    });
+}
+
+GroupLimits ClusterFacts::group_limits(NodeId broker, const std::string& group) {
+    const metadata::ImagePtr image = broker == no_node ? nullptr : image_of(broker);
+    if (image == nullptr) return {};
+    const coordinator::Options& usual =
+        dynamic_cast<BrokerProgram&>(*cluster_.world().program(broker)).group_options();
+    constexpr std::int64_t minutes_max = 100'000'000;  // about as many as a Duration can hold
+    const coordinator::GroupSettings own(*image, group);
+    return {.offsets_retention =
+                Duration::seconds(60 * std::min(usual.offsets.retention_minutes, minutes_max)),
+            .session_timeout = std::max(
+                {own.time(settings::group_consumer_session_timeout, usual.consumer.session_timeout),
+                 own.time(settings::group_streams_session_timeout, usual.streams.session_timeout),
+                 own.time(settings::group_share_session_timeout, usual.share.session_timeout)}),
+            .lock_duration =
+                own.time(settings::group_share_record_lock_duration, usual.share.lock_duration),
+            .delivery_count_max = own.number(settings::group_share_delivery_count_limit,
+                                             usual.share.delivery_count_max),
+            .standby_count = own.number(settings::group_streams_num_standby_replicas,
+                                        usual.streams.standby_count),
+            .classic_member_count_max = usual.classic.member_count_max,
+            .consumer_member_count_max = usual.consumer.member_count_max,
+            .streams_member_count_max = usual.streams.member_count_max,
+            .may_migrate = usual.consumer.may_upgrade && usual.consumer.may_downgrade};
+}
+
+bool ClusterFacts::verifies_transactions() {
+    return std::ranges::all_of(cluster_.configs(), [](const auto& entry) {
+        return entry.second.get(settings::transaction_partition_verification_enable);
+    });
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,315 @@
+#include "sim/run/settling.hpp"
+
+#include "sim/checkers/queue_checks.hpp"
+#include "sim/faults/fault_kind.hpp"
+#include "sim/language/setup.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+// An operator looks after a cluster that has not settled by itself at these intervals.
+constexpr Duration help_interval = Duration::seconds(10);
+
+// Conditions that are costly to evaluate are tested this often.
+constexpr Duration settling_step = Duration::milliseconds(50);
+
+// A backlog can outlast any limit, so readers that make progress get their time again.
+constexpr std::int64_t reading_rounds_max = 5;
+
+constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
+
+}  // namespace
+
+Settling::Settling(Context context)
+    : context_(std::move(context)),
+      cluster_(context_.cluster),
+      world_(cluster_.world()),
+      checkers_(context_.checkers),
+      promises_(context_.conditions.history().promises()),
+      next_help_(world_.now() + help_interval) {}
+
+std::vector<Problem> Settling::settle() {
+    heal();
+    wait_for_servers();
+    wait_for_replicas();
+    const bool was_in_sync = cluster_.are_replicas_in_sync();
+    if (const Marks* const marks = context_.marks)
+        context_.run_until([marks] { return marks->time_left() == Duration(); },
+                           marks->time_left());
+    wait_for_transactions();
+    wait_for_consumers();
+    wait_for_groups();
+    if (checkers_.groups && checkers_.transactions) {  // members may have written more
+        cluster_.stop_writing_members();
+        poll([this] { return cluster_.are_loads_idle(); }, patience_.requests);
+        wait_for_transactions();
+        wait_for_consumers();
+    }
+    wait_for_queues();
+    if (!context_.is_aborted && !context_.scenario.brokers.empty()) audit();
+    // Automatic commits continue, so replicas are compared between two of them. And a leader may
+    // still remove a follower from the ISR for a fault that has just been healed.
+    wait(
+        [&] {
+            return are_records_committed(true) && (!was_in_sync || cluster_.are_replicas_in_sync());
+        },
+        patience_.servers);
+    return std::move(late_problems_);
+}
+
+// --- healing ------------------------------------------------------------------------------------
+
+void Settling::heal() {
+    for (const FaultReport& fault : world_.faults())
+        world_.heal(fault.id);
+    cluster_.security().heal_all();
+    cluster_.end_clones();
+    cluster_.start_brokers();
+    cluster_.finish_loads();
+}
+
+// Some faults outlast their healing: an application is too slow for its timeouts or its backlog, a
+// broker keeps the partitions of a failed disk offline, or it ends because of such a failure.
+void Settling::help() {
+    next_help_ = world_.now() + help_interval;
+    cluster_.start_brokers();
+    if (++help_count_ > 1) return;
+    cluster_.speed_up_loads();
+    std::set<NodeId> impaired;
+    for (const FaultReport& report : world_.faults()) {
+        if (report.effects > 0 && kind_of(report.fault).harm == FaultHarm::offline_partitions)
+            impaired.insert(nodes_of(report.fault).front());
+    }
+    if (impaired.empty()) return;
+    for (const NodeId node : impaired) {
+        if (world_.is_running(node) && !cluster_.is_stopping(node)) cluster_.stop(node);
+    }
+    const auto is_stopping = [this](NodeId node) { return cluster_.is_stopping(node); };
+    context_.run_until(
+        [&] { return std::ranges::none_of(impaired, is_stopping) && cluster_.are_brokers_ready(); },
+        patience_.servers);
+}
+
+// --- waiting ------------------------------------------------------------------------------------
+
+// If Kafka allows that the cluster never settles, it gets only the time until the second help.
+bool Settling::wait(const Condition& is_done, Duration limit) {
+    for (Duration left = limit;;) {
+        const Duration slice = std::clamp(next_help_ - world_.now(), Duration(), left);
+        if (context_.run_until(is_done, slice)) return true;
+        left = left - slice;
+        if (left == Duration()) return false;
+        help();
+        if (help_count_ > 1 && promises_.any_outage()) return false;
+    }
+}
+
+// Works like wait(), but does not test the condition after every event.
+bool Settling::poll(const Condition& is_done, Duration limit) {
+    Instant next = world_.now();
+    const auto is_due_and_done = [&] {
+        if (world_.now() < next) return false;
+        next = world_.now() + settling_step;
+        return is_done();
+    };
+    return is_done() || wait(is_due_and_done, limit) || is_done();
+}
+
+bool Settling::poll_while_reading(const Condition& is_done, Duration limit) {
+    for (std::int64_t round = 0; round < reading_rounds_max; ++round) {
+        const std::int64_t before = read_count();
+        if (poll(is_done, limit)) return true;
+        if (read_count() == before || !obstacle_of_readers().empty()) break;
+    }
+    return false;
+}
+
+std::int64_t Settling::read_count() const {
+    const ConditionEvaluator& conditions = context_.conditions;
+    std::int64_t count = conditions.share_history().processed_count();
+    for (const auto& [name, consumer] : conditions.history().consumers())
+        count += consumer.consumed;
+    for (const auto& [id, group] : conditions.group_history().groups()) {
+        for (const auto& [node, application] : group.applications)
+            count += application.processed;
+    }
+    return count;
+}
+
+void Settling::demand(bool has_settled,
+                      const std::string& name,
+                      Duration limit,
+                      std::string detail) {
+    if (has_settled || context_.is_aborted || promises_.any_outage()) return;
+    if (!detail.empty()) detail.insert(0, ": ");
+    context_.expectations.problem(
+        {.text = fmt::format("{} {} after the end{}", name, limit, detail), .name = name});
+}
+
+// Says why Kafka allows that clients never complete their work; empty if it does not.
+std::string Settling::obstacle() const {
+    if (const auto outage = promises_.any_outage()) return excuse_for(outage);
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
+            return load.client + " lacks a permission";
+    }
+    return {};
+}
+
+std::string Settling::obstacle_of_readers() const {
+    const std::string general = obstacle();
+    return general.empty() ? context_.conditions.history().transactions().obstacle() : general;
+}
+
+// --- servers ------------------------------------------------------------------------------------
+
+// Only a running broker knows the settings of a group, so the patience is computed again.
+void Settling::wait_for_servers() {
+    BrokerFacts& brokers = context_.conditions.group_history().brokers();
+    patience_ = patience_for(context_.scenario, cluster_, brokers);
+    wait([this] { return cluster_.are_brokers_ready() && cluster_.are_topics_created(); },
+         patience_.readers);
+    patience_ = patience_for(context_.scenario, cluster_, brokers);
+    if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes))
+        demand(false, "a change is unfinished", patience_.changes, cluster_.oldest_change_text());
+    const bool are_idle = wait([this] { return cluster_.are_loads_idle(); }, patience_.requests);
+    demand(are_idle || !obstacle().empty(), "clients still wait for responses", patience_.requests);
+    demand(wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers),
+           "controllers and brokers have different metadata",
+           patience_.servers);
+    if (checkers_.quorum)
+        wait([this] { return checkers_.quorum->has_common_leader(); }, leader_limit);
+    if (checkers_.zookeeper)
+        wait([this] { return checkers_.zookeeper->has_settled(); }, patience_.servers);
+}
+
+void Settling::wait_for_replicas() {
+    const Scenario& scenario = context_.scenario;
+    if (scenario.brokers.size() < 2 ||
+        (scenario.controllers.empty() && !scenario.is_zookeeper_mode))
+        return;
+    wait([this] { return cluster_.are_replicas_in_sync() && are_records_committed(false); },
+         patience_.servers);
+    demand(cluster_.are_replicas_in_sync(), "some replicas are not in sync", patience_.servers);
+}
+
+// The auditor reads up to the high watermark. A record with acks=1 can be above it for as long as a
+// follower that receives nothing stays in the ISR, and is not lost.
+bool Settling::are_records_committed(bool of_internal_topics) const {
+    return std::ranges::all_of(context_.conditions.partitions(), [&](const auto& entry) {
+        const auto& [name, partition] = entry;
+        if (name.starts_with("__") != of_internal_topics || name.starts_with("__cluster_metadata"))
+            return true;
+        const auto leader = partition.replicas.find(partition.leader);
+        return leader == partition.replicas.end() ||
+               std::max({leader->second.high_watermark, leader->second.log_start}) >=
+                   leader->second.log_end;
+    });
+}
+
+// --- clients ------------------------------------------------------------------------------------
+
+// A transaction of a stopped producer ends by its timeout.
+void Settling::wait_for_transactions() {
+    TransactionChecks* const transactions = checkers_.transactions;
+    if (transactions == nullptr) return;
+    const bool is_blocked = !context_.conditions.history().transactions().obstacle().empty();
+    poll_while_reading([&] { return transactions->have_all_ended(); },
+                       is_blocked ? help_interval : patience_.transactions);
+    if (!context_.is_aborted) transactions->check_hanging(obstacle());
+}
+
+bool Settling::has_caught_up(const LoadSpec& consumer) const {
+    const auto& work = std::get<ConsumeLoad>(consumer.work);
+    const auto& consumers = context_.conditions.history().consumers();
+    const auto own = consumers.find(consumer.client);
+    for (const TopicPartition& partition : context_.conditions.partitions_of(consumer.client)) {
+        Offset next(0);
+        if (own != consumers.end() && own->second.next.contains(partition))
+            next = own->second.next.at(partition);
+        const Offset end(context_.conditions.partition(partition.text()).log_end);
+        if (promises_.first_due(partition, next, end, work.is_read_committed)) return false;
+    }
+    return true;
+}
+
+// An expectation may count on a consumer that a fault with `for` is about to start again.
+void Settling::wait_for_consumers() {
+    const LoadSpec* behind = nullptr;
+    const auto have_all = [&](bool includes_stopped) {
+        for (const LoadSpec& load : cluster_.setup().loads) {
+            if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
+            if (checkers_.access != nullptr && !checkers_.access->may_complete(load)) continue;
+            const bool is_running = world_.is_running(*world_.find_node(load.client));
+            behind = &load;
+            if (includes_stopped ? context_.conditions.behind(load.client) > 0
+                                 : is_running && !has_caught_up(load))
+                return false;
+        }
+        return true;
+    };
+    if (!context_.scenario.expects.empty()) wait([&] { return have_all(true); }, help_interval);
+    const bool is_blocked = !obstacle_of_readers().empty();
+    if (poll_while_reading([&] { return have_all(false); },
+                           is_blocked ? help_interval : patience_.readers))
+        return;
+    // A consumer with a schema waits for its registry, which may be down.
+    const bool needs_registry = !std::get<ConsumeLoad>(behind->work).schema.fields.empty();
+    if (needs_registry || !obstacle_of_readers().empty() || !late_problems_.empty() ||
+        !context_.expectations.violations().empty())
+        return;
+    const std::string name = "a consumer has not caught up";
+    late_problems_.push_back(
+        {.text = fmt::format("{} {} after the end: {}", name, patience_.readers, behind->client),
+         .name = name,
+         .affected = {.client = behind->client}});
+}
+
+// The offsets of a transaction count when its markers are written, which is after its response.
+void Settling::wait_for_groups() {
+    const GroupChecks* const groups = checkers_.groups;
+    if (groups == nullptr) return;
+    const bool is_blocked = !obstacle_of_readers().empty();
+    const auto have_settled = [&] {
+        return groups->have_converged() && cluster_.are_loads_idle() &&
+               (!checkers_.transactions || is_blocked || checkers_.transactions->have_all_ended());
+    };
+    poll_while_reading(have_settled, is_blocked ? help_interval : patience_.groups);
+    if (!context_.is_aborted) groups->check_convergence(obstacle_of_readers());
+}
+
+void Settling::wait_for_queues() {
+    if (context_.conditions.share_history().is_empty()) return;
+    const QueueChecks queues(cluster_, context_.conditions, context_.expectations.reporter());
+    poll_while_reading([&] { return queues.have_drained(); },
+                       obstacle_of_readers().empty() ? patience_.groups : help_interval);
+    if (!context_.is_aborted) queues.conclude(obstacle_of_readers());
+}
+
+void Settling::audit() {
+    bool is_done = false;
+    std::optional<std::string> problem;
+    cluster_.audit([&](std::optional<std::string> found) {
+        is_done = true;
+        problem = std::move(found);
+    });
+    wait([&] { return is_done; }, patience_.readers);
+    if (!is_done) {
+        problem = fmt::format("the log could not be read within {}: {}",
+                              patience_.readers,
+                              cluster_.audit_progress());
+        world_.crash(*world_.find_node("auditor"));  // its callback refers to this call
+    }
+    if (!problem || promises_.any_outage()) return;
+    const Phrase summary = phrase("the log cannot be read");
+    late_problems_.insert(late_problems_.begin(),
+                          {.text = *problem, .name = summary.text(), .summary = summary});
+}
+
+}  // namespace glasslog::sim
