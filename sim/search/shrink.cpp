@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
+#include "sim/search/simplifications.hpp"
 #include "sim/world/drop_chunks.hpp"
 
 #include <algorithm>
@@ -71,6 +72,21 @@ std::string subject_of(const Failure& failure) {
     return affected.partition.substr(0, affected.partition.rfind('-'));
 }
 
+// True if a line of the scenario states a condition, which its loads and steps are there to meet.
+bool has_expectations(const Scenario& scenario) {
+    const auto is_check = [](const Step& step) { return std::holds_alternative<CheckStep>(step); };
+    const auto has_condition = [&](const Block& block) {
+        return std::holds_alternative<When>(block.trigger) ||
+               std::ranges::any_of(block.steps, is_check);
+    };
+    return !scenario.expects.empty() || !scenario.eventually.empty() ||
+           std::ranges::any_of(scenario.blocks, has_condition);
+}
+
+bool has_demands(const Scenario& scenario) {
+    return !scenario.always.empty() || !scenario.uses.empty() || has_expectations(scenario);
+}
+
 class Shrinker {
 public:
     Shrinker(Scenario scenario, const ShrinkOptions& options)
@@ -90,6 +106,7 @@ public:
             drop_faults();
             drop_lines();
             shrink_cluster();
+            if (!has_demands(best_)) drop_options();
             shrink_values();
             shrink_times();
         }
@@ -117,6 +134,7 @@ private:
         if (is_stopped_ || !tried_.insert(text).second) return false;
         auto candidate = parse_scenario(text, "candidate");
         if (!candidate) return false;
+        if (options_.is_sensible && !options_.is_sensible(*candidate)) return false;
         candidate->extensions = best_.extensions;
         is_stopped_ = options_.may_continue && !options_.may_continue(best_, run_count_);
         if (is_stopped_) return false;
@@ -168,6 +186,8 @@ private:
                        scenario.end = end;
                        std::erase_if(scenario.timed_faults,
                                      [end](const TimedFault& one) { return one.time > end; });
+                       std::erase_if(scenario.branches,
+                                     [end](const Branch& one) { return one.time > end; });
                    });
         };
         if (trial_.failure->at) end_at(*trial_.failure->at - Instant());
@@ -186,7 +206,9 @@ private:
             drop_from([at](Scenario& scenario) -> auto& { return scenario.chaos[at].kinds; });
     }
 
-    bool is_expectation() const { return !trial_.failure->at && trial_.other_problem_count > 0; }
+    bool is_expectation() const {
+        return !trial_.failure->at && trial_.other_problem_count > 0 && has_expectations(best_);
+    }
 
     // An expectation fails trivially without the loads and steps that it is about.
     void drop_lines() {
@@ -218,6 +240,30 @@ private:
         attempt([](Scenario& scenario) { scenario.is_quorum_static = false; });
         for (std::size_t at = 0; at < best_.topics.size(); ++at)
             attempt([at](Scenario& scenario) { scenario.topics[at].partitions = 1; });
+    }
+
+    void drop_options() {
+        drop_from(&Scenario::broker_configs);
+        drop_from(&Scenario::ensemble_configs);
+        for (std::size_t at = 0; at < best_.topics.size(); ++at)
+            drop_from([at](Scenario& scenario) -> auto& { return scenario.topics[at].configs; });
+        for (std::size_t at = 0; at < best_.branches.size(); ++at) {
+            if (settings_in(best_.branches[at].step) == nullptr) continue;
+            drop_from([at](Scenario& scenario) -> auto& {
+                return *settings_in(scenario.branches[at].step);
+            });
+        }
+        for (const auto simplify : cluster_simplifications())
+            attempt(simplify);
+        for (std::size_t at = 0; at < best_.topics.size(); ++at) {
+            attempt([at](Scenario& scenario) {
+                scenario.topics[at].replicas = std::max(scenario.topics[at].replicas - 1, 1);
+            });
+        }
+        for (std::size_t at = 0; at < best_.loads.size(); ++at) {
+            for (const LoadChange& simplify : load_simplifications(best_.loads[at]))
+                attempt([&](Scenario& scenario) { simplify(scenario.loads[at]); });
+        }
     }
 
     void shrink_values() {

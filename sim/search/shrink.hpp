@@ -28,6 +28,10 @@ struct ShrinkOptions {
 
     // This is called before each run, with the smallest scenario so far. It returns false to stop.
     std::function<bool(const Scenario&, std::int64_t run_count)> may_continue;
+
+    // If this is set, a candidate for which it is false is not tried. A heartbeat that is longer
+    // than its session, for example, would fail in the same way for a reason that is no bug.
+    std::function<bool(const Scenario&)> is_sensible = {};
 };
 
 struct Shrunk {
@@ -45,8 +49,9 @@ struct Shrunk {
 };
 
 // Empty if the scenario does not fail. If it holds, an expected violation counts as a failure. If
-// the scenario has a mistake and holds without it, so does the result. Settings are never changed,
-// because a weaker one would make the failure legitimate.
+// the scenario has a mistake and holds without it, so does the result. Settings and the options of
+// loads are removed only if the failure needs no line that demands something, such as `always`,
+// because a weaker setting could make that demand unfair.
 std::optional<Shrunk> shrink(Scenario scenario, const ShrinkOptions& options = {});
 
 // Counts the faults in `chaos at` lines and in steps.

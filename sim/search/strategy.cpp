@@ -2,6 +2,7 @@
 
 #include "core/base/random.hpp"
 #include "sim/run/chaos.hpp"
+#include "sim/search/dice.hpp"
 
 #include <algorithm>
 #include <array>
@@ -20,31 +21,6 @@ constexpr std::array<std::string_view, 8> strategy_names{"uniform",
                                                          "portfolio"};
 
 constexpr std::uint64_t portfolio_size = 6;
-
-// The choices of a strategy for one seed.
-class Dice {
-public:
-    explicit Dice(std::uint64_t seed) : seed_(seed) {}
-
-    std::size_t below(std::size_t bound) { return glasslog::below(next(), bound); }
-
-    template <typename T>
-    const T& pick(const std::vector<T>& choices) {
-        return choices[below(choices.size())];
-    }
-
-    // Returns a whole number of milliseconds.
-    Duration between(Duration low, Duration high) {
-        return Duration::milliseconds(
-            glasslog::between(next(), low.milliseconds(), std::max(low, high).milliseconds()));
-    }
-
-private:
-    std::uint64_t next() { return keyed_draw(seed_, "strategy", "", count_++); }
-
-    std::uint64_t seed_;
-    std::uint64_t count_ = 0;
-};
 
 // --- triggered
 
@@ -225,7 +201,7 @@ std::optional<Scenario> vary(Scenario scenario, Strategy strategy, std::uint64_t
         line.is_swarm = strategy != Strategy::uniform;
         line.is_paired = strategy == Strategy::paired;
     }
-    Dice dice(seed);
+    Dice dice(seed, "strategy");
     if (strategy == Strategy::triggered) add_triggers(scenario, dice);
     if (strategy == Strategy::priority && !scenario.chaos.empty()) add_priorities(scenario, dice);
     if (strategy == Strategy::random_order) widen_latencies(scenario, dice);
