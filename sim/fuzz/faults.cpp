@@ -1,0 +1,249 @@
+// Draws the `chaos` lines. A line has only a few kinds of faults, so that one kind does not keep
+// destroying the state in which another would hurt.
+
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/releases.hpp"
+#include "sim/fuzz/stages.hpp"
+#include "sim/language/event_words.hpp"
+#include "sim/language/parser/fault_parser.hpp"
+#include "sim/run/chaos.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim::fuzz {
+namespace {
+
+using FaultKinds = std::vector<const FaultKind*>;
+
+// How often a fault of this part is chosen, among those that fit.
+std::size_t weight_of(FaultPart part) {
+    switch (part) {
+        case FaultPart::process:
+            return 8;
+        case FaultPart::network:
+        case FaultPart::security:
+        case FaultPart::store:
+            return 4;
+        case FaultPart::disk:
+            return 3;
+        case FaultPart::server:
+        case FaultPart::clock:
+            return 2;
+        case FaultPart::code:
+            return 0;  // see add_rare_paths()
+    }
+    return 0;
+}
+
+bool has_protection(SecurityNeed need, const SecuritySpec& spec) {
+    if (need == SecurityNeed::tls) return spec.has_tls;
+    if (need == SecurityNeed::acls) return spec.has_acls;
+    return need == SecurityNeed::nothing || spec.is_given;
+}
+
+bool needs_directories(const FaultKind& kind) {
+    return kind.operation == FaultOperation::move_replicas ||
+           kind.parameters.front().type == FaultParameter::Type::directory;
+}
+
+// The fault `upgrade` starts the default release, which cannot read the log of a later one.
+bool can_upgrade(const Scenario& scenario) {
+    return scenario.release.empty() ||
+           metadata::find_release(scenario.release)->level <= metadata::default_metadata_version;
+}
+
+bool can_strike(const FaultKind& kind, const Scenario& scenario, bool are_servers) {
+    if (kind.in_chaos == nullptr || !has_protection(kind.security, scenario.security)) return false;
+    // Without TLS, an attacker can change any record.
+    if (kind.sort == FaultSort::meddler)
+        return scenario.security.has_tls && scenario.security.plaintext.empty();
+    if (kind.operation == FaultOperation::change_acl) return !are_servers;
+    if (needs_directories(kind)) return are_servers && scenario.directories > 1;
+    if (kind.operation == FaultOperation::upgrade || kind.operation == FaultOperation::clone)
+        return are_servers && !scenario.controllers.empty() && can_upgrade(scenario);
+    if (kind.part == FaultPart::store) return are_servers && has_store(scenario);
+    if (kind.part == FaultPart::disk || kind.part == FaultPart::server) return are_servers;
+    return are_servers || kind.harm != FaultHarm::data_loss;
+}
+
+class FaultDrawer {
+public:
+    FaultDrawer(const Plan& plan, Dice& dice, Scenario& scenario)
+        : plan_(plan), dice_(dice), scenario_(scenario) {}
+
+    void add_faults(const Phase& phase) {
+        const char* const main_targets = plan_.has_brokers ? "brokers" : "ensemble";
+        if (dice_.percent(85)) add_line(phase, dice_.percent(75) ? main_targets : "servers");
+        if (dice_.percent(35))
+            add_line(phase, scenario_.ensemble.empty() ? "controllers" : "ensemble");
+        if (dice_.percent(50)) add_line(phase, "members");
+        if (dice_.percent(45)) add_line(phase, dice_.percent(85) ? "clients" : "all");
+        if (scenario_.directories > 1) add_own_line(phase, needs_directories);
+        if (has_store(scenario_) && dice_.percent(70))
+            add_own_line(phase,
+                         [](const FaultKind& kind) { return kind.part == FaultPart::store; });
+        if (plan_.has(Feature::storms)) add_storm(phase);
+        for (std::size_t left = dice_.pick<std::size_t>({0, 0, 1, 2, 3}); left > 0; --left)
+            add_triggered_line(phase);
+        for (std::size_t left = dice_.pick<std::size_t>({0, 0, 1, 3}); left > 0; --left)
+            add_aimed_fault();
+    }
+
+    // Each path has a line of its own, so that the shrinker can tell which of them is needed.
+    void add_rare_paths() {
+        const FaultKind& kind = sim::kind_of(ForceRarePath{});
+        for (std::int64_t left = dice_.magnitude(2, 16); left > 0; --left) {
+            FaultStep step{.kind = &kind,
+                           .values = drawn_values(kind, dice_.next()),
+                           .lasting = plan_.end()};
+            scenario_.timed_faults.push_back({Duration(), std::move(step)});
+        }
+    }
+
+private:
+    // Returns each kind that fits the targets, as often as its weight says.
+    FaultKinds kinds_for(const std::string& targets) const {
+        const bool are_servers = targets != "clients" && targets != "members" && targets != "all";
+        FaultKinds kinds;
+        for (const FaultKind& kind : fault_kinds()) {
+            if (can_strike(kind, scenario_, are_servers))
+                kinds.insert(kinds.end(), weight_of(kind.part), &kind);
+        }
+        return kinds;
+    }
+
+    ChaosKind with_duration(const FaultKind& fault) {
+        ChaosKind kind{.fault = &fault};
+        kind.is_past_timeout = dice_.percent(12);
+        if (!kind.is_past_timeout)
+            kind.lasting_max = dice_.percent(35)
+                                   ? dice_.magnitude(plan_.patience / 32, plan_.patience / 2)
+                                   : dice_.between(plan_.patience, plan_.patience * 3);
+        return kind;
+    }
+
+    // The line attempts about `count` faults, of up to `kind_count` kinds.
+    Chaos line_of(const Phase& phase,
+                  const FaultKinds& choices,
+                  std::size_t kind_count,
+                  std::int64_t count) {
+        Chaos line{.from = phase.from, .to = phase.to};
+        line.is_varied = true;
+        for (const FaultKind* const fault : dice_.some(choices, kind_count)) {
+            if (std::ranges::count(line.kinds, fault, &ChaosKind::fault) == 0)
+                line.kinds.push_back(with_duration(*fault));
+        }
+        const std::int64_t rate =
+            count * 1'000'000 / phase.length().milliseconds() / std::ssize(line.kinds);
+        for (ChaosKind& kind : line.kinds)
+            kind.per_thousand_seconds = std::max<std::int64_t>(rate, 1);
+        return line;
+    }
+
+    void add(Chaos line) {
+        if (!targets_of(line, scenario_).empty()) scenario_.chaos.push_back(std::move(line));
+    }
+
+    void add_line(const Phase& phase, const std::string& targets) {
+        const std::size_t kind_count = 1 + dice_.below(6);
+        Chaos line = line_of(phase, kinds_for(targets), kind_count, dice_.magnitude(4, 32));
+        line.targets = targets;
+        line.at_most = dice_.pick({1, 1, 2, 2, 3});
+        line.is_paired = dice_.percent(20);
+        add(std::move(line));
+    }
+
+    // Gives the faults of one feature a budget of their own.
+    void add_own_line(const Phase& phase, bool (*belongs)(const FaultKind&)) {
+        FaultKinds kinds = kinds_for("brokers");
+        std::erase_if(kinds, [&](const FaultKind* kind) { return !belongs(*kind); });
+        const std::size_t kind_count = 1 + dice_.below(3);
+        Chaos line = line_of(phase, kinds, kind_count, dice_.magnitude(2, 12));
+        line.targets = "brokers";
+        line.at_most = dice_.pick({1, 2, 3});
+        add(std::move(line));
+    }
+
+    // In a part of the phase, any number of servers may be down or cut off at once.
+    void add_storm(const Phase& phase) {
+        const Duration from = dice_.between(phase.from, phase.from + phase.length() / 2);
+        const Phase storm{from, dice_.between(from + plan_.patience, phase.to)};
+        FaultKinds kinds = kinds_for("servers");
+        std::erase_if(kinds, [](const FaultKind* kind) {
+            return kind->part != FaultPart::process && kind->part != FaultPart::network;
+        });
+        const std::size_t kind_count = 2 + dice_.below(5);
+        const bool is_together = dice_.percent(40);
+        Chaos line = line_of(storm,
+                             kinds,
+                             kind_count,
+                             dice_.magnitude(is_together ? 3 : 10, is_together ? 8 : 40));
+        line.is_together = is_together;
+        line.at_most = dice_.between(2, std::ssize(all_server_names(scenario_)));
+        add(std::move(line));
+    }
+
+    std::string draw_event() {
+        std::vector<std::string_view> own;
+        for (const Feature feature : plan_.features)
+            std::ranges::copy_if(kind_of(feature).events,
+                                 std::back_inserter(own),
+                                 [](std::string_view word) { return !word.empty(); });
+        return !own.empty() && dice_.percent(80) ? std::string(dice_.pick(own))
+                                                 : dice_.pick(event_words());
+    }
+
+    void add_triggered_line(const Phase& phase) {
+        FaultKinds kinds = kinds_for("servers");
+        std::erase_if(kinds, [](const FaultKind* kind) { return kind->nodes == FaultNodes::none; });
+        Chaos line{.from = phase.from, .to = phase.to};
+        line.event = draw_event();
+        line.percent = dice_.magnitude(3, 100);
+        line.kinds = {with_duration(*dice_.pick(kinds))};
+        line.at_most = dice_.pick({1, 1, 2});
+        add(std::move(line));
+    }
+
+    // A random target seldom is the one node whose loss matters most.
+    void add_aimed_fault() {
+        std::vector<std::string> roles{plan_.has_brokers ? "controller" : "ensemble-leader"};
+        for (const LoadSpec& load : scenario_.loads) {
+            const auto* const producer = std::get_if<ProduceLoad>(&load.work);
+            if (const auto* const member = std::get_if<MemberLoad>(&load.work))
+                roles.push_back("coordinator(" + member->group + ")");
+            if (producer != nullptr) roles.push_back("leader(" + load.topic + "-0)");
+            if (producer != nullptr && producer->transaction_records > 0)
+                roles.push_back("transaction-coordinator(" + load.client + ")");
+        }
+        FaultKinds kinds = kinds_for("servers");
+        std::erase_if(kinds, [](const FaultKind* kind) {
+            const bool is_plain =
+                kind->part == FaultPart::process || kind->part == FaultPart::network;
+            return !is_plain || kind->others == OthersAllowed::never;
+        });
+        const FaultKind& kind = *dice_.pick(kinds);
+        const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.patience * 4);
+        FaultStep step = random_fault(kind, dice_.pick(roles), lasting);
+        step.values = drawn_values(kind, dice_.next());
+        scenario_.timed_faults.push_back({plan_.draw_moment(dice_), std::move(step)});
+    }
+
+    const Plan& plan_;
+    Dice& dice_;
+    Scenario& scenario_;
+};
+
+}  // namespace
+
+void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
+    FaultDrawer drawer(plan, dice, scenario);
+    if (plan.has(Feature::rare_paths)) drawer.add_rare_paths();
+    for (const Phase& phase : plan.busy)
+        drawer.add_faults(phase);
+    std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
+}
+
+}  // namespace glasslog::sim::fuzz

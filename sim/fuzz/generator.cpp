@@ -1,0 +1,68 @@
+#include "sim/fuzz/generator.hpp"
+
+#include "sim/checkers/parse.hpp"
+#include "sim/fuzz/stages.hpp"
+#include "sim/language/setup.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim::fuzz {
+namespace {
+
+// Each stage has its own dice, so that a change of one leaves the others as they were.
+struct GeneratorStage {
+    std::string_view name;
+    void (*draw)(const Plan& plan, Dice& dice, Scenario& scenario);
+};
+
+constexpr GeneratorStage generator_stages[]{{"cluster", draw_cluster},
+                                            {"settings", draw_server_settings},
+                                            {"topics", draw_topics},
+                                            {"loads", draw_loads},
+                                            {"security", draw_security},
+                                            {"steps", draw_steps},
+                                            {"faults", draw_faults}};
+
+std::string title_of(const Recipe& recipe) {
+    const std::string title = fmt::format("Generated from seed {}", recipe.seed);
+    if (!recipe.focus) return title;
+    return fmt::format("{}, with a focus on {}", title, kind_of(*recipe.focus).name);
+}
+
+std::string description_of(const Plan& plan) {
+    std::vector<std::string_view> names;
+    for (const Feature feature : plan.features)
+        names.push_back(kind_of(feature).name);
+    return names.empty() ? "" : fmt::format("Its features are {}.", fmt::join(names, ", "));
+}
+
+}  // namespace
+
+std::string unused_name(const Scenario& setup, std::string_view prefix) {
+    std::string name;
+    for (int number = 1; name.empty() || is_name_used(setup, name); ++number)
+        name = fmt::format("{}{}", prefix, number);
+    return name;
+}
+
+Expected<Scenario, InputError> generate(const Recipe& recipe) {
+    Dice plan_dice(recipe.seed, "plan");
+    const Plan plan = draw_plan(recipe.focus, plan_dice);
+    Scenario scenario;
+    scenario.title = title_of(recipe);
+    scenario.about = description_of(plan);
+    scenario.seed = recipe.seed;
+    scenario.mistake = recipe.mistake;
+    scenario.end = plan.end();
+    for (const GeneratorStage& stage : generator_stages) {
+        Dice dice(recipe.seed, stage.name);
+        stage.draw(plan, dice, scenario);
+    }
+    return parse_scenario(print(scenario), fmt::format("seed {}", recipe.seed));
+}
+
+}  // namespace glasslog::sim::fuzz

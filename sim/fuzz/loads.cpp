@@ -1,0 +1,423 @@
+// Draws the loads: their kinds, their speeds and pauses, and their options.
+
+#include "core/base/overloaded.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/releases.hpp"
+#include "sim/fuzz/stages.hpp"
+#include "sim/language/drawing.hpp"
+#include "sim/language/load_options.hpp"
+#include "sim/language/server_properties.hpp"
+#include "sim/language/setup.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim::fuzz {
+namespace {
+
+constexpr Duration one_millisecond = Duration::milliseconds(1);
+constexpr Duration option_time_min = Duration::milliseconds(10);
+
+// Consumers and workers always let a Fetch wait for half of this.
+constexpr Duration reader_timeout_min = Duration::seconds(1);
+
+// Draws the options of one load.
+class OptionDrawer {
+public:
+    OptionDrawer(const Plan& plan, Dice& dice, const Scenario& setup)
+        : plan_(plan), dice_(dice), setup_(setup) {}
+
+    ProduceLoad producer(const std::string& topic) {
+        ProduceLoad load;
+        load.every = dice_.magnitude(plan_.gap, plan_.gap * 4);
+        load.size_bytes = dice_.magnitude(16, dice_.percent(97) ? 1'024 : 60'000);
+        load.acks = dice_.percent(80) ? "all" : dice_.pick({"1", "1", "0"});
+        load.is_idempotent = load.acks == "all" && dice_.percent(75);
+        load.linger =
+            dice_.percent(20) ? Duration() : dice_.magnitude(one_millisecond, plan_.patience / 2);
+        load.request_timeout = request_timeout();
+        if (dice_.percent(25)) load.in_flight_count = dice_.between(1, 5);
+        if (dice_.percent(20))
+            load.delivery_timeout = load.linger + load.request_timeout * dice_.between(1, 4);
+        if (dice_.percent(12)) load.count = dice_.magnitude(1, 100);
+        if (dice_.percent(is_compacted(topic) ? 98 : 40)) draw_keys(load);
+        return load;
+    }
+
+    // Some transactions take longer than they may, so that the coordinator aborts them.
+    ProduceLoad transactional_producer(const std::string& topic) {
+        ProduceLoad load = producer(topic);
+        load.acks = "all";
+        load.is_idempotent = true;
+        load.delivery_timeout = ProduceLoad().delivery_timeout;
+        load.transaction_records = dice_.magnitude(1, 8);
+        load.every = *load.every * 2;
+        const Duration length =
+            dice_.percent(85) ? *load.every * load.transaction_records : Duration();
+        load.transactions = transactions(length + load.linger);
+        if (dice_.percent(5)) load.transactions.abort_every = 1;
+        if (dice_.percent(8))
+            load.transactions.hold = load.transactions.timeout + plan_.draw_period(dice_);
+        return load;
+    }
+
+    ConsumeLoad consumer() {
+        ConsumeLoad load;
+        load.is_repeating = dice_.percent(40);
+        load.is_read_committed = dice_.percent(plan_.has(Feature::transactions) ? 80 : 10);
+        load.request_timeout = std::max(request_timeout(), reader_timeout_min);
+        return load;
+    }
+
+    // Keeps what the members of a group have in common.
+    MemberLoad member_like(MemberLoad load) {
+        load.poll_records_max = dice_.magnitude(1, 64);
+        load.work = work();
+        const Duration poll = load.work * load.poll_records_max;
+        load.poll_interval_max =
+            poll * 2 + plan_.draw_timeout(dice_) * (dice_.percent(80) ? 2 : 20);
+        load.request_timeout = request_timeout();
+        load.fetch_wait_max =
+            dice_.magnitude(std::min(plan_.patience / 8, load.request_timeout / 2),
+                            std::min(plan_.patience, load.request_timeout / 2));
+        if (load.protocol == "streams") {
+            load.process = dice_.percent(30) ? "shared" : "";
+            return load;
+        }
+        load.is_static = dice_.percent(25);
+        load.is_read_committed = dice_.percent(plan_.has(Feature::transactions) ? 70 : 5);
+        if (!load.output.empty()) load.transactions = transactions(poll * 2 + plan_.patience);
+        if (load.protocol != "classic") return load;
+        load.session_timeout = plan_.draw_timeout(dice_);
+        load.heartbeat_interval = load.session_timeout / dice_.between(3, 6);
+        load.heartbeat_interval = Duration::milliseconds(load.heartbeat_interval.milliseconds());
+        return load;
+    }
+
+    // Keeps what the workers of a share group have in common.
+    WorkerLoad worker_like(WorkerLoad load) {
+        load.poll_records_max = dice_.magnitude(1, 32);
+        load.work = dice_.percent(10) ? plan_.draw_timeout(dice_) / 4 : work();
+        load.fail_every = dice_.percent(40) ? dice_.between(2, 9) : 0;
+        load.reject_every = dice_.percent(30) ? dice_.between(2, 9) : 0;
+        if (dice_.percent(25)) load.renew_every = dice_.between(plan_.patience / 8, plan_.patience);
+        load.request_timeout = std::max(request_timeout(), reader_timeout_min);
+        return load;
+    }
+
+    void tune(LoadSpec& load) {
+        const std::size_t share = dice_.pick<std::size_t>({0, 0, 10, 30});
+        for (const TuningOption& option : tuning_options()) {
+            const bool is_of_versions = option.word == &Tuning::versions;
+            if (is_of_versions && !plan_.has(Feature::old_clients)) continue;
+            if (dice_.percent(is_of_versions ? 60 : share))
+                draw_tuning(option, load, [this] { return dice_.next(); });
+        }
+    }
+
+private:
+    Duration request_timeout() {
+        return dice_.percent(90) ? plan_.draw_timeout(dice_) : ProduceLoad().request_timeout;
+    }
+
+    // One reader alone can keep up with the producers.
+    Duration work() {
+        if (dice_.percent(40)) return {};
+        return dice_.magnitude(one_millisecond, std::min(plan_.gap, Duration::seconds(1)));
+    }
+
+    TransactionOptions transactions(Duration length) {
+        TransactionOptions options;
+        if (dice_.percent(70)) options.abort_every = dice_.between(2, 5);
+        if (dice_.percent(50)) options.hold = dice_.magnitude(one_millisecond, plan_.patience / 2);
+        options.timeout =
+            std::min(length + options.hold + plan_.draw_timeout(dice_), Duration::seconds(300));
+        options.keeps_epoch = dice_.percent(30);
+        return options;
+    }
+
+    void draw_keys(ProduceLoad& load) {
+        const std::size_t style = dice_.below(10);
+        load.is_keyed = style < 2;
+        if (style == 2) load.key = "only";
+        if (style <= 2) return;
+        load.key_count = dice_.magnitude(1, 64);
+        if (dice_.percent(60)) load.delete_every = dice_.between(2, 9);
+    }
+
+    // Such a topic refuses records without a key.
+    bool is_compacted(const std::string& name) const {
+        const broker::Properties file = server_properties(setup_, setup_.brokers.front());
+        const auto policy = file.find(settings::cleanup_policy.synonyms[0]);
+        return has_compaction(find_topic(setup_, name)->configs) ||
+               (policy != file.end() &&
+                has_compaction({{settings::cleanup_policy.key, policy->second}}));
+    }
+
+    const Plan& plan_;
+    Dice& dice_;
+    const Scenario& setup_;
+};
+
+// Decides which loads a scenario has.
+class LoadDrawer {
+public:
+    LoadDrawer(const Plan& plan, Dice& dice, Scenario& scenario)
+        : plan_(plan),
+          dice_(dice),
+          scenario_(scenario),
+          options_(plan, dice, scenario),
+          inputs_(scenario.topics) {}
+
+    void add_kafka_loads() {
+        add_producers();
+        for (std::size_t left = dice_.pick<std::size_t>({0, 1, 1, 1, 2}); left > 0; --left)
+            add_reader("r", options_.consumer());
+        if (plan_.has(Feature::classic_groups)) add_group("classic");
+        if (plan_.has(Feature::consumer_groups)) add_group("consumer");
+        if (plan_.has(Feature::streams_groups)) add_group("streams");
+        if (plan_.has(Feature::share_groups)) add_share_group();
+        add_administrators();
+        if (dice_.percent(2)) add_models();
+    }
+
+    void add_zookeeper_loads() {
+        const std::size_t kinds = 1 + dice_.below(15);  // a bit for each, and at least one
+        for (std::size_t left = (kinds & 1) != 0 ? 1 + dice_.below(2) : 0; left > 0; --left)
+            add_session("random", RandomWork{std::max(rounds_of(20, 160), option_time_min)});
+        if ((kinds & 2) != 0) add_lock_holders();
+        if ((kinds & 4) != 0) {
+            add_session("present", PresenceWork{dice_.percent(20)});
+            add_session("present", WatchWork{.is_of_children = true});
+            add_session(
+                "random/a",
+                WatchWork{
+                    .watching = dice_.pick(
+                        {Watching::always, Watching::always, Watching::once, Watching::never})});
+        }
+        if ((kinds & 8) != 0) add_session("", PlainWork{});
+    }
+
+private:
+    using Work = decltype(LoadSpec::work);
+
+    void add(std::string_view prefix, std::string topic, Work work) {
+        LoadSpec load{.client = unused_name(scenario_, prefix),
+                      .topic = std::move(topic),
+                      .work = std::move(work)};
+        options_.tune(load);
+        scenario_.loads.push_back(std::move(load));
+    }
+
+    void add_reader(std::string_view prefix, Work work) {
+        add(prefix, any_input(), std::move(work));
+    }
+
+    std::string any_input() { return dice_.pick(inputs_).name; }
+
+    // Returns the interval of something that happens so often in the whole run.
+    Duration rounds_of(std::int64_t low, std::int64_t high) {
+        return dice_.magnitude(plan_.end() / high, plan_.end() / low);
+    }
+
+    // Adds a topic whose writers give their records no keys.
+    std::string add_output_topic(std::string name, std::int32_t partitions) {
+        scenario_.topics.push_back({name,
+                                    partitions,
+                                    inputs_.front().replicas,
+                                    {{settings::cleanup_policy.key, "delete"}}});
+        return name;
+    }
+
+    void add_producers() {
+        const bool has_transactions = plan_.has(Feature::transactions);
+        for (const TopicSpec& topic : inputs_) {
+            const bool is_transactional =
+                has_transactions && (&topic == &inputs_.back() || dice_.percent(60));
+            if (is_transactional) add_transactional_producers(topic.name);
+            if (!is_transactional || dice_.percent(40))
+                add("p", topic.name, options_.producer(topic.name));
+            if (!dice_.percent(30)) continue;
+            ProduceLoad further = options_.producer(topic.name);
+            further.starts_later = dice_.percent(30);
+            add("p", topic.name, std::move(further));
+        }
+    }
+
+    // A second producer with the same id fences the first.
+    void add_transactional_producers(const std::string& topic) {
+        ProduceLoad first = options_.transactional_producer(topic);
+        ProduceLoad second = options_.transactional_producer(topic);
+        if (dice_.percent(35)) first.transactions.id = second.transactions.id = topic + "-writer";
+        second.starts_later = !second.transactions.id.empty();
+        add("p", topic, std::move(first));
+        if (second.starts_later || dice_.percent(50)) add("p", topic, std::move(second));
+    }
+
+    bool may_mix_protocols() const {
+        const broker::Properties file = server_properties(scenario_, scenario_.brokers.front());
+        return plan_.has(Feature::classic_groups) &&
+               !file.contains(settings::group_consumer_migration_policy.key);
+    }
+
+    void add_group(const std::string& protocol) {
+        MemberLoad common{.group = protocol + "-group", .protocol = protocol};
+        const std::string topic = any_input();
+        if (protocol != "streams") draw_habits(common);
+        const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(50);
+        const std::size_t count = dice_.pick<std::size_t>({1, 2, 2, 3, 3});
+        for (std::size_t number = 0; number < count; ++number) {
+            MemberLoad own = common;
+            if (is_mixed && dice_.percent(50)) {
+                own.protocol = "classic";
+                own.assignor.clear();
+            }
+            own.starts_later = number > 0 && dice_.percent(30);
+            const bool reads_another = protocol != "streams" && dice_.percent(10);
+            add("m", reads_another ? any_input() : topic, options_.member_like(std::move(own)));
+        }
+    }
+
+    void draw_habits(MemberLoad& member) {
+        const std::vector<std::string> assignors = assignors_of(member);
+        if (dice_.percent(75)) member.assignor = dice_.pick(assignors);
+        if (dice_.percent(12)) member.from = "latest";
+        if (!plan_.has(Feature::transactions) || dice_.percent(40)) {
+            member.commit =
+                dice_.percent(65) ? "after" : dice_.pick({"auto", "auto", "before", "never"});
+            return;
+        }
+        member.output = add_output_topic(member.protocol + "-results", dice_.pick({1, 2}));
+        if (dice_.percent(50)) add("r", member.output, options_.consumer());
+    }
+
+    bool has_dead_letters() const {
+        if (scenario_.release.empty()) return false;
+        const auto levels =
+            metadata::initial_levels(*metadata::find_release(scenario_.release), {});
+        const auto share = levels->find(metadata::share_version);
+        return share != levels->end() && share->second >= 2;
+    }
+
+    void add_share_group() {
+        WorkerLoad common{.group = "share-group",
+                          .from = dice_.percent(85) ? "earliest" : "latest"};
+        if (dice_.percent(40)) common.poison = dice_.magnitude(1, 40);
+        if (has_dead_letters() && dice_.percent(80)) {
+            common.dead_letters = add_output_topic("dlq.jobs", 1);
+            scenario_.topics.back().configs.emplace_back(
+                settings::errors_deadletterqueue_group_enable.key,
+                "true");
+        }
+        const std::string topic = any_input();
+        const std::size_t count = 1 + dice_.below(3);
+        for (std::size_t number = 0; number < count; ++number) {
+            common.starts_later = number > 0 && dice_.percent(25);
+            add("w", topic, options_.worker_like(common));
+        }
+    }
+
+    void add_administrators() {
+        if (plan_.has(Feature::reassignment) && dice_.percent(70))
+            add_reader("a", ReassignLoad{rounds_of(4, 24)});
+        if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 16)});
+        if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 40)});
+        if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(20, 160)});
+        if (dice_.percent(plan_.has(Feature::snapshots) || plan_.has(Feature::voters) ? 35 : 8))
+            add("a",
+                "",
+                TopicsLoad{dice_.magnitude(1, 8), dice_.between(1, 2), dice_.magnitude(2, 16)});
+    }
+
+    // These models only produce and consume, so they are rare.
+    void add_models() {
+        const std::string rows = add_output_topic("rows", 1);
+        const std::string positions = add_output_topic("positions", 1);
+        const std::string totals = add_output_topic("totals", 1);
+        const std::string schemas = add_output_topic("schemas", 1);
+        add("s",
+            rows,
+            SourceLoad{positions,
+                       {"ana", "bia", "caio", "duda"},
+                       rounds_of(4, 16),
+                       dice_.between(1, 3)});
+        add("j", rows, JobLoad{totals, dice_.between(1, 3), dice_.percent(50)});
+        add("s", schemas, RegistryLoad{dice_.pick({"backward", "forward", "full", "none"})});
+    }
+
+    void add_session(const std::string& name, decltype(SessionLoad::work) work) {
+        SessionLoad load{.work = std::move(work), .session_timeout = plan_.draw_timeout(dice_)};
+        if (!name.empty()) load.path = std::string(load_znode_prefix) + name;
+        if (dice_.percent(25)) load.servers = dice_.some(scenario_.ensemble, 1 + dice_.below(2));
+        add("k", "", std::move(load));
+    }
+
+    void add_lock_holders() {
+        LockWork lock{.is_herd = dice_.percent(25), .resource = unused_name(scenario_, "f")};
+        add("f", "", ResourceLoad{});
+        for (std::size_t left = 2 + dice_.below(2); left > 0; --left) {
+            lock.hold = std::max(rounds_of(6, 60), option_time_min);
+            lock.rest = std::max(rounds_of(20, 200), option_time_min);
+            lock.every = std::max(rounds_of(30, 120), option_time_min);
+            add_session("lock", lock);
+        }
+    }
+
+    const Plan& plan_;
+    Dice& dice_;
+    Scenario& scenario_;
+    OptionDrawer options_;
+    const std::vector<TopicSpec> inputs_;  // the topics that producers write
+};
+
+}  // namespace
+
+void draw_loads(const Plan& plan, Dice& dice, Scenario& scenario) {
+    LoadDrawer drawer(plan, dice, scenario);
+    if (plan.has_brokers) drawer.add_kafka_loads();
+    if (plan.has(Feature::zookeeper_clients)) drawer.add_zookeeper_loads();
+}
+
+LoadSpec draw_plain_load(const Plan& plan,
+                         Dice& dice,
+                         const Scenario& setup,
+                         const std::string& topic) {
+    OptionDrawer options(plan, dice, setup);
+    const auto peer = std::ranges::find_if(setup.loads, [&](const LoadSpec& load) {
+        return load.topic == topic && std::holds_alternative<MemberLoad>(load.work) &&
+               is_plain(load);
+    });
+    LoadSpec load{.topic = topic};
+    if (peer != setup.loads.end() && dice.percent(60)) {
+        MemberLoad member = options.member_like(std::get<MemberLoad>(peer->work));
+        member.starts_later = false;
+        load.work = std::move(member);
+    } else if (dice.percent(50)) {
+        load.work = options.consumer();
+    } else {
+        load.work = options.producer(topic);
+    }
+    load.client = unused_name(setup, "n");
+    options.tune(load);
+    return load;
+}
+
+LoadSpec draw_again(const Plan& plan, Dice& dice, const Scenario& setup, LoadSpec load) {
+    OptionDrawer options(plan, dice, setup);
+    std::visit(overloaded{[&](ProduceLoad& work) {
+                              work = work.transaction_records > 0
+                                         ? options.transactional_producer(load.topic)
+                                         : options.producer(load.topic);
+                          },
+                          [&](ConsumeLoad& work) { work = options.consumer(); },
+                          [&](MemberLoad& work) { work = options.member_like(work); },
+                          [&](WorkerLoad& work) { work = options.worker_like(work); },
+                          [](auto&) {}},
+               load.work);
+    return load;
+}
+
+}  // namespace glasslog::sim::fuzz

@@ -1,0 +1,91 @@
+#include "sim/fuzz/plan.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim::fuzz {
+namespace {
+
+constexpr Duration patience_min = Duration::milliseconds(600);
+
+Coordination draw_coordination(std::optional<Feature> focus, Dice& dice) {
+    if (focus && kind_of(*focus).needs != Coordination::any) return kind_of(*focus).needs;
+    std::size_t percent = 0;
+    for (const FeatureKind& kind : feature_kinds())
+        percent += kind.needs == Coordination::zookeeper ? kind.percent : 0;
+    return dice.percent(percent) ? Coordination::zookeeper : Coordination::kraft;
+}
+
+// Most scenarios have few features, which then work hard, and some have many (Groce and others,
+// "Swarm Testing", 2012).
+Features draw_features(std::optional<Feature> focus, Coordination coordination, Dice& dice) {
+    const std::size_t quarters = dice.pick<std::size_t>({2, 3, 4, focus ? 4U : 8U});
+    Features features;
+    for (const FeatureKind& kind : feature_kinds()) {
+        if (kind.needs != Coordination::any && kind.needs != coordination) continue;
+        const bool is_basic = kind.percent > 50;
+        if (dice.percent(is_basic ? kind.percent : kind.percent * quarters / 4))
+            features.insert(kind.feature);
+    }
+    if (focus) features.insert(*focus);
+    return features;
+}
+
+// An ensemble can run without brokers, but then few features make sense.
+void choose_use_of_ensemble(std::optional<Feature> focus, Dice& dice, Plan& plan) {
+    const bool is_free = !focus || focus == Feature::zookeeper_clients;
+    plan.has_brokers = !is_free || dice.percent(65);
+    if (!plan.has_brokers || dice.percent(20)) plan.features.insert(Feature::zookeeper_clients);
+    if (plan.has_brokers) {
+        plan.features.insert(Feature::zookeeper_mode);
+        return;
+    }
+    const Features possible{Feature::zookeeper_clients,
+                            Feature::snapshots,
+                            Feature::rare_paths,
+                            Feature::storms,
+                            Feature::quiet};
+    std::erase_if(plan.features, [&](Feature feature) { return !possible.contains(feature); });
+}
+
+// The quiet phase outlasts the periods that no setting can shorten.
+void draw_phases(Dice& dice, Plan& plan) {
+    const bool is_quiet = plan.has(Feature::quiet);
+    const Duration patience_max = Duration::seconds(dice.percent(80) ? 2 : 9);
+    plan.patience = is_quiet ? dice.magnitude(Duration::seconds(3), Duration::seconds(12))
+                             : dice.magnitude(patience_min, patience_max);
+    const Duration from = dice.percent(10) ? Duration() : dice.between(patience_min, plan.patience);
+    const Duration length = plan.patience * dice.between(4, is_quiet ? 5 : 10);
+    plan.busy = {{from, from + length}};
+    if (!is_quiet) return;
+    const Duration again =
+        plan.end() + dice.magnitude(Duration::seconds(70), Duration::seconds(960));
+    plan.busy.push_back({again, again + length});
+}
+
+}  // namespace
+
+Duration Plan::draw_timeout(Dice& dice) const {
+    return dice.magnitude(patience / 2, patience * 2);
+}
+
+Duration Plan::draw_period(Dice& dice) const {
+    return dice.magnitude(std::min(end() / 100, patience), patience * 2);
+}
+
+Duration Plan::draw_moment(Dice& dice) const {
+    const Phase& phase = dice.pick(busy);
+    return dice.between(phase.from, phase.to - Duration::milliseconds(1));
+}
+
+Plan draw_plan(std::optional<Feature> focus, Dice& dice) {
+    const Coordination coordination = draw_coordination(focus, dice);
+    Plan plan;
+    plan.features = draw_features(focus, coordination, dice);
+    if (coordination == Coordination::zookeeper) choose_use_of_ensemble(focus, dice, plan);
+    draw_phases(dice, plan);
+    const std::int64_t record_count = dice.magnitude(40, dice.percent(95) ? 320 : 2'500);
+    plan.gap = plan.busy.front().length() * std::ssize(plan.busy) / record_count;
+    return plan;
+}
+
+}  // namespace glasslog::sim::fuzz

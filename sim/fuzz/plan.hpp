@@ -1,0 +1,52 @@
+#pragma once
+
+// Plan: the few choices on which all parts of a generated scenario agree. They are its features,
+// its pace and its size.
+//
+// A run costs about as much as it has events, however long it lasts. So all times are multiples of
+// the patience or fractions of the end, and the number of records is a budget.
+
+#include "sim/fuzz/feature.hpp"
+#include "sim/search/dice.hpp"
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::sim::fuzz {
+
+// The znodes of all loads begin with this, and those of brokers do not.
+inline constexpr std::string_view load_znode_prefix = "/app-";
+
+struct Phase {
+    Duration from;
+    Duration to;
+
+    Duration length() const { return to - from; }
+};
+
+struct Plan {
+    Features features;
+    bool has_brokers = true;  // otherwise the cluster is only a ZooKeeper ensemble
+    Duration patience;        // about how long a node waits before it gives up on another
+    std::vector<Phase> busy;  // steps and faults happen in these; between two, producers rest
+    Duration gap;             // the mean time between two records while the cluster is busy
+
+    bool has(Feature feature) const { return features.contains(feature); }
+
+    Duration end() const { return busy.back().to; }
+
+    // Returns a time after which something is given up. A healthy cluster stays well within it.
+    Duration draw_timeout(Dice& dice) const;
+
+    // Returns the interval of something that repeats throughout the run, at most 100 times.
+    Duration draw_period(Dice& dice) const;
+
+    // Returns a time in one of the busy phases.
+    Duration draw_moment(Dice& dice) const;
+};
+
+// The plan has the feature `focus`, and fewer others than usual.
+Plan draw_plan(std::optional<Feature> focus, Dice& dice);
+
+}  // namespace glasslog::sim::fuzz

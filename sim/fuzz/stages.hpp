@@ -1,0 +1,38 @@
+#pragma once
+
+// The stages of the generator, in their order. Each adds to what the earlier ones have drawn. Only
+// this folder includes this header.
+
+#include "sim/fuzz/plan.hpp"
+#include "sim/language/scenario.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace glasslog::sim::fuzz {
+
+void draw_cluster(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_topics(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_loads(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_security(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario);
+
+// --- what steps need to add to a running cluster
+
+// Returns the first name that is free: "p1", "p2", ….
+std::string unused_name(const Scenario& setup, std::string_view prefix);
+
+TopicSpec draw_topic(const Plan& plan, Dice& dice, const Scenario& setup);
+
+// Returns a producer, a consumer or a member for the topic, which an `add load` step can start.
+LoadSpec draw_plain_load(const Plan& plan,
+                         Dice& dice,
+                         const Scenario& setup,
+                         const std::string& topic);
+
+// Returns the load with other options. It still fits its topic and its group.
+LoadSpec draw_again(const Plan& plan, Dice& dice, const Scenario& setup, LoadSpec load);
+
+}  // namespace glasslog::sim::fuzz

@@ -1,0 +1,483 @@
+// Draws what an operator does. Each step is a branch, so that the run skips it if a fault has made
+// it impossible, and so that the shrinker can remove it alone.
+
+#include "core/config/catalogue.hpp"
+#include "sim/faults/duration_text.hpp"
+#include "sim/fuzz/settings.hpp"
+#include "sim/fuzz/stages.hpp"
+#include "sim/fuzz/workable.hpp"
+#include "sim/language/drawing.hpp"
+#include "sim/language/load_options.hpp"
+#include "sim/language/setup.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim::fuzz {
+namespace {
+
+// Steps that belong together, such as a change and its undoing. Their times count from 0.
+using Episode = std::vector<Branch>;
+
+FaultStep operation_on(FaultOperation operation, const std::string& node) {
+    const FaultKind& kind = sim::kind_of(operation);
+    FaultStep step{.kind = &kind, .nodes = {node}};
+    if (operation == FaultOperation::upgrade) step.values.emplace_back();
+    return step;
+}
+
+template <typename Work>
+bool does(const LoadSpec& load) {
+    return std::holds_alternative<Work>(load.work);
+}
+
+// Draws episodes that fit the present set-up. One that has nothing to work on is empty.
+class Operator {
+public:
+    Operator(const Plan& plan, Dice& dice, const Scenario& setup)
+        : plan_(plan), dice_(dice), setup_(setup), first_broker_count_(setup.brokers.size()) {}
+
+    // --- topics
+
+    Episode recreate() {
+        const RecreateStep step{any_topic().name};
+        return maybe_undone(step, step);
+    }
+
+    Episode grow() {
+        const TopicSpec& topic = any_topic();
+        return only(GrowStep{topic.name, topic.partitions + dice_.pick({1, 1, 2})});
+    }
+
+    Episode add_topic() {
+        const TopicSpec topic = draw_topic(plan_, dice_, setup_);
+        Scenario after = setup_;
+        after.topics.push_back(topic);
+        Episode episode =
+            maybe_undone(AddTopicStep{topic}, RemoveStep{RemoveStep::What::topic, topic.name});
+        episode.insert(episode.begin() + 1,
+                       {Duration(), AddLoadStep{draw_plain_load(plan_, dice_, after, topic.name)}});
+        return episode;
+    }
+
+    Episode remove_topic() {
+        if (written_topics().size() < 2) return {};
+        return only(RemoveStep{RemoveStep::What::topic, any_topic().name});
+    }
+
+    // --- replicas and brokers
+
+    Episode reassign() {
+        const TopicSpec& topic = any_topic();
+        const std::string partition = any_partition(topic);
+        const auto move = [&] {
+            const std::int64_t change = dice_.pick({-1, 0, 0, 0, 1});
+            const auto count =
+                static_cast<std::size_t>(std::max<std::int64_t>(topic.replicas + change, 1));
+            return ReassignStep{partition, dice_.some(setup_.brokers, count), {}};
+        };
+        const ReassignStep first = move();
+        return maybe_undone(first, move());
+    }
+
+    Episode spread() {
+        const bool has_groups = any_load(does<MemberLoad>) != nullptr;
+        const std::string topic =
+            has_groups && dice_.percent(40) ? std::string(offsets_topic) : any_topic().name;
+        const std::int64_t most = std::min<std::int64_t>(std::ssize(setup_.brokers), 4);
+        return only(SpreadStep{
+            topic,
+            static_cast<std::int32_t>(dice_.between(std::min<std::int64_t>(most, 2), most))});
+    }
+
+    // An added broker has the release of the `cluster` line, which an upgrade may have left behind.
+    Episode add_broker() {
+        const std::string name = unused_name(setup_, "b");
+        Episode episode = only(AddBrokerStep{name});
+        if (plan_.has(Feature::upgrades))
+            episode.push_back({Duration(), operation_on(FaultOperation::upgrade, name)});
+        const TopicSpec& topic = any_topic();
+        episode.push_back({pause(), SpreadStep{topic.name, topic.replicas + dice_.pick({0, 1})}});
+        if (dice_.percent(40))
+            episode.push_back(
+                {episode.back().time + pause(), RemoveStep{RemoveStep::What::node, name}});
+        return episode;
+    }
+
+    // The internal topics are created at their first use, which may still be to come.
+    Episode remove_broker() {
+        if (setup_.brokers.size() <= std::min<std::size_t>(first_broker_count_, 3)) return {};
+        return only(RemoveStep{RemoveStep::What::node, dice_.pick(setup_.brokers)});
+    }
+
+    Episode upgrade() {
+        const std::vector<std::string> servers = dice_.some(server_names(setup_), SIZE_MAX);
+        const Duration gap_max = plan_.busy.front().length() / (2 * std::ssize(servers));
+        Episode episode;
+        Duration time;
+        for (const std::string& name : servers) {
+            episode.push_back({time, operation_on(FaultOperation::upgrade, name)});
+            time = time + dice_.between(gap_max / 4, gap_max);
+        }
+        if (dice_.percent(15)) {
+            FaultStep back = operation_on(FaultOperation::upgrade, servers.front());
+            back.values.front() = setup_.release;
+            episode.push_back({time, std::move(back)});
+        }
+        episode.push_back({time + pause(), FinalizeStep{}});
+        episode.push_back({time + plan_.patience * 2, FinalizeStep{}});  // the first may be refused
+        return episode;
+    }
+
+    // --- settings
+
+    Episode set_topic() {
+        const TopicSpec& topic = any_topic();
+        const SetTopicStep step{topic.name, draw_topic_change(plan_, dice_, setup_, topic)};
+        if (step.configs.empty()) return {};
+        SetTopicStep back{topic.name, {}};
+        for (const auto& [key, value] : step.configs) {
+            const auto own = std::ranges::find(topic.configs, key, &Settings::value_type::first);
+            const auto usual =
+                config::text_of(config::find(config::Resource::topic, key)->default_value);
+            back.configs.emplace_back(
+                key,
+                own != topic.configs.end() ? own->second : usual.value_or(value));
+        }
+        return maybe_undone(step, back);
+    }
+
+    Episode set_broker() { return only(draw_broker_change(plan_, dice_, setup_)); }
+
+    Episode set_group() {
+        const LoadSpec* const load =
+            any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
+        if (load == nullptr || setup_.is_zookeeper_mode) return {};
+        return only(AdminStep{.kind = &sim::kind_of(AdminOperation::set_group),
+                              .subject = group_of_load(*load),
+                              .word = draw_group_setting(plan_, dice_)});
+    }
+
+    // --- loads
+
+    Episode set_load() {
+        const LoadSpec* const load =
+            any_load([](const LoadSpec& one) { return !options_of(one).empty(); });
+        if (load == nullptr) return {};
+        const Settings present = options_of(*load);
+        Settings options = options_of(draw_again(plan_, dice_, setup_, *load));
+        std::erase_if(options, [&](const auto& one) {
+            return one.second.empty() || std::ranges::count(present, one) > 0;
+        });
+        if (options.empty()) return {};
+        return only(SetLoadStep{load->client, dice_.some(options, 1 + dice_.below(2))});
+    }
+
+    Episode add_load() {
+        const LoadSpec load = draw_plain_load(plan_, dice_, setup_, any_topic().name);
+        return maybe_undone(AddLoadStep{load}, RemoveStep{RemoveStep::What::node, load.client});
+    }
+
+    Episode remove_load() {
+        const LoadSpec* const load =
+            any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
+        return load == nullptr ? Episode() : only(RemoveStep{RemoveStep::What::node, load->client});
+    }
+
+    Episode remove_group() {
+        const LoadSpec* const load = any_load(does<MemberLoad>);
+        return load == nullptr ? Episode()
+                               : only(RemoveStep{RemoveStep::What::group, group_of_load(*load)});
+    }
+
+    Episode send() {
+        const LoadSpec* const load =
+            any_load([](const LoadSpec& one) { return does<ProduceLoad>(one) && is_plain(one); });
+        if (load == nullptr) return {};
+        return Episode(1 + dice_.below(4), Branch{Duration(), SendStep{load->client}});
+    }
+
+    Episode seek() {
+        const LoadSpec* const load =
+            any_load([](const LoadSpec& one) { return does<MemberLoad>(one) && is_plain(one); });
+        if (load == nullptr) return {};
+        const std::int64_t partition =
+            dice_.between(0, find_topic(setup_, load->topic)->partitions - 1);
+        return only(SeekStep{group_of_load(*load),
+                             load->topic,
+                             static_cast<std::int32_t>(partition),
+                             dice_.magnitude(1, 32) - 1});
+    }
+
+    // The denial ends soon, because the loads must be able to finish.
+    Episode deny() {
+        if (!setup_.security.has_acls) return {};
+        const protocol::Acl acl{
+            .resource = any_topic().name,
+            .principal = dice_.pick({"User:ana", "User:bia"}),
+            .operation = dice_.pick({protocol::AclOperation::read, protocol::AclOperation::write}),
+            .permission = protocol::Permission::deny};
+        return {{Duration(), AclStep{acl, true}}, {pause(), AclStep{acl, false}}};
+    }
+
+    Episode change_znodes() {
+        const LoadSpec* const load = any_load([](const LoadSpec& one) {
+            const auto* const session = std::get_if<SessionLoad>(&one.work);
+            return session != nullptr && std::holds_alternative<PlainWork>(session->work);
+        });
+        Episode episode;
+        for (Duration time; load != nullptr && episode.size() < 8; time = time + pause() / 8)
+            episode.push_back({time, ZnodeStep{load->client, znode_operations()}});
+        return episode;
+    }
+
+    Episode admin(const AdminKind& kind) {
+        return draw_admin_episode(kind, setup_, [this] { return dice_.next(); });
+    }
+
+private:
+    static Episode only(Step step) { return {{Duration(), std::move(step)}}; }
+
+    // The second step often comes before the cluster has carried out the first.
+    Episode maybe_undone(Step step, Step undoing) {
+        Episode episode = only(std::move(step));
+        if (dice_.percent(40)) episode.push_back({pause(), std::move(undoing)});
+        return episode;
+    }
+
+    Duration pause() { return dice_.magnitude(Duration::milliseconds(2), plan_.patience * 2); }
+
+    const LoadSpec* any_load(bool (*fits)(const LoadSpec&)) {
+        std::vector<const LoadSpec*> loads;
+        for (const LoadSpec& load : setup_.loads) {
+            if (fits(load)) loads.push_back(&load);
+        }
+        return loads.empty() ? nullptr : dice_.pick(loads);
+    }
+
+    // The other topics have writers that depend on their settings and partitions.
+    std::vector<const TopicSpec*> written_topics() const {
+        std::vector<const TopicSpec*> topics;
+        for (const TopicSpec& topic : setup_.topics) {
+            const auto writes = [&](const LoadSpec& load) {
+                return does<ProduceLoad>(load) && load.topic == topic.name;
+            };
+            if (std::ranges::any_of(setup_.loads, writes)) topics.push_back(&topic);
+        }
+        return topics;
+    }
+
+    const TopicSpec& any_topic() {
+        const std::vector<const TopicSpec*> topics = written_topics();
+        return topics.empty() ? setup_.topics.front() : *dice_.pick(topics);
+    }
+
+    std::string any_partition(const TopicSpec& topic) {
+        return fmt::format("{}-{}", topic.name, dice_.between(0, topic.partitions - 1));
+    }
+
+    std::vector<ZnodeOperation> znode_operations() {
+        const bool is_write = dice_.percent(70);
+        std::vector<ZnodeOperation> operations(is_write ? dice_.pick<std::size_t>({1, 1, 2, 3})
+                                                        : 1);
+        for (ZnodeOperation& one : operations) {
+            one.verb = is_write ? dice_.pick({"create", "create", "set", "delete", "check"})
+                                : dice_.pick({"get", "ls", "exists", "sync", "close"});
+            if (one.verb != "close")
+                one.path = std::string(load_znode_prefix) + dice_.pick({"a", "a", "a/b", "c"});
+            const bool is_creation = one.verb == "create";
+            if (is_creation || one.verb == "set") one.data = std::to_string(dice_.below(100));
+            one.is_ephemeral = is_creation && dice_.percent(30);
+            one.is_sequential = is_creation && dice_.percent(15);
+            one.has_bad_ttl = is_creation && dice_.percent(8);
+            one.sets_watch =
+                !is_write && one.verb != "sync" && one.verb != "close" && dice_.percent(60);
+            if (is_write && !is_creation && dice_.percent(40)) one.version = dice_.pick({0, 1});
+        }
+        return operations;
+    }
+
+    const Plan& plan_;
+    Dice& dice_;
+    const Scenario& setup_;
+    std::size_t first_broker_count_;
+};
+
+// Exactly one of `draw` and `admin` is set. A kind without a feature may be in any scenario.
+struct EpisodeKind {
+    Episode (Operator::*draw)() = nullptr;
+    std::optional<Feature> feature = {};
+    const AdminKind* admin = nullptr;
+};
+
+constexpr EpisodeKind episode_table[]{{&Operator::recreate, Feature::topic_changes},
+                                      {&Operator::grow, Feature::topic_changes},
+                                      {&Operator::add_topic, Feature::topic_changes},
+                                      {&Operator::remove_topic, Feature::topic_changes},
+                                      {&Operator::reassign, Feature::reassignment},
+                                      {&Operator::spread, Feature::reassignment},
+                                      {&Operator::add_broker, Feature::broker_changes},
+                                      {&Operator::remove_broker, Feature::broker_changes},
+                                      {&Operator::set_topic, Feature::setting_changes},
+                                      {&Operator::set_broker, Feature::setting_changes},
+                                      {&Operator::set_group, Feature::setting_changes},
+                                      {&Operator::deny, Feature::security},
+                                      {&Operator::change_znodes, Feature::zookeeper_clients},
+                                      {&Operator::set_load},
+                                      {&Operator::add_load},
+                                      {&Operator::remove_load},
+                                      {&Operator::remove_group},
+                                      {&Operator::send},
+                                      {&Operator::seek}};
+
+std::optional<Feature> feature_of(const AdminKind& kind) {
+    switch (kind.operation) {
+        case AdminOperation::delete_records:
+            return Feature::deleted_records;
+        case AdminOperation::quota:
+            return Feature::quotas;
+        case AdminOperation::move_replica:
+            return Feature::directories;
+        case AdminOperation::cancel_reassignment:
+        case AdminOperation::throttle:
+            return Feature::reassignment;
+        case AdminOperation::add_voter:
+        case AdminOperation::remove_voter:
+            return Feature::voters;
+        case AdminOperation::add_user:
+        case AdminOperation::remove_user:
+        case AdminOperation::issue_token:
+            return Feature::security;
+        default:
+            return std::nullopt;
+    }
+}
+
+// Returns one entry for each episode of the scenario. Each feature gets some of its own.
+std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
+    if (!plan.has_brokers) return {3, EpisodeKind{&Operator::change_znodes}};
+    std::map<std::optional<Feature>, std::vector<EpisodeKind>> by_feature;
+    for (const EpisodeKind& kind : episode_table)
+        by_feature[kind.feature].push_back(kind);
+    for (const AdminKind& kind : admin_kinds())
+        by_feature[feature_of(kind)].push_back({.admin = &kind});
+    std::vector<EpisodeKind> kinds;
+    for (const auto& [feature, own] : by_feature) {
+        if (feature ? !plan.has(*feature) : dice.percent(45)) continue;
+        const std::vector<EpisodeKind> swarm = dice.some(own, 1 + dice.below(own.size()));
+        for (std::int64_t left = dice.magnitude(feature ? 1 : 2, feature ? 6 : 12); left > 0;
+             --left)
+            kinds.push_back(dice.pick(swarm));
+    }
+    return kinds;
+}
+
+// Puts steps in the order of their times, and keeps those that fit the set-up at their turn.
+class Agenda {
+public:
+    Agenda(const Plan& plan, Scenario& scenario)
+        : plan_(plan), scenario_(scenario), setup_(scenario) {}
+
+    const Scenario& setup() const { return setup_; }
+
+    // A step after the end would be skipped, and one that undoes another must not be.
+    void plan(Duration time, Step step) {
+        due_.emplace(std::min(time, plan_.end() - Duration::milliseconds(1)), std::move(step));
+    }
+
+    void plan(Duration begin, Episode episode) {
+        for (Branch& branch : episode)
+            plan(begin + branch.time, std::move(branch.step));
+    }
+
+    void advance_to(Duration time) {
+        while (!due_.empty() && due_.begin()->first <= time) {
+            auto next = due_.extract(due_.begin());
+            if (apply(next.mapped()))
+                scenario_.branches.push_back({next.key(), std::move(next.mapped())});
+        }
+    }
+
+private:
+    bool apply(const Step& step) {
+        if (setup_conflict(setup_, step)) return false;
+        Scenario after = setup_;
+        change_setup(after, step);
+        if (!is_workable(after) || !is_allowed_change(after, step)) return false;
+        setup_ = std::move(after);
+        return true;
+    }
+
+    bool is_allowed_change(const Scenario& after, const Step& step) const {
+        const auto* const set = std::get_if<SetTopicStep>(&step);
+        return set == nullptr || is_accepted(after,
+                                             *find_topic(after, set->topic),
+                                             find_topic(setup_, set->topic)->configs);
+    }
+
+    const Plan& plan_;
+    Scenario& scenario_;
+    Scenario setup_;
+    std::multimap<Duration, Step> due_;
+};
+
+void plan_late_starts(const Plan& plan, Dice& dice, Agenda& agenda) {
+    std::vector<std::string> names = agenda.setup().late_brokers;
+    for (const LoadSpec& load : agenda.setup().loads) {
+        if (starts_later(load)) names.push_back(load.client);
+    }
+    for (const std::string& name : names)
+        agenda.plan(plan.draw_moment(dice),
+                    FaultStep{.kind = &sim::kind_of(Restart{}), .nodes = {name}});
+}
+
+// The producers stay connected, so that their ids can expire. Some groups leave, so that their
+// offsets can.
+void plan_quiet_phase(const Plan& plan, Dice& dice, Agenda& agenda) {
+    const Phase quiet{plan.busy.front().to, plan.busy.back().from};
+    const bool do_groups_leave = dice.percent(50);
+    for (const LoadSpec& load : agenda.setup().loads) {
+        if (const auto* const producer = std::get_if<ProduceLoad>(&load.work)) {
+            agenda.plan(quiet.from, SetLoadStep{load.client, {{"rate", "0/s"}}});
+            agenda.plan(quiet.to,
+                        SetLoadStep{load.client, {{"every", duration_text(producer->gap())}}});
+        } else if (does<ConsumeLoad>(load) || (do_groups_leave && !group_of_load(load).empty())) {
+            FaultStep stop = operation_on(FaultOperation::stop, load.client);
+            stop.lasting = quiet.length();
+            agenda.plan(quiet.from, std::move(stop));
+        }
+    }
+}
+
+}  // namespace
+
+void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
+    Agenda agenda(plan, scenario);
+    Operator drawer(plan, dice, agenda.setup());
+    plan_late_starts(plan, dice, agenda);
+    if (plan.has(Feature::upgrades)) {
+        const Phase& first = plan.busy.front();
+        const Duration begin = dice.between(first.from, first.from + first.length() / 4);
+        agenda.plan(begin, drawer.upgrade());
+    }
+    std::multimap<Duration, EpisodeKind> episodes;
+    for (const EpisodeKind& kind : draw_episode_kinds(plan, dice))
+        episodes.emplace(plan.draw_moment(dice), kind);
+    for (const Phase& phase : plan.busy) {
+        for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
+             ++at) {
+            const auto& [begin, kind] = *at;
+            agenda.advance_to(begin);
+            agenda.plan(begin,
+                        kind.admin != nullptr ? drawer.admin(*kind.admin) : (drawer.*kind.draw)());
+        }
+        agenda.advance_to(phase.to);
+        if (&phase != &plan.busy.back()) plan_quiet_phase(plan, dice, agenda);
+    }
+}
+
+}  // namespace glasslog::sim::fuzz

@@ -1,0 +1,121 @@
+#include "sim/fuzz/workable.hpp"
+
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/streams_groups.hpp"
+#include "core/config/settings/tiered_storage.hpp"
+#include "core/config/settings/transactions.hpp"
+#include "core/config/values.hpp"
+#include "core/metadata/configs/configs.hpp"
+#include "sim/language/server_properties.hpp"
+#include "sim/language/setup.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim::fuzz {
+namespace {
+
+// The value of `smaller` fits this many times into that of `larger`.
+struct SettingRelation {
+    const char* smaller;
+    std::int64_t times;
+    const char* larger;
+};
+
+constexpr SettingRelation setting_relations[]{
+    {settings::broker_heartbeat_interval.key, 3, settings::broker_session_timeout.key},
+    {settings::replica_fetch_wait_max.key, 3, settings::replica_lag_time_max.key},
+    {settings::replica_fetch_backoff.key, 2, settings::replica_lag_time_max.key},
+    {settings::controller_quorum_retry_backoff.key,
+     4,
+     settings::controller_quorum_election_timeout.key},
+    {settings::controller_quorum_retry_backoff.key,
+     4,
+     settings::controller_quorum_fetch_timeout.key},
+    {settings::group_consumer_heartbeat_interval.key,
+     3,
+     settings::group_consumer_session_timeout.key},
+    {settings::group_share_heartbeat_interval.key, 3, settings::group_share_session_timeout.key},
+    {settings::group_streams_heartbeat_interval.key,
+     3,
+     settings::group_streams_session_timeout.key},
+    {settings::transaction_state_log_min_isr.key,
+     1,
+     settings::transaction_state_log_replication_factor.key},
+    {settings::share_coordinator_state_topic_min_isr.key,
+     1,
+     settings::share_coordinator_state_topic_replication_factor.key},
+    {settings::remote_log_metadata_topic_min_isr.key,
+     1,
+     settings::remote_log_metadata_topic_replication_factor.key}};
+
+std::int64_t number_in_file(const broker::Properties& file, const char* key) {
+    if (const auto found = file.find(key); found != file.end())
+        return config::parse_integer(found->second).value_or(0);
+    const config::Definition& setting = *config::find_in_file(key);
+    const bool has_own = !std::holds_alternative<std::monostate>(setting.own_default);
+    return std::get<std::int64_t>(has_own ? setting.own_default : setting.default_value);
+}
+
+// A member that needs longer for a poll than it may is thrown out of its group for ever.
+bool keeps_up(const LoadSpec& load) {
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr) return true;
+    return member->heartbeat_interval * 3 <= member->session_timeout &&
+           member->fetch_wait_max * 2 <= member->request_timeout &&
+           member->work * (2 * member->poll_records_max) <= member->poll_interval_max;
+}
+
+}  // namespace
+
+void put(Settings& settings, const std::string& key, const std::string& value) {
+    const auto found = std::ranges::find(settings, key, &Settings::value_type::first);
+    if (found == settings.end()) {
+        settings.emplace_back(key, value);
+    } else {
+        found->second = value;
+    }
+}
+
+Settings corrections_for(const Scenario& setup) {
+    if (setup.brokers.empty()) return {};
+    broker::Properties file = server_properties(setup, setup.brokers.front());
+    Settings corrections;
+    for (const SettingRelation& relation : setting_relations) {
+        const std::int64_t limit = number_in_file(file, relation.larger) / relation.times;
+        if (number_in_file(file, relation.smaller) <= limit) continue;
+        file[relation.smaller] = std::to_string(limit);
+        put(corrections, relation.smaller, std::to_string(limit));
+    }
+    return corrections;
+}
+
+bool is_accepted(const Scenario& setup, const TopicSpec& topic, const Settings& before) {
+    const metadata::ConfigValues earlier(before.begin(), before.end());
+    const metadata::ConfigValues values(topic.configs.begin(), topic.configs.end());
+    if (metadata::topic_config_complaint(values)) return false;
+    if (!has_store(setup)) return true;
+    const metadata::Image image;
+    const broker::Properties file = server_properties(setup, setup.brokers.front());
+    return !metadata::tiering_complaint({image, file, NodeId(1)}, {topic.name, earlier, values});
+}
+
+bool is_workable(const Scenario& setup) {
+    const auto is_valid = [&](const TopicSpec& topic) { return is_accepted(setup, topic); };
+    return corrections_for(setup).empty() && std::ranges::all_of(setup.topics, is_valid) &&
+           std::ranges::all_of(setup.loads, keeps_up);
+}
+
+bool stays_workable(const Scenario& scenario) {
+    Scenario setup = scenario;
+    if (!is_workable(setup)) return false;
+    return std::ranges::all_of(scenario.branches, [&](const Branch& branch) {
+        if (setup_conflict(setup, branch.step)) return true;  // the run skips it
+        change_setup(setup, branch.step);
+        return is_workable(setup);
+    });
+}
+
+}  // namespace glasslog::sim::fuzz
