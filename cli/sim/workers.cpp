@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <csignal>
+#include <sys/time.h>
 #include <unistd.h>
 #include <vector>
 
@@ -20,6 +21,14 @@ constexpr int silent_polls_max = 4 * 3'600;
 constexpr char result_begin = '\x02';
 constexpr char result_end = '\n';
 
+// The timer counts only the CPU time of this process, so a busy machine does not shorten it. Its
+// signal ends the process.
+void limit_cpu_time(Duration limit) {
+    const std::int64_t ms = limit.milliseconds();
+    const itimerval timer{.it_interval = {}, .it_value = {ms / 1'000, ms % 1'000 * 1'000}};
+    ::setitimer(ITIMER_PROF, &timer, nullptr);
+}
+
 class Worker {
 public:
     Worker(const Jobs& jobs, std::uint64_t first) : jobs_(jobs), result_{.job = first} {}
@@ -33,6 +42,7 @@ public:
             std::signal(SIGINT, SIG_IGN);
             std::signal(SIGTERM, SIG_IGN);
             do {
+                limit_cpu_time(jobs_.cpu_time_max);
                 const std::string line = result_begin + jobs_.run(result_.job) + result_end;
                 if (!os::write_all(pipe, as_bytes(line))) return 1;
             } while (advance());
@@ -90,6 +100,7 @@ private:
             return Unexpected{IoError{.subject = "a simulator process", .detail = status.text()}};
         result_.line.reset();
         result_.status = status.text();
+        result_.is_overdue = status.signal == SIGPROF;
         finish_job();
         if (is_done_) return {};
         return start();

@@ -5,6 +5,7 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "core/base/time.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -17,6 +18,7 @@ struct JobResult {
     std::uint64_t job = 0;
     std::optional<std::string> line;  // empty if the job has ended its process
     std::string status;               // in that case: "killed by signal 6 (Aborted)"
+    bool is_overdue = false;          // Jobs::cpu_time_max has ended it
     std::string errors;               // the first MiB of what it has written to standard error
 };
 
@@ -34,6 +36,9 @@ struct Jobs {
     // If this is set, it is called at least four times a second. When it returns false, the running
     // jobs are killed.
     std::function<bool()> may_continue;
+
+    // A job that computes for longer is killed. Zero means that there is no limit.
+    Duration cpu_time_max = {};
 };
 
 // A worker that exits with 0 in the middle of a job gives no result for its remaining jobs. Fails

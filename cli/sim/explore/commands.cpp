@@ -15,6 +15,7 @@ namespace glasslog::cli {
 void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
     add_run_command(sim, action, extensions);
     add_explore_command(sim, action, extensions);
+    add_fuzz_command(sim, action);
     add_report_command(sim, action);
     add_shrink_command(sim, action, extensions);
     add_replay_command(sim, action, extensions);

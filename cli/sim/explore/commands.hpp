@@ -17,6 +17,7 @@ void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& 
 
 void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_fuzz_command(CLI::App& sim, Action& action);
 void add_report_command(CLI::App& sim, Action& action);
 void add_shrink_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);

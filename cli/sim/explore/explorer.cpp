@@ -1,6 +1,5 @@
 #include "cli/sim/explore/explorer.hpp"
 
-#include "cli/sim/workers.hpp"
 #include "core/base/random.hpp"
 #include "sim/run/chaos.hpp"
 #include "sim/search/coverage.hpp"
@@ -49,16 +48,42 @@ Tally tally_of(const sim::Scenario& requested, const sim::RunReport& report) {
     return tally;
 }
 
+Counts generated_effects(const RecordedRun& run) {
+    Counts effects = run.random_operations;
+    for (const sim::FaultReport& fault : run.report.faults) {
+        if (fault.effects > 0) effects[std::string(kind_of(fault.fault).name)] += fault.effects;
+    }
+    return effects;
+}
+
+Tally generated_tally(const sim::RunReport& report) {
+    Tally tally{report.properties, {.skipped = report.chaos.skipped}};
+    std::erase_if(tally.properties, [](const sim::PropertyResult& one) {
+        return one.standing < sim::Standing::held;
+    });
+    for (const auto& [line, count] : report.chaos.injected)
+        tally.chaos.injected["generated"] += count;
+    return tally;
+}
+
+// Returns the words after `sim` with which the scenarios of this recipe are drawn.
+std::string command_of(const sim::fuzz::Recipe& recipe) {
+    std::string words = "fuzz";
+    if (recipe.focus) words += fmt::format(" --focus {}", kind_of(*recipe.focus).name);
+    return recipe.mistake.empty() ? words : words + " --mistake " + recipe.mistake;
+}
+
+std::string hash_of_text(const std::string& text) {
+    return fmt::format("{:016x}", StableHash().add(text).value());
+}
+
 class Explorer {
 public:
     Explorer(const Exploration& exploration, Summary& summary)
-        : exploration_(exploration), summary_(summary) {
-        for (const NamedScenario& one : exploration.scenarios)
-            hashes_.push_back(scenario_hash(one.scenario));
-    }
+        : exploration_(exploration), summary_(summary) {}
 
     Expected<void, IoError> run_all() {
-        std::uint64_t last_seed = 0;
+        std::uint64_t last_seed = exploration_.recipe ? UINT64_MAX : 0;
         for (const NamedScenario& one : exploration_.scenarios)
             last_seed = std::max(last_seed, sim::last_seed(one.scenario, exploration_.strategy));
         if (last_seed < exploration_.first_seed) return {};
@@ -72,13 +97,14 @@ public:
                          .worker_count = exploration_.job_count,
                          .run = [this](std::uint64_t job) { return run(job); },
                          .take = [this](const JobResult& result) { take(result); },
-                         .may_continue = exploration_.may_continue});
+                         .may_continue = exploration_.may_continue,
+                         .cpu_time_max = exploration_.cpu_time_max});
     }
 
 private:
     struct Planned {
-        const sim::Scenario& scenario;
-        RunResult result;  // without what the run finds
+        const sim::Scenario* scenario;  // null if it is generated
+        RunResult result;               // without what the run finds
     };
 
     // The order of the scenarios rotates, or a worker could get the same one for every seed.
@@ -87,9 +113,14 @@ private:
         const std::uint64_t round = number / hashes_.size();
         const auto at = static_cast<std::size_t>((number + round) % hashes_.size());
         const std::uint64_t seed = exploration_.first_seed + round;
+        if (exploration_.recipe) {
+            return {nullptr,
+                    {.key = {build_, hashes_[at], std::string(generated_strategy), seed},
+                     .scenario = command_of(*exploration_.recipe)}};
+        }
         const std::string strategy(name_of(sim::strategy_of(exploration_.strategy, seed)));
         const NamedScenario& named = exploration_.scenarios[at];
-        return {named.scenario,
+        return {&named.scenario,
                 {.key = {build_, hashes_[at], strategy, seed}, .scenario = named.path}};
     }
 
@@ -97,15 +128,39 @@ private:
     std::string run(std::uint64_t job) {
         auto [scenario, result] = plan(job);
         if (summary_.has(result.key)) return {};
-        const auto varied = sim::vary(scenario, exploration_.strategy, result.key.seed);
+        if (scenario == nullptr) return run_generated(std::move(result));
+        const auto varied = sim::vary(*scenario, exploration_.strategy, result.key.seed);
         if (!varied) return {};
         RecordedRun run = record_run(*varied);
-        result.hash = fmt::format("{:016x}", run.report.hash);
-        result.simulated_ms = run.report.simulated.milliseconds();
-        result.effects = effects_of(scenario, run);
+        result.effects = effects_of(*scenario, run);
         for (const sim::Mark& mark : run.report.marks)
             result.marks[mark.text] = mark.is_reached ? 1 : 0;
-        result.tally = tally_of(scenario, run.report);
+        result.tally = tally_of(*scenario, run.report);
+        return completed_line(std::move(result), std::move(run));
+    }
+
+    // A line has only what the run has reached, because a campaign has 100,000 of them.
+    std::string run_generated(RunResult result) {
+        sim::fuzz::Recipe recipe = *exploration_.recipe;
+        recipe.seed = result.key.seed;
+        const auto scenario = sim::fuzz::generate(recipe);
+        if (!scenario) {
+            result.failure = {"an invalid generated scenario",
+                              scenario.error().text(),
+                              std::nullopt};
+            return line_of(result);
+        }
+        RecordedRun run = record_run(*scenario);
+        result.effects = generated_effects(run);
+        result.marks = generated_marks(run.report, run.events);
+        result.features = sim::fuzz::features_in(*scenario, run.report, run.events);
+        result.tally = generated_tally(run.report);
+        return completed_line(std::move(result), std::move(run));
+    }
+
+    std::string completed_line(RunResult result, RecordedRun run) {
+        result.hash = fmt::format("{:016x}", run.report.hash);
+        result.simulated_ms = run.report.simulated.milliseconds();
         result.coverage = coverage_.add(run.events);
         result.failure = sim::first_failure(run.report);
         trace::Timeline timeline;
@@ -119,7 +174,7 @@ private:
         std::optional<RunResult> result = parse_result(ended.line.value_or(""));
         if (!result) {
             result = plan(ended.job).result;
-            result->failure = sim::abort_failure(ended.errors, ended.status);
+            result->failure = failure_of(ended);
         }
         summary_.add(*result);
         if (exploration_.on_result) exploration_.on_result(*result);
@@ -128,14 +183,27 @@ private:
     const Exploration& exploration_;
     Summary& summary_;
     std::string build_ = build_name();
-    std::vector<std::string> hashes_;  // one for each scenario
-    sim::Coverage coverage_;           // what one worker has seen
+    std::vector<std::string> hashes_ = scenario_hashes(exploration_);
+    sim::Coverage coverage_;  // what one worker has seen
 };
 
 }  // namespace
 
 std::string scenario_hash(const sim::Scenario& scenario) {
-    return fmt::format("{:016x}", StableHash().add(print(scenario)).value());
+    return hash_of_text(print(scenario));
+}
+
+std::vector<std::string> scenario_hashes(const Exploration& exploration) {
+    if (exploration.recipe) return {hash_of_text(command_of(*exploration.recipe))};
+    std::vector<std::string> hashes;
+    for (const NamedScenario& one : exploration.scenarios)
+        hashes.push_back(scenario_hash(one.scenario));
+    return hashes;
+}
+
+sim::Failure failure_of(const JobResult& ended) {
+    if (!ended.is_overdue) return sim::abort_failure(ended.errors, ended.status);
+    return {"a run that does not end", "it has used up its CPU time (--run-seconds)", std::nullopt};
 }
 
 Expected<void, IoError> explore(const Exploration& exploration, Summary& summary) {

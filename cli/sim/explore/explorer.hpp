@@ -1,8 +1,11 @@
 #pragma once
 
-// Explorer: runs the seeds of some scenarios with a strategy, in forked processes.
+// Explorer: runs the seeds of some scenarios with a strategy, or generated scenarios, in forked
+// processes.
 
 #include "cli/sim/explore/results.hpp"
+#include "cli/sim/workers.hpp"
+#include "sim/fuzz/generator.hpp"
 #include "sim/search/strategy.hpp"
 
 namespace glasslog::cli {
@@ -21,10 +24,12 @@ struct Part {
 struct Exploration {
     std::vector<NamedScenario> scenarios;
     sim::Strategy strategy = sim::Strategy::portfolio;
+    std::optional<sim::fuzz::Recipe> recipe;  // in place of these two: each seed draws a scenario
     std::uint64_t first_seed = 1;
     std::uint64_t seed_count = 1'000;  // for each scenario
     Part part;
     int job_count = 2;
+    Duration cpu_time_max;  // a run that computes for longer has failed; zero: no limit
 
     std::function<void(const RunResult&)> on_result;  // optional; after the summary has it
     std::function<bool()> may_continue;               // optional; several times a second
@@ -32,6 +37,12 @@ struct Exploration {
 
 // Identifies the text of a scenario in results.
 std::string scenario_hash(const sim::Scenario& scenario);
+
+// Returns the RunKey::scenario_hash of each scenario, or that of the recipe.
+std::vector<std::string> scenario_hashes(const Exploration& exploration);
+
+// Returns the failure of a run that has ended its process.
+sim::Failure failure_of(const JobResult& ended);
 
 // Adds the runs that the summary lacks, in the order of the seeds, with the scenarios in turn.
 Expected<void, IoError> explore(const Exploration& exploration, Summary& summary);

@@ -29,6 +29,8 @@ std::string time_text(std::int64_t ms) {
 
 // The options that repeat the run.
 std::string arguments_of(const RunResult& run) {
+    if (run.is_generated())
+        return fmt::format("{} --first-seed {} --seeds 1", run.scenario, run.key.seed);
     return fmt::format("{} --strategy {} --seed {}", run.scenario, run.key.strategy, run.key.seed);
 }
 
@@ -70,6 +72,8 @@ std::string line_of(const RunResult& result) {
               {"sometimes", result.marks},
               {"coverage", result.coverage}};
     result.tally.write_to(json);
+    for (const sim::fuzz::Feature feature : result.features)
+        json["features"].push_back(kind_of(feature).name);
     if (result.failure) {
         json["failure"] = {{"name", result.failure->name},
                            {"text", result.failure->text},
@@ -92,6 +96,10 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
     result.tally = Tally::of(json);
+    for (const std::string& name : json.value("features", std::vector<std::string>())) {
+        if (const auto* const kind = sim::fuzz::find_feature(name))
+            result.features.insert(kind->feature);
+    }
     if (result.simulated_ms < 0 || result.simulated_ms > simulated_ms_max) return std::nullopt;
     if (json.contains("failure")) {
         json["failure"].at("name").get_to(result.failure.emplace().name);
@@ -142,8 +150,12 @@ bool Summary::add(const RunResult& result) {
     builds_.insert(result.key.build);
     simulated_ms_ += result.simulated_ms;
     ++by_strategy_[result.key.strategy];
-    add_counts(effects_[path], result.effects);
-    add_counts(marks_[path], result.marks);
+    if (result.is_generated()) {
+        breadth_.add(result.features, result.effects, result.marks);
+    } else {
+        add_counts(effects_[path], result.effects);
+        add_counts(marks_[path], result.marks);
+    }
     tallies_[path].add(result.tally);
     if (result.failure) {
         Finding& finding = findings_[result.failure->name];
@@ -173,6 +185,7 @@ Tally Summary::total() const {
 std::string Summary::untested_text() const {
     std::string text = inconclusive_text(joined(effects_), joined(marks_));
     for (const auto& [path, tally] : tallies_) {
+        if (!effects_.contains(path)) continue;  // a generated scenario names nothing
         const std::string own = tally.inconclusive_text();
         if (!own.empty() && tallies_.size() > 1) text += fmt::format("  in {}:\n", path);
         text += own;
@@ -183,12 +196,16 @@ std::string Summary::untested_text() const {
 std::string Summary::progress() const {
     const Counts effects = joined(effects_);
     const auto has_effect = [](const auto& entry) { return entry.second > 0; };
-    return fmt::format("{}, {} simulated, coverage {}, {} of {} took effect, {}",
+    const std::string reached = breadth_.is_empty()
+                                    ? fmt::format("{} of {} took effect",
+                                                  std::ranges::count_if(effects, has_effect),
+                                                  counted(effects.size(), "fault"))
+                                    : breadth_.progress();
+    return fmt::format("{}, {} simulated, coverage {}, {}, {}",
                        counted(runs_.size(), "run"),
                        time_text(simulated_ms_),
                        coverage_.size(),
-                       std::ranges::count_if(effects, has_effect),
-                       counted(effects.size(), "fault"),
+                       reached,
                        counted(findings_.size(), "failure"));
 }
 
@@ -215,6 +232,10 @@ std::string Summary::text_of(const Finding& finding) {
     if (shapes.size() > shown_shapes_max)
         text +=
             fmt::format("  … and {}\n", counted(shapes.size() - shown_shapes_max, "other shape"));
+    if (!finding.file.empty())
+        return text + fmt::format("  run it: {} sim run {}\n", program_name(), finding.file);
+    if (first.is_generated())
+        return text + fmt::format("  repeat it: {} sim {}\n", program_name(), arguments_of(first));
     return text +
            fmt::format("  shrink it: {} sim shrink {}\n", program_name(), arguments_of(first));
 }
@@ -227,6 +248,7 @@ std::string Summary::text(sim::Detail detail) const {
     if (strategies.size() > 1) text += fmt::format("  runs: {}\n", fmt::join(strategies, ", "));
     if (builds_.size() > 1) text += fmt::format("  builds: {}\n", fmt::join(builds_, ", "));
     text += total().text(detail);
+    if (!breadth_.is_empty()) text += breadth_.text(total().properties, detail);
     for (const auto& [mark, count] : joined(marks_))
         text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
     text += untested_text();
@@ -242,6 +264,7 @@ Json Summary::json() const {
     for (const auto& [name, finding] : findings_) {
         Json failure{{"name", name}};
         failure.update(json_of_group(finding.all.count, finding.all.first));
+        if (!finding.file.empty()) failure["file"] = finding.file;
         for (const auto& [shape, group] : finding.shapes)
             failure["shapes"][shape] = json_of_group(group.count, group.first);
         failures.push_back(std::move(failure));
@@ -256,7 +279,15 @@ Json Summary::json() const {
               {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
               {"failures", std::move(failures)}};
     total().write_to(json);
+    if (!breadth_.is_empty()) json["generated"] = breadth_.json(total().properties);
     return json;
+}
+
+std::vector<RunResult> Summary::first_failures() const {
+    std::vector<RunResult> runs;
+    for (const auto& [name, finding] : findings_)
+        runs.push_back(finding.all.first);
+    return runs;
 }
 
 ExitCode Summary::exit_code() const {

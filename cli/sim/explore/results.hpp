@@ -1,12 +1,13 @@
 #pragma once
 
-// The results of `glasslog sim explore`: one JSON line for each run
+// The results of `glasslog sim explore` and `fuzz`: one JSON line for each run
 // (docs/how-to/search-for-failures.md, "Results"). Files of such lines merge, because a run counts
 // once, however often it is added.
 
 #include "cli/common/exit_code.hpp"
 #include "cli/common/json.hpp"
 #include "cli/sim/campaign.hpp"
+#include "cli/sim/explore/breadth.hpp"
 #include "cli/sim/tally.hpp"
 #include "sim/search/failure.hpp"
 
@@ -20,6 +21,9 @@ std::string build_name();
 // Returns the name for commands in hints: "glasslog", or that of a program with extensions.
 std::string program_name();
 
+// The RunKey::strategy of a run whose scenario was generated.
+inline constexpr std::string_view generated_strategy = "fuzz";
+
 // Two runs with the same key have the same events.
 struct RunKey {
     std::string build;
@@ -32,15 +36,18 @@ struct RunKey {
 
 struct RunResult {
     RunKey key;
-    std::string scenario;  // its path
+    std::string scenario;  // its path, or the words after `sim` that generate it
     std::string hash;      // the hash of the trace
     std::int64_t simulated_ms = 0;
     Counts effects;                       // by the text of a fault, or its kind
     Counts marks;                         // 1 if reached
     std::vector<std::uint32_t> coverage;  // the pairs that were new to its worker
     Tally tally;
+    sim::fuzz::Features features;  // only for a generated scenario
     std::optional<sim::Failure> failure;
     std::string shape;  // the causal shape of the failure
+
+    bool is_generated() const { return key.strategy == generated_strategy; }
 };
 
 std::string line_of(const RunResult& result);
@@ -70,6 +77,17 @@ public:
     Json json() const;
     ExitCode exit_code() const;
 
+    // Returns the run with the lowest seed for each kind of failure.
+    std::vector<RunResult> first_failures() const;
+
+    // Notes where the shrunk scenario of a failure is.
+    void set_file(const std::string& failure, const std::string& path) {
+        findings_.at(failure).file = path;
+    }
+
+    // True if the generated runs have reached all that they can.
+    bool is_complete() const { return breadth_.is_complete(total().properties); }
+
 private:
     // Runs with one failure, or with one of its shapes.
     struct Group {
@@ -82,6 +100,7 @@ private:
     struct Finding {
         Group all;
         std::map<std::string, Group> shapes;
+        std::string file;  // may be empty
     };
 
     static std::string text_of(const Finding& finding);
@@ -103,6 +122,7 @@ private:
     std::map<std::string, Counts> effects_;     // by these paths
     std::map<std::string, Counts> marks_;
     std::map<std::string, Tally> tallies_;
+    Breadth breadth_;                          // has the effects and marks of generated runs
     std::map<std::string, Finding> findings_;  // by Failure::name
 };
 

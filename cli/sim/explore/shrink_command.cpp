@@ -3,16 +3,12 @@
 #include "cli/sim/course/course.hpp"
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/explore/explorer.hpp"
-#include "cli/sim/workers.hpp"
-#include "core/base/text/parse.hpp"
+#include "cli/sim/explore/shrinking.hpp"
 #include "core/os/os_clock.hpp"
-#include "sim/search/shrink.hpp"
-#include "sim/search/story.hpp"
 
 #include <fmt/format.h>
 
 #include <memory>
-#include <unistd.h>
 
 namespace glasslog::cli {
 namespace {
@@ -26,73 +22,6 @@ struct ShrinkFlags {
     bool is_json = false;
     sim::Extensions extensions;
 };
-
-// Runs `work` in another process, which a failed assertion may end. The result is empty if
-// `has_time` has stopped it.
-JobResult run_apart(const std::function<Json()>& work, const std::function<bool()>& has_time = {}) {
-    JobResult result;
-    const auto ran = run_jobs({.run = [&](std::uint64_t) { return to_line(work()); },
-                               .take = [&](JobResult ended) { result = std::move(ended); },
-                               .may_continue = has_time});
-    if (!ran) result.status = ran.error().text();
-    return result;
-}
-
-// The faults are written one by one, so that those before an abort are known.
-sim::Trial trial_apart(const sim::Scenario& scenario, const std::function<bool()>& has_time) {
-    const auto work = [&] {
-        const sim::Trial trial = sim::run_trial(scenario, [](const std::string& line) {
-            fmt::print(stderr, "{}", line);
-        });
-        Json json{{"other_problems", trial.other_problem_count}};
-        if (!trial.failure) return json;
-        json.update({{"name", trial.failure->name},
-                     {"text", trial.failure->text},
-                     {"client", trial.failure->affected.client},
-                     {"partition", trial.failure->affected.partition}});
-        if (trial.failure->at) json["at"] = trial.failure->at->nanoseconds();
-        return json;
-    };
-    const JobResult result = run_apart(work, has_time);
-    sim::Trial trial;
-    if (!result.line && result.status.empty()) return trial;
-    for (const std::string_view line : split_list(result.errors, '\n')) {
-        if (line.starts_with("chaos ")) trial.faults += fmt::format("{}\n", line);
-    }
-    if (!result.line) {
-        trial.failure = sim::abort_failure(result.errors, result.status);
-        return trial;
-    }
-    const Json json = Json::parse(*result.line);
-    json["other_problems"].get_to(trial.other_problem_count);
-    if (json.contains("name")) {
-        trial.failure = {json["name"], json["text"], std::nullopt};
-        json["client"].get_to(trial.failure->affected.client);
-        json["partition"].get_to(trial.failure->affected.partition);
-    }
-    if (json.contains("at")) trial.failure->at = Instant::from_nanoseconds(json["at"]);
-    return trial;
-}
-
-std::vector<std::string> story_apart(const sim::Shrunk& shrunk) {
-    const JobResult result = run_apart([&] {
-        trace::Timeline timeline;
-        ignore(timeline.append(record_run(shrunk.scenario).events), "it has at most events_max");
-        return Json(sim::story_of(timeline));
-    });
-    std::vector<std::string> story;
-    if (result.line) Json::parse(*result.line).get_to(story);
-    if (story.empty())
-        story.push_back(fmt::format("{}: {}", shrunk.failure.name, shrunk.failure.text));
-    return story;
-}
-
-std::string file_of(const sim::Shrunk& shrunk, const std::vector<std::string>& story) {
-    std::string text;
-    for (const std::string& line : story)
-        text += fmt::format("# {}\n", line);
-    return text + "\n" + print(shrunk.scenario);
-}
 
 void print_outcome(const ShrinkFlags& flags, const sim::Shrunk& shrunk, Duration elapsed) {
     const std::size_t count = sim::fault_count(shrunk.scenario);
@@ -120,22 +49,11 @@ ExitCode run_shrink(const ShrinkFlags& flags) {
     if (!scenario) return complain("sim shrink", scenario.error());
     const os::OsClock clock;
     const Instant begin = clock.now();
-    const bool is_terminal = isatty(STDERR_FILENO) != 0;
     const auto has_time = [&] { return clock.now() - begin < Duration::seconds(flags.seconds); };
-    const auto may_continue = [&](const sim::Scenario& best, std::int64_t run_count) {
-        if (is_terminal)
-            fmt::print(stderr,
-                       "\r\033[K{} runs, {} faults left",
-                       run_count,
-                       sim::fault_count(best));
-        return has_time();
-    };
-    const auto run = [&](const sim::Scenario& one) { return trial_apart(one, has_time); };
-    auto shrunk = sim::shrink(*scenario, {run, may_continue});
-    if (is_terminal) fmt::print(stderr, "\r\033[K");
-    if (!shrunk && !has_time())
+    const std::optional<ShrunkFile> file = shrink_apart(*scenario, has_time);
+    if (!file && !has_time())
         return complain("sim shrink", "--seconds: the time was over before the first run ended");
-    if (!shrunk) {
+    if (!file) {
         fmt::print(
             stderr,
             "glasslog sim shrink: this run does not fail; find one with glasslog sim explore "
@@ -143,20 +61,18 @@ ExitCode run_shrink(const ShrinkFlags& flags) {
             flags.file);
         return ExitCode::failed;
     }
-    shrunk->is_minimal &= has_time();
-    const std::vector<std::string> story = story_apart(*shrunk);
-    const std::string text = file_of(*shrunk, story);
+    const auto& [shrunk, story, text] = *file;
     if (!flags.is_json || flags.out != "-") {
         const auto written = write_output(flags.out, text);
         if (!written) return complain("sim shrink", "--out: " + written.error().text());
     }
     if (flags.is_json) {
         fmt::print("{}\n",
-                   to_line({{"failure", shrunk->failure.name},
-                            {"faults_before", shrunk->fault_count_before},
-                            {"faults", sim::fault_count(shrunk->scenario)},
-                            {"is_minimal", shrunk->is_minimal},
-                            {"runs", shrunk->run_count},
+                   to_line({{"failure", shrunk.failure.name},
+                            {"faults_before", shrunk.fault_count_before},
+                            {"faults", sim::fault_count(shrunk.scenario)},
+                            {"is_minimal", shrunk.is_minimal},
+                            {"runs", shrunk.run_count},
                             {"ms", (clock.now() - begin).milliseconds()},
                             {"story", story},
                             {"scenario", text}}));
@@ -165,7 +81,7 @@ ExitCode run_shrink(const ShrinkFlags& flags) {
     for (const std::string& line : flags.out == "-" ? std::vector<std::string>() : story)
         fmt::print("{}\n", line);
     std::fflush(stdout);
-    print_outcome(flags, *shrunk, clock.now() - begin);
+    print_outcome(flags, shrunk, clock.now() - begin);
     return ExitCode::done;
 }
 

@@ -3,6 +3,7 @@
 #include "cli/sim/campaign.hpp"
 
 #include "cli/sim/aborts.hpp"
+#include "cli/sim/workers.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -11,6 +12,7 @@
 #include <cstdlib>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace glasslog::cli {
 namespace {
@@ -98,6 +100,23 @@ TEST(CampaignTest, ReportsSeedsWithoutAReport) {
 
     EXPECT_THAT(summary(run, {1, 10}, static_cast<ExitCode>(1)),
                 HasSubstr("5 of 10 seeds returned no report"));
+}
+
+TEST(WorkersTest, EndsAJobThatHangsAndRunsTheOthers) {
+    const auto run = [](std::uint64_t job) {
+        for (volatile bool hangs = job == 2; hangs;) {
+        }
+        return std::string("done");
+    };
+    std::vector<std::string> results;
+    const auto take = [&](const JobResult& ended) {
+        results.push_back(ended.is_overdue ? "overdue" : ended.line.value_or(""));
+    };
+
+    ASSERT_TRUE(
+        run_jobs({.last = 3, .run = run, .take = take, .cpu_time_max = Duration::seconds(1)}));
+
+    EXPECT_THAT(results, testing::ElementsAre("done", "overdue", "done"));
 }
 
 }  // namespace

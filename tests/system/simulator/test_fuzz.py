@@ -1,0 +1,48 @@
+"""`glasslog sim fuzz`, as docs/how-to/search-for-failures.md describes it."""
+import json
+
+import pytest
+
+pytestmark = pytest.mark.timeout(600)
+
+
+def summary(terminal, command, code=0):
+    return json.loads(terminal(command + " --json", code=code).splitlines()[-1])
+
+
+def test_parts_add_up_to_the_whole_search(terminal):
+    whole = summary(terminal, "sim fuzz --seeds 10 --jobs 1")
+    for number in (1, 2):
+        terminal(f"sim fuzz --seeds 10 --part {number}/2 --out part{number}")
+
+    assert summary(terminal, "sim report part1 part2") == whole
+    assert 0 < whole["generated"]["pairs"]["reached"] < whole["generated"]["pairs"]["possible"]
+    assert "pairs of features have met; not " in terminal("sim fuzz --seeds 2 --complete", code=4)
+
+
+@pytest.mark.quick
+def test_a_printed_scenario_repeats_the_run(terminal, tmp_path):
+    terminal("sim fuzz --focus tiers --first-seed 3 --seeds 1 --out results")
+    (tmp_path / "three.scenario").write_text(terminal("sim fuzz --focus tiers --print 3"))
+
+    run = summary(terminal, "sim run three.scenario", code=None)
+
+    [results] = tmp_path.glob("results/*.jsonl")
+    assert int(run["hash"], 16) == int(json.loads(results.read_text())["hash"], 16)
+
+
+def test_a_planted_mistake_ends_as_a_small_scenario_that_fails(terminal, tmp_path):
+    command = "sim fuzz --mistake assign-before-revocation --focus consumer-groups --first-failure"
+
+    failure = summary(terminal, command + " --jobs 1", code=1)["failures"][0]
+
+    assert failure["name"] in terminal("sim run", failure["file"], code=1)
+    whole = terminal(f"{command} --print {failure['seed']}")
+    assert (tmp_path / failure["file"]).read_text().count("=") < whole.count("=") / 2
+
+
+@pytest.mark.quick
+def test_invalid_arguments_are_rejected(terminal):
+    assert "did you mean 'tiers'" in terminal("sim fuzz --focus tier", code=2)
+    terminal("sim fuzz --mistake none", code=2)
+    terminal("sim fuzz --part 3/2", code=2)
