@@ -86,6 +86,7 @@ nav:
           - reference/scenario-clusters.md
           - reference/scenario-loads.md
           - reference/scenario-lessons.md
+          - reference/scenario-admin.md
           - reference/scenario-workshop.md
           - reference/faults.md
           - reference/rare-paths.md

@@ -11,30 +11,11 @@
 namespace glasslog::sim {
 namespace {
 
-// Except in the classic protocol, the broker sets session timeout and heartbeat interval.
 Expected<void, InputError> take_member_option(TokenReader& line,
                                               const std::vector<std::string>& topics,
                                               MemberLoad& load) {
-    std::vector<std::string> words{"assignor",
-                                   "commit",
-                                   "from",
-                                   "batch",
-                                   "work",
-                                   "poll-interval",
-                                   "request-timeout",
-                                   "fetch-wait",
-                                   "static",
-                                   "read-committed",
-                                   "writes",
-                                   "later"};
-    if (load.protocol == "classic") words.insert(words.end(), {"session", "heartbeat"});
-    if (load.protocol == "streams")
-        words =
-            {"process", "batch", "work", "poll-interval", "request-timeout", "fetch-wait", "later"};
-    if (!load.output.empty())
-        words.insert(words.end(), transaction_words().begin(), transaction_words().end());
     if (load.output.empty()) TRY(reject_transaction_option(line, "writes TOPIC"));
-    const std::string word = TRY(line.take_one_of(words));
+    const std::string word = TRY(line.take_one_of(member_words(load)));
     if (word == "read-committed") load.is_read_committed = true;
     if (word == "writes") load.output = TRY(line.take_name("a topic defined above", topics));
     if (word == "assignor") load.assignor = TRY(line.take_one_of(assignors_of(load)));
@@ -54,6 +35,29 @@ Expected<void, InputError> take_member_option(TokenReader& line,
 }
 
 }  // namespace
+
+// Except in the classic protocol, the broker sets session timeout and heartbeat interval.
+std::vector<std::string> member_words(const MemberLoad& load) {
+    std::vector<std::string> words{"assignor",
+                                   "commit",
+                                   "from",
+                                   "batch",
+                                   "work",
+                                   "poll-interval",
+                                   "request-timeout",
+                                   "fetch-wait",
+                                   "static",
+                                   "read-committed",
+                                   "writes",
+                                   "later"};
+    if (load.protocol == "classic") words.insert(words.end(), {"session", "heartbeat"});
+    if (load.protocol == "streams")
+        words =
+            {"process", "batch", "work", "poll-interval", "request-timeout", "fetch-wait", "later"};
+    if (!load.output.empty())
+        words.insert(words.end(), transaction_words().begin(), transaction_words().end());
+    return words;
+}
 
 Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
                                                   const std::vector<std::string>& topics) {

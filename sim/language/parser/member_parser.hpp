@@ -9,6 +9,9 @@
 
 namespace glasslog::sim {
 
+// The first words of the options that may follow those which the member has so far.
+std::vector<std::string> member_words(const MemberLoad& load);
+
 // topics: those that the member may write to.
 Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
                                                   const std::vector<std::string>& topics);

@@ -188,27 +188,35 @@ Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
     return topic;
 }
 
+std::vector<std::string> producer_words() {
+    return {"rate",
+            "every",
+            "size",
+            "count",
+            "linger",
+            "acks=all",
+            "acks=1",
+            "acks=0",
+            "idempotent",
+            "keyed",
+            "key",
+            "keys",
+            "values",
+            "delete-every",
+            "in-flight",
+            "request-timeout",
+            "delivery-timeout",
+            "transaction",
+            "fields",
+            "later"};
+}
+
+std::vector<std::string> consumer_words() {
+    return {"needs", "forgetful", "read-committed", "request-timeout"};
+}
+
 Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above) {
-    std::vector<std::string> words{"rate",
-                                   "every",
-                                   "size",
-                                   "count",
-                                   "linger",
-                                   "acks=all",
-                                   "acks=1",
-                                   "acks=0",
-                                   "idempotent",
-                                   "keyed",
-                                   "key",
-                                   "keys",
-                                   "values",
-                                   "delete-every",
-                                   "in-flight",
-                                   "request-timeout",
-                                   "delivery-timeout",
-                                   "transaction",
-                                   "fields",
-                                   "later"};
+    std::vector<std::string> words = producer_words();
     ProduceLoad load;
     while (!line.is_at_end()) {
         if (load.transaction_records == 0) TRY(reject_transaction_option(line, "transaction N"));
@@ -252,9 +260,10 @@ Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Sce
         } else if (line.skip("needs")) {
             load.schema = TRY(take_schema_use(line, above));
         } else {
+            std::vector<std::string> words = consumer_words();
+            words.emplace_back("group");
             return Unexpected{
-                line.error("group, needs, forgetful, read-committed or request-timeout",
-                           {"group", "needs", "forgetful", "read-committed", "request-timeout"})};
+                line.error("group, needs, forgetful, read-committed or request-timeout", words)};
         }
     }
     return load;

@@ -29,6 +29,10 @@ Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
                                                    std::string name,
                                                    const Scenario& above);
 
+// The first words of the options of these loads.
+std::vector<std::string> producer_words();
+std::vector<std::string> consumer_words();
+
 // The options of a load, up to the end of the line.
 Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above);
 Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above);

@@ -7,20 +7,24 @@
 
 namespace glasslog::sim {
 
+std::vector<std::string> worker_words() {
+    return {"from",
+            "batch",
+            "work",
+            "poison",
+            "fail-every",
+            "reject-every",
+            "renew-every",
+            "dead-letters",
+            "request-timeout",
+            "later"};
+}
+
 Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
     WorkerLoad load;
     load.group = TRY(line.take_word("the name of a share group"));
     while (!line.is_at_end()) {
-        const std::string word = TRY(line.take_one_of({"from",
-                                                       "batch",
-                                                       "work",
-                                                       "poison",
-                                                       "fail-every",
-                                                       "reject-every",
-                                                       "renew-every",
-                                                       "dead-letters",
-                                                       "request-timeout",
-                                                       "later"}));
+        const std::string word = TRY(line.take_one_of(worker_words()));
         if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
         if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
         if (word == "work") load.work = TRY(line.take_duration());

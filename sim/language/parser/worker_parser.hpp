@@ -5,7 +5,13 @@
 #include "sim/language/parser/token_reader.hpp"
 #include "sim/language/worker_load.hpp"
 
+#include <string>
+#include <vector>
+
 namespace glasslog::sim {
+
+// The first words of the options.
+std::vector<std::string> worker_words();
 
 Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line);
 std::string print_worker_load(const WorkerLoad& load);

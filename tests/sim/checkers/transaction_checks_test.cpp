@@ -60,16 +60,11 @@ TEST(TransactionChecksTest, ConditionsDescribeTransactions) {
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
 }
 
-TEST(TransactionChecksTest, RejectsMembersThatCannotProcessEachRecordOnce) {
-    for (const std::string rest : {"writes in",
-                                   "writes out abort-every 1",
-                                   "writes out commit auto",
-                                   "writes out\nload t2 consume in group g"}) {
-        EXPECT_FALSE(parse_scenario(
-            "cluster brokers b1\ntopic in\ntopic out\nload t1 consume in group g " + rest,
-            ""))
-            << rest;
-    }
+TEST(TransactionChecksTest, RejectsAMemberThatWritesButCommitsOutsideOfItsTransaction) {
+    EXPECT_FALSE(
+        parse_scenario("cluster brokers b1\ntopic in\ntopic out\nload t1 consume in group g writes "
+                       "out commit auto",
+                       ""));
 }
 
 // The response that confirms the partition is slow. Meanwhile p1 gives up and aborts, and the

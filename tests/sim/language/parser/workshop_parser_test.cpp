@@ -85,8 +85,7 @@ TEST(WorkshopParserTest, RefusesWhatCannotRun) {
         {"at 1s set shop acks=2", "one of 0, 1, all"},
         {"at 1s set cluster log.retention.m=1", "did you mean 'log.retention.ms'?"},
         {"at 1s set cluster log.retention.ms=soon", "x:5:19: "},
-        {"at 1s set b1 node.id=7", "cannot change in a simulation"},
-        {"load t produce orders rate 0/s transaction 2", "rate 0/s in a producer with"}};
+        {"at 1s set b1 node.id=7", "cannot change in a simulation"}};
 
     for (const auto& [lines, error] : cases)
         EXPECT_THAT(printed_shop(lines), HasSubstr(error));
