@@ -25,7 +25,7 @@ std::optional<std::int64_t> to_rate(std::string_view text);
 std::vector<std::string> assignors_of(const MemberLoad& member);
 
 // True for a producer, a consumer or a member that needs nothing but its topic: no transactions,
-// schemas or streams. A step can add only such a load.
+// schemas or streams.
 bool is_plain(const LoadSpec& load);
 
 // Returns the options of a plain load with their present values, such as {"acks", "all"},

@@ -124,23 +124,30 @@ Conflict step_conflict(const Scenario& setup, const AddTopicStep& step) {
     return configs_conflict(setup, step.topic.configs);
 }
 
+// The classic and the consumer protocol mix, but share groups and streams groups stand alone.
+bool may_share_group(const LoadSpec& one, const LoadSpec& other) {
+    const auto* const first = std::get_if<MemberLoad>(&one.work);
+    const auto* const second = std::get_if<MemberLoad>(&other.work);
+    if (first == nullptr || second == nullptr) return first == second;
+    return (first->protocol == "streams") == (second->protocol == "streams");
+}
+
 Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     const LoadSpec& load = step.load;
-    if (!is_plain(load))
-        return "a load with transactions, schemas or streams needs a load line; it can start later";
     if (auto conflict = name_conflict(setup, load.client)) return conflict;
-    if (auto conflict = missing_topic(setup, load.topic)) return conflict;
     const auto* const member = std::get_if<MemberLoad>(&load.work);
-    if (member == nullptr) return std::nullopt;
-    if (auto conflict = removed_group(setup, member->group)) return conflict;
-    if (setup.is_zookeeper_mode && member->protocol != "classic")
+    for (const std::string& topic : {load.topic, member == nullptr ? "" : member->output}) {
+        if (!topic.empty() && find_topic(setup, topic) == nullptr) return absence_of(setup, topic);
+    }
+    const std::string group = group_of_load(load);
+    if (group.empty()) return std::nullopt;
+    if (auto conflict = removed_group(setup, group)) return conflict;
+    if (setup.is_zookeeper_mode && member != nullptr && member->protocol != "classic")
         return "ZooKeeper mode has only the classic protocol";
     const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
-        const auto* const peer = std::get_if<MemberLoad>(&other.work);
-        return group_of_load(other) == member->group &&
-               (peer == nullptr || peer->protocol == "streams");
+        return group_of_load(other) == group && !may_share_group(load, other);
     });
-    if (is_of_other_kind) return fmt::format("{} is a group of another kind", member->group);
+    if (is_of_other_kind) return fmt::format("{} is a group of another kind", group);
     return session_conflict(setup, load);
 }
 

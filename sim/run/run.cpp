@@ -41,6 +41,10 @@ struct Run::Parts {
         conditions.share_history().watch(facts, expectations.reporter());
         for (const LoadSpec& load : scenario.loads)
             add_application(load);
+        // The checks of transactions must see the logs from their beginning.
+        for (const LoadSpec& load : declared.loads) {
+            if (transactions_of(load) != nullptr) history.transactions().client(load.client);
+        }
         checkers.emplace(Checkers::Context{scenario,
                                            cluster,
                                            history,

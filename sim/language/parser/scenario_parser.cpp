@@ -7,16 +7,12 @@
 #include "sim/language/changes.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/cluster_parser.hpp"
-#include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/lesson_parser.hpp"
-#include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/property_parser.hpp"
 #include "sim/language/parser/security_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/parser/step_parser.hpp"
 #include "sim/language/parser/token_reader.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
-#include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/parser/workshop_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
 #include "sim/language/setup.hpp"
@@ -343,63 +339,9 @@ private:
             TRY((scenario_.brokers.empty() ? take_new_name : take_node_name)(line, names_));
         if (std::ranges::count(zookeeper_load_words(), line.peek().text) > 0)
             return read_zookeeper_load(line, std::move(load));
-        const TokenReader tuning = extract_tuning(line);
-        TRY(read_work(line, load));
-        TRY(take_tuning(tuning, load));
+        TRY(take_load(line, scenario_, load));
+        if (std::holds_alternative<MemberLoad>(load.work)) TRY(check_session(line, load));
         scenario_.loads.push_back(std::move(load));
-        return {};
-    }
-
-    Read<void> read_work(TokenReader& line, LoadSpec& load) {
-        std::vector<std::string> verbs{"produce",
-                                       "consume",
-                                       "topics",
-                                       "voters",
-                                       "reassign",
-                                       "pipeline",
-                                       "inspect",
-                                       "source",
-                                       "count",
-                                       "registry"};
-        if (!scenario_.ensemble.empty()) {
-            if (scenario_.brokers.empty()) verbs.clear();
-            verbs.insert(verbs.end(), zookeeper_load_words().begin(), zookeeper_load_words().end());
-        }
-        const std::string work = TRY(line.take_one_of(verbs));
-        if (work == "voters" && scenario_.controllers.empty()) {
-            return Unexpected{line.error_at(load.place,
-                                            "a voters load without controllers",
-                                            "controllers in the cluster line",
-                                            "for example cluster brokers b1 controllers 3")};
-        }
-        if (work != "produce" && work != "consume" && work != "reassign" && work != "pipeline") {
-            if (work == "topics") load.work = TRY(take_topics_load(line));
-            if (work == "voters") load.work = VotersLoad{TRY(take_every(line))};
-            if (work == "inspect")
-                load.work = InspectLoad{TRY(take_every(line, InspectLoad().every))};
-            if (work == "source") TRY(take_source(line, scenario_, load));
-            if (work == "count") TRY(take_job(line, scenario_, load));
-            if (work == "registry") TRY(take_registry(line, scenario_, load));
-            return {};
-        }
-        std::vector<std::string> topics;
-        for (const TopicSpec& topic : scenario_.topics)
-            topics.push_back(topic.name);
-        load.topic = TRY(line.take_name("a topic defined above", topics));
-        if (work == "produce") {
-            load.work = TRY(take_produce_load(line, scenario_));
-        } else if (work == "consume" && line.skip("group")) {
-            load.work = TRY(take_member_load(line, topics));
-            TRY(check_session(line, load));
-        } else if (work == "consume" && !scenario_.is_zookeeper_mode && line.skip("share")) {
-            load.work = TRY(take_worker_load(line));
-        } else if (work == "consume") {
-            load.work = TRY(take_consume_load(line, scenario_));
-        } else if (work == "pipeline") {
-            load.work = PipelineLoad{TRY(take_every(line))};
-        } else {
-            load.work = ReassignLoad{TRY(take_every(line))};
-        }
         return {};
     }
 

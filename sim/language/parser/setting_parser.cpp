@@ -5,8 +5,11 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
+#include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/parser/worker_parser.hpp"
+#include "sim/language/parser/zookeeper_parser.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
@@ -103,6 +106,102 @@ std::string nearest_tuning_key(const std::string& key) {
     for (const TuningOption& option : tuning_options())
         keys.emplace_back(option.key);
     return key == "acks" ? "" : nearest_word(key, keys);
+}
+
+// The options of tuning.hpp may stand anywhere in the rest of a load line.
+TokenReader extract_tuning(TokenReader& line) {
+    return line.extract([](const std::string& word) {
+        const std::size_t equals = word.find('=');
+        return equals != std::string::npos && !nearest_tuning_key(word.substr(0, equals)).empty();
+    });
+}
+
+Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load) {
+    while (!words.is_at_end()) {
+        const TokenReader before = words;
+        Settings taken;
+        TRY(take_setting(words, taken));
+        const auto& [key, value] = taken.front();
+        const TuningOption* const option = find_tuning_option(key);
+        if (option == nullptr) {
+            const std::string hint = fmt::format("did you mean '{}'?", nearest_tuning_key(key));
+            return Unexpected{words.error_at(before.place(), "unknown option " + key, {}, hint)};
+        }
+        if (!fits(*option, load)) {
+            const std::string what = fmt::format("this kind of load has no option {}", key);
+            return Unexpected{words.error_at(before.place(), what, {}, "remove it")};
+        }
+        if (const auto set = set_tuning(*option, value, load.tuning); !set)
+            return Unexpected{before.error(set.error())};
+    }
+    return {};
+}
+
+Expected<void, InputError> take_work_on_topic(TokenReader& line,
+                                              const std::string& verb,
+                                              const Scenario& above,
+                                              LoadSpec& load) {
+    std::vector<std::string> topics;
+    for (const TopicSpec& topic : above.topics)
+        topics.push_back(topic.name);
+    load.topic = TRY(line.take_name("a topic defined above", topics));
+    if (verb == "produce") {
+        load.work = TRY(take_produce_load(line, above));
+    } else if (verb == "consume" && line.skip("group")) {
+        load.work = TRY(take_member_load(line, topics));
+    } else if (verb == "consume" && !above.is_zookeeper_mode && line.skip("share")) {
+        load.work = TRY(take_worker_load(line));
+    } else if (verb == "consume") {
+        load.work = TRY(take_consume_load(line, above));
+    } else if (verb == "pipeline") {
+        load.work = PipelineLoad{TRY(take_every(line))};
+    } else {
+        load.work = ReassignLoad{TRY(take_every(line))};
+    }
+    return {};
+}
+
+Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, LoadSpec& load) {
+    std::vector<std::string> verbs{"produce",
+                                   "consume",
+                                   "topics",
+                                   "voters",
+                                   "reassign",
+                                   "pipeline",
+                                   "inspect",
+                                   "source",
+                                   "count",
+                                   "registry"};
+    if (above.brokers.empty() && !above.ensemble.empty()) verbs.clear();
+    const auto& of_zookeeper = zookeeper_load_words();
+    if (std::ranges::count(of_zookeeper, line.peek().text) > 0) {
+        return Unexpected{line.error_at(line.place(),
+                                        "a step cannot add a ZooKeeper client",
+                                        "a load line",
+                                        "it can start later")};
+    }
+    if (!above.ensemble.empty())
+        verbs.insert(verbs.end(), of_zookeeper.begin(), of_zookeeper.end());
+    const std::string verb = TRY(line.take_one_of(verbs));
+    if (verb == "voters" && above.controllers.empty()) {
+        return Unexpected{line.error_at(load.place,
+                                        "a voters load without controllers",
+                                        "controllers in the cluster line",
+                                        "for example cluster brokers b1 controllers 3")};
+    }
+    if (verb == "source") return take_source(line, above, load);
+    if (verb == "count") return take_job(line, above, load);
+    if (verb == "registry") return take_registry(line, above, load);
+    if (verb == "topics") {
+        load.work = TRY(take_topics_load(line));
+    } else if (verb == "voters") {
+        load.work = VotersLoad{TRY(take_every(line))};
+    } else if (verb == "inspect") {
+        load.work = InspectLoad{TRY(take_every(line, InspectLoad().every))};
+    } else {
+        return take_work_on_topic(line, verb, above, load);
+    }
+    return {};
 }
 
 // Whether the settings fit together is a matter of setup_conflict().
@@ -280,32 +379,10 @@ Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line) {
     return load;
 }
 
-TokenReader extract_tuning(TokenReader& line) {
-    return line.extract([](const std::string& word) {
-        const std::size_t equals = word.find('=');
-        return equals != std::string::npos && !nearest_tuning_key(word.substr(0, equals)).empty();
-    });
-}
-
-Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load) {
-    while (!words.is_at_end()) {
-        const TokenReader before = words;
-        Settings taken;
-        TRY(take_setting(words, taken));
-        const auto& [key, value] = taken.front();
-        const TuningOption* const option = find_tuning_option(key);
-        if (option == nullptr) {
-            const std::string hint = fmt::format("did you mean '{}'?", nearest_tuning_key(key));
-            return Unexpected{words.error_at(before.place(), "unknown option " + key, {}, hint)};
-        }
-        if (!fits(*option, load)) {
-            const std::string what = fmt::format("this kind of load has no option {}", key);
-            return Unexpected{words.error_at(before.place(), what, {}, "remove it")};
-        }
-        if (const auto set = set_tuning(*option, value, load.tuning); !set)
-            return Unexpected{before.error(set.error())};
-    }
-    return {};
+Expected<void, InputError> take_load(TokenReader& line, const Scenario& above, LoadSpec& load) {
+    const TokenReader tuning = extract_tuning(line);
+    TRY(take_work(line, above, load));
+    return take_tuning(tuning, load);
 }
 
 Expected<Duration, InputError> take_every(TokenReader& line, Duration every) {

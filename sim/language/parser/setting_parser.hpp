@@ -38,10 +38,8 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
 Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above);
 Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line);
 
-// The options of tuning.hpp may stand anywhere in the rest of a load line. The first function
-// removes them from it. The second applies them, once the kind of the load is known.
-TokenReader extract_tuning(TokenReader& line);
-Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load);
+// Takes all that follows the name of a load, unless it is a client of ZooKeeper.
+Expected<void, InputError> take_load(TokenReader& line, const Scenario& above, LoadSpec& load);
 
 // Takes "every 2s", which says how often a load acts. Without it, the result is `every`.
 Expected<Duration, InputError> take_every(TokenReader& line, Duration every = Duration::seconds(1));

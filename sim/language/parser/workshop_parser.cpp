@@ -3,7 +3,6 @@
 #include "core/base/text/parse.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "sim/language/load_options.hpp"
-#include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/setup.hpp"
 
@@ -48,17 +47,7 @@ Expected<LoadSpec, InputError> take_added_load(TokenReader& line, const Vocabula
     LoadSpec load;
     load.place = line.place();
     load.client = TRY(take_added_name(line, words));
-    const TokenReader tuning = extract_tuning(line);
-    const bool is_producer = TRY(line.take_one_of({"produce", "consume"})) == "produce";
-    load.topic = TRY(line.take_name("a topic", words.topics));
-    if (is_producer) {
-        load.work = TRY(take_produce_load(line, *words.setup));
-    } else if (line.skip("group")) {
-        load.work = TRY(take_member_load(line, words.topics));
-    } else {
-        load.work = TRY(take_consume_load(line, *words.setup));
-    }
-    TRY(take_tuning(tuning, load));
+    TRY(take_load(line, *words.setup, load));
     return load;
 }
 

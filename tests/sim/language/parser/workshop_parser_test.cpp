@@ -70,7 +70,7 @@ TEST(WorkshopParserTest, RefusesWhatCannotRun) {
         {"at 1s add broker shop", "x:5:18: the name 'shop' is already used"},
         {"at 1s add topic __x", "cannot be a name"},
         {"at 1s add topic t replicas 3", "a number from 1 to 2"},
-        {"at 1s add load t produce orders transaction 5", "needs a load line"},
+        {"at 1s add load w consume orders share billing", "a group of another kind"},
         {"at 1s add load m consume orders group g session 1s", "refuse the session timeout"},
         {"at 1s remove b2\n add broker b2", "is already used"},
         {"at 1s remove b2\n crash b2", "x:6:2: b2 has been removed"},

@@ -183,6 +183,16 @@ TEST(LegalCombinationsTest, OnlySomeMembersOfAGroupMayWrite) {
         "expect processed(g) == 20 and commits(m1) > 0 and processed-by(m2) > 0\nend at 8s");
 }
 
+TEST(LegalCombinationsTest, AStepMayAddAnyLoadOfKafka) {
+    run_loads(
+        "at 1s add load t1 produce orders count 4 transaction 2\n"
+        " add load m1 consume orders group g writes invoices\n"
+        " add load m2 consume invoices group s protocol streams\n"
+        " add load w1 consume orders share q\n add load i1 inspect\n"
+        "expect commits(t1) == 2 and processed(g) == 4 and processed(s) == 8 and accepted(q) == 4\n"
+        "end at 12s");
+}
+
 TEST(LegalCombinationsTest, TransactionsTakeSentRecordsAndFields) {
     run_loads(
         "load t1 produce orders rate 0/s transaction 2\n"
