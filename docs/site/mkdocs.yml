@@ -117,6 +117,7 @@ nav:
       - explanation/tiered-storage.md
       - explanation/zookeeper.md
       - explanation/simulation.md
+      - explanation/promises.md
       - explanation/trust.md
       - explanation/*.md
   - Contributing:

@@ -3,6 +3,8 @@
 #include "sim/properties/clients.hpp"
 #include "sim/properties/replication.hpp"
 
+#include <set>
+#include <string>
 #include <utility>
 
 namespace glasslog::sim {
@@ -32,19 +34,35 @@ public:
         : history_(history), report_(std::move(report)) {}
 
     void see_history() override {
-        report_(property::consumed_in_order, consumed_in_order(history_));
+        for (const auto& [name, consumer] : history_.consumers()) {
+            if (!consumer.misstep) continue;
+            const bool is_excused = !consumer.misstep->excuse.empty();
+            if (reported_.emplace(name, is_excused).second)
+                report_(property::consumed_in_order, consumed_in_order(name, consumer));
+        }
     }
 
     // Without the final logs, every record would count as lost.
     void conclude() override {
+        for (const auto& [name, consumer] : history_.consumers())
+            report_.compared(property::consumed_in_order, consumer.consumed);
         if (!history_.is_audited()) return;
-        report_(property::acked_records_kept, acked_records_kept(history_));
-        report_(property::consumed_in_order, consumed_is_in_log(history_));
+        for (const auto& [name, producer] : history_.producers()) {
+            const ProducerAudit audit = audit_producer(history_, name);
+            report_.compared(property::acked_records_kept, audit.compared);
+            if (const auto evidence = acked_records_kept(history_, name, audit))
+                report_(property::acked_records_kept, evidence);
+        }
+        for (const auto& [name, consumer] : history_.consumers()) {
+            for (const auto& [partition, seen] : consumer.seen)
+                report_(property::consumed_in_order, consumed_is_in_log(history_, name, partition));
+        }
     }
 
 private:
     const History& history_;
     Reporter report_;
+    std::set<std::pair<std::string, bool>> reported_;  // the consumer, and whether it had an excuse
 };
 
 }  // namespace

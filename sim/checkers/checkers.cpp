@@ -2,6 +2,7 @@
 
 #include "sim/checkers/basic_checks.hpp"
 #include "sim/checkers/liveness_checks.hpp"
+#include "sim/checkers/promises/retention_checks.hpp"
 #include "sim/checkers/storage_checks.hpp"
 
 #include <utility>
@@ -23,6 +24,9 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
     const bool has_controllers = !scenario.controllers.empty();
     const bool has_brokers = !scenario.brokers.empty();
 
+    promises = make<PromiseModel>(cluster, history, expectations.checks_anything());
+    expectations.on_unexcused(
+        [this](const Property& property) { return excuse_for(promises->excuse(property)); });
     if (scenario.security.is_given) access = make<AccessChecks>(scenario.security, cluster, report);
     if (!scenario.ensemble.empty()) {
         const EnsembleHistory& sessions = conditions.ensemble_history();
@@ -30,11 +34,14 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
     }
     add(*owned_.emplace_back(make_basic_log_checks(report)));
     if (has_controllers) quorum = make<QuorumChecks>(cluster, history, report);
-    if (has_brokers) replicas = make<ReplicaChecks>(cluster, report);
+    if (has_brokers) replicas = make<ReplicaChecks>(cluster, *promises, report);
     if (history.has_transactions())
-        transactions = make<TransactionChecks>(cluster.world(), history, conditions, report);
-    if (has_brokers && expectations.checks_any(storage_subject))
-        make<StorageChecks>(scenario, cluster.world(), history, report);
+        transactions =
+            make<TransactionChecks>(cluster.world(), history, conditions, *promises, report);
+    if (has_brokers && expectations.checks_any(storage_subject)) {
+        make<StorageChecks>(cluster, history, *promises, report);
+        make<RetentionChecks>(cluster.world(), history, *promises, report);
+    }
     watch_groups();
     if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);

@@ -5,6 +5,7 @@
 #include "sim/checkers/access_checks.hpp"
 #include "sim/checkers/group_checks.hpp"
 #include "sim/checkers/history_check.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
 #include "sim/checkers/quorum_checks.hpp"
 #include "sim/checkers/replica_checks.hpp"
 #include "sim/checkers/transaction_checks.hpp"
@@ -42,6 +43,8 @@ public:
     void see_event(const trace::Event& event);
     void see_history();
     void conclude();
+
+    PromiseModel* promises = nullptr;  // never null
 
     // The end of a run asks these checkers what it has to wait for. Each is null unless the
     // scenario needs it.

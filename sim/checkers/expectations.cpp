@@ -90,7 +90,8 @@ bool Expectations::is_demanded(const Property& name, const Affected& affected) c
            });
 }
 
-void Expectations::report(const Property& property, const Evidence& evidence) {
+void Expectations::report(const Property& property, Evidence evidence) {
+    if (evidence.excuse.empty() && excuse_) evidence.excuse = excuse_(property);
     bool is_counted = false;
     for (const Property* const name : names_of(property))
         is_counted |= count_as(*name, property, evidence);

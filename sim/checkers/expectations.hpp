@@ -38,9 +38,17 @@ public:
     // True if the run needs the checker of this subject.
     bool checks_any(const PropertySubject& subject) const;
 
+    // False if the run checks no property at all.
+    bool checks_anything() const { return scope_ == CheckScope::all || !named_.empty(); }
+
+    // `excuse` is asked about each violation that comes without one. It returns "" or an excuse.
+    void on_unexcused(UniqueFunction<std::string(const Property&)> excuse) {
+        excuse_ = std::move(excuse);
+    }
+
     // --- while it runs
 
-    void report(const Property& property, const Evidence& evidence);
+    void report(const Property& property, Evidence evidence);
 
     // Returns a Reporter that calls report(), and counts the comparisons.
     Reporter reporter();
@@ -133,6 +141,7 @@ private:
     std::vector<Problem> problems_;
     std::vector<trace::kinds::Expectation> checked_;
     UniqueFunction<void(const Violation&)> on_violation_;
+    UniqueFunction<std::string(const Property&)> excuse_;
     UniqueFunction<Instant()> now_;
 };
 

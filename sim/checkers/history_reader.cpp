@@ -71,9 +71,9 @@ Expected<void, InputError> HistoryReader::producer(std::string_view& rest) {
     const std::string_view mode = next_word(rest);
     if (mode != "idempotent" && mode != "plain")
         return Unexpected{error(fmt::format("unknown mode '{}'", mode), "idempotent or plain")};
+    history_.producer(producer).delivery.is_idempotent = mode == "idempotent";
     for (std::int64_t i = 0; i < count; ++i)
         history_.produced(producer);
-    history_.producer(producer).is_idempotent = mode == "idempotent";
     return {};
 }
 

@@ -59,6 +59,7 @@ QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Reporter 
       history_(history),
       report_(std::move(report)),
       raft_(cluster.world(),
+            history.promises(),
             {.voters = cluster.controllers(),
              .folder = fmt::format("data/{}-0", metadata::metadata_topic),
              .state_of =

@@ -123,7 +123,10 @@ Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& vo
         const auto durable = files.durable(disk);
         const LoggedBatch* const own = batch_ending_at(durable, last.end);
         const bool is_below = !durable.empty() && durable.front().base >= last.end;
-        if (is_below || (own != nullptr && own->chain == last.chain)) ++backing.durable_count;
+        // The voter may have had the batch on a disk that an operator has replaced.
+        const bool is_forgotten = last.end <= promises_.forgotten_end(voter.voter_id);
+        if (is_below || is_forgotten || (own != nullptr && own->chain == last.chain))
+            ++backing.durable_count;
     }
     return backing;
 }

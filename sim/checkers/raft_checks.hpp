@@ -8,6 +8,7 @@
 #include "core/trace/kinds.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/log_on_disk.hpp"
+#include "sim/history/promises.hpp"
 #include "sim/properties/quorum.hpp"
 #include "sim/world/world.hpp"
 
@@ -28,8 +29,11 @@ public:
         UniqueFunction<void(NodeId node)> on_look;  // after the log of a running node was checked
     };
 
-    RaftChecks(World& world, Quorum quorum, Reporter report)
-        : world_(world), quorum_(std::move(quorum)), report_(std::move(report)) {}
+    RaftChecks(World& world, const Promises& promises, Quorum quorum, Reporter report)
+        : world_(world),
+          promises_(promises),
+          quorum_(std::move(quorum)),
+          report_(std::move(report)) {}
 
     // Must receive only the events of the nodes that have this log.
     void see(NodeId node, const trace::AnyKind& kind);
@@ -54,6 +58,7 @@ private:
     LogOnDisk& files_of(NodeId node);
 
     World& world_;
+    const Promises& promises_;
     Quorum quorum_;
     Reporter report_;
     std::map<NodeId, LogOnDisk> files_;

@@ -129,12 +129,10 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
 void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset to) {
     if (where.name.topic == "__cluster_metadata" || where.replicas[node].is_former) return;
     where.replicas[node].high_watermark = to;
-    const Offset before = where.log.end();
-    where.log.read(world_.disk(node),
-                   folder_of(world_.disk(node), where.name.text()),
-                   to,
-                   world_.now());
-    for (const CommittedBatch& batch : where.log.from(before)) {
+    const auto found = model_.find(node, where.name.topic, where.name.partition);
+    if (!found) return;
+    for (const CommittedBatch& batch : found.partition->records.from(where.read_end)) {
+        where.read_end = batch.facts.last_offset + 1;
         if (where.name.topic == coordinator::transaction_topic) see_states(batch);
         if (batch.facts.marker) see_marker(where, batch.facts);
         if (batch.facts.is_transactional && !batch.facts.is_control) see_batch(where, batch.facts);
@@ -207,7 +205,7 @@ void TransactionChecks::see_marker(Partition& where, const log::BatchFacts& fact
 void TransactionChecks::check_stable_offsets(Partition& where) {
     where.is_check_planned = false;
     for (const auto& [node, replica] : where.replicas) {
-        if (!replica.is_leader || replica.is_former || replica.high_watermark != where.log.end())
+        if (!replica.is_leader || replica.is_former || replica.high_watermark != where.read_end)
             continue;
         const StableOffsets reported{replica.log_start,
                                      replica.held_at.value_or(replica.high_watermark),

@@ -1,10 +1,11 @@
 #pragma once
 
 // TransactionChecks: checks the properties of sim/properties/transactions during a run and at its
-// end. It reads each batch from a broker's disk when it is committed.
+// end. It takes each batch from the PromiseModel when it is committed.
 
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
 #include "sim/properties/transactions.hpp"
 #include "sim/properties/uncompacted_log.hpp"
 #include "sim/world/world.hpp"
@@ -23,8 +24,13 @@ public:
     TransactionChecks(World& world,
                       History& history,
                       const ConditionEvaluator& conditions,
+                      const PromiseModel& model,
                       Reporter report)
-        : world_(world), history_(history), conditions_(conditions), report_(std::move(report)) {}
+        : world_(world),
+          history_(history),
+          conditions_(conditions),
+          model_(model),
+          report_(std::move(report)) {}
 
     void see(NodeId node, const trace::AnyKind& kind) override;
 
@@ -51,7 +57,7 @@ private:
 
     struct Partition {
         TopicPartition name;
-        UncompactedLog log = {};
+        Offset read_end{0};  // the ledger has the batches below it
         PartitionLedger ledger = {};
         std::map<NodeId, Replica> replicas = {};
         std::map<ProducerId, Offset> last_markers = {};
@@ -89,6 +95,7 @@ private:
     World& world_;
     History& history_;
     const ConditionEvaluator& conditions_;
+    const PromiseModel& model_;
     Reporter report_;
     ProducerLedgers producers_;
     std::map<TopicPartition, Partition> partitions_;

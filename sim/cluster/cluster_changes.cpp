@@ -165,7 +165,7 @@ bool ScenarioCluster::is_removed(NodeId node) const {
 void ScenarioCluster::remove(const RemoveStep& step) {
     const std::string text = print(Step(step));
     if (step.what == RemoveStep::What::topic) {
-        history_.topic_deletes(step.name);
+        history_.promises().edit_topic(step.name).may_be_deleted = true;
         return queue().push(text, changes::DeleteTopic{step.name});
     }
     if (step.what == RemoveStep::What::group)
@@ -224,6 +224,8 @@ bool ScenarioCluster::retire(NodeId broker) {
 }
 
 void ScenarioCluster::see(NodeId node, const trace::AnyKind& kind) {
+    if (kind.is<trace::kinds::DiskFailed>()) disk_errors_.insert(node);
+    if (kind.is<trace::kinds::NodeStarted>()) disk_errors_.erase(node);
     const bool has_stopped = kind.is<trace::kinds::NodeStopped>();
     if (!has_stopped && !kind.is<trace::kinds::NodeCrashed>()) return;
     if (!leaving_.contains(node) && !restarting_.contains(node)) return;

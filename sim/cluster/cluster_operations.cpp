@@ -36,6 +36,11 @@ void ScenarioCluster::move_replicas(NodeId node) {
     }
 }
 
+void ScenarioCluster::recreate(const TopicSpec& topic) {
+    history_.promises().edit_topic(topic.name).may_be_deleted = true;
+    operator_client().topics().recreate(topic);
+}
+
 void ScenarioCluster::change_acl(const AclStep& step) {
     const std::string user = step.acl.principal.substr(step.acl.principal.find(':') + 1);
     world_.emit(no_node,

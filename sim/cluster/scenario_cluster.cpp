@@ -214,6 +214,7 @@ void ScenarioCluster::clone(const std::string& name) {
     const NodeId node = *world_.find_node(copy);
     world_.disk(node) = world_.disk(*world_.find_node(name));
     world_.disk(node).drop_pins();
+    new_disk_(node, FaultOperation::clone);
     world_.restart(node);
 }
 
@@ -250,6 +251,8 @@ void ScenarioCluster::wipe(const std::string& name) {
     world_.disk(node) = DiskImage();
     if (!scenario_.controllers.empty() && !ensemble_.has_server(node))
         format_as(name, draw_id(name), false);
+    wiped_at_[node] = world_.now();
+    new_disk_(node, FaultOperation::wipe);
 }
 
 void ScenarioCluster::backup(const std::string& name) {
@@ -262,6 +265,8 @@ void ScenarioCluster::restore(const std::string& name) {
     const NodeId node = *world_.find_node(name);
     ignore(world_.power_loss(node, CrashModel{}), "the disk is replaced");
     world_.disk(node) = backups_.at(name);
+    wiped_at_.erase(node);
+    new_disk_(node, FaultOperation::restore);
 }
 
 void ScenarioCluster::upgrade(const std::string& name, const std::string& release) {
@@ -296,31 +301,40 @@ bool ScenarioCluster::is_outdated(const std::string& name) {
     });
 }
 
+const broker::Config* ScenarioCluster::config_of(NodeId node) const {
+    const auto found = configs_.find(world_.name_of(node));
+    return found == configs_.end() ? nullptr : &found->second;
+}
+
 bool ScenarioCluster::has_damaged_server() {
+    if (history_.promises().any_outage()) return true;
     return std::ranges::any_of(all_server_names(scenario_), [this](const std::string& name) {
-        return has_disk_fault(*world_.find_node(name)) || has_running_copy(name);
+        const NodeId node = *world_.find_node(name);
+        return has_disk_error(node) || has_rotten_file(node) || has_running_copy(name);
     });
 }
 
-// True when a fault made the node's disk fail or return wrong data.
-bool ScenarioCluster::has_disk_fault(NodeId node) {
-    return std::ranges::any_of(world_.faults(), [node](const FaultReport& report) {
-        const FaultKind& kind = kind_of(report.fault);
-        return kind.part == FaultPart::disk && kind.harm != FaultHarm::none &&
-               nodes_of(report.fault).front() == node;
+bool ScenarioCluster::has_rotten_file(NodeId node) {
+    const auto wiped = wiped_at_.find(node);
+    return std::ranges::any_of(world_.faults(), [&](const FaultReport& report) {
+        const auto* const rot = std::get_if<BitRot>(&report.fault);
+        return rot != nullptr && rot->node == node && report.effects > 0 &&
+               (wiped == wiped_at_.end() || report.injected_at >= wiped->second);
     });
 }
 
-// A broker whose disk failed is crashed: the scenario may restart it, and the properties are still
-// checked. A broker is also rejected while a copy of it has its place in the cluster, or if its
-// release is too old. Without such a fault, the end of a broker is a problem.
+// A server may end if this very process has had an error of its disk, or has read a damaged file.
+// A broker is also rejected while a copy has its place in the cluster, if its release is too old,
+// or if the controllers have lost their metadata. Any other end is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
     const NodeId node = *world_.find_node(name);
     if (name.ends_with(copy_suffix)) {
         world_.at(world_.now(), [this, node] { world_.crash(node); });
         return;
     }
-    if (!has_disk_fault(node) && !has_running_copy(name) && !is_outdated(name)) {
+    const bool may_end = has_disk_error(node) || has_rotten_file(node) || has_running_copy(name) ||
+                         is_outdated(name) || history_.promises().is_metadata_lost();
+    if (!may_end) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
         const std::string complaint = fmt::format("{} although its disk has no fault", what);
         problems_.push_back(
@@ -389,20 +403,22 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
 }
 
 void ScenarioCluster::add_auditor() {
-    world_.add_node(node_config("auditor", trace::NodeRole::consumer),
-                    [this](std::vector<runtime::Runtime> reactors) {
-                        std::vector<TopicPartition> partitions;
-                        for (const TopicSpec& topic : scenario_.topics) {
-                            for (std::int32_t i = 0; i < topic.partitions; ++i)
-                                partitions.push_back({topic.name, PartitionIndex(i)});
-                        }
-                        return std::make_unique<AuditProgram>(
-                            security_.secured("auditor", reactors.front()),
-                            client_config_,
-                            std::move(partitions),
-                            history_,
-                            std::move(audited_));
-                    });
+    world_.add_node(
+        node_config("auditor", trace::NodeRole::consumer),
+        [this](std::vector<runtime::Runtime> reactors) {
+            std::vector<TopicPartition> partitions;
+            for (const TopicSpec& topic : scenario_.topics) {
+                // A `grow` can succeed although its response is lost.
+                const std::int32_t known = history_.promises().of_topic(topic.name).partition_count;
+                for (std::int32_t i = 0; i < (known > 0 ? known : topic.partitions); ++i)
+                    partitions.push_back({topic.name, PartitionIndex(i)});
+            }
+            return std::make_unique<AuditProgram>(security_.secured("auditor", reactors.front()),
+                                                  client_config_,
+                                                  std::move(partitions),
+                                                  history_,
+                                                  std::move(audited_));
+        });
 }
 
 void ScenarioCluster::begin() {

@@ -92,9 +92,21 @@ public:
     // The finalized metadata.version in the node's image; -1 without one.
     std::int16_t metadata_version(NodeId node);
 
-    // True if a server may be unable to work although it runs: its disk had an error, or a copy has
-    // its place.
+    // The configuration with which a broker, a controller or a clone starts; otherwise nullptr.
+    const broker::Config* config_of(NodeId node) const;
+
+    // True if the present or last process of the node has had an error of its disk.
+    bool has_disk_error(NodeId node) const { return disk_errors_.contains(node); }
+
+    // True if a server may be unable to work: its process has had an error of its disk, its files
+    // are damaged, a copy has its place, or Kafka waits for data that is gone.
     bool has_damaged_server();
+
+    // `replaced` is called after a `wipe` or a `restore`, and before a `clone` starts, with the
+    // node that has the new disk.
+    void on_new_disk(std::function<void(NodeId, FaultOperation)> replaced) {
+        new_disk_ = std::move(replaced);
+    }
 
     // The client for the steps of an operator. Its node starts at the first call.
     OperatorProgram& operator_client();
@@ -137,6 +149,9 @@ public:
     // --- other steps
 
     void change_acl(const AclStep& step);
+
+    // Deletes the topic, and creates it again.
+    void recreate(const TopicSpec& topic);
 
     // Stops the node. It starts again with this release (empty: the newest), and without the
     // scenario's mistake.
@@ -224,7 +239,7 @@ private:
     const std::vector<std::string>& candidates() const;
     bool has_same_partitions(const metadata::Image& image, const std::string& name);
     bool is_outdated(const std::string& name);
-    bool has_disk_fault(NodeId node);
+    bool has_rotten_file(NodeId node);
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
     void end_process(const std::string& name, const char* room, const std::string& reason);
     void add_admin();
@@ -275,6 +290,8 @@ private:
     std::vector<ClusterProblem> problems_;
     std::optional<Offset> quiet_at_;
     std::set<NodeId> stopping_;
+    std::set<NodeId> disk_errors_;
+    std::map<NodeId, Instant> wiped_at_;
     std::map<std::string, DiskImage> backups_;
     std::map<std::string, std::string> upgraded_;  // the release of each upgraded server
     std::map<std::string, broker::Config>
@@ -292,6 +309,7 @@ private:
     std::deque<NodeId> restarts_;        // the servers of a rolling restart, the current one first
     bool is_rolling_ = false;
     std::function<void(const Step&)> changed_ = [](const Step&) {};
+    std::function<void(NodeId, FaultOperation)> new_disk_ = [](NodeId, FaultOperation) {};
     AuditProgram::Done audited_;
     std::function<void(const BrokenRule&)> broken_rule_;
     ScenarioEnsemble ensemble_;

@@ -127,7 +127,7 @@ enum class FaultEnding : std::uint8_t {
     disarming,  // a trigger is healed, and then the process starts again, unless it is running
 };
 
-// The worst that a fault does to a broker. Chaos stays within what replication can survive.
+// The worst that a fault does to a broker. The fault budget decides by it.
 enum class FaultHarm : std::uint8_t {
     none,
     unclean_end,

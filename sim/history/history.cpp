@@ -59,7 +59,7 @@ std::optional<LossReason> History::why_gone(const std::string& producer,
     const ProducedRecord& record = producers_.at(producer).records.at(std::size_t(number));
     if (record.offset == no_offset) return std::nullopt;
     return promises_.why_gone(
-        {record.partition, record.offset, record.sent_at, record.waits_for_commit});
+        {record.partition, record.offset, record.sent_at, record.delivery.waits_for_commit});
 }
 
 Instant History::sent_at(const std::string& producer, std::int64_t number) const {
@@ -71,7 +71,9 @@ Instant History::sent_at(const std::string& producer, std::int64_t number) const
 
 std::int64_t History::produced(const std::string& name) {
     ProducerHistory& producer = producers_[name];
-    producer.records.emplace_back().sent_at = promises_.now();
+    ProducedRecord& record = producer.records.emplace_back();
+    record.sent_at = promises_.now();
+    record.delivery = producer.delivery;
     notify();
     return std::ssize(producer.records) - 1;
 }
@@ -79,9 +81,6 @@ std::int64_t History::produced(const std::string& name) {
 void History::set_key(const std::string& name,
                       std::int64_t number,
                       const client::NewRecord& record) {
-    const std::uint64_t key_hash = hash_of(record.key);
-    producers_[name].records[static_cast<std::size_t>(number)].key_hash = key_hash;
-    if (!record.value) tombstones_.insert({{record.topic, key_hash}, {name, number}});
     if (record.value && journal_.has_begun())
         journal_.add({JournalEntry::What::sent, name, name, number, {record.topic, {}}});
 }
@@ -117,27 +116,43 @@ void History::polled(const std::string& name,
     journal_.add({what, name, found.producer, found.number, record.partition, record.offset});
 }
 
+// After a loss, the consumer may have read offsets that now belong to other records. A history
+// from a file does not say which offsets are markers.
+void History::move_consumer(const std::string& name,
+                            const TopicPartition& partition,
+                            Offset to,
+                            Instant sent_at) {
+    ConsumerHistory& consumer = consumers_[name];
+    const Offset from = std::exchange(consumer.next.try_emplace(partition, to).first->second, to);
+    const bool is_rewind = consumer.rewinding.erase(partition) > 0 && to < from;
+    if (to == from) return;
+    if (to > from && has_transactions() && promises_.of(partition).offsets.empty()) return;
+    const auto due = promises_.first_due(partition, from, to, consumer.is_read_committed);
+    if (to > from && !due) return;
+    const auto seen = consumer.seen.find(partition);
+    const Instant since =
+        seen == consumer.seen.end() ? Instant() : std::min(seen->second.back().sent_at, sent_at);
+    const auto reason = promises_.loss_since(partition, since);
+    if (reason && is_intended(*reason)) return;
+    if (due) ++consumer.gaps;
+    keep_worse(consumer.misstep,
+               Evidence{.text = fmt::format("{}: received offset {}, expected {}",
+                                            partition.text(),
+                                            to,
+                                            due.value_or(from)),
+                        .affected = {.partition = partition.text(), .offset = to, .client = name},
+                        .excuse = is_rewind ? name + " forgets its position" : excuse_for(reason)});
+}
+
 void History::consumed(const std::string& name, const client::ConsumedRecord& record) {
     ConsumerHistory& consumer = consumers_[name];
     polled(name, record, consumer.is_read_committed);
-    const auto [next, is_new] = consumer.next.try_emplace(record.partition, record.offset);
-    if (record.offset != next->second) {
-        const std::string& topic = record.partition.topic;
-        const bool is_gap = record.offset > next->second && !deleting_.contains(topic) &&
-                            !compacting_.contains(topic) && !has_transactions();
-        if (is_gap) ++consumer.gaps;
-        if (consumer.first_fault.text.empty()) {
-            consumer.first_fault = {
-                fmt::format("{}: received offset {}, expected {}",
-                            record.partition.text(),
-                            record.offset,
-                            next->second),
-                {.partition = record.partition.text(), .offset = record.offset, .client = name}};
-        }
-    }
+    const AuditedRecord found = identify(record);
+    const Instant sent = sent_at(found.producer, found.number);
+    move_consumer(name, record.partition, record.offset, sent);
+    const auto next = consumer.next.find(record.partition);
     Offset& furthest = consumer.furthest.try_emplace(record.partition, record.offset).first->second;
     if (record.offset < furthest) ++consumer.repeats;
-    const AuditedRecord found = identify(record);
     std::int64_t& newest = consumer.newest.try_emplace(found.producer, -1).first->second;
     if (record.offset >= furthest && found.number < newest) ++consumer.reordered;
     newest = std::max(newest, found.number);
@@ -145,9 +160,7 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     furthest = std::max(furthest, next->second);
     ++consumer.consumed;
     transactions_.received({name, consumer.is_read_committed, found.producer, found.number});
-    const bool is_transactional = transactions_.find(found.producer, found.number) != nullptr;
-    consumer.seen[record.partition].push_back(
-        {record.offset, found.value_hash, hash_of(record.key), is_transactional});
+    consumer.seen[record.partition].push_back({record.offset, found.value_hash, sent});
     KeyTable& table = consumer.tables[record.partition];
     if (record.key && record.value) table[hash_of(record.key)] = found.value_hash;
     if (!record.value) table.erase(hash_of(record.key));
@@ -160,12 +173,17 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
 }
 
 void History::clear_table(const std::string& name) {
+    for (const auto& [partition, next] : consumers_[name].next)
+        consumers_[name].rewinding.insert(partition);
     consumers_[name].numbers.clear();
     if (!std::exchange(consumers_[name].tables, {}).empty()) notify();
 }
 
 void History::advanced(const std::string& name, const TopicPartition& partition, Offset position) {
-    if (std::exchange(consumers_[name].next[partition], position) != position) notify();
+    const std::map<TopicPartition, Offset>& next = consumers_[name].next;
+    const bool has_moved = !next.contains(partition) || next.at(partition) != position;
+    move_consumer(name, partition, position, promises_.now());
+    if (has_moved) notify();
 }
 
 void History::received_committed(const std::string& name, const client::ConsumedRecord& record) {
@@ -246,32 +264,6 @@ std::int64_t History::refused_schemas(const std::string& name) const {
     return found == refusals_.end() ? 0 : found->second;
 }
 
-// Before the audit, all records of such a topic count as deleted.
-bool History::may_be_deleted(const TopicPartition& partition, Offset offset) const {
-    if (!deleting_.contains(partition.topic)) return false;
-    if (has_transactions()) return true;  // markers look like deleted records
-    const auto log = log_.find(partition);
-    return log == log_.end() || offset < log->second.front().offset;
-}
-
-bool History::is_replaced(const TopicPartition& partition, const SeenRecord& record) const {
-    const auto latest = latest_.find({partition, record.key_hash});
-    if (latest != latest_.end() && latest->second > record.offset) return true;
-    if (!is_compacted(partition.topic)) return false;
-    const auto [first, end] = tombstones_.equal_range({partition.topic, record.key_hash});
-    return std::any_of(first, end, [&](const auto& entry) {
-        const auto& [name, number] = entry.second;
-        const Offset offset = producers_.at(name).records[static_cast<std::size_t>(number)].offset;
-        return offset == no_offset || offset >= record.offset;
-    });
-}
-
-bool History::may_be_removed(const std::string& name, std::int64_t number) const {
-    const ProducedRecord& record = producers_.at(name).records[static_cast<std::size_t>(number)];
-    return deleting_.contains(record.partition.topic) ||
-           is_replaced(record.partition, {.offset = record.offset, .key_hash = record.key_hash});
-}
-
 const std::vector<AuditedRecord>& History::log_for(const ConsumerHistory& consumer,
                                                    const TopicPartition& partition) const {
     static const std::vector<AuditedRecord> empty;
@@ -285,98 +277,7 @@ void History::audited_visible(const client::ConsumedRecord& record) {
 }
 
 void History::audited(const client::ConsumedRecord& record) {
-    AuditedRecord found = identify(record);
-    std::vector<AuditedRecord>& log = log_[record.partition];
-    // Old records can be deleted during the audit, which then continues at the new log start.
-    const bool is_gap = !log.empty() && record.offset != log.back().offset + 1;
-    if (is_gap && deleting_.contains(record.partition.topic)) log.clear();
-    log.push_back(std::move(found));
-    if (compacting_.contains(record.partition.topic))
-        latest_[{record.partition, hash_of(record.key)}] = record.offset;
-}
-
-// Old records can be deleted while the audit reads the last ones: then nothing is left.
-void History::audited_to(const TopicPartition& partition, Offset end) {
-    const auto log = log_.find(partition);
-    const bool is_cut = log != log_.end() && log->second.back().offset + 1 < end;
-    if (is_cut && deleting_.contains(partition.topic)) log_.erase(log);
-}
-
-namespace {
-
-// Counts of one producer's records in the logs.
-struct Gathered {
-    std::vector<std::int64_t> copies;  // by record number
-    std::vector<char> in_place;        // found at the acknowledged offset
-};
-
-void gather(const TopicPartition& partition,
-            const std::vector<AuditedRecord>& log,
-            const std::string& name,
-            const ProducerHistory& producer,
-            std::pair<Gathered&, ProducerAudit&> into) {
-    auto& [gathered, audit] = into;
-    const std::vector<ProducedRecord>& records = producer.records;
-    // Each process has its own order: requests of a killed one can arrive after those of the next
-    // one.
-    std::map<std::ptrdiff_t, std::int64_t> last_of;
-    for (const AuditedRecord& record : log) {
-        const auto index = static_cast<std::size_t>(record.number);
-        if (record.producer != name || record.number < 0 || index >= records.size()) continue;
-        ++audit.in_log;
-        ++gathered.copies[index];
-        const ProducedRecord& produced = records[index];
-        if (produced.partition == partition && produced.offset == record.offset)
-            gathered.in_place[index] = 1;
-        const auto process = std::ranges::upper_bound(producer.starts, record.number);
-        std::int64_t& last =
-            last_of.try_emplace(process - producer.starts.begin(), -1).first->second;
-        // A batch that was sent again can be stored a second time, after later ones.
-        const bool is_first_copy = gathered.copies[index] == 1;
-        if (is_first_copy && record.number < last && audit.out_of_order++ == 0) {
-            audit.first_disorder = {
-                fmt::format("{} offset {}: record {} after record {}",
-                            partition.text(),
-                            record.offset,
-                            record.number,
-                            last),
-                {.partition = partition.text(), .offset = record.offset, .client = name}};
-        }
-        last = std::max(last, record.number);
-    }
-}
-
-}  // namespace
-
-ProducerAudit audit_producer(const History& history, const std::string& name) {
-    ProducerAudit out;
-    const auto found = history.producers().find(name);
-    if (found == history.producers().end()) return out;
-    const std::vector<ProducedRecord>& records = found->second.records;
-    Gathered gathered{std::vector<std::int64_t>(records.size(), 0),
-                      std::vector<char>(records.size(), 0)};
-    for (const auto& [partition, log] : history.log())
-        gather(partition, log, name, found->second, {gathered, out});
-    for (std::size_t i = 0; i < records.size(); ++i) {
-        if (gathered.copies[i] > 1) ++out.duplicated;
-        const bool has_offset = found->second.is_acked_by_offset && records[i].offset != no_offset;
-        const bool is_there = has_offset ? gathered.in_place[i] != 0 : gathered.copies[i] > 0;
-        if (records[i].outcome != Outcome::acked || is_there) continue;
-        if (history.may_be_deleted(records[i].partition, records[i].offset)) continue;
-        // Compaction removes aborted records; "all-or-nothing" checks the committed ones.
-        const bool is_transactional = history.transactions().find(name, std::int64_t(i)) != nullptr;
-        if (is_transactional && history.is_compacted(records[i].partition.topic)) continue;
-        const SeenRecord acked{.offset = records[i].offset, .key_hash = records[i].key_hash};
-        if (history.is_replaced(records[i].partition, acked)) continue;
-        if (out.lost++ > 0) continue;
-        const Affected record{.partition = records[i].partition.text(),
-                              .offset = records[i].offset,
-                              .client = name};
-        out.first_loss = {
-            fmt::format("record {}, acked at {} offset {}", i, record.partition, record.offset),
-            record};
-    }
-    return out;
+    log_[record.partition].push_back(identify(record));
 }
 
 }  // namespace glasslog::sim

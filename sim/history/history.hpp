@@ -25,14 +25,21 @@ using client::TopicPartition;
 
 enum class Outcome : std::uint8_t { unknown, acked, failed };
 
+// The settings of a producer that decide what it can rely on.
+struct Delivery {
+    bool has_response = true;      // false with acks=0
+    bool waits_for_commit = true;  // acks=all
+    bool is_idempotent = false;
+    bool is_pipelined = false;  // several requests can be in flight
+};
+
 // One record that was passed to a producer. Its value identifies it: see record_value().
 struct ProducedRecord {
     Outcome outcome = Outcome::unknown;
     TopicPartition partition;
     Offset offset = no_offset;  // as acked
-    std::uint64_t key_hash = 0;
     Instant sent_at = {};
-    bool waits_for_commit = true;  // it was sent with acks=all
+    Delivery delivery = {};
 };
 
 // The hash of the last value of each key, by the hash of the key. A tombstone removes its key.
@@ -47,15 +54,13 @@ struct ProducerHistory {
     std::int64_t acked = 0;
     std::int64_t failed = 0;
     std::vector<std::int64_t> starts;  // the first number of each process that ran
-    bool is_idempotent = false;
-    bool is_acked_by_offset = true;  // false with acks=0: responses contain no offset
+    Delivery delivery;                 // of its next records
 };
 
 struct SeenRecord {
     Offset offset;
     std::uint64_t value_hash = 0;
-    std::uint64_t key_hash = 0;
-    bool is_transactional = false;
+    Instant sent_at = {};
 };
 
 // The records that one consumer received, by partition. next: the offset after the last one.
@@ -65,11 +70,12 @@ struct ConsumerHistory {
     std::map<TopicPartition, Offset> next;
     std::int64_t consumed = 0;
     std::map<TopicPartition, Offset> furthest;   // the highest `next` so far
-    std::int64_t gaps = 0;                       // times that offsets were skipped
+    std::int64_t gaps = 0;                       // times that records were skipped
     std::int64_t repeats = 0;                    // records that were received again
     std::map<std::string, std::int64_t> newest;  // the highest number from each producer
-    std::int64_t reordered = 0;  // new records that came after a later one of their producer
-    Evidence first_fault;        // "orders-0: received offset 17, expected 12"
+    std::int64_t reordered = 0;       // new records that came after a later one of their producer
+    std::optional<Evidence> misstep;  // "orders-0: received offset 17, expected 12"
+    std::set<TopicPartition> rewinding;  // it has started again, and forgotten its positions here
     std::map<TopicPartition, KeyTable> tables;
     std::map<std::uint64_t, std::int32_t> numbers;  // the values of the tables that are numbers
 };
@@ -189,32 +195,12 @@ public:
 
     const std::map<std::string, CreatorHistory>& creators() const { return creators_; }
 
-    // The topic deletes old records, so those below its log start are not lost.
-    void topic_deletes(const std::string& topic) { deleting_.insert(topic); }
-
-    bool may_be_deleted(const TopicPartition& partition, Offset offset) const;
-
-    // The topic is compacted, so its offsets can have gaps.
-    void topic_compacts(const std::string& topic) { compacting_.insert(topic); }
-
-    bool is_compacted(const std::string& topic) const { return compacting_.contains(topic); }
-
-    // True if the topic is compacted, and the audit has found a later record with the same key,
-    // or a tombstone for the key may be at this offset or a later one.
-    bool is_replaced(const TopicPartition& partition, const SeenRecord& record) const;
-
-    // True if retention or compaction may have removed this acknowledged record.
-    bool may_be_removed(const std::string& name, std::int64_t number) const;
-
     // --- the end
     void audited(const client::ConsumedRecord& record);
 
     // The audit has also received the record with read_committed. It reads in this way only if
     // there are transactions.
     void audited_visible(const client::ConsumedRecord& record);
-
-    // The audit has read the partition up to its log end offset `end`.
-    void audited_to(const TopicPartition& partition, Offset end);
 
     void audit_is_complete() { is_audited_ = true; }
 
@@ -239,6 +225,10 @@ public:
 
 private:
     void notify();
+    void move_consumer(const std::string& name,
+                       const TopicPartition& partition,
+                       Offset to,
+                       Instant sent_at);
 
     std::map<std::string, ProducerHistory> producers_;
     std::map<std::string, ConsumerHistory> consumers_;
@@ -253,12 +243,6 @@ private:
     Journal journal_;
     Promises promises_;
     OperatorHistory operations_;
-    std::set<std::string> deleting_;
-    std::set<std::string> compacting_;
-    std::map<std::pair<TopicPartition, std::uint64_t>, Offset> latest_;  // audited, by key_hash
-    // By topic and key_hash: the producer and the number of each tombstone.
-    std::multimap<std::pair<std::string, std::uint64_t>, std::pair<std::string, std::int64_t>>
-        tombstones_;
     bool is_audited_ = false;
     UniqueFunction<void()> changed_;
 };
@@ -278,11 +262,18 @@ RecordName record_name_in(std::string_view text);
 // The records of one producer that are in the logs.
 struct ProducerAudit {
     std::int64_t in_log = 0;
-    std::int64_t lost = 0;          // acked, but not at the acknowledged offset
+    std::int64_t lost = 0;          // acked, but not at that offset, and not deleted on purpose
     std::int64_t duplicated = 0;    // found more than once
     std::int64_t out_of_order = 0;  // found after a later one of the same partition and process
-    Evidence first_loss;            // "record 17, acked at orders-0 offset 12"
-    Evidence first_disorder;
+
+    // The records that were compared with their acknowledgements.
+    std::int64_t compared = 0;
+
+    // One example of each, without an excuse if there is such a one. They leave out the losses with
+    // acks=0, and the duplicates without idempotence.
+    std::optional<Evidence> loss;  // "record 17, acked at orders-0 offset 12"
+    std::optional<Evidence> duplicate;
+    std::optional<Evidence> disorder;
 };
 
 ProducerAudit audit_producer(const History& history, const std::string& name);

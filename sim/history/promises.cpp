@@ -7,17 +7,6 @@
 namespace glasslog::sim {
 namespace {
 
-OffsetFacts facts_at(const PartitionFate& fate, Offset offset) {
-    const bool is_known = offset >= Offset(0) && offset.value() < std::ssize(fate.offsets);
-    return is_known ? fate.offsets[static_cast<std::size_t>(offset.value())] : OffsetFacts();
-}
-
-// Whether a tombstone was old enough is checked in the files, by `compaction-keeps-latest`.
-bool may_be_compacted(const PartitionFate& fate, Offset offset) {
-    const OffsetFacts facts = facts_at(fate, offset);
-    return offset < fate.compacted_end && (facts.is_obsolete || facts.is_aborted);
-}
-
 // True if a leader has appended at this offset, and a later one has taken over without that record
 // before it was committed. A deposed leader can go on appending, so the time does not matter.
 bool was_overwritten(const PartitionFate& fate, Offset offset) {
@@ -58,10 +47,36 @@ std::string excuse_for(std::optional<LossReason> reason) {
             return "two machines have served under one node.id";
         case LossReason::bit_rot:
             return "the files of a replica are damaged";
+        case LossReason::missed_deletes:
+            return "a follower was away for longer than delete.retention.ms";
+        case LossReason::meddling:
+            return "a meddler has changed records on a connection without TLS";
         case LossReason::metadata_lost:
             return "the voters have lost metadata that they had synced";
     }
     UNREACHABLE();
+}
+
+OffsetFacts PartitionFate::facts_at(Offset offset) const {
+    const bool is_known = offset >= Offset(0) && offset.value() < std::ssize(offsets);
+    return is_known ? offsets[static_cast<std::size_t>(offset.value())] : OffsetFacts();
+}
+
+bool PartitionFate::may_be_compacted(Offset offset) const {
+    const OffsetFacts facts = facts_at(offset);
+    return offset < compacted_end && (facts.is_obsolete || facts.is_aborted);
+}
+
+// Says why nothing at all is promised for the records of the partition.
+std::optional<LossReason> Promises::why_void(const PartitionFate& fate) const {
+    if (is_metadata_lost_) return LossReason::metadata_lost;
+    if (has_meddler_) return LossReason::meddling;
+    return fate.corruption;
+}
+
+Offset Promises::forgotten_end(NodeId voter) const {
+    const auto found = forgotten_ends_.find(voter);
+    return found == forgotten_ends_.end() ? Offset(0) : found->second;
 }
 
 const PartitionFate& Promises::of(const TopicPartition& partition) const {
@@ -90,8 +105,8 @@ std::optional<LossReason> Promises::why_gone(const WrittenRecord& record) const 
     if (lost) return lost;
     if (!record.is_committed && was_overwritten(fate, record.offset))
         return LossReason::uncommitted;
-    if (may_be_compacted(fate, record.offset)) return LossReason::compaction;
-    return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
+    if (fate.may_be_compacted(record.offset)) return LossReason::compaction;
+    return why_void(fate);
 }
 
 std::optional<Offset> Promises::first_due(const TopicPartition& partition,
@@ -100,9 +115,9 @@ std::optional<Offset> Promises::first_due(const TopicPartition& partition,
                                           bool is_read_committed) const {
     const PartitionFate& fate = of(partition);
     for (Offset offset = std::max(from, fate.log_start); offset < to; offset = offset + 1) {
-        const OffsetFacts facts = facts_at(fate, offset);
+        const OffsetFacts facts = fate.facts_at(offset);
         const bool is_hidden = facts.is_marker || (facts.is_aborted && is_read_committed);
-        if (!is_hidden && !may_be_compacted(fate, offset)) return offset;
+        if (!is_hidden && !fate.may_be_compacted(offset)) return offset;
     }
     return std::nullopt;
 }
@@ -110,8 +125,7 @@ std::optional<Offset> Promises::first_due(const TopicPartition& partition,
 bool Promises::may_repeat(const TopicPartition& partition, Offset first, Offset second) const {
     const PartitionFate& fate = of(partition);
     const auto next = fate.unrecognized.upper_bound(first);
-    return is_metadata_lost_ || fate.corruption ||
-           (next != fate.unrecognized.end() && *next <= second);
+    return why_void(fate) || (next != fate.unrecognized.end() && *next <= second);
 }
 
 std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
@@ -121,7 +135,7 @@ std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
         const bool has_lost = loss.from < loss.to || loss.reason == LossReason::topic_deleted;
         if (has_lost && since <= loss.at) return loss.reason;
     }
-    return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
+    return fate.has_missed_deletes ? LossReason::missed_deletes : why_void(fate);
 }
 
 std::optional<LossReason> Promises::topic_loss_since(const std::string& topic,

@@ -38,6 +38,8 @@ enum class LossReason : std::uint8_t {
     disk_restored,
     clone,
     bit_rot,
+    missed_deletes,  // a follower was away for longer than delete.retention.ms
+    meddling,
     metadata_lost,
 };
 
@@ -48,6 +50,10 @@ constexpr bool is_intended(LossReason reason) {
 
 // Returns the reason in words, for Evidence::excuse. It is empty without a reason.
 std::string excuse_for(std::optional<LossReason> reason);
+
+// The excuse for what Promises::may_repeat() allows.
+inline constexpr const char* forgotten_producer_excuse =
+    "the producer had expired on the leader, or its last batch was deleted or lost";
 
 // Committed records that a partition has lost with Kafka's consent.
 struct Loss {
@@ -60,8 +66,9 @@ struct Loss {
     LeaderEpoch epoch = no_leader_epoch;
 };
 
-// The offsets that one process has appended as the leader.
+// The offsets that a leader has appended in one epoch.
 struct LeaderTerm {
+    LeaderEpoch epoch = no_leader_epoch;
     Offset start{0};
     Offset end{0};
     Offset committed_before{0};  // the committed end when it took over
@@ -76,8 +83,8 @@ struct OffsetFacts {
 
 // The facts about one partition. All but `losses` describe the present topic with its name.
 struct PartitionFate {
-    std::vector<Loss> losses;  // in the order in which they began
-    std::vector<LeaderTerm> terms;
+    std::vector<Loss> losses;          // in the order in which they began
+    std::vector<LeaderTerm> terms;     // by epoch
     std::vector<OffsetFacts> offsets;  // by offset, up to the committed end
     Offset log_start{0};               // the highest of all replicas
     Offset compacted_end{0};           // no replica has compacted from here on
@@ -90,6 +97,14 @@ struct PartitionFate {
 
     // The partition may stay without a leader, because the replica that it waits for is gone.
     std::optional<LossReason> outage;
+
+    // A replica that lacks an expired tombstone or marker, but not what that deletes, has led.
+    bool has_missed_deletes = false;
+
+    OffsetFacts facts_at(Offset offset) const;
+
+    // Whether a tombstone was old enough is checked in the files, by `compaction-keeps-latest`.
+    bool may_be_compacted(Offset offset) const;
 };
 
 struct TopicFate {
@@ -156,6 +171,12 @@ public:
     // could elect a leader. From then on nothing is promised, and all functions above say so.
     bool is_metadata_lost() const { return is_metadata_lost_; }
 
+    // True once an attacker has changed a record on a connection without TLS.
+    bool has_meddler() const { return has_meddler_; }
+
+    // The offset below which this voter may lack what it has confirmed, because of its disk.
+    Offset forgotten_end(NodeId voter) const;
+
     const PartitionFate& of(const TopicPartition& partition) const;
     const TopicFate& of_topic(const std::string& topic) const;
 
@@ -170,10 +191,18 @@ public:
 
     void lose_metadata() { is_metadata_lost_ = true; }
 
+    void note_meddling() { has_meddler_ = true; }
+
+    void note_forgotten(NodeId voter, Offset end) { forgotten_ends_[voter] = end; }
+
 private:
+    std::optional<LossReason> why_void(const PartitionFate& fate) const;
+
     std::map<TopicPartition, PartitionFate> partitions_;
     std::map<std::string, TopicFate> topics_;
+    std::map<NodeId, Offset> forgotten_ends_;
     bool is_metadata_lost_ = false;
+    bool has_meddler_ = false;
     mutable UniqueFunction<Instant()> clock_;
 };
 

@@ -35,7 +35,7 @@ struct Chaos {
 };
 
 // `chaos at 3.2s crash b1 for 1s`: a random fault, written down. Unlike a step, it is skipped if
-// its node is down, or if it would lose more data than replication can survive.
+// its node is down, or if it would exceed the fault budget.
 struct TimedFault {
     Duration time;
     FaultStep step;

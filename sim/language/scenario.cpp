@@ -178,20 +178,6 @@ std::vector<std::string> all_server_names(const Scenario& scenario) {
     return names;
 }
 
-bool has_retention(const Settings& configs) {
-    return std::ranges::any_of(configs, [](const auto& config) {
-        const bool is_limit = config.first == "retention.ms" || config.first == "retention.bytes";
-        return is_limit && config.second != "-1";
-    });
-}
-
-bool has_compaction(const Settings& configs) {
-    return std::ranges::any_of(configs, [](const auto& config) {
-        return config.first == "cleanup.policy" &&
-               config.second.find("compact") != std::string::npos;
-    });
-}
-
 bool has_store(const Scenario& scenario) {
     const Settings::value_type enabled{"remote.log.storage.system.enable", "true"};
     return std::ranges::count(scenario.broker_configs, enabled) > 0;

@@ -153,10 +153,6 @@ std::vector<std::string> server_names(const Scenario& scenario);
 // Returns the names of the brokers and controllers, followed by those of the ZooKeeper servers.
 std::vector<std::string> all_server_names(const Scenario& scenario);
 
-// True if these configurations of a topic set a limit for its old records.
-bool has_retention(const Settings& configs);
-bool has_compaction(const Settings& configs);
-
 // True if the cluster has tiered storage.
 bool has_store(const Scenario& scenario);
 

@@ -3,14 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 namespace glasslog::sim {
 namespace {
 
 Evidence loss_of(const ProducerAudit& audit, std::int64_t acked_count) {
-    Evidence loss = audit.first_loss;
+    Evidence loss = *audit.loss;
     loss.text = fmt::format("{} of {} acked records of {} are lost; the first: {}",
                             audit.lost,
                             acked_count,
@@ -22,104 +21,147 @@ Evidence loss_of(const ProducerAudit& audit, std::int64_t acked_count) {
     return loss;
 }
 
-// The first record of `seen` that is missing in `log`, which is sorted by offset.
-const SeenRecord* first_unknown(const std::vector<SeenRecord>& seen,
-                                const std::vector<AuditedRecord>& log) {
-    for (const SeenRecord& record : seen) {
-        const auto found = std::ranges::lower_bound(log, record.offset, {}, &AuditedRecord::offset);
-        const bool is_there = found != log.end() && found->offset == record.offset &&
-                              found->value_hash == record.value_hash;
-        if (!is_there) return &record;
-    }
-    return nullptr;
-}
+// What one consumer has received from one partition, and the final log of that partition.
+struct ConsumedLog {
+    const Promises& promises;
+    const std::string& consumer;
+    const TopicPartition& partition;
+    bool is_read_committed = false;
+    const std::vector<SeenRecord>& seen;
+    const std::vector<AuditedRecord>& log;
 
-// With transactions, offsets have gaps, so a skipped record can only be found in the log.
-const AuditedRecord* first_skipped(const std::vector<SeenRecord>& seen,
-                                   const std::vector<AuditedRecord>& log) {
-    for (std::size_t i = 1; i < seen.size(); ++i) {
-        const auto next =
-            std::ranges::upper_bound(log, seen[i - 1].offset, {}, &AuditedRecord::offset);
-        if (next != log.end() && next->offset < seen[i].offset) return &*next;
-    }
-    return nullptr;
-}
-
-std::optional<Evidence> compare_with_log(const History& history,
-                                         const std::string& name,
-                                         const TopicPartition& partition) {
-    const ConsumerHistory& consumer = history.consumers().at(name);
-    const std::vector<SeenRecord>& seen = consumer.seen.at(partition);
-    const std::vector<AuditedRecord>& records = history.log_for(consumer, partition);
-    const auto at = [&](std::string_view verb, Offset offset, std::string_view rest) {
+    // Returns nothing if the reason is no loss.
+    std::optional<Evidence> fault(Offset offset,
+                                  const std::string& what,
+                                  std::optional<LossReason> reason) const {
+        if (reason && is_intended(*reason)) return std::nullopt;
         return Evidence{
-            fmt::format("{} {} {} offset {}{}", name, verb, partition.text(), offset, rest),
-            {.partition = partition.text(), .offset = offset, .client = name}};
-    };
-    if (const AuditedRecord* const skipped = first_skipped(seen, records))
-        return at("skipped", skipped->offset, "");
-    // Every consumer begins at the earliest record, and the log start never decreases.
-    const bool deletes = history.may_be_deleted(partition, Offset(-1));
-    if (!deletes && !records.empty() && records.front().offset < seen.front().offset &&
-        !history.is_compacted(partition.topic)) {
-        return at("started at",
-                  seen.front().offset,
-                  fmt::format(", but the log starts at {}", records.front().offset));
+            .text = consumer + " " + what,
+            .affected = {.partition = partition.text(), .offset = offset, .client = consumer},
+            .excuse = excuse_for(reason)};
     }
-    std::vector<SeenRecord> kept;
-    std::ranges::copy_if(seen, std::back_inserter(kept), [&](const SeenRecord& record) {
-        const bool may_be_aborted = record.is_transactional && !consumer.is_read_committed;
-        if (may_be_aborted && history.is_compacted(partition.topic)) return false;
-        return !history.may_be_deleted(partition, record.offset) &&
-               !history.is_replaced(partition, record);
-    });
-    const SeenRecord* const unknown = first_unknown(kept, records);
-    if (unknown == nullptr) return std::nullopt;
-    return at("received", unknown->offset, ", which is not in the log");
-}
+
+    std::string place(Offset offset) const {
+        return fmt::format("{} offset {}", partition.text(), offset);
+    }
+
+    // The first record of the log in [from, to) that no replica may have deleted; or nullptr.
+    const AuditedRecord* first_due(Offset from, Offset to) const {
+        for (auto at = std::ranges::lower_bound(log, from, {}, &AuditedRecord::offset);
+             at != log.end() && at->offset < to;
+             ++at) {
+            if (promises.first_due(partition, at->offset, at->offset + 1, false)) return &*at;
+        }
+        return nullptr;
+    }
+
+    // Every consumer begins at the earliest record.
+    std::optional<Evidence> late_start() const {
+        const Offset first = seen.front().offset;
+        const AuditedRecord* const due = first_due(Offset(0), first);
+        if (due == nullptr) return std::nullopt;
+        return fault(
+            first,
+            fmt::format("started at {}, but the log starts at {}", place(first), due->offset),
+            promises.loss_since(partition, Instant()));
+    }
+
+    std::optional<Evidence> skipped(const SeenRecord& before, const SeenRecord& after) const {
+        if (after.offset <= before.offset + 1) return std::nullopt;
+        const AuditedRecord* const due = first_due(before.offset + 1, after.offset);
+        if (due == nullptr) return std::nullopt;
+        return fault(due->offset,
+                     "skipped " + place(due->offset),
+                     promises.loss_since(partition, std::min(before.sent_at, after.sent_at)));
+    }
+
+    // A replica that has missed a marker can show or hide the records of its transaction.
+    std::optional<Evidence> unknown(const SeenRecord& record) const {
+        const auto found = std::ranges::lower_bound(log, record.offset, {}, &AuditedRecord::offset);
+        if (found != log.end() && found->offset == record.offset &&
+            found->value_hash == record.value_hash)
+            return std::nullopt;
+        auto reason = promises.why_gone({partition, record.offset, record.sent_at});
+        if (!reason && is_read_committed) reason = promises.loss_since(partition, record.sent_at);
+        return fault(record.offset,
+                     fmt::format("received {}, which is not in the log", place(record.offset)),
+                     reason);
+    }
+};
 
 }  // namespace
 
-std::optional<Evidence> acked_records_kept(const History& history) {
-    for (const auto& [name, producer] : history.producers()) {
-        const ProducerAudit audit = audit_producer(history, name);
-        if (audit.lost > 0 && producer.is_acked_by_offset) return loss_of(audit, producer.acked);
-        if (producer.is_idempotent && audit.duplicated > 0) {
-            return Evidence{
-                fmt::format("{} records of {} are stored twice", audit.duplicated, name),
-                {.client = name},
-                phrase("records are stored twice")};
-        }
-        if (audit.out_of_order > 0) {
-            const Evidence& first = audit.first_disorder;
-            return Evidence{fmt::format("records of {} are out of order: {}", name, first.text),
-                            first.affected,
-                            phrase("records are stored out of order")};
-        }
+std::optional<Evidence> acked_records_kept(const History& history,
+                                           const std::string& name,
+                                           const ProducerAudit& audit) {
+    std::optional<Evidence> worst;
+    if (audit.loss) worst = loss_of(audit, history.producers().at(name).acked);
+    if (std::optional<Evidence> twice = audit.duplicate) {
+        twice->text = fmt::format("{} records of {} are stored twice", audit.duplicated, name);
+        twice->summary = phrase("records are stored twice");
+        keep_worse(worst, std::move(twice));
     }
-    return std::nullopt;
+    if (std::optional<Evidence> late = audit.disorder) {
+        late->text = fmt::format("records of {} are out of order: {}", name, late->text);
+        late->summary = phrase("records are stored out of order");
+        keep_worse(worst, std::move(late));
+    }
+    return worst;
+}
+
+std::optional<Evidence> consumed_in_order(const std::string& name,
+                                          const ConsumerHistory& consumer) {
+    std::optional<Evidence> misstep = consumer.misstep;
+    if (!misstep) return std::nullopt;
+    misstep->text = fmt::format("{}: {} gaps and {} repetitions; the first: {}",
+                                name,
+                                consumer.gaps,
+                                consumer.repeats,
+                                misstep->text);
+    return misstep;
+}
+
+std::optional<Evidence> consumed_is_in_log(const History& history,
+                                           const std::string& name,
+                                           const TopicPartition& partition) {
+    const ConsumerHistory& consumer = history.consumers().at(name);
+    const std::vector<SeenRecord>& seen = consumer.seen.at(partition);
+    const ConsumedLog both{history.promises(),
+                           name,
+                           partition,
+                           consumer.is_read_committed && history.has_transactions(),
+                           seen,
+                           history.log_for(consumer, partition)};
+    std::optional<Evidence> worst;
+    for (std::size_t i = 1; i < seen.size(); ++i)
+        keep_worse(worst, both.skipped(seen[i - 1], seen[i]));
+    keep_worse(worst, both.late_start());
+    for (const SeenRecord& record : seen)
+        keep_worse(worst, both.unknown(record));
+    return worst;
+}
+
+std::optional<Evidence> acked_records_kept(const History& history) {
+    std::optional<Evidence> worst;
+    for (const auto& [name, producer] : history.producers())
+        keep_worse(worst, acked_records_kept(history, name, audit_producer(history, name)));
+    return worst;
 }
 
 std::optional<Evidence> consumed_in_order(const History& history) {
-    for (const auto& [name, consumer] : history.consumers()) {
-        if (consumer.gaps + consumer.repeats == 0) continue;
-        return Evidence{fmt::format("{}: {} gaps and {} repetitions; the first: {}",
-                                    name,
-                                    consumer.gaps,
-                                    consumer.repeats,
-                                    consumer.first_fault.text),
-                        consumer.first_fault.affected};
-    }
-    return std::nullopt;
+    std::optional<Evidence> worst;
+    for (const auto& [name, consumer] : history.consumers())
+        keep_worse(worst, consumed_in_order(name, consumer));
+    return worst;
 }
 
 std::optional<Evidence> consumed_is_in_log(const History& history) {
+    std::optional<Evidence> worst;
     for (const auto& [name, consumer] : history.consumers()) {
-        for (const auto& [partition, seen] : consumer.seen) {
-            if (auto evidence = compare_with_log(history, name, partition)) return evidence;
-        }
+        for (const auto& [partition, seen] : consumer.seen)
+            keep_worse(worst, consumed_is_in_log(history, name, partition));
     }
-    return std::nullopt;
+    return worst;
 }
 
 bool reference_allows(std::span<const protocol::Acl> acls,

@@ -16,15 +16,24 @@ namespace glasslog::sim {
 
 // --- acked-records-kept
 
-// Called after the audit.
-std::optional<Evidence> acked_records_kept(const History& history);
+// Called after the audit. `audit` is that of the producer `name`.
+std::optional<Evidence> acked_records_kept(const History& history,
+                                           const std::string& name,
+                                           const ProducerAudit& audit);
 
 // --- consumed-in-order
 
 // Called during the run.
-std::optional<Evidence> consumed_in_order(const History& history);
+std::optional<Evidence> consumed_in_order(const std::string& name, const ConsumerHistory& consumer);
 
 // Called after the audit: the received records must be those in the log.
+std::optional<Evidence> consumed_is_in_log(const History& history,
+                                           const std::string& name,
+                                           const TopicPartition& partition);
+
+// These three return the worst result of all clients.
+std::optional<Evidence> acked_records_kept(const History& history);
+std::optional<Evidence> consumed_in_order(const History& history);
 std::optional<Evidence> consumed_is_in_log(const History& history);
 
 // --- acls-respected

@@ -18,16 +18,46 @@ std::optional<std::string> OneLeaderPerEpoch::see(NodeId broker, LeaderEpoch epo
 std::optional<std::string> CommittedRecords::see(const ReplicaLog& log,
                                                  Offset before,
                                                  bool is_leader) {
+    if (is_leader) add(log);
+    return compare(log, before);
+}
+
+void CommittedRecords::add(const ReplicaLog& log) {
+    for (auto at = log.from(end_); at != log.batches.end() && at->last < log.high_watermark; ++at) {
+        if (at->base < end_) continue;
+        batches_.push_back(*at);
+        end_ = at->last + 1;
+    }
+}
+
+bool CommittedRecords::has(const StoredBatch& batch) const {
+    const StoredBatch* const known = find(batch.base);
+    return known != nullptr && *known == batch;
+}
+
+Offset CommittedRecords::agreed_end(const ReplicaLog& log, Offset compacted_end) const {
+    for (const StoredBatch& own : log.batches) {
+        if (own.base >= end_) break;
+        const auto known = std::ranges::lower_bound(batches_, own.base, {}, &StoredBatch::last);
+        if (known == batches_.end()) break;
+        if (own.base < compacted_end ? known->epoch != own.epoch : *known != own)
+            return std::min(own.base, known->base);
+    }
+    return std::min(log.end, end_);
+}
+
+void CommittedRecords::cut_to(Offset end) {
+    while (!batches_.empty() && batches_.back().last >= end)
+        batches_.pop_back();
+    end_ = end;
+}
+
+std::optional<std::string> CommittedRecords::compare(const ReplicaLog& log, Offset before) const {
     for (auto at = log.from(before); at != log.batches.end(); ++at) {
         if (at->last >= log.high_watermark) break;
-        if (at->base >= end_) {
-            if (!is_leader)
-                return fmt::format("a follower commits offset {}, which no leader has committed",
-                                   at->base);
-            batches_.push_back(*at);
-            end_ = at->last + 1;
-            continue;
-        }
+        if (at->base >= end_)
+            return fmt::format("a follower commits offset {}, which no leader has committed",
+                               at->base);
         const StoredBatch* const known = find(at->base);
         if (known == nullptr || *known == *at) continue;
         return fmt::format(
@@ -80,11 +110,11 @@ std::optional<std::string> deletion_requested(NodeId broker, Offset start, Offse
                        deleted);
 }
 
-std::optional<std::string> committed_records_recovered(const ReplicaLog& before,
+std::optional<std::string> committed_records_recovered(Offset owed_end,
                                                        const trace::kinds::LogOpened& log) {
-    if (log.log_end >= before.high_watermark || log.log_end == Offset(0)) return std::nullopt;
+    if (log.log_end >= owed_end) return std::nullopt;
     return fmt::format("the high watermark was {}, but the recovered log ends at {}",
-                       before.high_watermark,
+                       owed_end,
                        log.log_end);
 }
 
@@ -109,7 +139,8 @@ std::optional<std::string> leader_candidate_complete(const std::string& broker,
                                                      const ReplicaLog& log,
                                                      const CommittedRecords& committed,
                                                      Offset from) {
-    if (const StoredBatch* const missing = committed.missing_in(log, from)) {
+    // If the log ends below `from`, the batches that it lacks are not all after that offset.
+    if (const StoredBatch* const missing = committed.missing_in(log, std::min(from, log.end))) {
         return fmt::format(
             "{} can be elected, but its log, which ends at {}, lacks the committed "
             "batch at {} of epoch {}",
@@ -123,15 +154,19 @@ std::optional<std::string> leader_candidate_complete(const std::string& broker,
 
 std::optional<std::string> replicas_equal(const ReplicaLog& a,
                                           const ReplicaLog& b,
-                                          Offset compacted_end) {
-    if (a.end != b.end) return fmt::format("one log ends at {}, the other at {}", a.end, b.end);
-    const Offset start = std::max({a.start, b.start, compacted_end});
+                                          Offset compacted_end,
+                                          std::optional<Offset> end) {
+    if (end ? std::min(a.end, b.end) < *end : a.end != b.end)
+        return fmt::format("one log ends at {}, the other at {}", a.end, b.end);
+    const Offset start = std::min(std::max({a.start, b.start, compacted_end}), end.value_or(a.end));
     auto mine = a.from(start);
     auto theirs = b.from(start);
-    for (; mine != a.batches.end() && theirs != b.batches.end(); ++mine, ++theirs) {
+    const auto my_end = a.from(end.value_or(a.end));
+    const auto their_end = b.from(end.value_or(b.end));
+    for (; mine != my_end && theirs != their_end; ++mine, ++theirs) {
         if (*mine != *theirs) return fmt::format("the batches at {} differ", mine->base);
     }
-    if (mine == a.batches.end() && theirs == b.batches.end()) return std::nullopt;
+    if (mine == my_end && theirs == their_end) return std::nullopt;
     return "one log has more batches than the other";
 }
 

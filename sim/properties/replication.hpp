@@ -42,6 +42,19 @@ public:
     // The high watermark of a replica has advanced from `before`.
     std::optional<std::string> see(const ReplicaLog& log, Offset before, bool is_leader);
 
+    // These are the two halves of see(). Only the log of a leader may be added.
+    void add(const ReplicaLog& log);
+    std::optional<std::string> compare(const ReplicaLog& log, Offset before) const;
+
+    bool has(const StoredBatch& batch) const;
+
+    // The first offset at which the log lacks the committed batch; at most end(). Below
+    // `compacted_end`, only the epochs are compared.
+    Offset agreed_end(const ReplicaLog& log, Offset compacted_end) const;
+
+    // Kafka has given up the records from `end` on.
+    void cut_to(Offset end);
+
     // The first committed batch at or after `from` that the log lacks; nullptr: none.
     const StoredBatch* missing_in(const ReplicaLog& log, Offset from) const;
 
@@ -67,9 +80,8 @@ std::optional<std::string> deletion_requested(NodeId broker, Offset start, Offse
 
 // --- committed-records-recovered
 
-// The replica has confirmed these records, and the page cache has survived.
-// An empty log is that of a replica that was removed and added again.
-std::optional<std::string> committed_records_recovered(const ReplicaLog& before,
+// The replica had the committed records below `owed_end`, and the page cache has survived.
+std::optional<std::string> committed_records_recovered(Offset owed_end,
                                                        const trace::kinds::LogOpened& log);
 
 // --- acked-records-kept
@@ -100,9 +112,11 @@ std::optional<std::string> leader_candidate_complete(const std::string& broker,
 // --- replicas-equal
 
 // compacted_end: the replicas may have compacted the batches below it differently.
+// end: if given, both logs must reach it, and the batches from there on are not compared.
 std::optional<std::string> replicas_equal(const ReplicaLog& a,
                                           const ReplicaLog& b,
-                                          Offset compacted_end = Offset(0));
+                                          Offset compacted_end = Offset(0),
+                                          std::optional<Offset> end = std::nullopt);
 
 // --- log-contiguous
 

@@ -151,13 +151,15 @@ std::optional<std::string> indexes_agree(const ReplicaFiles& files, const DiskIm
     return aborted_are_listed(files, disk);
 }
 
-std::optional<std::string> last_batches_kept(const ReplicaFiles& files) {
+std::optional<std::string> last_batches_kept(const ReplicaFiles& files,
+                                             std::int64_t producer_expiration_ms) {
     const log::ProducerState state = producers_at(files.log, files.log.end());
     for (const auto& [id, producer] : state.producers()) {
         if (producer.batches().empty()) continue;
         const Offset base = producer.batches().back().base_offset();
         if (base < files.segments.front().base || base >= files.end) continue;
         if (find_batch(files.segments, base) != nullptr) continue;
+        if (files.log.from(base).front().age_ms(files.now) >= producer_expiration_ms) continue;
         return fmt::format("the last batch of producer {}, at {}, is missing", id, base);
     }
     return std::nullopt;
@@ -215,7 +217,7 @@ std::optional<std::string> epoch_cache_exact(NodeId broker,
 }
 
 std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files) {
-    const std::map<std::uint64_t, FileRecord> latest = files.log.latest();
+    const std::map<std::uint64_t, FileRecord>& latest = files.log.latest();
     std::map<std::uint64_t, FileRecord> kept;  // the last record of each key in the files
     for (const CommittedBatch& batch : files.committed()) {
         if (batch.facts.is_control || batch.is_aborted) continue;
@@ -299,18 +301,28 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files) {
     return std::nullopt;
 }
 
-std::optional<std::string> table_matches_log(KeyTable table, const UncompactedLog& log) {
+std::optional<Evidence> table_matches_log(KeyTable table,
+                                          const UncompactedLog& log,
+                                          const PartitionFate& fate) {
+    std::optional<Evidence> worst;
     for (const auto& [key, record] : log.latest()) {
         const auto entry = table.extract(key);
-        if (key == 0 || (entry.empty() ? 0 : entry.mapped()) == record.value_hash) continue;
-        if (record.value_hash == 0)
-            return fmt::format("the table has a key that the tombstone at {} has deleted",
-                               record.offset);
-        return fmt::format("the table lacks the value at {}, the last one of its key",
-                           record.offset);
+        if (key == 0 || record.offset < fate.log_start) continue;
+        if ((entry.empty() ? 0 : entry.mapped()) == record.value_hash) continue;
+        if (record.value_hash != 0) {
+            return Evidence{fmt::format("the table lacks the value at {}, the last one of its key",
+                                        record.offset)};
+        }
+        keep_worse(
+            worst,
+            Evidence{.text = fmt::format("the table has a key that the tombstone at {} has deleted",
+                                         record.offset),
+                     .excuse = record.offset < fate.compacted_end
+                                   ? "the consumer was away for longer than delete.retention.ms"
+                                   : ""});
     }
-    if (table.empty()) return std::nullopt;
-    return fmt::format("the table has {} keys without a committed record", table.size());
+    if (table.empty()) return worst;
+    return Evidence{fmt::format("the table has {} keys without a committed record", table.size())};
 }
 
 std::optional<std::string> no_duplicate_in_log(const ReplicaLog& log, const StoredBatch& batch) {
@@ -329,34 +341,47 @@ std::optional<std::string> sequence_contiguous(ProducerId producer,
                        expected);
 }
 
-std::optional<std::string> no_duplicate_record(const UncompactedLog& log) {
+std::optional<Evidence> no_duplicate_record(const UncompactedLog& log) {
     std::map<std::pair<std::uint64_t, std::uint64_t>, Offset> first;
+    std::map<ProducerId, Offset> forgotten_at;
+    std::optional<Evidence> worst;
     for (const CommittedBatch& batch : log.batches()) {
-        if (batch.facts.is_transactional) continue;
+        const log::BatchFacts& facts = batch.facts;
+        if (facts.is_transactional) continue;
+        if (batch.is_unrecognized) forgotten_at[facts.producer_id] = facts.base_offset;
         for (const FileRecord& record : batch.records) {
             const auto [at, is_new] =
                 first.try_emplace({record.value_hash, record.headers_hash}, record.offset);
-            if (!is_new)
-                return fmt::format("the record at {} is stored again at {}",
-                                   at->second,
-                                   record.offset);
+            if (is_new) continue;
+            Evidence twice{
+                fmt::format("the record at {} is stored again at {}", at->second, record.offset)};
+            const auto forgotten = forgotten_at.find(facts.producer_id);
+            if (forgotten != forgotten_at.end() && forgotten->second > at->second)
+                twice.excuse = forgotten_producer_excuse;
+            if (facts.producer_id == no_producer_id)
+                twice.excuse = "the producer is not idempotent";
+            keep_worse(worst, std::move(twice));
         }
     }
-    return std::nullopt;
+    return worst;
 }
 
-std::optional<std::string> sequences_contiguous(const UncompactedLog& log) {
+std::optional<Evidence> sequences_contiguous(const UncompactedLog& log) {
     std::map<std::pair<ProducerId, ProducerEpoch>, Sequence> next;
+    std::optional<Evidence> worst;
     for (const CommittedBatch& batch : log.batches()) {
         const log::BatchFacts& facts = batch.facts;
         if (facts.base_sequence == no_sequence) continue;
         Sequence& expected =
             next.try_emplace({facts.producer_id, facts.producer_epoch}, Sequence(0)).first->second;
-        if (auto text = sequence_contiguous(facts.producer_id, expected, facts.base_sequence))
-            return text;
+        if (auto text = sequence_contiguous(facts.producer_id, expected, facts.base_sequence)) {
+            keep_worse(worst,
+                       Evidence{.text = *std::move(text),
+                                .excuse = batch.is_unrecognized ? forgotten_producer_excuse : ""});
+        }
         expected = log::sequence_after(log::last_sequence(facts), 1);
     }
-    return std::nullopt;
+    return worst;
 }
 
 std::optional<std::string> ProducerIdUnique::see(const UncompactedLog& log) {

@@ -37,7 +37,8 @@ std::optional<std::string> indexes_agree(const ReplicaFiles& files, const DiskIm
 
 // --- producer-state-kept
 
-std::optional<std::string> last_batches_kept(const ReplicaFiles& files);
+std::optional<std::string> last_batches_kept(const ReplicaFiles& files,
+                                             std::int64_t producer_expiration_ms);
 
 // A follower that has copied a compacted log can lack earlier batches of a producer.
 std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files, const DiskImage& disk);
@@ -73,8 +74,11 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files);
 
 // --- table-matches-log
 
-// It does not hold for a consumer that was away for longer than delete.retention.ms.
-std::optional<std::string> table_matches_log(KeyTable table, const UncompactedLog& log);
+// The consumer has read the partition to its end. It may have missed a tombstone that compaction
+// has removed, and any record below the log start.
+std::optional<Evidence> table_matches_log(KeyTable table,
+                                          const UncompactedLog& log,
+                                          const PartitionFate& fate);
 
 // --- no-duplicate-in-log, sequence-contiguous, producer-id-unique
 
@@ -89,14 +93,17 @@ std::optional<std::string> sequence_contiguous(ProducerId producer,
 // The next three see the uncompacted log of a whole run, so that compaction and retention cannot
 // hide a violation.
 // The value or the header identifies a record, whatever its producer id. Transactions are exempt.
-std::optional<std::string> no_duplicate_record(const UncompactedLog& log);
+std::optional<Evidence> no_duplicate_record(const UncompactedLog& log);
 
-std::optional<std::string> sequences_contiguous(const UncompactedLog& log);
+std::optional<Evidence> sequences_contiguous(const UncompactedLog& log);
 
 class ProducerIdUnique {
 public:
     // Called once for each partition.
     std::optional<std::string> see(const UncompactedLog& log);
+
+    // The number of producers so far; the first has nobody to be compared with.
+    std::int64_t producer_count() const { return std::ssize(writers_); }
 
 private:
     std::map<std::pair<ProducerId, ProducerEpoch>, std::string> writers_;

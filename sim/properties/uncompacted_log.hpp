@@ -1,8 +1,9 @@
 #pragma once
 
 // UncompactedLog: all committed batches of a partition, as if none were ever removed. Each is read
-// from the disk of the first replica whose high watermark passes it.
+// from the disk of the leader when its high watermark passes it.
 
+#include "sim/history/promises.hpp"
 #include "sim/properties/log_files.hpp"
 
 #include <map>
@@ -17,21 +18,40 @@ struct CommittedBatch : FileBatch {
     Offset marker = no_offset;  // the marker that has ended its transaction
     bool is_aborted = false;
 
+    // The leader may have forgotten the previous batch of its producer, and then accepts any
+    // sequence number (KIP-360).
+    bool is_unrecognized = false;
+
     // True for the records that a read_committed consumer can receive.
     bool counts() const { return !facts.is_control && !is_aborted && !is_open(); }
+
+    // The highest age that a broker with a correct clock can assume: it counts from the append, or
+    // after a recovery from the timestamp.
+    std::int64_t age_ms(Instant now) const;
 
     bool is_open() const {
         return facts.is_transactional && !facts.is_control && marker == no_offset;
     }
 };
 
+// The circumstances under which batches are committed.
+struct CommitTime {
+    Instant now;
+    std::int64_t producer_expiration_ms = INT64_MAX;
+};
+
 class UncompactedLog {
 public:
+    // The log writes what it learns about each offset into `fate`. Its batches have their `bytes`
+    // only with `keeps_bytes`.
+    UncompactedLog(PartitionFate& fate, bool keeps_bytes)
+        : fate_(fate), keeps_bytes_(keeps_bytes), has_lost_batches_(!fate.losses.empty()) {}
+
     // Adds the batches from end() up to `high_watermark`.
     void read(const DiskImage& disk,
               const std::string& directory,
               Offset high_watermark,
-              Instant now);
+              const CommitTime& time);
 
     // Called when committed records are lost, and a leader uses their offsets again.
     void cut_to(Offset end);
@@ -46,13 +66,27 @@ public:
     std::span<const CommittedBatch> from(Offset offset) const;
 
     // The last record of each key, by key_hash, among the batches that count.
-    std::map<std::uint64_t, FileRecord> latest() const;
+    const std::map<std::uint64_t, FileRecord>& latest() const { return latest_; }
+
+    // True if a batch was committed before its own timestamp.
+    bool has_future_timestamps() const { return has_future_timestamps_; }
 
 private:
-    void add(FileBatch batch, Instant now);
+    bool add_from(FileSegment& segment, Offset high_watermark, const CommitTime& time);
+    void add(FileBatch batch, const CommitTime& time);
+    bool may_have_forgotten(ProducerId producer, const CommitTime& time) const;
+    void end_transaction(const log::BatchFacts& marker);
+    void count_keys(const CommittedBatch& batch);
+    OffsetFacts& facts_at(Offset offset);
 
+    PartitionFate& fate_;
+    bool keeps_bytes_;
+    bool has_lost_batches_;  // also those of a deleted topic with this name
+    bool has_future_timestamps_ = false;
     std::vector<CommittedBatch> batches_;
+    std::map<std::uint64_t, FileRecord> latest_;
     std::map<ProducerId, std::size_t> open_;  // the index of the first batch of each transaction
+    std::map<ProducerId, std::size_t> last_;  // that of its last batch, since the last loss
     Offset last_segment_ = no_offset;         // where end() probably is
     std::uint64_t next_position_ = 0;
 };

@@ -59,6 +59,9 @@ struct Run::Parts {
                                          expectations,
                                          checkers->replicas});
         }
+        steps.limit_chaos([this](NodeId broker, FaultHarm harm) {
+            return checkers->promises->is_endangered_by(broker, harm);
+        });
         checkers->start_timers();
         if (scenario.stage) stored_records.emplace(cluster.world());
     }
@@ -114,7 +117,6 @@ struct Run::Parts {
 
     void add_application(const LoadSpec& load);
     void add_partitions(const LoadSpec& load, std::int32_t from);
-    void note_removal_settings();
     void see_change(const Step& step);
     void attach_extensions();
     void abort_run(const BrokenRule& rule);
@@ -124,22 +126,6 @@ struct Run::Parts {
     void end_of_run(RunReport& report);
     void count_records(RunReport& report);
 };
-
-namespace {
-
-// The settings of a topic, with the defaults of the cluster for the removal of records.
-Settings removal_settings(const Settings& broker_configs, const TopicSpec& topic) {
-    std::map<std::string, std::string> all;
-    for (const auto& [key, value] : broker_configs) {
-        const bool is_coarse = key == "log.retention.minutes" || key == "log.retention.hours";
-        if (key.starts_with("log.")) all[is_coarse ? "retention.ms" : key.substr(4)] = value;
-    }
-    for (const auto& [key, value] : topic.configs)
-        all[key] = value;
-    return {all.begin(), all.end()};
-}
-
-}  // namespace
 
 Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     : parts_(std::make_unique<Parts>(scenario, seed, std::move(options))) {
@@ -152,7 +138,6 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
         header.scenario = head_of(scenario);
         parts.writer.emplace(*parts.options.sink, header);
     }
-    parts.note_removal_settings();
     for (const LoadSpec& load : scenario.loads)
         parts.add_partitions(load, 0);
     parts.cluster.on_change([&parts](const Step& step) { parts.see_change(step); });
@@ -210,21 +195,6 @@ void Run::Parts::add_partitions(const LoadSpec& load, std::int32_t from) {
         conditions.reads(load.client, {load.topic, PartitionIndex(i)});
 }
 
-// A topic that has once had a limit may have lost records, even if the limit is raised again.
-void Run::Parts::note_removal_settings() {
-    const Scenario& setup = cluster.setup();
-    const auto note = [&](const Settings& broker_configs) {
-        for (const TopicSpec& topic : setup.topics) {
-            const Settings settings = removal_settings(broker_configs, topic);
-            if (has_retention(settings)) history.topic_deletes(topic.name);
-            if (has_compaction(settings)) history.topic_compacts(topic.name);
-        }
-    };
-    note(setup.broker_configs);
-    for (const auto& [broker, own] : setup.own_configs)
-        note(own);
-}
-
 // Keeps the history and the checkers informed of the set-up.
 void Run::Parts::see_change(const Step& step) {
     std::visit(overloaded{[&](const AddLoadStep& s) {
@@ -243,7 +213,7 @@ void Run::Parts::see_change(const Step& step) {
                           },
                           [&](const SeekStep& s) { conditions.group_history().seek(s); },
                           [&](const RemoveStep& s) { conditions.group_history().remove(s); },
-                          [&](const auto&) { note_removal_settings(); }},
+                          [](const auto&) {}},
                step);
     extend_setup(scenario, step);
 }

@@ -173,7 +173,7 @@ void StepRunner::perform(const Step& step) {
             [&](const FinalizeStep&) { cluster_.operator_client().finalize(); },
             [&](const RecreateStep& s) {
                 const auto topic = std::ranges::find(scenario_.topics, s.topic, &TopicSpec::name);
-                cluster_.operator_client().topics().recreate(*topic);
+                cluster_.recreate(*topic);
             },
             [&](const GrowStep& s) {
                 if (!cluster_.is_workshop()) return cluster_.change(step);
@@ -594,35 +594,16 @@ std::optional<Skip> StepRunner::happen(FaultStep step) {
     return std::nullopt;
 }
 
-// Returns why a random fault may not strike the node now, or else charges it to the budget.
+// Returns why a random fault may not strike the node now.
 std::optional<Skip> StepRunner::admit_by_chance(const FaultKind& kind, NodeId node) {
     World& world = cluster_.world();
     if (!world.is_running(node) || world.is_paused(node) || cluster_.is_removed(node))
         return Skip::not_running;
-    if (is_replicated_broker(world.name_of(node)) && !spend_budget(kind.harm))
-        return Skip::data_budget;
+    const bool has_demands = !scenario_.always.empty() || !scenario_.expects.empty();
+    if (has_demands && is_too_much_(node, kind.harm)) return Skip::data_budget;
     if (kind.operation == FaultOperation::upgrade && cluster_.metadata(node) == nullptr)
         return Skip::not_running;
     return std::nullopt;
-}
-
-// Replication survives that one broker loses data, if no other one ends uncleanly until all
-// replicas are in sync again (KIP-966). Returns false if this fault would exceed that.
-bool StepRunner::spend_budget(FaultHarm harm) {
-    // A broker that has lost power stays in the ISR until its session ends, but is not ready.
-    const bool is_complete = cluster_.are_replicas_in_sync() && cluster_.are_brokers_ready();
-    if (is_complete) has_lost_data_ = false;
-    if (harm == FaultHarm::data_loss) {
-        if (is_complete) has_lost_data_ = true;
-        return is_complete;
-    }
-    return harm == FaultHarm::none || !has_lost_data_;
-}
-
-bool StepRunner::is_replicated_broker(const std::string& name) const {
-    return std::ranges::find(scenario_.brokers, name) != scenario_.brokers.end() &&
-           std::ranges::any_of(scenario_.topics,
-                               [](const TopicSpec& topic) { return topic.replicas > 1; });
 }
 
 void StepRunner::resume(NodeId node) {

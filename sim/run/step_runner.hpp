@@ -60,6 +60,12 @@ public:
         on_random_fault_ = std::move(listener);
     }
 
+    // A scenario with an `always` or `expect` line demands more than Kafka promises after any
+    // faults. So its random faults are skipped if `is_too_much` returns true.
+    void limit_chaos(UniqueFunction<bool(NodeId, FaultHarm)> is_too_much) {
+        is_too_much_ = std::move(is_too_much);
+    }
+
     // Called with every event of the trace.
     void see(const trace::Event& event) { chaos_.see(event); }
 
@@ -102,8 +108,6 @@ private:
     void start_again(FaultId after, NodeId node);
     std::optional<Skip> happen(FaultStep step);
     std::optional<Skip> admit_by_chance(const FaultKind& kind, NodeId node);
-    bool spend_budget(FaultHarm harm);
-    bool is_replicated_broker(const std::string& name) const;
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
     std::optional<std::string> operation_refusal(const FaultKind& kind, NodeId node);
@@ -117,7 +121,6 @@ private:
     Expectations& expectations_;
     std::size_t next_ = 0;  // the block that runs next
     bool is_waiting_ = false;
-    bool has_lost_data_ = false;  // a broker, by a random fault, since all were in sync
     bool is_poke_planned_ = false;
     bool has_commands_ = false;
     bool has_ended_ = false;
@@ -125,6 +128,7 @@ private:
     std::map<std::string, std::vector<Injected>> labels_;
     std::set<FaultId> by_chance_;
     UniqueFunction<void(const TimedFault&)> on_random_fault_;
+    UniqueFunction<bool(NodeId, FaultHarm)> is_too_much_;
     ChaosPlay chaos_;
     Narrator narrator_;
 };

@@ -26,6 +26,12 @@ struct Evidence {
     std::string excuse = {};
 };
 
+// Keeps the first violation that has no excuse, or else the first one.
+inline void keep_worse(std::optional<Evidence>& kept, std::optional<Evidence> found) {
+    if (found && (!kept || (!kept->excuse.empty() && found->excuse.empty())))
+        kept = std::move(found);
+}
+
 // Receives the result of each comparison, counts it, and passes on those that are violations.
 //
 // The counts tell a property that has held from one that was never put to the test. So a checker

@@ -86,8 +86,8 @@ inline constexpr Property retention_legal{
     .name = "retention-legal",
     .part_of = &storage_sound,
     .statement =
-        "Retention deletes only committed records that are older than `retention.ms`, unless the "
-        "topic has a size limit.",
+        "The log start passes only committed records that are older than `retention.ms`, exceed "
+        "`retention.bytes`, or were named in DeleteRecords.",
     .violated = tr_later("records were deleted too early")};
 
 inline constexpr Property table_matches_log{
@@ -95,8 +95,8 @@ inline constexpr Property table_matches_log{
     .needs = Need::consumers,
     .statement =
         "A running consumer that has read a partition to its end has the last value of each key, "
-        "as if nothing had been compacted. It is not checked after retention, or if the consumer "
-        "can receive aborted records.",
+        "as if nothing had been compacted. It is not checked below the log start, or if the "
+        "consumer can receive aborted records.",
     .violated = tr_later("the table of a consumer differs from the log")};
 
 inline constexpr Property tiers_complete{
@@ -111,7 +111,7 @@ inline constexpr Property tiers_complete{
 inline constexpr Property idempotence_sound{
     .name = "idempotence-sound",
     .needs = Need::producers,
-    .statement = "Retries change nothing in the log. It needs idempotent producers."};
+    .statement = "Retries of idempotent producers change nothing in the log."};
 
 inline constexpr Property no_duplicate_in_log{
     .name = "no-duplicate-in-log",

@@ -63,7 +63,6 @@ ProducerProgram::~ProducerProgram() {
     clear_in_order(producers_);
 }
 
-// The records of a load have only the guarantees of its weakest settings.
 void ProducerProgram::open_producer() {
     // On the stage, settings change often, and each idle client would ask for metadata forever.
     for (std::unique_ptr<client::Producer>& old : producers_) {
@@ -75,10 +74,11 @@ void ProducerProgram::open_producer() {
     cluster_.request_timeout = work_.request_timeout;
     producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
     ProducerHistory& mine = history_.producer(load_.client);
-    const bool was_idempotent = mine.starts.empty() || mine.is_idempotent;
     mine.starts.push_back(std::ssize(mine.records));
-    mine.is_idempotent = was_idempotent && config.idempotence == client::Idempotence::on;
-    mine.is_acked_by_offset = mine.is_acked_by_offset && work_.acks != "0";
+    mine.delivery = {.has_response = config.acks != client::Acks::none,
+                     .waits_for_commit = config.acks == client::Acks::all,
+                     .is_idempotent = config.idempotence == client::Idempotence::on,
+                     .is_pipelined = work_.in_flight_count > 1};
 }
 
 void ProducerProgram::change(const ProduceLoad& work) {
@@ -165,6 +165,9 @@ void ProducerProgram::look_for_partitions(std::int32_t count, Instant deadline) 
 }
 
 void ProducerProgram::hand_over(std::int64_t number, client::NewRecord record) {
+    // The settings can change while a record is held.
+    ProducerHistory& mine = history_.producer(load_.client);
+    mine.records[static_cast<std::size_t>(number)].delivery = mine.delivery;
     auto written = value_to_write(load_, record);
     const auto taken = producers_.back()->produce(
         std::move(record),

@@ -44,7 +44,7 @@ void TransactionalProgram::start() {
     history_.transactions().initializing(load_.client);
     ProducerHistory& mine = history_.producer(load_.client);
     mine.starts.push_back(std::ssize(mine.records));
-    mine.is_idempotent = true;
+    mine.delivery.is_idempotent = true;
     open();
 }
 

@@ -374,8 +374,6 @@ void AuditProgram::read() {
 }
 
 void AuditProgram::finish(std::optional<std::string> problem) {
-    for (const client::ListedOffset& end : ends_)
-        history_.audited_to(end.partition, end.offset);
     if (!problem) history_.audit_is_complete();
     done_(std::move(problem));
 }

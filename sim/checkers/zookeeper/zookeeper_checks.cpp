@@ -38,6 +38,7 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
       history_(history),
       report_(report),
       raft_(cluster.world(),
+            history.promises(),
             {.voters = scenario.ensemble,
              .folder = ensemble_log_folder,
              .state_of =

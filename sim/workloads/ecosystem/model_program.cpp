@@ -30,7 +30,7 @@ ModelProgram::ModelProgram(const runtime::Runtime& runtime,
       producer_(runtime, cluster, {}) {
     ProducerHistory& mine = history_.producer(load_.client);
     mine.starts.push_back(std::ssize(mine.records));
-    mine.is_idempotent = true;
+    mine.delivery.is_idempotent = true;
 }
 
 void ModelProgram::write(const std::string& topic,

@@ -175,7 +175,10 @@ public:
                                       !drive_.image_.find(path).has_value());
                 if (ActiveFault* const none = drive_.find_fault<NoDescriptors>()) {
                     ++none->effects;
-                    return Unexpected{IoError{IoCode::full, path, 24, "too many open files"}};
+                    const IoError error{IoCode::full, path, 24, "too many open files"};
+                    drive_.engine_.emit(drive_.node_,
+                                        trace::kinds::DiskFailed{path, "open", error.detail});
+                    return Unexpected{error};
                 }
                 if (creates && !drive_.has_room()) return drive_.failed(IoCode::full, path, "open");
                 if (creates && !drive_.pass_boundary()) return std::nullopt;

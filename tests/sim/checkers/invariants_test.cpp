@@ -190,7 +190,7 @@ TEST_F(HistoryTest, OnlyAnIdempotentProducerMustNotBeStoredTwice) {
     history_.audited(record(1, 0));
     EXPECT_EQ(acked_records_kept(history_), std::nullopt);
 
-    history_.producer("p1").is_idempotent = true;
+    history_.producer("p1").records[0].delivery.is_idempotent = true;
 
     EXPECT_THAT(acked_records_kept(history_), says("stored twice"));
 }
@@ -250,10 +250,9 @@ TEST_F(HistoryTest, ReportsAConsumedRecordThatTheLogDoesNotHold) {
 }
 
 TEST(CommittedRecordsRecoveredTest, ReportsALogThatEndsBelowItsHighWatermark) {
-    const ReplicaLog before{.end = Offset(9), .high_watermark = Offset(5)};
-
-    EXPECT_EQ(committed_records_recovered(before, opened(5)), std::nullopt);
-    EXPECT_THAT(committed_records_recovered(before, opened(4)), Optional(HasSubstr("ends at 4")));
+    EXPECT_EQ(committed_records_recovered(Offset(5), opened(5)), std::nullopt);
+    EXPECT_THAT(committed_records_recovered(Offset(5), opened(4)),
+                Optional(HasSubstr("ends at 4")));
 }
 
 TEST(PartitionAvailableTest, DemandsOnlyWhatTheLinksAllow) {
@@ -280,7 +279,7 @@ TEST(AckedRecordsKeptTest, GuaranteesNothingToAProducerWithoutAcknowledgements) 
     history.audit_is_complete();
     ASSERT_NE(acked_records_kept(history), std::nullopt);
 
-    history.producer("p1").is_acked_by_offset = false;
+    history.producer("p1").records[0].delivery.has_response = false;
 
     EXPECT_EQ(acked_records_kept(history), std::nullopt);
 }

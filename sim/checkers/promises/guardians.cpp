@@ -1,0 +1,65 @@
+#include "sim/checkers/promises/guardians.hpp"
+
+#include "core/metadata/configs/configs.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/node_sets.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+// An ISR below the minimum commits nothing, so the replicas that leave it stay complete. Between
+// two images, the ISR may have been larger, or the minimum lower: then the controller knows better.
+bool keeps_leavers_eligible(const PartitionChange& change) {
+    const std::string feature(metadata::elr_version);
+    return change.image_before.features.contains(feature) &&
+           change.image_after.features.contains(feature) &&
+           change.after.partition_epoch == change.before.partition_epoch + 1 &&
+           std::ssize(change.after.isr) <
+               min_isr_in(change.image_after, change.topic, change.after) &&
+           !has_new_settings(change.image_before, change.image_after);
+}
+
+}  // namespace
+
+std::vector<NodeId> next_guardians(const std::vector<NodeId>& guardians,
+                                   const PartitionChange& change) {
+    std::vector<NodeId> next = change.after.isr;
+    const std::vector<NodeId>& eligible = change.after.eligible_leader_replicas;
+    next.insert(next.end(), eligible.begin(), eligible.end());
+    if (!keeps_leavers_eligible(change)) return next;
+    for (const NodeId node : metadata::without(guardians, next)) {
+        if (metadata::contains(change.after.replicas, node) &&
+            !has_new_registration(change.image_before, change.image_after, node))
+            next.push_back(node);
+    }
+    return next;
+}
+
+std::int64_t min_isr_in(const metadata::Image& image,
+                        const std::string& topic,
+                        const metadata::PartitionState& state) {
+    const metadata::StaticConfigs no_file;
+    const std::int64_t wanted =
+        metadata::topic_value({image, no_file, no_node}, topic, settings::min_insync_replicas);
+    return std::min<std::int64_t>(wanted, std::ssize(state.replicas));
+}
+
+bool has_new_registration(const metadata::Image& before,
+                          const metadata::Image& after,
+                          NodeId node) {
+    const metadata::Broker* const former = before.find_broker(node);
+    const metadata::Broker* const present = after.find_broker(node);
+    return former == nullptr || present == nullptr || former->epoch != present->epoch;
+}
+
+bool has_new_settings(const metadata::Image& before, const metadata::Image& after) {
+    bool has_changed = false;
+    decltype(before.configs)::for_each_change(before.configs, after.configs, [&](const auto&...) {
+        has_changed = true;
+    });
+    return has_changed;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,233 @@
+// Follows the processes, and the faults of their disks and clocks; a part of PromiseModel.
+
+#include "core/metadata/image/node_sets.hpp"
+#include "core/storage/names.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <variant>
+
+namespace glasslog::sim {
+namespace {
+
+// Returns the partition of "data/orders-0/00000000000000000000.log", or of "data/orders-0".
+std::optional<TopicPartition> partition_in_path(const std::string& path) {
+    const std::size_t begin = path.find('/');
+    if (begin == std::string::npos) return std::nullopt;
+    const std::string folder = path.substr(begin + 1, path.find('/', begin + 1) - begin - 1);
+    const auto parsed = storage::parse_partition_directory_name(folder);
+    if (!parsed) return std::nullopt;
+    return TopicPartition{parsed->name.topic, parsed->name.index};
+}
+
+std::int64_t magnitude(std::int64_t value) {
+    return value < 0 ? -value : value;
+}
+
+std::int64_t clock_shift_ms(const FaultReport& report, Instant now) {
+    if (const auto* const skew = std::get_if<ClockSkew>(&report.fault))
+        return magnitude(skew->by.milliseconds());
+    if (const auto* const jump = std::get_if<ClockJump>(&report.fault))
+        return jump->monotonic.milliseconds() + magnitude(jump->wall.milliseconds());
+    const std::int64_t parts = std::get<ClockDrift>(report.fault).parts_per_million;
+    return (now - report.injected_at).milliseconds() * magnitude(parts) / 1'000'000 + 1;
+}
+
+}  // namespace
+
+bool PromiseModel::is_rotten(NodeId machine) const {
+    const auto found = machines_.find(machine);
+    return found != machines_.end() && found->second.is_rotten;
+}
+
+std::int64_t PromiseModel::clock_error_ms(NodeId node) const {
+    std::int64_t sum = 0;
+    for (const FaultReport& report : clock_faults_) {
+        if (node == no_node || nodes_of(report.fault).front() == node)
+            sum += clock_shift_ms(report, cluster_.world().now());
+    }
+    return sum;
+}
+
+VoterMemory& PromiseModel::quorum_of(NodeId node) {
+    return cluster_.ensemble().has_server(node) ? ensemble_ : controllers_;
+}
+
+void PromiseModel::check_majorities() {
+    if (controllers_.has_lost_majority() || ensemble_.has_lost_majority())
+        promises_.lose_metadata();
+}
+
+std::optional<LossReason> PromiseModel::excuse(const Property& property) {
+    const bool is_of_quorum = property.part_of == &property::quorum_sound ||
+                              property.part_of == &property::ensemble_sound;
+    if (is_of_quorum && (controllers_.has_forgetful_voter() || ensemble_.has_forgetful_voter()))
+        promises_.lose_metadata();
+    return promises_.is_metadata_lost() ? std::optional(LossReason::metadata_lost) : std::nullopt;
+}
+
+void PromiseModel::see_start(NodeId node) {
+    const broker::Config* const config = cluster_.config_of(node);
+    if (config == nullptr) return;
+    Machine& machine = machine_of(node);
+    machine.file = config->properties;
+    machine.image = nullptr;
+    machine.is_superseded = false;
+}
+
+void PromiseModel::see_end(NodeId node, const trace::kinds::NodeCrashed* crash) {
+    if (!machines_.contains(node)) return;
+    Machine& machine = machine_of(node);
+    if (crash != nullptr) machine.is_unclean = true;
+    for (auto& [name, partition] : partitions_) {
+        const auto replica = partition.replicas.find(node);
+        if (replica != partition.replicas.end()) replica->second.log.is_open = false;
+    }
+    if (crash != nullptr && crash->how == trace::CrashSort::power)
+        damage_all(node, LossReason::power_loss);
+    if (machine.broker == node) return;
+    // The original does not know what its copy has voted for or confirmed.
+    controllers_.see_rollback(machine.broker);
+    promises_.note_forgotten(machine.broker, controllers_.forgotten_end(machine.broker));
+}
+
+void PromiseModel::damage_all(NodeId machine, LossReason reason) {
+    for (auto& [name, partition] : partitions_) {
+        const auto replica = partition.replicas.find(machine);
+        if (replica == partition.replicas.end()) continue;
+        partition.damage(replica->second, reason);
+        update_outage(partition);
+    }
+}
+
+void PromiseModel::see_new_faults() {
+    const std::vector<FaultReport> faults = cluster_.world().faults();
+    for (; fault_count_ < faults.size(); ++fault_count_) {
+        const FaultReport& report = faults[fault_count_];
+        if (kind_of(report.fault).part == FaultPart::clock) clock_faults_.push_back(report);
+        const auto* const rot = std::get_if<BitRot>(&report.fault);
+        if (rot == nullptr) continue;
+        const DiskImage& disk = cluster_.world().disk(rot->node);
+        const auto file = disk.find(rot->path);
+        if (file && rot->position < disk.size(*file)) see_rot(rot->node, rot->path);
+    }
+}
+
+void PromiseModel::see_failed_sync(NodeId node, const std::string& path) {
+    const auto name = partition_in_path(path);
+    if (!name || !find(node, name->topic, name->partition)) return;
+    TrackedPartition& partition = partitions_.at(*name);
+    TrackedReplica& replica = partition.replicas.at(node);
+    partition.damage(replica, LossReason::failed_sync);
+    const std::size_t slash = path.rfind('/');
+    const auto file = storage::parse_segment_file_name(path.substr(slash + 1));
+    if (!file || file->kind != storage::SegmentFile::log ||
+        path.substr(0, slash) != folder_of(cluster_.world().disk(node), partition.text))
+        return;
+    replica.failed_segment = std::min(replica.failed_segment.value_or(file->base), file->base);
+}
+
+// Nothing repairs a damaged file (docs/reference/limitations.md). One outside of the folder of a
+// partition, such as a checkpoint, concerns all replicas of the machine.
+void PromiseModel::see_rot(NodeId node, const std::string& path) {
+    machine_of(node).is_rotten = true;
+    const auto struck = partition_in_path(path);
+    if (!struck || struck->topic == metadata::metadata_topic ||
+        cluster_.ensemble().has_server(node)) {
+        quorum_of(node).distrust(node);
+        promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
+        check_majorities();
+    }
+    for (auto& [name, partition] : partitions_) {
+        const auto found = partition.replicas.find(node);
+        if (found == partition.replicas.end()) continue;
+        update_outage(partition);
+        if (struck && *struck != name) continue;
+        found->second.is_rotten = true;
+        partition.damage(found->second, LossReason::bit_rot);
+        if (found->second.leads()) partition.fate.corruption = LossReason::bit_rot;
+    }
+}
+
+void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
+    if (operation == FaultOperation::clone) return see_clone(node);
+    const bool is_empty = operation == FaultOperation::wipe;
+    VoterMemory& quorum = quorum_of(node);
+    is_empty ? quorum.see_wipe(node) : quorum.see_rollback(node);
+    promises_.note_forgotten(node, quorum.forgotten_end(node));
+    check_majorities();
+    if (is_empty) machine_of(node).is_rotten = false;
+    for (auto& [name, partition] : partitions_) {
+        // A backup can have a replica that the machine has deleted since.
+        if (metadata::contains(partition.state.replicas, node)) replica_of(partition, node);
+        const auto found = partition.replicas.find(node);
+        if (found == partition.replicas.end() || !is_empty) continue;
+        found->second.is_rotten = false;
+        found->second.has_missed_deletes = false;
+    }
+    damage_all(node, is_empty ? LossReason::disk_replaced : LossReason::disk_restored);
+}
+
+void PromiseModel::see_clone(NodeId copy) {
+    const NodeId original = cluster_.config_of(copy)->node_id;
+    machine_of(copy).broker = original;
+    machine_of(copy).is_rotten = is_rotten(original);
+    controllers_.distrust(original);
+    promises_.note_forgotten(original, controllers_.forgotten_end(original));
+    check_majorities();
+    for (auto& [name, partition] : partitions_) {
+        const auto found = partition.replicas.find(original);
+        if (found == partition.replicas.end()) continue;
+        TrackedReplica& replica = partition.replicas[copy] = found->second;
+        replica.machine = copy;
+        replica.log.is_open = false;
+    }
+    damage_all(copy, LossReason::clone);
+}
+
+// A broker opens its logs when it is registered. Any other machine with its id then falls behind.
+void PromiseModel::supersede(NodeId node) {
+    const Machine& present = machine_of(node);
+    if (present.is_superseded) return;
+    for (auto& [other, machine] : machines_) {
+        if (other == node || machine.broker != present.broker) continue;
+        if (!std::exchange(machine.is_superseded, true)) damage_all(other, LossReason::clone);
+    }
+}
+
+bool PromiseModel::is_endangered_by(NodeId broker, FaultHarm harm) const {
+    if (harm == FaultHarm::none) return false;
+    std::set<NodeId> unclean{broker};
+    std::set<NodeId> losing;
+    if (harm == FaultHarm::data_loss) losing.insert(broker);
+    for (const FaultReport& report : cluster_.world().faults()) {
+        const FaultHarm threat = kind_of(report.fault).harm;
+        if (report.is_healed || !heals(report.fault) || threat == FaultHarm::none) continue;
+        unclean.insert(nodes_of(report.fault).front());
+        if (threat == FaultHarm::data_loss) losing.insert(nodes_of(report.fault).front());
+    }
+    for (const auto& [node, machine] : machines_) {
+        if (machine.is_unclean || cluster_.has_disk_error(node)) unclean.insert(node);
+    }
+    return std::ranges::any_of(partitions_, [&](const auto& entry) {
+        const TrackedPartition& partition = entry.second;
+        const std::vector<NodeId>& last = partition.state.last_known_elr;
+        std::vector<NodeId> trusted = metadata::without(partition.guardians, last);
+        trusted.insert(trusted.end(), last.begin(), last.end());
+        if (partition.state.replicas.size() < 2 || !metadata::contains(trusted, broker))
+            return false;
+        const bool has_loser = std::ranges::any_of(trusted, [&](NodeId node) {
+            const auto replica = partition.replicas.find(node);
+            return losing.contains(node) || (replica != partition.replicas.end() &&
+                                             (replica->second.damage || replica->second.shortage));
+        });
+        const auto sound_count = std::ranges::count_if(partition.guardians, [&](NodeId node) {
+            return !unclean.contains(node);
+        });
+        return has_loser && (sound_count == 0 || sound_count + 1 < std::ssize(trusted));
+    });
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,153 @@
+// Follows the topics, their settings and their elections; a part of PromiseModel.
+
+#include "core/config/settings/logs.hpp"
+#include "core/metadata/image/node_sets.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+
+// The event is emitted when the node has the new image, before any of its replicas acts on it.
+void PromiseModel::see_metadata(NodeId node) {
+    const bool is_zookeeper_mode = cluster_.setup().is_zookeeper_mode;
+    metadata::ImagePtr own;
+    if (auto* const service = cluster_.metadata(node)) own = service->image();
+    if (auto* const mode = cluster_.zookeeper_mode(node)) own = mode->image();
+    if (own == nullptr) return;
+    const metadata::ImagePtr latest = is_zookeeper_mode ? cluster_.latest_image() : own;
+    if (latest != nullptr && latest != image_ &&
+        (is_zookeeper_mode || latest->offset > image_->offset))
+        adopt(latest);
+    const metadata::ImagePtr former = std::exchange(machine_of(node).image, own);
+    if (former == nullptr || former == own || !has_new_settings(*former, *own)) return;
+    for (auto& [name, partition] : partitions_) {
+        if (name.topic != metadata::metadata_topic && find(node, name.topic, name.partition))
+            read_limits(partition, partition.replicas.at(node));
+    }
+}
+
+void PromiseModel::read_limits(TrackedPartition& partition, TrackedReplica& replica) {
+    const Machine& machine = machine_of(replica.machine);
+    const metadata::ConfigLayers layers{machine.image == nullptr ? *image_ : *machine.image,
+                                        machine.file,
+                                        machine.broker};
+    const TopicLimits limits = limits_of(layers, partition.name.topic);
+    if (partition.loosest.is_tiered && !limits.is_tiered)
+        partition.untiered_end = partition.committed.end();
+    replica.limits.change(limits);
+    replica.flush_messages = std::max(replica.flush_messages, limits.flush_messages);
+    partition.loosest.loosen(limits);
+    if (limits.is_compacting) promises_.edit_topic(partition.name.topic).has_compacted = true;
+    const Duration expiration = metadata::broker_value(layers, settings::producer_id_expiration);
+    producer_expiration_ms_ = std::min(producer_expiration_ms_, expiration.milliseconds());
+}
+
+void PromiseModel::adopt(metadata::ImagePtr image) {
+    const metadata::ImagePtr before = std::exchange(image_, std::move(image));
+    using Change = const metadata::TopicPtr*;
+    decltype(before->topics)::for_each_change(
+        before->topics,
+        image_->topics,
+        [&](const std::string& /*name*/, Change former, Change present) {
+            if (former != nullptr && (present == nullptr || (*present)->id != (*former)->id))
+                end_topic(**former);
+            if (present != nullptr) change_topic(*before, **present);
+        });
+    for (auto& [node, machine] : machines_) {
+        if (machine.is_unclean && has_new_registration(*before, *image_, node))
+            machine.is_unclean = false;
+    }
+}
+
+// A topic that vanishes although no step has deleted it has no excuse.
+void PromiseModel::end_topic(const metadata::Topic& topic) {
+    TopicFate& whole = promises_.edit_topic(topic.name);
+    for (std::int32_t i = 0; i < whole.partition_count; ++i) {
+        const TopicPartition name{topic.name, PartitionIndex(i)};
+        partitions_.erase(name);
+        PartitionFate& fate = promises_.edit(name);
+        Loss deletion{.reason = LossReason::topic_deleted, .at = cluster_.world().now()};
+        for (const LeaderTerm& term : fate.terms)
+            deletion.to = std::max(deletion.to, term.end);
+        std::vector<Loss> losses = std::move(fate.losses);
+        if (whole.may_be_deleted) losses.push_back(deletion);
+        fate = {};
+        fate.losses = std::move(losses);
+    }
+    ++whole.incarnation;
+    whole.partition_count = 0;
+}
+
+void PromiseModel::change_topic(const metadata::Image& before, const metadata::Topic& topic) {
+    TopicFate& whole = promises_.edit_topic(topic.name);
+    for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i) {
+        const TopicPartition name{topic.name, PartitionIndex(i)};
+        TrackedPartition& partition =
+            i < whole.partition_count ? partitions_.at(name) : add_partition(name, topic.id);
+        const metadata::PartitionState& state = *topic.find(name.partition);
+        if (state == partition.state) continue;
+        const metadata::PartitionState former = std::exchange(partition.state, state);
+        change_partition(partition, {before, *image_, topic.name, former, state});
+    }
+    whole.partition_count =
+        std::max(whole.partition_count, static_cast<std::int32_t>(topic.partitions.size()));
+}
+
+void PromiseModel::change_partition(TrackedPartition& partition, const PartitionChange& change) {
+    const metadata::PartitionState& state = change.after;
+    const bool has_outsiders_only =
+        !state.isr.empty() && metadata::without(state.isr, partition.guardians) == state.isr;
+    if (has_outsiders_only && !change.before.replicas.empty() &&
+        allows_unclean_election(partition, change)) {
+        partition.guardians.clear();
+        for (const NodeId node : state.isr)
+            replica_of(partition, node).shortage = {LossReason::unclean_election,
+                                                    state.leader_epoch};
+    }
+    partition.guardians = next_guardians(partition.guardians, change);
+    if (partition.guardians == std::vector{state.leader})
+        replica_of(partition, state.leader).last_alone = state.leader_epoch;
+    for (auto& [machine, replica] : partition.replicas) {
+        if (!metadata::contains(state.replicas, replica.broker)) replica.is_unassigned = true;
+    }
+    update_outage(partition);
+}
+
+// In ZooKeeper mode, the controller may not have read a change of the setting yet.
+bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
+                                           const PartitionChange& change) const {
+    if (history_.operations().may_have_elected_uncleanly(partition.name)) return true;
+    if (partition.is_zookeeper_mode && partition.loosest.allows_unclean_election) return true;
+    const auto allows = [&](const metadata::Image& image, const Machine& machine) {
+        return metadata::topic_value({image, machine.file, machine.broker},
+                                     change.topic,
+                                     settings::unclean_leader_election_enable);
+    };
+    return std::ranges::any_of(machines_, [&](const auto& entry) {
+        return allows(change.image_before, entry.second) ||
+               allows(change.image_after, entry.second);
+    });
+}
+
+// The controller waits for the last guardian. If its log directory is another one, it waits for
+// ever, unless an operator allows an unclean election (KIP-858).
+void PromiseModel::update_outage(TrackedPartition& partition) const {
+    const metadata::PartitionState& state = partition.state;
+    partition.fate.outage.reset();
+    for (const auto& [machine, replica] : partition.replicas) {
+        if (!metadata::contains(state.replicas, replica.broker)) continue;
+        if (is_rotten(machine)) partition.fate.outage = LossReason::bit_rot;
+        const bool is_awaited = metadata::contains(partition.guardians, replica.broker) ||
+                                metadata::contains(state.last_known_elr, replica.broker);
+        const bool is_replaced =
+            replica.damage == LossReason::disk_replaced ||
+            (replica.shortage && replica.shortage->reason == LossReason::disk_replaced);
+        if (state.leader == no_node && is_awaited && is_replaced)
+            partition.fate.outage = LossReason::disk_replaced;
+    }
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,322 @@
+// Follows the logs of the replicas; a part of PromiseModel.
+
+#include "sim/checkers/promises/promise_model.hpp"
+
+#include "core/coordinator/transaction/driver/transaction_topic.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+#include "core/storage/checkpoints.hpp"
+#include "core/trace/kinds/security.hpp"
+#include "core/trace/kinds/tiered.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+namespace kinds = trace::kinds;
+
+std::vector<NodeId> nodes_named(World& world, const std::vector<std::string>& names) {
+    std::vector<NodeId> nodes;
+    nodes.reserve(names.size());
+    for (const std::string& name : names)
+        nodes.push_back(*world.find_node(name));
+    return nodes;
+}
+
+// A cluster without `controllers` has its metadata log on its only broker.
+const std::vector<std::string>& first_voters(const Scenario& scenario) {
+    const bool is_single = scenario.controllers.empty() && !scenario.is_zookeeper_mode;
+    return is_single ? scenario.brokers : scenario.controllers;
+}
+
+std::optional<Uuid> topic_id_on(const DiskImage& disk, const std::string& partition) {
+    const auto text = disk.contents(folder_of(disk, partition) + "/partition.metadata");
+    if (!text) return std::nullopt;
+    const auto id = storage::decode_partition_metadata(text->view());
+    return id ? std::optional(*id) : std::nullopt;
+}
+
+// The files can differ from what the trace has shown: a failed write can leave whole batches, a
+// power loss can undo a truncation, and the disk can be another one.
+ReplicaLog log_in_files(const DiskImage& disk,
+                        const std::string& partition,
+                        const kinds::LogOpened& opened) {
+    ReplicaLog log;
+    const std::string folder = folder_of(disk, partition);
+    const std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
+    for (const Offset base : bases) {
+        const Bytes bytes =
+            *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));
+        ByteView rest = bytes.view();
+        while (const auto batch = protocol::BatchView::read(rest)) {
+            rest = rest.subspan(batch->size());
+            log.batches.push_back(
+                {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
+        }
+    }
+    log.cut_to(opened.log_end);
+    log.start_at(bases.empty() ? opened.log_start : std::max(opened.log_start, bases.front()));
+    log.is_open = true;
+    return log;
+}
+
+// True if a follower that has older records copies a batch after compaction has removed a tombstone
+// or a marker from it, or from before it.
+bool skips_deletes(const TrackedPartition& partition,
+                   const ReplicaLog& log,
+                   const kinds::BatchAppended& copy) {
+    if (log.batches.empty() || log.end >= partition.fate.compacted_end) return false;
+    for (const CommittedBatch& batch : partition.records.from(log.end)) {
+        if (batch.facts.base_offset > copy.base) break;
+        if (batch.facts.base_offset == copy.base && copy.records == std::ssize(batch.records))
+            break;
+        if (batch.facts.marker ||
+            std::ranges::count(batch.records, 0U, &FileRecord::value_hash) > 0)
+            return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool reads_records)
+    : cluster_(cluster),
+      history_(history),
+      promises_(history.promises()),
+      reads_records_(reads_records),
+      image_(std::make_shared<const metadata::Image>()),
+      controllers_(nodes_named(cluster.world(), first_voters(cluster.setup()))),
+      ensemble_(nodes_named(cluster.world(), cluster.setup().ensemble)) {
+    promises_.set_clock([&world = cluster.world()] { return world.now(); });
+    cluster.on_new_disk([this](NodeId node, FaultOperation how) { see_new_disk(node, how); });
+    add_partition({std::string(metadata::metadata_topic), PartitionIndex(0)}, Uuid());
+}
+
+PromiseModel::Machine& PromiseModel::machine_of(NodeId node) {
+    const auto [at, is_new] = machines_.try_emplace(node);
+    if (is_new) at->second.broker = node;
+    return at->second;
+}
+
+TrackedReplica& PromiseModel::replica_of(TrackedPartition& partition, NodeId machine) {
+    TrackedReplica& replica = partition.replicas[machine];
+    replica.machine = machine;
+    replica.broker = machine_of(machine).broker;
+    return replica;
+}
+
+TrackedPartition* PromiseModel::partition_of(const std::string& topic, PartitionIndex index) {
+    const auto found = partitions_.find({topic, index});
+    return found == partitions_.end() ? nullptr : &found->second;
+}
+
+TrackedPartition& PromiseModel::add_partition(const TopicPartition& name, const Uuid& topic_id) {
+    const Scenario& setup = cluster_.setup();
+    const bool keeps_bytes = has_store(setup) || name.topic == coordinator::transaction_topic;
+    TrackedPartition& added =
+        partitions_.try_emplace(name, name, promises_.edit(name), keeps_bytes).first->second;
+    added.topic_id = topic_id;
+    added.serial = ++partition_count_;
+    added.is_zookeeper_mode = setup.is_zookeeper_mode;
+    return added;
+}
+
+PromiseModel::Found PromiseModel::find(NodeId machine,
+                                       const std::string& topic,
+                                       PartitionIndex index) const {
+    const auto partition = partitions_.find({topic, index});
+    if (partition == partitions_.end()) return {};
+    const auto replica = partition->second.replicas.find(machine);
+    if (replica == partition->second.replicas.end() || !replica->second.log.is_open) return {};
+    return {&partition->second, &replica->second};
+}
+
+void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
+    if (kind.is<kinds::QuorumCommitted>() || kind.is<kinds::QuorumVotersChanged>()) {
+        quorum_of(node).see(node, kind);
+        return check_majorities();
+    }
+    if (cluster_.ensemble().has_server(node)) {
+        if (const auto* const e = kind.as<kinds::BatchAppended>())
+            ensemble_.see_append(e->last + 1);
+        return;
+    }
+    const bool is_seen = kind.match([&](const kinds::BatchAppended& e) { see_appended(node, e); },
+                                    [&](const kinds::MetadataCommitted&) { see_metadata(node); },
+                                    [&](const kinds::LogOpened& e) { see_opened(node, e); },
+                                    [&](const kinds::PartitionDeleted& e) { see_deleted(node, e); },
+                                    [&](const kinds::NodeStarted&) { see_start(node); },
+                                    [&](const kinds::NodeCrashed& e) { see_end(node, &e); },
+                                    [&](const kinds::NodeStopped&) { see_end(node, nullptr); },
+                                    [&](const kinds::FaultInjected&) { see_new_faults(); },
+                                    [&](const kinds::DiskFailed& e) {
+                                        if (e.is_sync()) see_failed_sync(node, e.path);
+                                    },
+                                    [&](const kinds::Meddled& e) {
+                                        if (e.what == trace::MessagePart::record)
+                                            promises_.note_meddling();
+                                    });
+    if (!is_seen) see_replica(node, kind);
+}
+
+void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
+    TrackedPartition* partition = nullptr;
+    TrackedReplica* replica = nullptr;
+    const auto is_open = [&](const auto& e) {
+        partition = partition_of(e.topic, e.partition);
+        if (partition == nullptr || !partition->replicas.contains(node)) return false;
+        partition->previous_log_start = partition->fate.log_start;
+        replica = &partition->replicas.at(node);
+        return replica->log.is_open;
+    };
+    kind.match(
+        [&](const kinds::HighWatermarkMoved& e) {
+            if (!is_open(e)) return;
+            replica->previous_high_watermark = std::exchange(replica->log.high_watermark, e.to);
+            replica->leads() ? commit(*partition, *replica) : partition->mend(*replica);
+        },
+        [&](const kinds::LogSynced& e) {
+            if (!is_open(e)) return;
+            replica->synced = e.upto;
+            replica->synced_max = std::max(replica->synced_max, e.upto);
+        },
+        [&](const kinds::LeaderChanged& e) {
+            if (cluster_.setup().is_zookeeper_mode) see_metadata(node);
+            if (!is_open(e) || (replica->leads() && e.leader == replica->broker &&
+                                e.leader_epoch == replica->log.leader_epoch))
+                return;
+            replica->log.leader = e.leader;
+            replica->log.leader_epoch = e.leader_epoch;
+            if (replica->leads()) see_leader(*partition, *replica);
+        },
+        [&](const kinds::LogTruncated& e) {
+            if (!is_open(e)) return;
+            replica->log.cut_to(e.to);
+            replica->log.start = std::min(replica->log.start, e.to);
+            replica->log_start = std::min(replica->log_start, e.to);
+            replica->local_start = Offset(0);
+            replica->synced = e.to;
+            replica->synced_max = std::max(replica->synced_max, e.to);
+            ++replica->generation;
+        },
+        [&](const kinds::LogStartMoved& e) {
+            if (!is_open(e)) return;
+            replica->log.start_at(e.to);
+            partition->move_log_start(*replica, e.to);
+        },
+        [&](const kinds::StartedFromStore& e) {
+            if (!is_open(e)) return;
+            replica->log.start_at(e.local_start);
+            partition->move_log_start(*replica, e.log_start);
+        },
+        [&](const kinds::LocalStartMoved& e) {
+            if (!is_open(e)) return;
+            replica->local_start = e.to;
+            partition->local_start_max = std::max(partition->local_start_max, e.to);
+        },
+        [&](const kinds::SegmentsCompacted& e) {
+            if (!is_open(e)) return;
+            partition->fate.compacted_end = std::max(partition->fate.compacted_end, e.upto);
+        });
+}
+
+// A broker that lags behind the metadata can open the log of a topic that is deleted.
+void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
+    see_metadata(node);
+    TrackedPartition* const partition = partition_of(opened.topic, opened.partition);
+    if (partition == nullptr) return;
+    const DiskImage& disk = cluster_.world().disk(node);
+    const bool is_metadata = opened.topic == metadata::metadata_topic;
+    if (!is_metadata) {
+        const Uuid id = topic_id_on(disk, partition->text).value_or(partition->topic_id);
+        if (id != partition->topic_id) return;
+        supersede(node);
+    }
+    TrackedReplica& replica = replica_of(*partition, node);
+    partition->previous_log_start = partition->fate.log_start;
+    partition->reopen(replica, log_in_files(disk, partition->text, opened), opened.log_start);
+    if (!is_metadata) read_limits(*partition, replica);
+}
+
+void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) {
+    if (batch.topic == metadata::metadata_topic) controllers_.see_append(batch.last + 1);
+    const Instant now = cluster_.world().now();
+    if (!find(node, batch.topic, batch.partition)) {
+        // This broker has not learnt yet that the topic is deleted.
+        std::vector<Loss>& losses = promises_.edit({batch.topic, batch.partition}).losses;
+        const auto deletion = std::ranges::find(losses.rbegin(),
+                                                losses.rend(),
+                                                LossReason::topic_deleted,
+                                                &Loss::reason);
+        if (deletion == losses.rend()) return;
+        deletion->to = std::max(deletion->to, batch.last + 1);
+        deletion->at = now;
+        return;
+    }
+    TrackedPartition& partition = *partition_of(batch.topic, batch.partition);
+    TrackedReplica& replica = partition.replicas.at(node);
+    if (skips_deletes(partition, replica.log, batch)) replica.has_missed_deletes = true;
+    replica.log.append(batch);
+    replica.limits.see_work(now);
+    partition.mend(replica);
+    std::vector<LeaderTerm>& terms = partition.fate.terms;
+    const auto later = std::ranges::upper_bound(terms, batch.leader_epoch, {}, &LeaderTerm::epoch);
+    if (later != terms.begin()) (later - 1)->end = std::max((later - 1)->end, batch.last + 1);
+}
+
+void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& replica) {
+    const std::size_t loss_count = partition.losses().size();
+    if (machine_of(replica.machine).is_superseded) partition.fate.corruption = LossReason::clone;
+    partition.take_over(replica, cluster_.world().now());
+    commit(partition, replica);
+    if (partition.name.topic != metadata::remote_log_metadata_topic ||
+        partition.losses().size() == loss_count)
+        return;
+    // The objects in the store can be found only through this topic.
+    const Loss& loss = partition.losses().back();
+    for (auto& [name, other] : partitions_) {
+        if (other.loosest.is_tiered && loss.from < loss.to) other.fate.corruption = loss.reason;
+    }
+}
+
+// The event can be about the previous topic with this name, whose folder another reactor deletes.
+void PromiseModel::see_deleted(NodeId node, const kinds::PartitionDeleted& deleted) {
+    TrackedPartition* const partition = partition_of(deleted.topic, deleted.partition);
+    if (partition == nullptr || !partition->replicas.contains(node)) return;
+    if (topic_id_on(cluster_.world().disk(node), partition->text) == partition->topic_id) return;
+    TrackedReplica& replica = partition->replicas.at(node);
+    TrackedReplica empty;
+    empty.generation = replica.generation + 1;
+    empty.shortage = replica.shortage;
+    empty.last_alone = replica.last_alone;
+    replica = std::move(empty);
+    replica_of(*partition, node);
+}
+
+void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& leader) {
+    World& world = cluster_.world();
+    if (!partition.accepts_commit(leader, world.now())) return;
+    const Offset before = partition.committed.end();
+    partition.committed.add(leader.log);
+    if (reads_records_) {
+        const DiskImage& disk = world.disk(leader.machine);
+        partition.records.read(disk,
+                               folder_of(disk, partition.text),
+                               leader.log.high_watermark,
+                               {world.now(), producer_expiration_ms()});
+    } else {
+        partition.fate.offsets.resize(static_cast<std::size_t>(partition.committed.end().value()));
+    }
+    // The controller keeps replicas eligible by a minimum that the leader does not know yet
+    // (docs/reference/limitations.md).
+    const metadata::PartitionState& state = partition.state;
+    if (partition.committed.end() == before || state.eligible_leader_replicas.empty() ||
+        leader.limits.loosest().min_isr >= min_isr_in(*image_, partition.name.topic, state))
+        return;
+    for (const NodeId node : state.eligible_leader_replicas)
+        replica_of(partition, node).shortage = {LossReason::min_isr_raised, state.leader_epoch};
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,132 @@
+#pragma once
+
+// PromiseModel: decides what Kafka promises in a run, from the settings and the faults so far, and
+// writes it into the Promises of the History. It reports nothing, and sees each event before the
+// checkers do. docs/explanation/promises.md explains the rules.
+//
+// A fault alone excuses nothing. It must have taken records from a replica, and that replica must
+// then lead in a way that Kafka allows. So a loss beside a fault is still found.
+
+#include "core/trace/kinds/partition.hpp"
+#include "sim/checkers/checker.hpp"
+#include "sim/checkers/promises/guardians.hpp"
+#include "sim/checkers/promises/tracked_partition.hpp"
+#include "sim/checkers/promises/voter_memory.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+class PromiseModel final : public Checker {
+public:
+    // An open replica of a topic that exists. It is false for any other.
+    struct Found {
+        const TrackedPartition* partition = nullptr;
+        const TrackedReplica* replica = nullptr;
+
+        explicit operator bool() const { return replica != nullptr; }
+    };
+
+    // Without `reads_records`, it needs less memory, but knows nothing of keys and transactions.
+    PromiseModel(ScenarioCluster& cluster, History& history, bool reads_records);
+
+    void see(NodeId node, const trace::AnyKind& kind) override;
+
+    bool watches_ensemble() const override { return true; }
+
+    // The partitions that exist, including the metadata log.
+    const std::map<TopicPartition, TrackedPartition>& partitions() const { return partitions_; }
+
+    Found find(NodeId machine, const std::string& topic, PartitionIndex index) const;
+
+    // The latest metadata that any node has had. It is never null, and never goes back.
+    const metadata::ImagePtr& image() const { return image_; }
+
+    // How far the faults so far may have moved the wall clock of the node, or of any two nodes
+    // against each other with no_node.
+    std::int64_t clock_error_ms(NodeId node) const;
+
+    // The shortest time after which any broker may have forgotten a producer.
+    std::int64_t producer_expiration_ms() const {
+        return producer_expiration_ms_ - clock_error_ms(no_node);
+    }
+
+    // True if bit-rot has changed a file of the machine.
+    bool is_rotten(NodeId machine) const;
+
+    // Says why Kafka allows a violation for which its checker has no excuse; empty if it does not.
+    // If a voter that has forgotten its log has broken Raft, this ends all promises.
+    std::optional<LossReason> excuse(const Property& property);
+
+    // True if such a fault on this broker could take a partition with several replicas beyond what
+    // replication survives: that one guardian loses data while the others run on (KIP-966).
+    bool is_endangered_by(NodeId broker, FaultHarm harm) const;
+
+private:
+    struct Machine {
+        NodeId broker = no_node;       // its node.id
+        metadata::StaticConfigs file;  // of the present process
+        metadata::ImagePtr image;
+        bool is_unclean = false;     // it has crashed since its last registration
+        bool is_superseded = false;  // a later process on another machine has its node.id
+        bool is_rotten = false;
+    };
+
+    Machine& machine_of(NodeId node);
+    TrackedReplica& replica_of(TrackedPartition& partition, NodeId machine);
+    TrackedPartition* partition_of(const std::string& topic, PartitionIndex index);
+    TrackedPartition& add_partition(const TopicPartition& name, const Uuid& topic_id);
+
+    // These are in promise_model.cpp.
+    void see_replica(NodeId node, const trace::AnyKind& kind);
+    void see_opened(NodeId node, const trace::kinds::LogOpened& opened);
+    void see_appended(NodeId node, const trace::kinds::BatchAppended& batch);
+    void see_leader(TrackedPartition& partition, TrackedReplica& replica);
+    void see_deleted(NodeId node, const trace::kinds::PartitionDeleted& deleted);
+    void commit(TrackedPartition& partition, const TrackedReplica& leader);
+
+    // These are in model_metadata.cpp.
+    void see_metadata(NodeId node);
+    void read_limits(TrackedPartition& partition, TrackedReplica& replica);
+    void adopt(metadata::ImagePtr image);
+    void end_topic(const metadata::Topic& topic);
+    void change_topic(const metadata::Image& before, const metadata::Topic& topic);
+    void change_partition(TrackedPartition& partition, const PartitionChange& change);
+    bool allows_unclean_election(const TrackedPartition& partition,
+                                 const PartitionChange& change) const;
+    void update_outage(TrackedPartition& partition) const;
+
+    // These are in model_faults.cpp.
+    void see_start(NodeId node);
+    void see_end(NodeId node, const trace::kinds::NodeCrashed* crash);
+    void see_new_faults();
+    void see_failed_sync(NodeId node, const std::string& path);
+    void see_rot(NodeId node, const std::string& path);
+    void see_new_disk(NodeId node, FaultOperation operation);
+    void see_clone(NodeId copy);
+    void supersede(NodeId node);
+    void damage_all(NodeId machine, LossReason reason);
+    void check_majorities();
+    VoterMemory& quorum_of(NodeId node);
+
+    ScenarioCluster& cluster_;
+    History& history_;
+    Promises& promises_;
+    bool reads_records_;
+    metadata::ImagePtr image_;
+    std::map<TopicPartition, TrackedPartition> partitions_;
+    std::map<NodeId, Machine> machines_;
+    VoterMemory controllers_;
+    VoterMemory ensemble_;
+    std::vector<FaultReport> clock_faults_;
+    std::size_t fault_count_ = 0;
+    std::int64_t partition_count_ = 0;                 // including the deleted ones
+    std::int64_t producer_expiration_ms_ = INT64_MAX;  // the lowest of all brokers and all times
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,169 @@
+#include "sim/checkers/promises/tracked_partition.hpp"
+
+#include "core/metadata/image/node_sets.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+// True if the controller has chosen to elect such a replica, or cannot know of the damage.
+bool is_beyond_protection(LossReason reason) {
+    return reason == LossReason::unclean_election || reason == LossReason::min_isr_raised ||
+           reason == LossReason::bit_rot;
+}
+
+}  // namespace
+
+TrackedPartition::TrackedPartition(TopicPartition its_name,
+                                   PartitionFate& its_fate,
+                                   bool keeps_bytes)
+    : name(std::move(its_name)),
+      text(name.text()),
+      fate(its_fate),
+      records(its_fate, keeps_bytes),
+      first_loss_(its_fate.losses.size()) {}
+
+// In KRaft, a broker that may have lost data registers as unclean, and leads only if no other
+// guardian is left (KIP-966). In ZooKeeper mode, the controller may not notice its restart in time.
+std::optional<LossReason> TrackedPartition::why_incomplete(const TrackedReplica& replica) const {
+    if (!replica.shortage) return std::nullopt;
+    const bool is_alone = metadata::without(guardians, {replica.broker}).empty() ||
+                          (replica.leads() && replica.log.leader_epoch <= replica.last_alone);
+    const LossReason reason = replica.shortage->reason;
+    if (is_alone || is_zookeeper_mode || is_beyond_protection(reason)) return reason;
+    return std::nullopt;
+}
+
+std::optional<LossReason> TrackedPartition::why_astray(const TrackedReplica& replica) const {
+    if (replica.is_rotten) return LossReason::bit_rot;
+    const Loss* const loss = pending_loss(replica);
+    return loss == nullptr ? fate.corruption : loss->reason;
+}
+
+const Loss* TrackedPartition::pending_loss(const TrackedReplica& replica) const {
+    const ReplicaLog& log = replica.log;
+    for (const Loss& loss : losses()) {
+        if (log.leader_epoch != no_leader_epoch && log.leader_epoch < loss.epoch) return &loss;
+        if (replica.leads() || log.batches.empty()) continue;
+        const StoredBatch& last = log.batches.back();
+        if (last.epoch < loss.epoch && last.last >= loss.from && !committed.has(last)) return &loss;
+    }
+    return nullptr;
+}
+
+const Loss* TrackedPartition::loss_up_to(Offset end) const {
+    const auto found = std::find_if(fate.losses.rbegin(), fate.losses.rend(), [&](const Loss& one) {
+        return one.from < end && end <= one.to;
+    });
+    return found == fate.losses.rend() ? nullptr : &*found;
+}
+
+void TrackedPartition::damage(TrackedReplica& replica, LossReason reason) const {
+    if (replica.damage && spares_synced_data(reason)) return;
+    replica.damage = reason;
+    const bool is_complete = metadata::contains(guardians, replica.broker) && !replica.shortage;
+    replica.guarded_end = is_complete ? committed.end() : Offset(0);
+}
+
+// A replica confirms a record only while fewer than flush.messages records are unsynced.
+bool TrackedPartition::is_flush_promise_kept(const TrackedReplica& replica, Offset log_end) const {
+    return !spares_synced_data(replica.damage) ||
+           replica.guarded_end - log_end < replica.flush_messages;
+}
+
+// A crash can interrupt the deletion of a replica, the truncation of lost records, or the restart
+// of a log that has fallen behind the log start or the local tier.
+void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Offset log_start) {
+    const ReplicaLog& former = replica.log;
+    Offset owed = former.high_watermark;
+    for (const Loss& loss : losses()) {
+        if (!former.batches.empty() && former.batches.back().epoch < loss.epoch)
+            owed = std::min(owed, loss.from);
+    }
+    if (replica.is_unassigned || former.end < std::max(fate.log_start, local_start_max))
+        owed = Offset(0);
+    replica.recovery = {replica.damage, owed, replica.synced};
+    const bool may_lack = replica.damage && !replica.is_unassigned &&
+                          (recovered.end < former.end || !spares_synced_data(replica.damage));
+    if (may_lack && is_flush_promise_kept(replica, recovered.end) && !replica.shortage) {
+        const bool is_own_log = replica.damage != LossReason::clone;
+        replica.shortage = {*replica.damage,
+                            state.leader_epoch,
+                            is_own_log ? former.end : Offset(INT64_MAX)};
+    }
+    const bool has_new_start = log_start > replica.log_start && !replica.damage;
+    recovered.leader_epoch = former.leader_epoch;
+    replica.log = std::move(recovered);
+    replica.log_start = log_start;
+    replica.local_start = Offset(0);
+    replica.synced = replica.log.end;
+    replica.synced_max = std::max(replica.synced_max, replica.log.end);
+    replica.failed_segment.reset();
+    replica.damage.reset();
+    replica.is_unassigned = false;
+    replica.limits = {};
+    replica.flush_messages = 1;
+    ++replica.generation;
+    if (has_new_start) move_log_start(replica, log_start);
+}
+
+// A follower appends, and learns the high watermark, only after it has truncated its own records.
+void TrackedPartition::mend(TrackedReplica& replica) const {
+    const ReplicaLog& log = replica.log;
+    if (!replica.shortage || log.end < committed.end() || pending_loss(replica) != nullptr) return;
+    if (log.leader == no_node || log.leader != state.leader || replica.leads()) return;
+    if (log.leader_epoch > replica.shortage->epoch || log.end >= replica.shortage->former_end)
+        replica.shortage.reset();
+}
+
+void TrackedPartition::take_over(TrackedReplica& replica, Instant now) {
+    const LeaderEpoch epoch = replica.log.leader_epoch;
+    if (epoch >= leader_epoch) {
+        if (const auto reason = why_incomplete(replica)) give_up(replica, *reason, now);
+        if (replica.is_rotten) fate.corruption = LossReason::bit_rot;
+        if (replica.has_missed_deletes) fate.has_missed_deletes = true;
+        leader = replica.machine;
+        leader_epoch = epoch;
+        fate.log_start = std::max(fate.log_start, replica.log_start);
+    }
+    const auto later = std::ranges::upper_bound(fate.terms, epoch, {}, &LeaderTerm::epoch);
+    fate.terms.insert(later, {epoch, replica.log.end, replica.log.end, committed.end()});
+}
+
+// The loss is noted even if it is empty, because the former leader may go on committing.
+void TrackedPartition::give_up(TrackedReplica& replica, LossReason reason, Instant now) {
+    const Offset from = committed.agreed_end(replica.log, fate.compacted_end);
+    fate.losses.push_back({reason, from, committed.end(), now, replica.log.leader_epoch});
+    replica.shortage.reset();
+    if (from == committed.end()) return;
+    // Followers find the end of the common records only by the epochs (KIP-101).
+    if (replica.log.leader_epoch == leader_epoch) fate.corruption = reason;
+    if (fate.compacted_end > Offset(0)) compaction_loss = reason;
+    committed.cut_to(from);
+    records.cut_to(from);
+    fate.log_start = std::min(fate.log_start, from);
+    for (auto& [machine, one] : replicas)
+        ++one.generation;
+}
+
+bool TrackedPartition::accepts_commit(const TrackedReplica& replica, Instant now) {
+    for (Loss& loss : std::span(fate.losses).subspan(first_loss_)) {
+        if (replica.log.leader_epoch >= loss.epoch) continue;
+        if (replica.log.high_watermark <= loss.from) return false;
+        loss.to = std::max(loss.to, replica.log.high_watermark);
+        loss.at = now;
+        return false;
+    }
+    return true;
+}
+
+void TrackedPartition::move_log_start(TrackedReplica& replica, Offset start) {
+    replica.log_start = start;
+    const Loss* const loss = pending_loss(replica);
+    const Offset common = loss == nullptr ? start : std::min(start, loss->from);
+    fate.log_start = std::max(fate.log_start, common);
+}
+
+}  // namespace glasslog::sim

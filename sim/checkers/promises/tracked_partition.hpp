@@ -1,0 +1,135 @@
+#pragma once
+
+// TrackedPartition: one partition of one topic id as PromiseModel follows it, with its committed
+// log and its replicas. Its functions hold the rules for the loss of committed records.
+
+#include "core/metadata/image/image.hpp"
+#include "sim/checkers/promises/topic_limits.hpp"
+#include "sim/history/promises.hpp"
+#include "sim/properties/replication.hpp"
+#include "sim/properties/uncompacted_log.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// True if the files have no damage, or only one that takes unsynced data.
+constexpr bool spares_synced_data(std::optional<LossReason> damage) {
+    return !damage || damage == LossReason::power_loss || damage == LossReason::failed_sync;
+}
+
+// Why a replica may lack committed records.
+struct Shortage {
+    LossReason reason = LossReason::power_loss;
+
+    // It ends when the replica has all committed records, and either follows a leader of a later
+    // epoch than this, or has regained this log end.
+    LeaderEpoch epoch = no_leader_epoch;
+    Offset former_end{INT64_MAX};
+};
+
+// What a replica owed when its log was last opened.
+struct Recovery {
+    std::optional<LossReason> damage = {};  // what had happened to its files
+    Offset committed_end{0};                // the end of the committed records that it had
+    Offset synced_end{0};
+};
+
+// The log of one partition on one machine.
+struct TrackedReplica {
+    NodeId machine = no_node;
+    NodeId broker = no_node;  // differs from `machine` on a clone
+    ReplicaLog log;           // its start is that of the local files
+    Offset log_start{0};
+    Offset local_start{0};  // from its last LocalStartMoved
+    Offset previous_high_watermark{0};
+    Offset synced{0};
+    Offset synced_max{0};                  // no truncation lowers it
+    std::optional<Offset> failed_segment;  // its sync has failed in this process
+    std::int64_t generation = 0;           // changes whenever the log may have lost batches
+    ReplicaLimits limits;
+    std::int64_t flush_messages = 1;  // the highest since the log was opened
+
+    std::optional<LossReason> damage;  // what has happened to its files since the log was opened
+    Offset guarded_end{0};             // the committed end, if it was a guardian at that time
+    Recovery recovery;
+    std::optional<Shortage> shortage;
+    LeaderEpoch last_alone = no_leader_epoch;  // the last epoch in which it was the only guardian
+    bool is_unassigned = false;                // so its broker deletes it
+    bool is_rotten = false;
+    bool has_missed_deletes = false;  // it has copied a log without an expired tombstone or marker
+
+    bool leads() const { return log.is_open && log.leader == broker; }
+};
+
+struct TrackedPartition {
+    TrackedPartition(TopicPartition its_name, PartitionFate& its_fate, bool keeps_bytes);
+
+    TopicPartition name;
+    std::string text;  // "orders-0"
+    Uuid topic_id;
+    std::int64_t serial = 0;  // differs from that of every other partition of the run
+    PartitionFate& fate;
+    bool is_zookeeper_mode = false;
+
+    metadata::PartitionState state;  // in the latest metadata
+    std::vector<NodeId> guardians;
+    std::map<NodeId, TrackedReplica> replicas;  // by machine
+    NodeId leader = no_node;                    // the machine that has taken over last
+    LeaderEpoch leader_epoch = no_leader_epoch;
+
+    CommittedRecords committed;
+    UncompactedLog records;
+    Offset previous_log_start{0};  // of the fate, before the present event
+    Offset local_start_max{0};
+    Offset untiered_end{0};  // the committed end when tiered storage was turned off
+    TopicLimits loosest;     // of all replicas and all times
+    std::optional<LossReason> compaction_loss;  // records were lost that had replaced others
+
+    // The losses under this topic id.
+    std::span<const Loss> losses() const { return std::span(fate.losses).subspan(first_loss_); }
+
+    // Says why Kafka may let this replica lead although it lacks committed records.
+    std::optional<LossReason> why_incomplete(const TrackedReplica& replica) const;
+
+    // Says why the log of this replica may contradict the committed log.
+    std::optional<LossReason> why_astray(const TrackedReplica& replica) const;
+
+    // The loss of which the replica has not learnt yet, or whose records it still has; or nullptr.
+    const Loss* pending_loss(const TrackedReplica& replica) const;
+
+    // The last loss that has taken offset `end` - 1, or nullptr.
+    const Loss* loss_up_to(Offset end) const;
+
+    // --- for PromiseModel
+
+    // Something has happened to the files of the replica.
+    void damage(TrackedReplica& replica, LossReason reason) const;
+
+    // The replica has opened `recovered`.
+    void reopen(TrackedReplica& replica, ReplicaLog recovered, Offset log_start);
+
+    // Ends the shortage of a follower that has caught up.
+    void mend(TrackedReplica& replica) const;
+
+    // The replica has begun to lead. If it may lack committed records, they are given up.
+    void take_over(TrackedReplica& replica, Instant now);
+
+    // Returns false for a deposed leader, whose commits then enlarge a loss.
+    bool accepts_commit(const TrackedReplica& replica, Instant now);
+
+    void move_log_start(TrackedReplica& replica, Offset start);
+
+private:
+    bool is_flush_promise_kept(const TrackedReplica& replica, Offset log_end) const;
+    void give_up(TrackedReplica& replica, LossReason reason, Instant now);
+
+    std::size_t first_loss_ = 0;
+};
+
+}  // namespace glasslog::sim

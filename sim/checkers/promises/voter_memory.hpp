@@ -1,0 +1,53 @@
+#pragma once
+
+// VoterMemory: what the voters of one quorum, controllers or ZooKeeper servers, may have forgotten.
+//
+// Raft survives any number of crashes and power losses, because a voter syncs its votes and its
+// log. It assumes that synced data stays. A voter with an old or an empty disk can vote twice, or
+// for a candidate that lacks what it has confirmed, until it has caught up again. With KIP-853, an
+// empty disk has a new directory id, so that its node is safe, but no longer a voter.
+
+#include "core/base/ids.hpp"
+#include "core/trace/kinds.hpp"
+
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim {
+
+class VoterMemory {
+public:
+    explicit VoterMemory(std::vector<NodeId> voters) : voters_(std::move(voters)) {}
+
+    // Must receive only the events of nodes that have the log of this quorum.
+    void see(NodeId node, const trace::AnyKind& kind);
+    void see_append(Offset end);
+
+    // The node has got an empty disk, or an older one.
+    void see_wipe(NodeId node);
+    void see_rollback(NodeId node);
+
+    // The node cannot be relied on: its files are damaged, or a copy of it is running.
+    void distrust(NodeId node);
+
+    // The offset below which the node may lack records that it has confirmed.
+    Offset forgotten_end(NodeId node) const;
+
+    // True while a voter may break the assumptions of Raft.
+    bool has_forgetful_voter() const;
+
+    // True if no leader can be elected, or if a majority may lack committed records.
+    bool has_lost_majority() const;
+
+private:
+    std::vector<NodeId> voters_;
+    Offset voters_offset_ = no_offset;  // of their VotersRecord; no_offset in a static quorum
+    Offset log_end_{0};                 // the highest of all nodes
+    std::map<NodeId, Offset> forgotten_ends_;
+    std::set<NodeId> forgetful_;
+    std::set<NodeId> absent_;  // their directory ids are gone, or they may never start again
+};
+
+}  // namespace glasslog::sim

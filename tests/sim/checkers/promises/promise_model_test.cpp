@@ -1,0 +1,242 @@
+// Each loss that Kafka allows leaves a run green, and the nearest real mistake makes it red. The
+// scenarios have no `always` line, so only the model of the promises decides.
+
+#include "sim/checkers/parse.hpp"
+#include "sim/checkers/promises/voter_memory.hpp"
+#include "sim/history/promises.hpp"
+#include "sim/run/run.hpp"
+#include "sim/specification/catalogue.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+namespace glasslog::sim {
+namespace {
+
+RunReport run_text(const std::string& text) {
+    const auto parsed = parse_scenario(text, "promises");
+    EXPECT_TRUE(parsed.has_value()) << parsed.error().text();
+    return parsed ? run_scenario(*parsed, parsed->seed) : RunReport();
+}
+
+testing::AssertionResult is_green(const std::string& text) {
+    const RunReport report = run_text(text);
+    return testing::AssertionResult(report.code == RunCode::holds) << report_text(report);
+}
+
+testing::AssertionResult breaks(const std::string& text, const Property& property) {
+    const RunReport report = run_text(text);
+    const bool is_found =
+        std::ranges::count(report.violations, property.name, &Violation::property) > 0;
+    return testing::AssertionResult(report.code == RunCode::violated && is_found)
+           << report_text(report);
+}
+
+// The run holds, although acknowledged records are lost.
+testing::AssertionResult loses_by(const std::string& text, LossReason reason) {
+    const RunReport report = run_text(text);
+    const auto kept = std::ranges::find(report.properties,
+                                        &property::acked_records_kept,
+                                        &PropertyResult::property);
+    const bool is_excused =
+        kept != report.properties.end() && kept->reason.starts_with(excuse_for(reason));
+    return testing::AssertionResult(report.code == RunCode::holds && is_excused)
+           << report_text(report);
+}
+
+const std::string quick_cluster =
+    "cluster brokers 3 controllers 1 broker.session.timeout.ms=1000 "
+    "broker.heartbeat.interval.ms=200 replica.lag.time.max.ms=1000 "
+    "log.retention.check.interval.ms=200 log.cleaner.backoff.ms=200\n";
+
+TEST(PromiseModelTest, ALossWithAcksOneIsNoticedAlsoInATopicWithRetention) {
+    const std::string text = quick_cluster +
+                             "topic orders replicas 3 retention.ms=3600000\n"
+                             "load p1 produce orders rate 20/s acks=1\n"
+                             "load t1 produce orders rate 1/s transaction 1\n"
+                             "at 1s slow-link leader(orders-0) | followers(orders-0) by 300ms\n"
+                             "after 400ms crash leader(orders-0)\nend at 3s\n";
+
+    EXPECT_TRUE(loses_by(text, LossReason::uncommitted));
+    EXPECT_TRUE(breaks(text + "always acked-records-kept\n", property::acked_records_kept));
+}
+
+TEST(PromiseModelTest, OnlyTheSettingAllowsAnUncleanElection) {
+    const std::string rest =
+        "load p1 produce orders rate 20/s idempotent\nload c1 consume orders\n"
+        "when acked(p1) >= 5 let L = leader(orders-0)\n crash followers(orders-0) for 2s\n"
+        "after 1900ms crash {L} for 3s\nend at 6s\n";
+    const std::string topic = quick_cluster + "topic orders replicas 3";
+
+    EXPECT_TRUE(loses_by(topic + " unclean.leader.election.enable=true\n" + rest,
+                         LossReason::unclean_election));
+    EXPECT_TRUE(
+        breaks("mistake unclean-election\n" + topic + "\n" + rest, property::acked_records_kept));
+}
+
+// The checker has found this log complete before the power loss, and must not rely on that.
+TEST(PromiseModelTest, APowerLossExcusesNothingWhileAnotherGuardianIsLeft) {
+    const std::string text = quick_cluster +
+                             "topic orders replicas 2 min.insync.replicas=2\n"
+                             "load p1 produce orders rate 50/s count 20\n"
+                             "when acked(p1) == 20 let L = leader(orders-0)\n"
+                             " stop followers(orders-0) for 4s\n"
+                             "after 500ms power-loss {L} for 200ms\nend at 6s\n";
+
+    EXPECT_TRUE(is_green(text + "expect lost(p1) == 0\n"));
+    EXPECT_TRUE(
+        breaks("mistake unclean-restart-eligible\n" + text, property::leader_candidate_complete));
+    EXPECT_TRUE(breaks("mistake last-replica-standing\n" + text, property::acked_records_kept));
+}
+
+TEST(PromiseModelTest, TheLastLeaderMayLoseWhatItHasNotSynced) {
+    EXPECT_TRUE(loses_by(quick_cluster +
+                             "topic orders replicas 3 min.insync.replicas=2\n"
+                             "load p1 produce orders rate 50/s count 20\nload c1 consume orders\n"
+                             "when acked(p1) == 20 let L = leader(orders-0)\n"
+                             " crash followers(orders-0) for 1500ms\n"
+                             "after 500ms power-loss {L} for 2s\nend at 5s\n",
+                         LossReason::power_loss));
+}
+
+TEST(PromiseModelTest, FlushMessagesLimitsWhatAPowerLossMayTake) {
+    const auto with = [](const std::string& setting) {
+        return "cluster brokers b1\ntopic orders " + setting +
+               "\nload p1 produce orders rate 50/s count 25\n"
+               "when acked(p1) == 25 power-loss b1 for 100ms\nend at 2s\n";
+    };
+
+    EXPECT_TRUE(loses_by(with("flush.messages=10"), LossReason::power_loss));
+    EXPECT_TRUE(breaks("mistake sync-answers-unwritten\n" + with("flush.messages=10"),
+                       property::acked_records_kept));
+}
+
+TEST(PromiseModelTest, AnEmptyOrOldDiskOfOneServerBreaksNothing) {
+    for (const char* const steps : {"at 1s wipe b2 for 100ms\n",
+                                    "at 500ms backup b2\nat 1500ms restore b2 for 100ms\n",
+                                    "at 1s wipe c1 for 100ms\n"}) {
+        EXPECT_TRUE(is_green(
+            "cluster brokers 3 controllers 3 broker.session.timeout.ms=1000 "
+            "broker.heartbeat.interval.ms=200\n"
+            "topic orders replicas 3 min.insync.replicas=2 segment.ms=300\n"
+            "load p1 produce orders rate 10/s idempotent\n" +
+            std::string(steps) +
+            "always storage-sound\nalways acked-records-kept\nalways quorum-backed\nend at 3s\n"));
+    }
+}
+
+TEST(PromiseModelTest, ATopicThatIsCreatedAgainBeginsANewLog) {
+    EXPECT_TRUE(is_green(quick_cluster +
+                         "topic orders partitions 2 replicas 2 segment.ms=300\n"
+                         "load p1 produce orders rate 20/s idempotent\nload c1 consume orders\n"
+                         "at 1s recreate orders\nat 2s grow orders to 3\n"
+                         "always acked-records-kept\nalways storage-sound\nend at 3s\n"));
+}
+
+TEST(PromiseModelTest, ARecordMayGoByCompactionAndByRetention) {
+    const std::string text =
+        quick_cluster +
+        "topic table replicas 2 cleanup.policy=compact,delete segment.ms=200 "
+        "retention.ms=1500 retention.bytes=3000 min.cleanable.dirty.ratio=0.01\n"
+        "load p1 produce table rate 20/s keys 5 idempotent\n"
+        "load c1 consume table later\nat 2s restart c1\n"
+        "expect log-start(table-0) > 0 and compacted(table-0) > 0\nend at 3s\n";
+
+    EXPECT_TRUE(is_green(text + "always acked-records-kept\nalways consumed-in-order\n"
+                                "always retention-legal\nalways compaction-keeps-latest\n"));
+}
+
+TEST(PromiseModelTest, AnOldImageOfAStartingControllerNamesNoCandidates) {
+    EXPECT_TRUE(
+        is_green("cluster brokers 3 controllers 1 "
+                 "metadata.log.max.record.bytes.between.snapshots=1200\n"
+                 "topic orders replicas 2\nload p1 produce orders rate 10/s\n"
+                 "load m1 reassign orders every 200ms\n"
+                 "chaos from 1s to 4s { crash 3/s ..100ms } on controllers\n"
+                 "always leader-candidate-complete\nend at 4s\n"));
+}
+
+TEST(PromiseModelTest, TheBudgetSkipsOnlyWhatReplicationNeedNotSurvive) {
+    const std::string text =
+        quick_cluster +
+        "topic orders replicas 3 min.insync.replicas=2\n"
+        "load p1 produce orders rate 10/s\n"
+        "at 500ms stop b3 for 3s\n"
+        "chaos at 1s power-loss b1 for 1s\nchaos at 1100ms crash b2 for 100ms\n"
+        "end at 2s\n";
+
+    const RunReport demanding = run_text(text + "always acked-records-kept\n");
+
+    EXPECT_EQ(demanding.code, RunCode::holds) << report_text(demanding);
+    EXPECT_FALSE(demanding.chaos.skipped.contains("power-loss"));
+    EXPECT_TRUE(demanding.chaos.skipped.contains("crash"));
+    EXPECT_TRUE(run_text(text).chaos.skipped.empty());
+}
+
+// --- the answers, for facts that are set by hand
+
+class PromisesTest : public testing::Test {
+protected:
+    std::optional<LossReason> why_gone(std::int64_t offset, Instant sent_at = {}) const {
+        return promises_.why_gone({orders_, Offset(offset), sent_at});
+    }
+
+    const TopicPartition orders_{"orders", PartitionIndex(0)};
+    Promises promises_;
+    PartitionFate& fate_ = promises_.edit(orders_);
+};
+
+TEST_F(PromisesTest, ALossDoesNotCoverTheRecordThatGetsTheSameOffsetLater) {
+    const Instant at = Instant() + Duration::seconds(1);
+    fate_.losses.push_back({LossReason::power_loss, Offset(5), Offset(9), at});
+
+    EXPECT_EQ(why_gone(5, at), LossReason::power_loss);
+    EXPECT_EQ(why_gone(5, at + Duration::nanoseconds(1)), std::nullopt);
+    EXPECT_EQ(why_gone(4), std::nullopt);
+    EXPECT_EQ(why_gone(9), std::nullopt);
+}
+
+TEST_F(PromisesTest, OnlyDeletedAndObsoleteRecordsMayBeSkipped) {
+    fate_.log_start = Offset(1);
+    fate_.compacted_end = Offset(3);
+    fate_.offsets = {{}, {.is_obsolete = true}, {}, {.is_obsolete = true}};
+
+    EXPECT_EQ(why_gone(0), LossReason::below_log_start);
+    EXPECT_EQ(why_gone(1), LossReason::compaction);
+    EXPECT_EQ(why_gone(2), std::nullopt);
+    EXPECT_EQ(why_gone(3), std::nullopt);
+    EXPECT_EQ(promises_.first_due(orders_, Offset(0), Offset(4), false), Offset(2));
+}
+
+TEST_F(PromisesTest, AChangeOfTheLeaderTakesOnlyUncommittedRecords) {
+    fate_.terms = {{LeaderEpoch(0), Offset(0), Offset(9), Offset(0)},
+                   {LeaderEpoch(1), Offset(4), Offset(12), Offset(6)}};
+    const auto with_acks_one = [&](std::int64_t offset) {
+        return promises_.why_gone({orders_, Offset(offset), Instant(), false});
+    };
+
+    EXPECT_EQ(with_acks_one(6), LossReason::uncommitted);
+    EXPECT_EQ(why_gone(6), std::nullopt);
+    EXPECT_EQ(with_acks_one(5), std::nullopt);
+    EXPECT_EQ(with_acks_one(9), std::nullopt);
+}
+
+TEST(VoterMemoryTest, AQuorumSurvivesTheDisksOfAMinority) {
+    VoterMemory memory({NodeId(1), NodeId(2), NodeId(3)});
+    memory.see_append(Offset(10));
+
+    memory.see_rollback(NodeId(1));
+
+    EXPECT_TRUE(memory.has_forgetful_voter());
+    EXPECT_FALSE(memory.has_lost_majority());
+
+    memory.see_rollback(NodeId(2));
+
+    EXPECT_TRUE(memory.has_lost_majority());
+}
+
+}  // namespace
+}  // namespace glasslog::sim
