@@ -160,7 +160,9 @@ private:
 
     std::string excuse_of_duplicate(const jepsen::Anomaly& anomaly) const {
         const std::string& producer = producer_of(anomaly.value);
-        if (!history_.producers().at(producer).is_idempotent)
+        const auto number = static_cast<std::size_t>(anomaly.value % values_per_load);
+        const std::vector<ProducedRecord>& records = history_.producers().at(producer).records;
+        if (number >= records.size() || !records[number].delivery.is_idempotent)
             return producer + " is not idempotent";
         const TopicPartition& partition = partitions_.at(std::size_t(anomaly.key));
         if (history_.promises().may_repeat(partition,
