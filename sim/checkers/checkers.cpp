@@ -3,6 +3,7 @@
 #include "sim/checkers/basic_checks.hpp"
 #include "sim/checkers/liveness_checks.hpp"
 #include "sim/checkers/promises/retention_checks.hpp"
+#include "sim/checkers/servers/server_checks.hpp"
 #include "sim/checkers/storage_checks.hpp"
 
 #include <utility>
@@ -42,6 +43,7 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         make<StorageChecks>(cluster, history, *promises, report);
         make<RetentionChecks>(cluster.world(), history, *promises, report);
     }
+    if (expectations.checks_any(server_subject)) make<ServerChecks>(cluster, report);
     watch_groups();
     if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);

@@ -150,16 +150,31 @@ void ScenarioCluster::add_broker_node(const std::string& name,
         outdated_.erase(*world_.find_node(name));
         broker::BrokerRules rules = rules_of(name);
         check_machines(rules, name, broken_rule_);
+        ServerTap& tap = new_tap(*world_.find_node(name));
+        tap.attach(rules);
         std::vector<runtime::Runtime> observed;
         for (runtime::Runtime& reactor : reactors) {
             if (has_store(scenario_)) reactor.store = &world_.store().attach(reactor);
-            observed.push_back(security_.secured(name, ensemble_.observed(reactor)));
+            observed.push_back(tap.tapped(security_.secured(name, ensemble_.observed(reactor))));
         }
-        return std::make_unique<BrokerProgram>(std::move(observed),
-                                               configs_.at(name),
-                                               rules,
-                                               ended);
+        auto program =
+            std::make_unique<BrokerProgram>(std::move(observed), configs_.at(name), rules, ended);
+        if (watch_server_) tap.begin(*program, watch_server_(tap.node(), *program));
+        return program;
     });
+}
+
+ServerTap& ScenarioCluster::new_tap(NodeId node) {
+    for (ServerTap& former : taps_) {
+        if (former.node() == node) former.end();
+    }
+    return taps_.emplace_back(world_, node);
+}
+
+void ScenarioCluster::watch_servers(WatchServer watch) {
+    watch_server_ = std::move(watch);
+    for (ServerTap& tap : taps_)
+        tap.end();
 }
 
 Uuid ScenarioCluster::draw_id(const std::string& entity) {

@@ -11,6 +11,7 @@
 #include "sim/cluster/machine_checks.hpp"
 #include "sim/cluster/scenario_ensemble.hpp"
 #include "sim/cluster/scenario_security.hpp"
+#include "sim/cluster/server_tap.hpp"
 #include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/language/server_properties.hpp"
@@ -65,6 +66,11 @@ public:
     void on_broken_rule(std::function<void(const BrokenRule&)> report) {
         broken_rule_ = std::move(report);
     }
+
+    // `watch` makes the observer of each process of a broker or controller that starts later. The
+    // present observers are destroyed.
+    using WatchServer = std::function<std::unique_ptr<ServerObserver>(NodeId, BrokerProgram&)>;
+    void watch_servers(WatchServer watch);
 
     // Starts the brokers except the late ones, the controllers and the admin client.
     void begin();
@@ -229,6 +235,7 @@ private:
     void add_zookeeper_server(const std::string& name);
     void add_copy(const std::string& name, const std::string& copy);
     void add_broker_node(const std::string& name, const broker::Properties& properties);
+    ServerTap& new_tap(NodeId node);
     broker::Properties properties_of(const std::string& name) const;
     void read_config(const std::string& name, const broker::Properties& properties);
     void format(const std::string& name);
@@ -312,6 +319,8 @@ private:
     std::function<void(NodeId, FaultOperation)> new_disk_ = [](NodeId, FaultOperation) {};
     AuditProgram::Done audited_;
     std::function<void(const BrokenRule&)> broken_rule_;
+    WatchServer watch_server_;
+    std::deque<ServerTap> taps_;  // one for each start of a broker or controller
     ScenarioEnsemble ensemble_;
     ScenarioSecurity security_;
     std::map<std::string, std::unique_ptr<LayeredTransport>> old_transports_;  // by load

@@ -27,6 +27,8 @@ constexpr const Property* signs_of_lost_records[]{&property::acked_records_kept,
                                                   &property::compaction_keeps_latest,
                                                   &property::table_matches_log,
                                                   &property::tiers_complete,
+                                                  &property::copies_match_log,
+                                                  &property::fetch_matches_log,
                                                   &property::sequence_contiguous,
                                                   &property::all_or_nothing,
                                                   &property::at_least_once,
@@ -48,6 +50,7 @@ constexpr const Property* signs_of_repeated_records[]{&property::acked_records_k
 constexpr const Property* signs_of_aborted_reads[]{&property::all_or_nothing,
                                                    &property::no_aborted_read,
                                                    &property::no_precommitted_read,
+                                                   &property::fetch_matches_log,
                                                    &property::consumed_in_order,
                                                    &property::g1a,
                                                    &property::precommitted_read};
@@ -59,10 +62,14 @@ constexpr const Property* signs_of_lost_metadata[]{&property::quorum_backed,
                                                    &property::broker_epochs,
                                                    &property::acked_topics_kept};
 
+constexpr const Property* signs_of_lost_acknowledgements[]{&property::accepted_stays,
+                                                           &property::share_answers_stored};
+
 constexpr std::span<const Property* const> accidents[]{signs_of_lost_records,
                                                        signs_of_repeated_records,
                                                        signs_of_aborted_reads,
-                                                       signs_of_lost_metadata};
+                                                       signs_of_lost_metadata,
+                                                       signs_of_lost_acknowledgements};
 
 }  // namespace
 
@@ -75,6 +82,7 @@ std::span<const PropertySubject* const> property_subjects() {
                                                        &group_subject,
                                                        &queue_subject,
                                                        &transaction_subject,
+                                                       &server_subject,
                                                        &zookeeper_subject,
                                                        &zookeeper_mode_subject,
                                                        &anomaly_subject};

@@ -11,6 +11,7 @@
 #include "sim/specification/groups.hpp"
 #include "sim/specification/quorum.hpp"
 #include "sim/specification/replication.hpp"
+#include "sim/specification/servers.hpp"
 #include "sim/specification/storage.hpp"
 #include "sim/specification/transactions.hpp"
 #include "sim/specification/zookeeper.hpp"

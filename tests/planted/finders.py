@@ -199,6 +199,21 @@ def access(scratch, _mutant, options):
     return [f"{len(failed)} of {len(seeds)}", *first], [probe] if failed else []
 
 
+def named_property(scratch, mutant, options):
+    """The first run of the mutant's swarm that violates the mutant's property. Other failures do not count."""
+    def run():
+        scratch.build("glasslog")
+        for seed in range(1, (options.seeds or 40) + 1):
+            done = scratch.run(GLASSLOG, "sim", *swarm_arguments(mutant.room), "--seed", str(seed), "--json")
+            reports = [report for report in map(json.loads, done.stdout.splitlines()) if "verdict" in report]
+            if any(report["properties"][mutant.kind]["standing"] == "violated" for report in reports):
+                return str(seed)
+        return None
+    probe = Probe(f"{mutant.kind} in {mutant.room}-swarm", run)
+    seed = probe.run()
+    return [mutant.kind, mutant.room, seed or NOT_FOUND], [probe] if seed else []
+
+
 def search_probe(scratch, search, seed_count):
     """Returns the first failing seed, and what it violates."""
     def run_direct():

@@ -1,7 +1,7 @@
 // A new API key touches at most four files: docs/contributing/adding-an-api.md.
-// Clients that use the API do not count, nor do rights other than the default. The APIs of
-// this test may be named in their declaration, the list of APIs, one handler file and their tests.
-// A fifth file that must name each API names these too.
+// Clients that use the API do not count, nor do rights and checks other than the default. The
+// APIs of this test may be named in their declaration, the list of APIs, one handler file and their
+// tests. A fifth file that must name each API names these too.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -55,7 +55,8 @@ std::vector<std::string> files_of(const std::string& api, const Tree& tree) {
         const bool is_named =
             text.find(api) != std::string::npos || text.find(file_name) != std::string::npos;
         const bool is_optional = path.ends_with("_test.cpp") || path.starts_with("core/client/") ||
-                                 path.starts_with("core/broker/security/screen");
+                                 path.starts_with("core/broker/security/screen") ||
+                                 path.starts_with("sim/checkers/servers/");
         if (is_named && !is_optional) found.push_back(path);
     }
     return found;

@@ -13,6 +13,7 @@ namespace {
 
 void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& znode) {
     hash.add(path).add(znode.data.value_or("")).add(std::uint64_t{znode.acl.size()});
+    hash.add(static_cast<std::uint64_t>(znode.kind));
     for (const std::int64_t field : {znode.czxid.value(),
                                      znode.mzxid.value(),
                                      znode.pzxid.value(),
@@ -24,6 +25,16 @@ void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& 
     for (const std::int32_t field :
          {znode.version, znode.aversion, znode.created_count, znode.child_count})
         hash.add(static_cast<std::uint64_t>(field));
+}
+
+// Larger trees are written to a snapshot only when a server does so itself.
+constexpr std::size_t round_trip_znodes_max = 200;
+
+// The comparison includes the sessions, and the indexes of ephemeral and perishable znodes.
+std::optional<std::string> judge_tree_snapshot(const zookeeper::Tree& tree) {
+    const auto loaded = zookeeper::Tree::of_snapshot(tree.snapshot());
+    if (loaded && loaded->state() == tree.state()) return std::nullopt;
+    return fmt::format("a snapshot at zxid {} would restore another tree", hex(tree.state().zxid));
 }
 
 }  // namespace
@@ -78,6 +89,8 @@ void TreeChecks::see_applied(NodeId server,
         const zk::Transaction transaction = zk::transaction_of(command, stamp, tree.state());
         frames_.see_transaction(transaction);
         if (scenario_.is_zookeeper_mode) mode_.see_transaction(transaction);
+        if (tree.state().znodes.size() <= round_trip_znodes_max)
+            report_(property::snapshot_restores_state, judge_tree_snapshot(tree));
     }
     see_tree(server, tree.state());
 }

@@ -1,0 +1,379 @@
+#include "sim/checkers/servers/api_table.hpp"
+
+#include "core/protocol/api_list.hpp"
+#include "core/protocol/codec/codec.hpp"
+#include "core/protocol/messages/control/control.hpp"
+#include "sim/checkers/servers/response_checks.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim::servers {
+namespace api_rows {
+namespace {
+
+using namespace protocol;  // NOLINT: the table names every request
+using enum WireError;
+
+constexpr WireError of_every_api[]{none,
+                                   unknown_server_error,
+                                   invalid_request,
+                                   unsupported_version,
+                                   request_timed_out,
+                                   cluster_authorization_failed,
+                                   topic_authorization_failed,
+                                   group_authorization_failed,
+                                   transactional_id_authorization_failed};
+
+// clang-format off
+constexpr WireError of_logs[]{
+    unknown_topic_or_partition, unknown_topic_id, not_leader_or_follower, kafka_storage_error,
+    fenced_leader_epoch, unknown_leader_epoch};
+constexpr WireError of_groups[]{
+    not_coordinator, coordinator_not_available, coordinator_load_in_progress, invalid_group_id,
+    group_id_not_found};
+constexpr WireError of_transactions[]{
+    not_coordinator, coordinator_not_available, coordinator_load_in_progress,
+    concurrent_transactions, invalid_producer_epoch, producer_fenced, invalid_producer_id_mapping,
+    invalid_txn_state, transaction_abortable};
+constexpr WireError of_share_states[]{
+    not_coordinator, coordinator_not_available, coordinator_load_in_progress,
+    unknown_topic_or_partition, fenced_leader_epoch, fenced_state_epoch};
+constexpr WireError of_controllers[]{
+    not_controller, policy_violation, record_list_too_large, throttling_quota_exceeded};
+constexpr WireError of_quorum[]{
+    inconsistent_cluster_id, unknown_topic_or_partition, not_leader_or_follower,
+    fenced_leader_epoch, unknown_leader_epoch, invalid_voter_key, broker_not_available};
+constexpr WireError of_tokens[]{
+    not_controller, policy_violation, delegation_token_auth_disabled, delegation_token_not_found,
+    delegation_token_owner_mismatch, delegation_token_request_not_allowed, delegation_token_expired,
+    delegation_token_authorization_failed, invalid_principal_type};
+constexpr WireError of_zookeeper_mode[]{
+    not_controller, stale_controller_epoch, stale_broker_epoch, broker_not_available,
+    fenced_leader_epoch, unknown_topic_or_partition, inconsistent_topic_id, kafka_storage_error};
+// clang-format on
+
+// A client of an earlier version does not know the error.
+struct LateError {
+    ApiKey key;
+    WireError error;
+    std::int16_t first_version = 0;
+};
+
+constexpr LateError late_errors[]{{ProduceRequest::key, transaction_abortable, 11},
+                                  {ProduceRequest::key, concurrent_transactions, 12},
+                                  {ProduceRequest::key, unknown_topic_id, 13},
+                                  {FetchRequest::key, unknown_topic_id, 13},
+                                  {MetadataRequest::key, listener_not_found, 6},
+                                  {JoinGroupRequest::key, member_id_required, 4},
+                                  {OffsetCommitRequest::key, stale_member_epoch, 9},
+                                  {OffsetCommitRequest::key, unknown_topic_id, 10},
+                                  {OffsetFetchRequest::key, unstable_offset_commit, 7},
+                                  {InitProducerIdRequest::key, producer_fenced, 4},
+                                  {AddPartitionsToTxnRequest::key, producer_fenced, 2},
+                                  {AddOffsetsToTxnRequest::key, producer_fenced, 2},
+                                  {EndTxnRequest::key, producer_fenced, 2},
+                                  {TxnOffsetCommitRequest::key, transaction_abortable, 4}};
+
+using Errors = std::vector<WireError>;
+using Family = std::span<const WireError>;
+using Check = void (*)(const Exchange&);
+using Note = void (*)(ServerView&, Asked&);
+
+struct Named {
+    ApiKey key;
+    const MessageFacts& (*request)();
+    const MessageFacts& (*response)();
+};
+
+template <typename Request>
+constexpr Named api{
+    Request::key, &MessageCodec<Request>::facts, &MessageCodec<typename Request::Response>::facts};
+
+class Table {
+public:
+    // Adds an API.
+    Table& add(const Named& named, Family family = {}, Errors errors = {}) {
+        rows_.push_back(
+            {named.key, &named.request(), &named.response(), family, std::move(errors)});
+        return *this;
+    }
+
+    // These two complete the API that was added last.
+    Table& echoes(Echo echo) {
+        rows_.back().echo = echo;
+        return *this;
+    }
+
+    void checks(Check check, Note note = nullptr) {
+        rows_.back().check = check;
+        rows_.back().note = note;
+    }
+
+    // all_messages() has each response directly after its request.
+    void add_unlisted() {
+        const std::vector<const MessageFacts*> all = all_messages();
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            if (all[i]->head.kind != MessageKind::request) continue;
+            const ApiKey key{*all[i]->head.key};
+            if (std::ranges::count(rows_, key, &ApiRules::key) == 0)
+                rows_.push_back(
+                    {.key = key, .request = all[i], .response = all[i + 1], .is_listed = false});
+        }
+    }
+
+    std::vector<ApiRules> sorted() && {
+        std::ranges::sort(rows_, {}, &ApiRules::key);
+        return std::move(rows_);
+    }
+
+private:
+    std::vector<ApiRules> rows_;
+};
+
+// clang-format off
+void add_partition_apis(Table& t) {
+    t.add(api<ProduceRequest>, of_logs,
+          {corrupt_message, invalid_record, invalid_timestamp, message_too_large,
+           record_list_too_large, unsupported_compression_type, invalid_required_acks,
+           invalid_topic_exception, not_enough_replicas, not_enough_replicas_after_append,
+           out_of_order_sequence_number, invalid_producer_epoch, invalid_producer_id_mapping,
+           invalid_txn_state, transaction_abortable, concurrent_transactions})
+        .echoes(Echo::partitions).checks(check_produce, note_produce);
+    t.add(api<FetchRequest>, of_logs,
+          {offset_out_of_range, offset_not_available, offset_moved_to_tiered_storage,
+           fetch_session_id_not_found, invalid_fetch_session_epoch, fetch_session_topic_id_error,
+           broker_id_not_registered, inconsistent_cluster_id, broker_not_available})
+        .checks(check_fetch);
+    t.add(api<ListOffsetsRequest>, of_logs, {offset_not_available, leader_not_available})
+        .echoes(Echo::partitions).checks(check_list_offsets);
+    t.add(api<OffsetForLeaderEpochRequest>, of_logs)
+        .echoes(Echo::partitions).checks(check_epoch_ends);
+    t.add(api<DeleteRecordsRequest>, of_logs,
+          {offset_out_of_range, policy_violation, invalid_topic_exception})
+        .echoes(Echo::partitions).checks(check_delete_records);
+    t.add(api<DescribeProducersRequest>, of_logs, {invalid_topic_exception})
+        .echoes(Echo::partitions).checks(check_described_producers);
+    t.add(api<AlterReplicaLogDirsRequest>, of_logs,
+          {log_dir_not_found, replica_not_available, invalid_topic_exception})
+        .echoes(Echo::partitions);
+    t.add(api<DescribeLogDirsRequest>, {}, {kafka_storage_error});
+    const Errors of_topics{unknown_topic_or_partition, unknown_topic_id, invalid_topic_exception,
+                           leader_not_available, listener_not_found};
+    t.add(api<MetadataRequest>, {}, of_topics).checks(check_metadata);
+    t.add(api<DescribeTopicPartitionsRequest>, {}, of_topics).checks(check_described_partitions);
+}
+
+void add_group_apis(Table& t) {
+    t.add(api<FindCoordinatorRequest>, {}, {coordinator_not_available})
+        .echoes(Echo::names).checks(check_find_coordinator);
+    t.add(api<JoinGroupRequest>, of_groups,
+          {unknown_member_id, fenced_instance_id, member_id_required, rebalance_in_progress,
+           inconsistent_group_protocol, invalid_session_timeout, group_max_size_reached})
+        .checks(check_join_group);
+    t.add(api<SyncGroupRequest>, of_groups,
+          {unknown_member_id, fenced_instance_id, illegal_generation, rebalance_in_progress,
+           inconsistent_group_protocol})
+        .checks(check_sync_group, note_sync_group);
+    t.add(api<HeartbeatRequest>, of_groups,
+          {unknown_member_id, fenced_instance_id, illegal_generation, rebalance_in_progress})
+        .checks(check_heartbeat, note_heartbeat);
+    t.add(api<LeaveGroupRequest>, of_groups, {unknown_member_id, fenced_instance_id})
+        .echoes(Echo::names);
+    t.add(api<ConsumerGroupHeartbeatRequest>, of_groups,
+          {unknown_member_id, fenced_member_epoch, fenced_instance_id, unreleased_instance_id,
+           unsupported_assignor, invalid_regular_expression, group_max_size_reached})
+        .checks(check_consumer_heartbeat);
+    t.add(api<StreamsGroupHeartbeatRequest>, of_groups,
+          {unknown_member_id, fenced_member_epoch, fenced_instance_id, unreleased_instance_id,
+           group_max_size_reached, streams_invalid_topology, streams_invalid_topology_epoch,
+           streams_topology_fenced})
+        .checks(check_streams_heartbeat);
+    t.add(api<StreamsGroupTopologyDescriptionUpdateRequest>, of_groups,
+          {unknown_member_id, streams_topology_description_update_failed});
+    t.add(api<OffsetCommitRequest>, of_groups,
+          {unknown_member_id, fenced_instance_id, illegal_generation, rebalance_in_progress,
+           stale_member_epoch, unknown_topic_or_partition, unknown_topic_id,
+           offset_metadata_too_large, invalid_commit_offset_size})
+        .echoes(Echo::partitions).checks(check_offset_commit);
+    t.add(api<OffsetFetchRequest>, of_groups,
+          {unknown_member_id, stale_member_epoch, unstable_offset_commit,
+           unknown_topic_or_partition, unknown_topic_id})
+        .echoes(Echo::partitions_and_others).checks(check_offset_fetch);
+    t.add(api<OffsetDeleteRequest>, of_groups,
+          {non_empty_group, group_subscribed_to_topic, unknown_topic_or_partition})
+        .echoes(Echo::partitions).checks(check_offset_delete);
+    t.add(api<DeleteGroupsRequest>, of_groups, {non_empty_group, group_deletion_failed})
+        .echoes(Echo::names).checks(check_delete_groups);
+    t.add(api<ListGroupsRequest>, of_groups);
+    for (const Named& named : {api<DescribeGroupsRequest>, api<ConsumerGroupDescribeRequest>,
+                               api<ShareGroupDescribeRequest>, api<StreamsGroupDescribeRequest>})
+        t.add(named, of_groups).echoes(Echo::names);
+}
+
+void add_share_apis(Table& t) {
+    t.add(api<ShareGroupHeartbeatRequest>, of_groups,
+          {unknown_member_id, fenced_member_epoch, group_max_size_reached})
+        .checks(check_share_heartbeat);
+    const Errors of_sessions{share_session_not_found, invalid_share_session_epoch,
+                             share_session_limit_reached, invalid_record_state, corrupt_message,
+                             coordinator_not_available};
+    t.add(api<ShareFetchRequest>, of_logs, of_sessions).checks(check_share_fetch);
+    t.add(api<ShareAcknowledgeRequest>, of_logs, of_sessions).checks(check_share_acknowledge);
+    t.add(api<ReadShareGroupStateRequest>, of_share_states)
+        .echoes(Echo::partitions).checks(check_share_state_read);
+    t.add(api<WriteShareGroupStateRequest>, of_share_states)
+        .echoes(Echo::partitions).checks(check_share_state_write);
+    for (const Named& named : {api<InitializeShareGroupStateRequest>,
+                               api<DeleteShareGroupStateRequest>,
+                               api<ReadShareGroupStateSummaryRequest>})
+        t.add(named, of_share_states).echoes(Echo::partitions);
+    for (const Named& named : {api<DescribeShareGroupOffsetsRequest>,
+                               api<AlterShareGroupOffsetsRequest>,
+                               api<DeleteShareGroupOffsetsRequest>})
+        t.add(named, of_share_states,
+              {invalid_group_id, group_id_not_found, non_empty_group, kafka_storage_error});
+}
+
+void add_transaction_apis(Table& t) {
+    t.add(api<InitProducerIdRequest>, of_transactions, {invalid_transaction_timeout})
+        .checks(check_init_producer);
+    t.add(api<AddPartitionsToTxnRequest>, of_transactions,
+          {unknown_topic_or_partition, operation_not_attempted})
+        .echoes(Echo::partitions).checks(check_add_partitions);
+    t.add(api<AddOffsetsToTxnRequest>, of_transactions).checks(check_add_offsets);
+    t.add(api<EndTxnRequest>, of_transactions).checks(check_end_transaction);
+    t.add(api<TxnOffsetCommitRequest>, of_transactions,
+          {invalid_group_id, group_id_not_found, unknown_member_id, fenced_instance_id,
+           illegal_generation, stale_member_epoch, unknown_topic_or_partition, unknown_topic_id,
+           offset_metadata_too_large, invalid_commit_offset_size})
+        .echoes(Echo::partitions).checks(check_pending_offsets);
+    t.add(api<WriteTxnMarkersRequest>, of_logs,
+          {not_enough_replicas, not_enough_replicas_after_append, invalid_producer_epoch,
+           transaction_coordinator_fenced, invalid_topic_exception})
+        .echoes(Echo::partitions).checks(check_markers);
+    t.add(api<DescribeTransactionsRequest>, of_transactions, {transactional_id_not_found})
+        .echoes(Echo::names).checks(check_described_transactions);
+    t.add(api<ListTransactionsRequest>, of_transactions, {invalid_regular_expression});
+}
+
+void add_admin_apis(Table& t) {
+    t.add(api<CreateTopicsRequest>, of_controllers,
+          {topic_already_exists, invalid_topic_exception, invalid_partitions, invalid_config,
+           invalid_replication_factor, invalid_replica_assignment})
+        .echoes(Echo::names).checks(check_create_topics);
+    t.add(api<DeleteTopicsRequest>, of_controllers,
+          {unknown_topic_or_partition, unknown_topic_id, topic_deletion_disabled})
+        .checks(check_delete_topics);
+    t.add(api<CreatePartitionsRequest>, of_controllers,
+          {unknown_topic_or_partition, invalid_partitions, invalid_replication_factor,
+           invalid_replica_assignment, reassignment_in_progress})
+        .echoes(Echo::names).checks(check_create_partitions);
+    t.add(api<AlterPartitionReassignmentsRequest>, of_controllers,
+          {unknown_topic_or_partition, invalid_replica_assignment, invalid_replication_factor,
+           no_reassignment_in_progress})
+        .echoes(Echo::partitions).checks(check_reassignments);
+    t.add(api<ElectLeadersRequest>, of_controllers,
+          {unknown_topic_or_partition, election_not_needed, preferred_leader_not_available,
+           eligible_leaders_not_available})
+        .echoes(Echo::partitions).checks(check_elections);
+    const Errors of_configs{unknown_topic_or_partition, invalid_topic_exception, invalid_config,
+                            broker_id_not_registered};
+    t.add(api<IncrementalAlterConfigsRequest>, of_controllers, of_configs)
+        .echoes(Echo::names).checks(check_config_changes);
+    t.add(api<AlterConfigsRequest>, of_controllers, of_configs).echoes(Echo::names);
+    t.add(api<DescribeConfigsRequest>, {}, of_configs).echoes(Echo::names);
+    t.add(api<UpdateFeaturesRequest>, of_controllers,
+          {invalid_update_version, feature_update_failed})
+        .checks(check_feature_updates);
+    for (const Named& named : {api<ListPartitionReassignmentsRequest>,
+                               api<ListConfigResourcesRequest>, api<DescribeClientQuotasRequest>,
+                               api<AlterClientQuotasRequest>})
+        t.add(named, of_controllers);
+    t.add(api<CreateAclsRequest>, of_controllers, {security_disabled}).checks(check_create_acls);
+    t.add(api<DeleteAclsRequest>, of_controllers, {security_disabled}).checks(check_delete_acls);
+    t.add(api<DescribeAclsRequest>, {}, {security_disabled});
+    for (const Named& named : {api<AlterUserScramCredentialsRequest>,
+                               api<DescribeUserScramCredentialsRequest>})
+        t.add(named, of_controllers, {resource_not_found, duplicate_resource,
+                                      unacceptable_credential, unsupported_sasl_mechanism});
+    for (const Named& named : {api<CreateDelegationTokenRequest>, api<RenewDelegationTokenRequest>,
+                               api<ExpireDelegationTokenRequest>,
+                               api<DescribeDelegationTokenRequest>})
+        t.add(named, of_tokens);
+}
+
+void add_cluster_apis(Table& t) {
+    t.add(api<ApiVersionsRequest>, {}, {rebootstrap_required, illegal_sasl_state});
+    for (const Named& named : {api<SaslHandshakeRequest>, api<SaslAuthenticateRequest>})
+        t.add(named, {},
+              {illegal_sasl_state, unsupported_sasl_mechanism, sasl_authentication_failed});
+    t.add(api<DescribeClusterRequest>, {}, {mismatched_endpoint_type, unsupported_endpoint_type});
+    t.add(api<EnvelopeRequest>, of_controllers, {principal_deserialization_failure});
+    t.add(api<AlterPartitionRequest>, of_controllers,
+          {stale_broker_epoch, unknown_topic_id, unknown_topic_or_partition, fenced_leader_epoch,
+           invalid_update_version, ineligible_replica, new_leader_elected})
+        .echoes(Echo::partitions).checks(check_alter_partition);
+    t.add(api<AssignReplicasToDirsRequest>, of_controllers,
+          {stale_broker_epoch, unknown_topic_id, unknown_topic_or_partition,
+           not_leader_or_follower})
+        .echoes(Echo::partitions);
+    const Errors of_nodes{stale_broker_epoch, broker_id_not_registered, invalid_registration,
+                          duplicate_broker_registration, inconsistent_cluster_id,
+                          controller_id_not_registered};
+    t.add(api<BrokerRegistrationRequest>, of_controllers, of_nodes)
+        .checks(check_broker_registration);
+    t.add(api<BrokerHeartbeatRequest>, of_controllers, of_nodes).checks(check_broker_heartbeat);
+    t.add(api<AllocateProducerIdsRequest>, of_controllers, of_nodes)
+        .checks(check_producer_id_block);
+    for (const Named& named : {api<UnregisterBrokerRequest>, api<ControllerRegistrationRequest>,
+                               api<UnregisterControllerRequest>})
+        t.add(named, of_controllers, of_nodes);
+    t.add(api<VoteRequest>, of_quorum).echoes(Echo::partitions).checks(check_vote);
+    for (const Named& named : {api<BeginQuorumEpochRequest>, api<EndQuorumEpochRequest>,
+                               api<FetchSnapshotRequest>})
+        t.add(named, of_quorum, {snapshot_not_found, position_out_of_range})
+            .echoes(Echo::partitions);
+    for (const Named& named : {api<DescribeQuorumRequest>, api<AddRaftVoterRequest>,
+                               api<RemoveRaftVoterRequest>, api<UpdateRaftVoterRequest>})
+        t.add(named, of_quorum, {not_controller, duplicate_voter, voter_not_found});
+    for (const Named& named : {api<LeaderAndIsrRequest>, api<StopReplicaRequest>,
+                               api<UpdateMetadataRequest>, api<ControlledShutdownRequest>})
+        t.add(named, of_zookeeper_mode);
+}
+
+// clang-format on
+
+std::vector<ApiRules> all() {
+    Table table;
+    for (const auto add : {add_partition_apis,
+                           add_group_apis,
+                           add_share_apis,
+                           add_transaction_apis,
+                           add_admin_apis,
+                           add_cluster_apis})
+        add(table);
+    table.add_unlisted();
+    return std::move(table).sorted();
+}
+
+}  // namespace
+}  // namespace api_rows
+
+bool ApiRules::allows(protocol::WireError error, protocol::Version version) const {
+    if (!is_listed) return !protocol::name(error).empty();
+    for (const api_rows::LateError& late : api_rows::late_errors) {
+        if (late.key == key && late.error == error) return version.value() >= late.first_version;
+    }
+    return std::ranges::count(api_rows::of_every_api, error) + std::ranges::count(family, error) +
+               std::ranges::count(errors, error) >
+           0;
+}
+
+const ApiRules* find_rules(protocol::ApiKey key) {
+    static const std::vector<ApiRules> all = api_rows::all();
+    const auto found = std::ranges::lower_bound(all, key, {}, &ApiRules::key);
+    return found == all.end() || found->key != key ? nullptr : &*found;
+}
+
+}  // namespace glasslog::sim::servers

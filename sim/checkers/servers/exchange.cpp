@@ -1,0 +1,95 @@
+#include "sim/checkers/servers/exchange.hpp"
+
+#include "sim/checkers/servers/api_table.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+
+namespace glasslog::sim::servers {
+namespace {
+
+constexpr std::size_t printed_bytes_max = 700;
+
+const metadata::Topic* topic_named(const metadata::Image& image, const NamedPartition& named) {
+    return named.topic_id.is_zero() ? image.find_topic(named.topic)
+                                    : image.find_topic(named.topic_id);
+}
+
+}  // namespace
+
+std::optional<PartitionIndex> home_of(std::string_view key, const metadata::Topic& topic) {
+    std::uint32_t hash = 0;
+    for (const char character : key) {
+        const auto unit = static_cast<std::uint8_t>(character);
+        if (unit > INT8_MAX) return std::nullopt;
+        hash = 31 * hash + unit;
+    }
+    const auto java_hash = static_cast<std::int32_t>(hash);
+    const auto count = static_cast<std::int32_t>(topic.partitions.size());
+    return PartitionIndex(java_hash == INT32_MIN ? 0 : std::abs(java_hash) % count);
+}
+
+const ReplicaMirror* find_home(const ServerView& server,
+                               const metadata::Image& image,
+                               std::string_view topic,
+                               std::string_view key) {
+    const metadata::Topic* const found = image.find_topic(topic);
+    const auto index = found == nullptr ? std::nullopt : home_of(key, *found);
+    if (!index) return nullptr;
+    const auto mirror = server.replicas.find({found->id, *index});
+    return mirror == server.replicas.end() ? nullptr : &mirror->second;
+}
+
+const metadata::Topic* Exchange::lasting_topic(const NamedPartition& named) const {
+    const metadata::Topic* const before = topic_named(*asked.image, named);
+    if (before == nullptr || before->find(named.index) == nullptr) return nullptr;
+    return image->find_topic(before->id);
+}
+
+const ReplicaMirror* Exchange::replica(const NamedPartition& named) const {
+    const metadata::Topic* const topic = lasting_topic(named);
+    if (topic == nullptr) return nullptr;
+    const auto found = server.replicas.find({topic->id, named.index});
+    const bool lasts = found != server.replicas.end() && found->second.has_existed_since(arrival());
+    return lasts ? &found->second : nullptr;
+}
+
+void Exchange::report(const Property& property,
+                      const Complaint& complaint,
+                      const ReplicaMirror* mirror) const {
+    if (!complaint) return server.report(property, complaint);
+    const auto printed = [this](const protocol::MessageFacts& facts, const void* message) {
+        return protocol::print_message(facts, message, asked.header.request_api_version)
+            .substr(0, printed_bytes_max);
+    };
+    server.report(property,
+                  fmt::format("{}; {} version {} was {}, and its response is {}",
+                              *complaint,
+                              protocol::api_name(asked.header.request_api_key),
+                              version(),
+                              printed(*asked.rules->request, asked.body.get()),
+                              printed(*asked.rules->response, answer)),
+                  mirror);
+}
+
+Exchange::Home Exchange::led_home(const Property& property,
+                                  std::string_view topic,
+                                  std::string_view key) const {
+    const ReplicaMirror* const mirror = find_home(server, *image, topic, key);
+    if (mirror == nullptr || !mirror->has_existed_since(arrival())) return {};
+    const Offset committed_end = mirror->committed_since(arrival());
+    if (committed_end == no_offset) {
+        report(property, "the broker responds as the coordinator, but has not led", mirror);
+        return {};
+    }
+    const auto log = server.coordinators.find(mirror->replica().id());
+    if (log == server.coordinators.end() || !mirror->has_only_grown_since(arrival())) return {};
+    return {mirror, log->second.get(), committed_end};
+}
+
+Complaint Exchange::unconfirmed(const char* claim) {
+    return fmt::format("the response says that {}, but no committed record does", claim);
+}
+
+}  // namespace glasslog::sim::servers

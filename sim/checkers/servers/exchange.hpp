@@ -1,0 +1,155 @@
+#pragma once
+
+// Exchange: a request and its response, at the moment when the server sends the response. The
+// checks of api_table.cpp receive it, and compare it with the ServerView.
+
+#include "core/protocol/api.hpp"
+#include "core/protocol/message.hpp"
+#include "core/protocol/messages/headers.hpp"
+#include "core/protocol/messages/partitions/fetch.hpp"
+#include "sim/checkers/servers/server_view.hpp"
+#include "sim/cluster/server_tap.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace glasslog::sim::servers {
+
+struct ApiRules;
+
+// A partition as a message names it: by the name of its topic, or by the id.
+struct NamedPartition {
+    std::string topic;
+    Uuid topic_id;
+    PartitionIndex index;
+
+    friend auto operator<=>(const NamedPartition&, const NamedPartition&) = default;
+};
+
+// The partitions of the fetch session that a connection has used last (KIP-227).
+struct FetchSession {
+    struct Position {
+        protocol::FetchRequest::Partition asked;
+        Offset high_watermark = no_offset;  // as the last response with this partition had it
+    };
+
+    std::int32_t id = 0;
+    std::int32_t next_epoch = 0;
+    std::map<NamedPartition, Position> positions;
+};
+
+// Where the sender of a request stands in a classic group.
+struct ClassicStanding {
+    LeaderEpoch coordinator_epoch;
+    std::int32_t generation = 0;
+    bool is_member = false;
+    bool must_join = false;
+
+    friend bool operator==(const ClassicStanding&, const ClassicStanding&) = default;
+};
+
+// A request, and what the server knew when it arrived.
+struct Asked {
+    protocol::RequestHeader header;
+    Tick arrival = 0;
+    const ApiRules* rules = nullptr;  // null if the request is unknown or malformed
+    protocol::AnyMessage body{nullptr, nullptr};
+    metadata::ImagePtr image = {};
+    LeaderEpoch controller_epoch = no_leader_epoch;
+    std::optional<ClassicStanding> standing = {};
+    bool expects_response = true;
+
+    template <typename Request>
+    const Request& as() const {
+        return *static_cast<const Request*>(body.get());
+    }
+};
+
+// The log of a coordinator while a request was open.
+template <typename Log>
+struct Coordinated {
+    const Log& log;
+    Tick arrival = 0;
+    Offset committed_end;
+
+    // True if the row has had a value that passes the test, and that value is committed.
+    template <typename Value, typename Test>
+    bool shows(const Recent<Logged<Value>>& row, const Test& test) const {
+        return row.ever(arrival, [&](const Logged<Value>& logged) {
+            return logged.end <= committed_end && test(logged.value);
+        });
+    }
+};
+
+// Returns the partition of a coordinator's topic that stores the key, computed as Kafka does. It is
+// empty for a key that is not in ASCII.
+std::optional<PartitionIndex> home_of(std::string_view key, const metadata::Topic& topic);
+
+// Returns the replica that stores the key, or nullptr.
+const ReplicaMirror* find_home(const ServerView& server,
+                               const metadata::Image& image,
+                               std::string_view topic,
+                               std::string_view key);
+
+struct Exchange {
+    ServerView& server;
+    const ServerLine& line;
+    FetchSession& session;
+    const Asked& asked;
+    const void* answer;
+    metadata::ImagePtr image;  // with which the connection is served now
+
+    template <typename Request>
+    const typename Request::Response& response_to() const {
+        return *static_cast<const typename Request::Response*>(answer);
+    }
+
+    std::int16_t version() const { return asked.header.request_api_version.value(); }
+
+    Tick arrival() const { return asked.arrival; }
+
+    // True if the response must have been made from `image`.
+    bool has_same_image() const { return asked.image == image; }
+
+    // Returns the topic if it has existed during the whole request, or else nullptr.
+    const metadata::Topic* lasting_topic(const NamedPartition& named) const;
+
+    // Returns the replica if it has existed during the whole request, or else nullptr.
+    const ReplicaMirror* replica(const NamedPartition& named) const;
+
+    // Like ServerView::report(), and shows the request and the response.
+    void report(const Property& property,
+                const Complaint& complaint,
+                const ReplicaMirror* mirror = nullptr) const;
+
+    // Checks a response that only the coordinator of `key` may give. `is_true` gets a
+    // Coordinated<Log>, and `claim` says what the response means.
+    template <typename Log, typename Test>
+    void check_claim(const Property& property,
+                     std::string_view key,
+                     const char* claim,
+                     const Test& is_true) const {
+        const Home home = led_home(property, Log::topic(), key);
+        if (home.log == nullptr) return;
+        const Coordinated<Log> at{static_cast<const Log&>(*home.log),
+                                  arrival(),
+                                  home.committed_end};
+        report(property, is_true(at) ? Complaint() : unconfirmed(claim), home.mirror);
+    }
+
+private:
+    struct Home {
+        const ReplicaMirror* mirror = nullptr;
+        const CoordinatorLog* log = nullptr;
+        Offset committed_end = no_offset;
+    };
+
+    // Reports a server that has not led the partition.
+    Home led_home(const Property& property, std::string_view topic, std::string_view key) const;
+
+    static Complaint unconfirmed(const char* claim);
+};
+
+}  // namespace glasslog::sim::servers

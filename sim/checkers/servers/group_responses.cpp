@@ -1,0 +1,384 @@
+// Judges the responses of a group coordinator by its partition of __consumer_offsets. A classic
+// group stores nothing during a rebalance, so its state in memory is used for that time.
+
+#include "core/broker/reactor.hpp"
+#include "core/coordinator/group/driver/service.hpp"
+#include "core/protocol/messages/groups/delete_groups.hpp"
+#include "core/protocol/messages/transactions/txn_offset_commit.hpp"
+#include "sim/checkers/servers/response_checks.hpp"
+#include "sim/specification/servers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+
+namespace glasslog::sim::servers {
+namespace {
+
+using protocol::WireError;
+using AtGroups = Coordinated<GroupLog>;
+
+void check_group_claim(const Exchange& exchange,
+                       const std::string& group,
+                       const char* claim,
+                       const std::function<bool(const AtGroups&)>& is_true) {
+    exchange.check_claim<GroupLog>(property::group_answers_committed, group, claim, is_true);
+}
+
+void check_members(const Exchange& exchange,
+                   const std::string& group,
+                   const char* claim,
+                   const std::function<bool(const GroupMembers&)>& is_true) {
+    check_group_claim(exchange, group, claim, [&](const AtGroups& at) {
+        return at.shows(at.log.groups()[group], is_true);
+    });
+}
+
+// ----------------------------------------------------------------------------------------- offsets
+
+// Offsets are stored under the name of their topic, so nothing is checked if that has changed.
+void check_offsets(const Exchange& exchange,
+                   const std::string& group,
+                   const NamedPartition& named,
+                   const char* claim,
+                   const std::function<bool(const GroupOffsets&, const Uuid& topic)>& is_true) {
+    const metadata::Topic* const topic = exchange.lasting_topic(named);
+    const ReplicaMirror* const home =
+        find_home(exchange.server, *exchange.image, GroupLog::topic(), group);
+    if (topic == nullptr || home == nullptr) return;
+    // The coordinator's reactor can have another image than that of the connection.
+    const metadata::Image& own = exchange.server.owner_of(home->replica().id()).image();
+    if (own.find_topic(topic->id) == nullptr) return;
+    check_group_claim(exchange, group, claim, [&](const AtGroups& at) {
+        return at.shows(at.log.offsets()[{group, topic->name, named.index}],
+                        [&](const GroupOffsets& offsets) { return is_true(offsets, topic->id); });
+    });
+}
+
+// Returns the offsets of an OffsetCommit or TxnOffsetCommit that its response confirms.
+template <typename Request>
+std::map<NamedPartition, typename Request::Partition> confirmed_offsets(const Exchange& exchange) {
+    std::map<NamedPartition, typename Request::Partition> confirmed;
+    for (const auto& topic : exchange.asked.as<Request>().topics) {
+        for (const auto& partition : topic.partitions)
+            confirmed[{topic.name, topic.topic_id, partition.partition_index}] = partition;
+    }
+    for (const auto& topic : exchange.response_to<Request>().topics) {
+        for (const auto& result : topic.partitions) {
+            if (result.error_code != WireError::none)
+                confirmed.erase({topic.name, topic.topic_id, result.partition_index});
+        }
+    }
+    return confirmed;
+}
+
+template <typename Partition>
+bool is_offset_of(const protocol::OffsetCommitValue& stored, const Partition& sent) {
+    return stored.offset == sent.committed_offset &&
+           stored.leader_epoch == sent.committed_leader_epoch &&
+           stored.metadata == sent.committed_metadata.value_or("");
+}
+
+template <typename Partition>
+void check_fetched_offset(const Exchange& exchange,
+                          const std::string& group,
+                          const NamedPartition& named,
+                          const Partition& result) {
+    const bool is_unstable = result.error_code == WireError::unstable_offset_commit;
+    if (result.error_code != WireError::none && !is_unstable) return;
+    const bool needs_stable = exchange.asked.as<protocol::OffsetFetchRequest>().require_stable;
+    const auto fits = [&](const GroupOffsets& offsets, const Uuid& topic) {
+        if (is_unstable != (needs_stable && !offsets.pending.empty())) return false;
+        // The offset of a former topic with the same name does not count.
+        const auto& stored = offsets.committed;
+        if (is_unstable || !stored || (!stored->topic_id.is_zero() && stored->topic_id != topic))
+            return result.committed_offset == no_offset;
+        return result.committed_offset == stored->offset && result.metadata == stored->metadata &&
+               (exchange.version() < 5 || result.committed_leader_epoch == stored->leader_epoch);
+    };
+    const char* const claim = is_unstable ? "an offset is pending" : "the group has this offset";
+    // While the topic is new, the coordinator's reactor may not know it yet.
+    const bool may_be_too_new = result.committed_offset == no_offset && !exchange.has_same_image();
+    if (!may_be_too_new) check_offsets(exchange, group, named, claim, fits);
+}
+
+// ---------------------------------------------------------------------------------- classic groups
+
+const coordinator::Group* live_group(const ServerView& server,
+                                     const ReplicaMirror& home,
+                                     const std::string& id) {
+    const replication::PartitionId& partition = home.replica().id();
+    const coordinator::State* const state =
+        server.owner_of(partition).groups().state(partition.index);
+    if (state == nullptr) return nullptr;
+    return &coordinator::row_or_empty(state->groups, id);
+}
+
+// The result is empty unless a loaded coordinator has a classic group with this id, or no group.
+template <typename Request>
+std::optional<ClassicStanding> standing_of(const ServerView& server,
+                                           const metadata::Image& image,
+                                           const Request& request) {
+    const ReplicaMirror* const home = find_home(server, image, GroupLog::topic(), request.group_id);
+    const coordinator::Group* const group =
+        home == nullptr ? nullptr : live_group(server, *home, request.group_id);
+    if (group == nullptr || group->type() != coordinator::GroupType::classic) return std::nullopt;
+    const auto member = group->classic.members.find(request.member_id);
+    return ClassicStanding{
+        .coordinator_epoch = home->stances().last().epoch,
+        .generation = group->classic.generation,
+        .is_member =
+            member != group->classic.members.end() &&
+            (!request.group_instance_id || request.group_instance_id == member->second.instance_id),
+        .must_join = group->classic.state == coordinator::ClassicState::preparing_rebalance};
+}
+
+// A standing never comes back, so one that is the same before and after the request determines the
+// error. A SyncGroup is also sent back when its member repeats it, or the coordinator is busy.
+template <typename Request>
+void check_fencing(const Exchange& exchange, bool may_send_back) {
+    const auto& request = exchange.asked.as<Request>();
+    const std::optional<ClassicStanding>& standing = exchange.asked.standing;
+    if (!standing || standing != standing_of(exchange.server, *exchange.image, request)) return;
+    WireError error = exchange.response_to<Request>().error_code;
+    if (error == WireError::fenced_instance_id) error = WireError::unknown_member_id;
+    const bool is_verdict = error == WireError::none || error == WireError::unknown_member_id ||
+                            error == WireError::illegal_generation ||
+                            (error == WireError::rebalance_in_progress && !may_send_back);
+    if (!is_verdict) return;
+    WireError due = standing->must_join ? WireError::rebalance_in_progress : WireError::none;
+    if (request.generation_id != standing->generation) due = WireError::illegal_generation;
+    if (!standing->is_member) due = WireError::unknown_member_id;
+    Complaint complaint;
+    if (error != due)
+        complaint = fmt::format("in generation {}, the member is due {}",
+                                standing->generation,
+                                protocol::name(due));
+    exchange.report(property::group_answers_committed, complaint);
+}
+
+// The leader assigns partitions only to the members that it is shown.
+Complaint judge_joined(const Exchange& exchange) {
+    const auto& request = exchange.asked.as<protocol::JoinGroupRequest>();
+    const auto& response = exchange.response_to<protocol::JoinGroupRequest>();
+    if (response.member_id.empty() ||
+        (!request.member_id.empty() && response.member_id != request.member_id))
+        return "the member has not got its id";
+    const auto is_chosen = [&](const auto& one) { return response.protocol_name == one.name; };
+    if (std::ranges::none_of(request.protocols, is_chosen))
+        return "the member does not support the chosen protocol";
+    if (response.members.empty() == (response.leader == response.member_id))
+        return "the members go to the leader, and to nobody else";
+    const ReplicaMirror* const home =
+        find_home(exchange.server, *exchange.image, GroupLog::topic(), request.group_id);
+    const auto* const group = home ? live_group(exchange.server, *home, request.group_id) : nullptr;
+    if (group == nullptr || group->classic.generation != response.generation_id ||
+        group->classic.state != coordinator::ClassicState::completing_rebalance ||
+        !group->classic.members.contains(response.member_id))
+        return std::nullopt;
+    const auto is_member = [&](const auto& one) {
+        return group->classic.members.contains(one.member_id);
+    };
+    const bool has_all = response.members.size() == group->classic.members.size() &&
+                         std::ranges::all_of(response.members, is_member);
+    if (response.leader == group->classic.leader && (response.members.empty() || has_all))
+        return std::nullopt;
+    return "this generation has another leader, or other members";
+}
+
+// ------------------------------------------------------------- consumer, share and streams groups
+
+struct BeatResult {
+    WireError error = WireError::none;
+    std::string member_id;
+    std::int32_t epoch = 0;
+    std::optional<Holdings> assigned = {};
+};
+
+template <typename Response>
+BeatResult beat_result_of(const Response& response) {
+    BeatResult result{response.error_code, response.member_id.value_or(""), response.member_epoch};
+    if (!response.assignment) return result;
+    result.assigned.emplace();
+    for (const auto& topic : response.assignment->topic_partitions) {
+        for (const PartitionIndex index : topic.partitions)
+            result.assigned->emplace(topic.topic_id.text(), index);
+    }
+    return result;
+}
+
+// A member that has missed a response may repeat its request with its previous epoch (KIP-848).
+template <typename Request>
+void check_beat(const Exchange& exchange, const BeatResult& result) {
+    const auto& request = exchange.asked.as<Request>();
+    const std::string& id = result.member_id.empty() ? request.member_id : result.member_id;
+    const auto check = [&](const char* claim, const auto& is_true) {
+        check_members(exchange, request.group_id, claim, [&](const GroupMembers& group) {
+            return is_true(coordinator::row_or_empty(group.members, id));
+        });
+    };
+    using Member = GroupMembers::Member;
+    const std::int32_t sent = request.member_epoch;
+    if (result.error == WireError::fenced_member_epoch)
+        check("the member has another epoch", [&](const Member& one) { return one.epoch != sent; });
+    if (result.error != WireError::none) return;
+    if (sent < 0)
+        return check("the member has left", [](const Member& one) { return one.epoch <= 0; });
+    if (sent > 0) {
+        check("the epoch of the request is valid",
+              [&](const Member& one) { return one.epoch == sent || one.previous_epoch == sent; });
+    }
+    check("the member has this epoch and assignment", [&](const Member& one) {
+        return one.epoch == result.epoch && (!result.assigned || *result.assigned == one.assigned);
+    });
+}
+
+}  // namespace
+
+void check_offset_commit(const Exchange& exchange) {
+    using Request = protocol::OffsetCommitRequest;
+    for (const auto& entry : confirmed_offsets<Request>(exchange)) {
+        const auto is_stored = [&](const GroupOffsets& offsets, const Uuid&) {
+            return offsets.committed && is_offset_of(*offsets.committed, entry.second);
+        };
+        const std::string& group = exchange.asked.as<Request>().group_id;
+        check_offsets(exchange, group, entry.first, "the offset is stored", is_stored);
+    }
+}
+
+void check_pending_offsets(const Exchange& exchange) {
+    using Request = protocol::TxnOffsetCommitRequest;
+    const auto& request = exchange.asked.as<Request>();
+    for (const auto& entry : confirmed_offsets<Request>(exchange)) {
+        const auto is_pending = [&](const GroupOffsets& offsets, const Uuid&) {
+            return std::ranges::any_of(offsets.pending, [&](const GroupOffsets::Pending& one) {
+                return one.producer == request.producer_id &&
+                       is_offset_of(one.offset, entry.second);
+            });
+        };
+        check_offsets(exchange, request.group_id, entry.first, "the offset is pending", is_pending);
+    }
+}
+
+// Before version 8, a request has one group.
+void check_offset_fetch(const Exchange& exchange) {
+    using Request = protocol::OffsetFetchRequest;
+    const auto& response = exchange.response_to<Request>();
+    if (response.error_code != WireError::none) return;
+    for (const auto& topic : response.topics) {
+        for (const auto& result : topic.partitions) {
+            const NamedPartition named{topic.name, {}, result.partition_index};
+            check_fetched_offset(exchange, exchange.asked.as<Request>().group_id, named, result);
+        }
+    }
+    for (const auto& group : response.groups) {
+        for (const auto& topic : group.topics) {
+            for (const auto& result : topic.partitions) {
+                const NamedPartition named{topic.name, topic.topic_id, result.partition_index};
+                check_fetched_offset(exchange, group.group_id, named, result);
+            }
+        }
+    }
+}
+
+void check_offset_delete(const Exchange& exchange) {
+    using Request = protocol::OffsetDeleteRequest;
+    const auto is_gone = [](const GroupOffsets& offsets, const Uuid&) {
+        return !offsets.committed;
+    };
+    for (const auto& topic : exchange.response_to<Request>().topics) {
+        for (const auto& result : topic.partitions) {
+            if (result.error_code != WireError::none) continue;
+            const NamedPartition named{topic.name, {}, result.partition_index};
+            const std::string& group = exchange.asked.as<Request>().group_id;
+            check_offsets(exchange, group, named, "the offset is deleted", is_gone);
+        }
+    }
+}
+
+void check_delete_groups(const Exchange& exchange) {
+    for (const auto& result : exchange.response_to<protocol::DeleteGroupsRequest>().results) {
+        if (result.error_code != WireError::none) continue;
+        const std::string& id = result.group_id;
+        check_group_claim(exchange, id, "the group is deleted", [&](const AtGroups& at) {
+            const auto& rows = at.log.offsets().rows();
+            for (auto row = rows.lower_bound({id, "", PartitionIndex(0)});
+                 row != rows.end() && std::get<0>(row->first) == id;
+                 ++row) {
+                if (!at.shows(row->second, [](const auto& one) { return !one.committed; }))
+                    return false;
+            }
+            return at.shows(at.log.groups()[id], [](const GroupMembers& group) {
+                return !group.classic && group.members.empty();
+            });
+        });
+    }
+}
+
+void check_join_group(const Exchange& exchange) {
+    const auto& response = exchange.response_to<protocol::JoinGroupRequest>();
+    if (response.error_code != WireError::none) return;
+    exchange.report(property::group_answers_committed, judge_joined(exchange));
+    const std::string& id = exchange.asked.as<protocol::JoinGroupRequest>().group_id;
+    check_members(exchange, id, "this is the newest generation", [&](const GroupMembers& group) {
+        return !group.classic || group.classic->generation <= response.generation_id;
+    });
+}
+
+void note_sync_group(ServerView& server, Asked& asked) {
+    asked.standing = standing_of(server, *asked.image, asked.as<protocol::SyncGroupRequest>());
+}
+
+// In a consumer group, the generation of a classic member is its epoch.
+void check_sync_group(const Exchange& exchange) {
+    const auto& request = exchange.asked.as<protocol::SyncGroupRequest>();
+    const auto& response = exchange.response_to<protocol::SyncGroupRequest>();
+    check_fencing<protocol::SyncGroupRequest>(exchange, true);
+    if (response.error_code != WireError::none) return;
+    const auto has_assignment = [&](const protocol::GroupMetadataValue::Member& member) {
+        return member.member_id == request.member_id && member.assignment == response.assignment;
+    };
+    const auto is_stored = [&](const GroupMembers& group) {
+        if (!group.classic)
+            return coordinator::row_or_empty(group.members, request.member_id).epoch ==
+                   request.generation_id;
+        return group.classic->generation == request.generation_id &&
+               std::ranges::any_of(group.classic->members, has_assignment);
+    };
+    check_members(exchange, request.group_id, "the member has this assignment", is_stored);
+}
+
+void note_heartbeat(ServerView& server, Asked& asked) {
+    asked.standing = standing_of(server, *asked.image, asked.as<protocol::HeartbeatRequest>());
+}
+
+void check_heartbeat(const Exchange& exchange) {
+    check_fencing<protocol::HeartbeatRequest>(exchange, false);
+}
+
+void check_consumer_heartbeat(const Exchange& exchange) {
+    using Request = protocol::ConsumerGroupHeartbeatRequest;
+    check_beat<Request>(exchange, beat_result_of(exchange.response_to<Request>()));
+}
+
+void check_share_heartbeat(const Exchange& exchange) {
+    using Request = protocol::ShareGroupHeartbeatRequest;
+    check_beat<Request>(exchange, beat_result_of(exchange.response_to<Request>()));
+}
+
+void check_streams_heartbeat(const Exchange& exchange) {
+    using Request = protocol::StreamsGroupHeartbeatRequest;
+    const auto& response = exchange.response_to<Request>();
+    BeatResult result{response.error_code, response.member_id, response.member_epoch};
+    if (response.active_tasks) {
+        result.assigned.emplace();
+        for (const protocol::StreamsTaskIds& tasks : *response.active_tasks) {
+            for (const PartitionIndex index : tasks.partitions)
+                result.assigned->emplace(tasks.subtopology_id, index);
+        }
+    }
+    check_beat<Request>(exchange, result);
+}
+
+}  // namespace glasslog::sim::servers

@@ -1,0 +1,47 @@
+#pragma once
+
+// Compares what a replica has derived from its files with these files, for the property
+// recovery-matches-files; and the segments that it expects in the store with their records, for
+// copies-match-log.
+
+#include "core/replication/tiered/remote_log.hpp"
+#include "sim/checkers/servers/replica_mirror.hpp"
+
+#include <map>
+#include <span>
+
+namespace glasslog::sim::servers {
+
+// What any replica of a partition has ever reached. A disk can return to an earlier state, or be
+// copied to another machine, so the past of one replica would not be enough.
+struct PartitionPast {
+    Offset high_watermark{0};
+    Offset log_start{0};
+    bool has_expired_producers = false;
+};
+
+// The mirror must have loaded these segments, and must not be trimmed yet.
+Complaint judge_recovery(const ReplicaMirror& mirror,
+                         std::span<const FileSegment> segments,
+                         const PartitionPast& past,
+                         const DiskImage& disk);
+
+// Judges the log start and the high watermark of a replica that was just opened.
+Complaint judge_checkpoints(const replication::Replica& replica,
+                            const PartitionPast& past,
+                            const DiskImage& disk);
+
+// CopiedSegments: each segment that __remote_log_metadata has ever listed as copied. A replica may
+// lag behind that topic, so a deletion does not count.
+class CopiedSegments {
+public:
+    // Takes each batch that a leader of the topic appends.
+    void add(const protocol::BatchView& batch);
+
+    Complaint judge(const replication::RemoteSpan& span, const ReplicaMirror& mirror) const;
+
+private:
+    std::map<Uuid, replication::RemoteSegment> segments_;
+};
+
+}  // namespace glasslog::sim::servers

@@ -1,0 +1,26 @@
+#include "sim/checkers/servers/server_checks.hpp"
+
+#include "sim/checkers/servers/server_watch.hpp"
+
+#include <utility>
+
+namespace glasslog::sim {
+
+ServerChecks::ServerChecks(ScenarioCluster& cluster, Reporter report)
+    : cluster_(cluster),
+      report_(std::move(report)),
+      past_(std::make_unique<servers::ClusterPast>()) {
+    cluster.watch_servers(
+        [this](NodeId node, BrokerProgram& program) { return watch(node, program); });
+}
+
+ServerChecks::~ServerChecks() {
+    cluster_.watch_servers({});
+}
+
+std::unique_ptr<ServerObserver> ServerChecks::watch(NodeId node, BrokerProgram& program) {
+    return std::make_unique<servers::ServerWatch>(
+        servers::ServerView{cluster_.world(), node, program, *past_, report_});
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,75 @@
+#include "sim/checkers/servers/server_view.hpp"
+
+#include "core/broker/reactor.hpp"
+#include "core/metadata/driver/service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+namespace glasslog::sim::servers {
+namespace {
+
+constexpr std::size_t arrived_count_max = 4096;
+
+// A broker verifies no checksums of the batches that it serves or has recovered before, and none
+// covers an offset or an epoch. A copy of the disk has the same bits.
+bool has_flipped_bit(const World& world, NodeId node) {
+    return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
+        const auto* const rot = std::get_if<BitRot>(&report.fault);
+        return rot != nullptr &&
+               (rot->node == node || world.name_of(node) == world.name_of(rot->node) + copy_suffix);
+    });
+}
+
+}  // namespace
+
+void ArrivedBatches::add(std::uint32_t crc) {
+    if (newer_.size() == arrived_count_max) older_ = std::exchange(newer_, {});
+    ++newer_[crc];
+}
+
+bool ArrivedBatches::is_only_copy(std::uint32_t crc) const {
+    const auto count_in = [crc](const auto& counts) {
+        return counts.contains(crc) ? counts.at(crc) : 0;
+    };
+    return count_in(newer_) + count_in(older_) == 1;
+}
+
+void ServerView::report(const Property& property,
+                        const Complaint& complaint,
+                        const ReplicaMirror* mirror) const {
+    if (!complaint) return reporter.compared(property);
+    const std::string& name = world.name_of(node);
+    Evidence evidence{.text = fmt::format("{}: {}", name, *complaint)};
+    if (mirror != nullptr) {
+        evidence.affected.partition = mirror->name();
+        evidence.text = fmt::format("{} on {}", mirror->name(), evidence.text);
+        if (has_flipped_bit(world, node)) evidence.excuse = "the disk of " + name + " flips bits";
+    }
+    reporter(property, std::optional(std::move(evidence)));
+}
+
+broker::Reactor& ServerView::owner_of(const replication::PartitionId& partition) const {
+    const std::int32_t count = program.reactor(0).runtime().reactor_count;
+    const ReactorId owner = replication::reactor_of(partition, count);
+    return program.reactor(static_cast<std::size_t>(owner.value()));
+}
+
+bool ServerView::is_stopping() const {
+    const auto count = static_cast<std::size_t>(program.reactor(0).runtime().reactor_count);
+    for (std::size_t i = 0; i < count; ++i) {
+        if (program.reactor(i).is_stopping()) return true;
+    }
+    return false;
+}
+
+LeaderEpoch ServerView::controller_epoch() const {
+    metadata::Service* const service = program.metadata();
+    return service != nullptr && service->is_active() ? service->log().state().epoch
+                                                      : no_leader_epoch;
+}
+
+}  // namespace glasslog::sim::servers

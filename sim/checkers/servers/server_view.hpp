@@ -1,0 +1,72 @@
+#pragma once
+
+// ServerView: what one process of a broker or controller has stored and decided, as far as its
+// responses depend on it. ServerWatch keeps it up to date.
+
+#include "sim/checkers/servers/coordinator_logs.hpp"
+#include "sim/checkers/servers/metadata_history.hpp"
+#include "sim/checkers/servers/recovered_state.hpp"
+#include "sim/specification/evidence.hpp"
+#include "sim/workloads/workload.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+namespace glasslog::sim::servers {
+
+// What outlasts processes.
+struct ClusterPast {
+    std::map<replication::PartitionId, PartitionPast> partitions;
+    MetadataHistory metadata;
+    CopiedSegments copies;
+    StoredProgress progress;
+    std::set<ProducerId> producer_ids;  // the latest that idempotent producers have got
+};
+
+// Counts how often each batch has arrived recently, by its checksum.
+class ArrivedBatches {
+public:
+    void add(std::uint32_t crc);
+
+    // True if no other request can have appended this batch.
+    bool is_only_copy(std::uint32_t crc) const;
+
+private:
+    std::map<std::uint32_t, std::int32_t> newer_;
+    std::map<std::uint32_t, std::int32_t> older_;
+};
+
+struct ServerView {
+    World& world;
+    NodeId node;
+    BrokerProgram& program;
+    ClusterPast& past;
+    Reporter reporter;
+
+    Ticks ticks = {};
+    std::map<replication::PartitionId, ReplicaMirror> replicas = {};
+
+    // A fold begins when its replica becomes the leader, and ends with the next truncation.
+    std::map<replication::PartitionId, std::unique_ptr<CoordinatorLog>> coordinators = {};
+
+    Recent<metadata::ImagePtr> images = {};  // the committed ones; null before the first
+    ArrivedBatches arrived = {};
+
+    // Counts a comparison, and reports the complaint if there is one.
+    void report(const Property& property,
+                const Complaint& complaint,
+                const ReplicaMirror* mirror = nullptr) const;
+
+    broker::Reactor& owner_of(const replication::PartitionId& partition) const;
+
+    // A server that stops turns all clients away, whatever it leads.
+    bool is_stopping() const;
+
+    // Returns the epoch in which this node is the active controller, or no_leader_epoch.
+    LeaderEpoch controller_epoch() const;
+};
+
+}  // namespace glasslog::sim::servers

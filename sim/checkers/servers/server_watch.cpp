@@ -1,0 +1,278 @@
+#include "sim/checkers/servers/server_watch.hpp"
+
+#include "core/protocol/frame.hpp"
+#include "core/protocol/messages/cluster/envelope.hpp"
+#include "core/protocol/messages/security/sasl_handshake.hpp"
+#include "core/raft/driver/replicated_log.hpp"
+#include "sim/checkers/servers/api_table.hpp"
+#include "sim/specification/servers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim::servers {
+namespace {
+
+// A comparison takes time proportional to the state of a coordinator, so a busy one is compared
+// only this often. A new one is compared before its first request.
+constexpr Duration coordinator_interval = Duration::milliseconds(100);
+
+// Larger images are written to a snapshot only when a node does so itself.
+constexpr std::size_t round_trip_topics_max = 32;
+
+// Kafka ignores bytes after a request.
+Expected<protocol::AnyMessage, DecodeError> decode_any(const protocol::MessageFacts& facts,
+                                                       const Bytes& body,
+                                                       protocol::Version version) {
+    protocol::AnyMessage message = facts.make();
+    std::size_t size = 0;
+    auto error = protocol::decode_message(facts, body, version, message.get(), size);
+    if (!error) error = protocol::trailing_bytes_error(facts, body.size() - size, size);
+    if (error) return Unexpected{*std::move(error)};
+    return message;
+}
+
+// After version 0 of this request, both sides send bare tokens.
+bool begins_bare_tokens(const protocol::RequestHeader& header) {
+    return header.request_api_key == protocol::SaslHandshakeRequest::key &&
+           header.request_api_version == protocol::Version(0);
+}
+
+// Returns nothing if a file is damaged, which the property log-intact reports.
+std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder) {
+    std::vector<FileSegment> segments;
+    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
+        segments.push_back({folder, base, ""});
+        read_batches(disk, segments.back());
+        if (!segments.back().fault.empty()) return {};
+    }
+    return segments;
+}
+
+}  // namespace
+
+// --------------------------------------------------------------------------- requests and
+// responses
+
+std::optional<Asked> ServerWatch::read_request(const ServerLine& line, const Bytes& frame) const {
+    const auto request = protocol::decode_request_frame(frame);
+    if (!request) return std::nullopt;
+    Asked asked{.header = request->header,
+                .image = view_.program.image_at(line.reactor, line.listener),
+                .controller_epoch = view_.controller_epoch()};
+    const ApiRules* const rules = find_rules(asked.header.request_api_key);
+    if (rules == nullptr) return asked;
+    auto body = decode_any(*rules->request, request->body, asked.header.request_api_version);
+    if (!body) return asked;
+    asked.rules = rules;
+    asked.body = *std::move(body);
+    return asked;
+}
+
+void ServerWatch::on_request(const ServerLine& line, const Bytes& frame) {
+    judge_coordinators();
+    Conversation& conversation = conversations_[line.id];
+    if (!conversation.is_readable) return;
+    std::optional<Asked> asked = read_request(line, frame);
+    conversation.is_readable = asked && !begins_bare_tokens(asked->header);
+    if (!asked) return;
+    if (asked->rules != nullptr && asked->rules->note != nullptr) asked->rules->note(view_, *asked);
+    // Such a request is not kept, so a response to it finds none.
+    if (!asked->expects_response) return;
+    asked->arrival = view_.ticks.open_request();
+    conversation.open.push_back(*std::move(asked));
+}
+
+void ServerWatch::on_response(const ServerLine& line, const Bytes& frame) {
+    Conversation& conversation = conversations_[line.id];
+    if (conversation.open.empty()) {
+        if (conversation.is_readable)
+            view_.report(property::responses_well_formed, "a response has no request");
+        return;
+    }
+    const Asked asked = std::move(conversation.open.front());
+    conversation.open.pop_front();
+    judge_response(line, asked, frame);
+    view_.ticks.close_request(asked.arrival);
+}
+
+void ServerWatch::judge_response(const ServerLine& line, const Asked& asked, const Bytes& frame) {
+    const protocol::ApiKey key = asked.header.request_api_key;
+    const protocol::Version version = asked.header.request_api_version;
+    const auto complain = [&](const std::string& what) {
+        view_.report(property::responses_well_formed,
+                     fmt::format("the response to {} version {} {}",
+                                 protocol::api_name(key),
+                                 version,
+                                 what));
+    };
+    if (protocol::peek_response_correlation_id(frame.view()) != asked.header.correlation_id)
+        return complain("is missing, out of order, or has another correlation id");
+    if (asked.rules == nullptr) return;
+    const auto response = protocol::decode_response_frame(key, version, frame);
+    if (!response) return complain("has a wrong header: " + response.error().text());
+    const auto body = decode_any(*asked.rules->response, response->body, version);
+    if (!body) return complain("cannot be decoded: " + body.error().text());
+    const Exchange exchange{view_,
+                            line,
+                            conversations_[line.id].session,
+                            asked,
+                            body->get(),
+                            view_.program.image_at(line.reactor, line.listener)};
+    check_exchange(exchange);
+    if (key == protocol::EnvelopeRequest::key) judge_forwarded(exchange);
+}
+
+void ServerWatch::judge_forwarded(const Exchange& envelope) {
+    using Request = protocol::EnvelopeRequest;
+    const auto& response = envelope.response_to<Request>();
+    if (response.error_code != protocol::WireError::none || !response.response_data) return;
+    std::optional<Asked> asked =
+        read_request(envelope.line, envelope.asked.as<Request>().request_data);
+    if (!asked) return;
+    asked->arrival = envelope.arrival();
+    judge_response(envelope.line, *asked, *response.response_data);
+}
+
+void ServerWatch::on_closed(const ServerLine& line) {
+    const auto conversation = conversations_.extract(line.id);
+    if (conversation.empty()) return;
+    for (const Asked& asked : conversation.mapped().open)
+        view_.ticks.close_request(asked.arrival);
+}
+
+// ---------------------------------------------------------------------------------------- metadata
+
+void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBatch* batch) {
+    const metadata::ImagePtr& before = view_.images.last();
+    const bool has_changed = before == nullptr || first_difference(*before, image);
+    if (has_changed)
+        view_.images.set(view_.ticks.next(),
+                         std::make_shared<const metadata::Image>(image),
+                         view_.ticks);
+    if (batch == nullptr) return judge_snapshot(image);
+    const bool is_first = view_.past.metadata.add(*batch, view_.images.last());
+    if (is_first && has_changed && image.topics.size() <= round_trip_topics_max)
+        view_.report(property::snapshot_restores_state, judge_round_trip(image));
+}
+
+void ServerWatch::judge_snapshot(const metadata::Image& loaded) {
+    const Offset end = loaded.offset + 1;
+    const metadata::Image* const replayed = view_.past.metadata.at(end);
+    if (replayed == nullptr) return;
+    Complaint complaint = first_difference(*replayed, loaded);
+    if (complaint)
+        complaint = fmt::format("the snapshot at {} has other {} than the log", end, *complaint);
+    view_.report(property::snapshot_restores_state, complaint);
+}
+
+// ---------------------------------------------------------------------------------------- replicas
+
+// A partition can come back to a broker while its former replica there is still being closed.
+ReplicaMirror* ServerWatch::find_mirror(const replication::Replica& replica) {
+    const auto found = view_.replicas.find(replica.id());
+    const bool is_own = found != view_.replicas.end() && &found->second.replica() == &replica;
+    return is_own ? &found->second : nullptr;
+}
+
+void ServerWatch::forget_coordinator(const replication::PartitionId& partition) {
+    view_.coordinators.erase(partition);
+    unjudged_.erase(partition);
+}
+
+void ServerWatch::on_recovered(const replication::Replica& replica) {
+    if (find_mirror(replica) == nullptr) view_.replicas.erase(replica.id());
+    const auto [entry, is_opened] = view_.replicas.try_emplace(replica.id(), replica, view_.ticks);
+    ReplicaMirror& mirror = entry->second;
+    const replication::State& state = *replica.state();
+    const Stance before = mirror.stances().last();
+    mirror.look();
+    // A truncation that removes no batch does not wait until the files are at rest.
+    if (is_opened || state.log_end != before.log_end || state.log_start != before.log_start) {
+        forget_coordinator(replica.id());
+        judge_files(mirror, is_opened);
+    }
+    on_step(replica);
+}
+
+void ServerWatch::judge_files(ReplicaMirror& mirror, bool is_opened) {
+    const replication::Replica& replica = mirror.replica();
+    const DiskImage& disk = view_.world.disk(view_.node);
+    const PartitionPast& past = view_.past.partitions[replica.id()];
+    const std::vector<FileSegment> segments = intact_segments(disk, replica.log().directory());
+    mirror.load(segments);
+    Complaint complaint = is_opened ? judge_checkpoints(replica, past, disk) : Complaint();
+    if (!complaint && !segments.empty()) complaint = judge_recovery(mirror, segments, past, disk);
+    if (complaint || !mirror.batches().empty())
+        view_.report(property::recovery_matches_files, complaint, &mirror);
+}
+
+void ServerWatch::on_step(const replication::Replica& replica) {
+    if (find_mirror(replica) == nullptr) return;
+    ReplicaMirror& mirror = view_.replicas.at(replica.id());
+    const Stance before = mirror.stances().last();
+    mirror.look();
+    mirror.trim();
+    const Stance& stance = mirror.stances().last();
+    PartitionPast& past = view_.past.partitions[replica.id()];
+    past.high_watermark = std::max(past.high_watermark, stance.high_watermark);
+    past.log_start = std::max(past.log_start, stance.log_start);
+    if (stance.producer_count < before.producer_count) past.has_expired_producers = true;
+    if (!stance.leads() || (before.leads() && before.epoch == stance.epoch)) return;
+    forget_coordinator(replica.id());
+    if (auto log = CoordinatorLog::of(mirror, view_.ticks)) {
+        view_.coordinators.emplace(replica.id(), std::move(log));
+        unjudged_.emplace(replica.id(), Instant());
+    }
+}
+
+void ServerWatch::on_append(const replication::Replica& replica, const Bytes& batches) {
+    if (find_mirror(replica) == nullptr) return;
+    ReplicaMirror& mirror = view_.replicas.at(replica.id());
+    const auto coordinator = view_.coordinators.find(replica.id());
+    const std::string& topic = replica.name().topic;
+    for (ByteView rest = batches.view(); !rest.empty();) {
+        const MirroredBatch& batch = mirror.add(rest);
+        rest = rest.subspan(batch.facts.size_bytes);
+        if (topic == ShareLog::topic()) view_.past.progress.add(batch.view());
+        if (topic == metadata::remote_log_metadata_topic) view_.past.copies.add(batch.view());
+        if (coordinator == view_.coordinators.end()) continue;
+        if (const Complaint complaint = coordinator->second->add(batch))
+            view_.report(property::coordinator_matches_log, complaint, &mirror);
+        unjudged_.try_emplace(replica.id(), view_.world.now() + coordinator_interval);
+    }
+}
+
+void ServerWatch::judge_coordinators() {
+    std::erase_if(unjudged_, [this](const auto& entry) {
+        const auto& [id, due] = entry;
+        if (due > view_.world.now()) return false;
+        const ReplicaMirror& mirror = view_.replicas.at(id);
+        const Stance& stance = mirror.stances().last();
+        if (!stance.leads()) return true;
+        const CoordinatorLog& log = *view_.coordinators.at(id);
+        broker::Reactor& owner = view_.owner_of(id);
+        if (!log.is_loaded(owner)) return false;
+        const Complaint complaint = log.judge_state(owner, stance.log_start);
+        if (complaint || stance.log_end > Offset(0))
+            view_.report(property::coordinator_matches_log, complaint, &mirror);
+        return true;
+    });
+}
+
+void ServerWatch::on_copies(const replication::Replica& replica, const replication::Chain& chain) {
+    const ReplicaMirror* const mirror = find_mirror(replica);
+    if (mirror == nullptr) return;
+    for (const replication::RemoteSpan& span : chain.spans)
+        view_.report(property::copies_match_log, view_.past.copies.judge(span, *mirror), mirror);
+}
+
+void ServerWatch::on_gone(const replication::Replica& replica) {
+    if (find_mirror(replica) == nullptr) return;
+    view_.replicas.erase(replica.id());
+    forget_coordinator(replica.id());
+}
+
+}  // namespace glasslog::sim::servers

@@ -1,0 +1,329 @@
+// The checks of servers stay silent in a healthy cluster, and each of them objects when one field
+// of a response, or one file, is falsified. tests/planted/tables/servers.py plants real mistakes.
+
+#include "sim/checkers/servers/server_checks.hpp"
+
+#include "core/protocol/api_list.hpp"
+#include "core/protocol/codec/codec.hpp"
+#include "core/protocol/frame.hpp"
+#include "core/protocol/messages/control/control.hpp"
+#include "core/raft/driver/replicated_log.hpp"
+#include "sim/checkers/parse.hpp"
+#include "sim/checkers/servers/api_table.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+namespace glasslog::sim {
+namespace {
+
+using namespace protocol;  // NOLINT: the tests name many messages
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+constexpr auto busy_cluster = R"(
+cluster brokers 1 controllers 1 offsets.topic.num.partitions=1 transaction.state.log.num.partitions=1 group.initial.rebalance.delay.ms=0
+topic orders partitions 1 replicas 1
+load p1 produce orders rate 20/s idempotent
+load p2 produce orders rate 20/s transaction 2 abort-every 2
+load r1 consume orders read-committed
+load m1 consume orders group old session 6s heartbeat 200ms
+load m2 consume orders group new protocol consumer
+load w1 consume orders share jobs
+end at 10s
+)";
+
+// Replaces the body of each response to an API.
+struct Forgery {
+    ApiKey key{-1};
+    std::function<Payload(const Bytes& body, Version)> body = {};
+    bool drops_appends = false;  // those of the transaction coordinator after its first
+    bool loads_other_image = false;
+};
+
+template <typename Request>
+Forgery forged(std::function<void(typename Request::Response&)> change) {
+    return {Request::key, [change](const Bytes& body, Version version) {
+                auto response = *decode<typename Request::Response>(body, version);
+                change(response);
+                return encode(response, version);
+            }};
+}
+
+// Shows the checks something else than the server does.
+class Forger final : public ServerObserver {
+public:
+    Forger(std::unique_ptr<ServerObserver> checks, const Forgery& forgery)
+        : checks_(std::move(checks)), forgery_(forgery) {}
+
+    void on_request(const ServerLine& line, const Bytes& frame) override {
+        const RequestHeader header = decode_request_frame(frame)->header;
+        headers_[{line.id, header.correlation_id}] = header;
+        checks_->on_request(line, frame);
+    }
+
+    void on_response(const ServerLine& line, const Bytes& frame) override {
+        const RequestHeader& to =
+            headers_.at({line.id, *peek_response_correlation_id(frame.view())});
+        if (to.request_api_key != forgery_.key) return checks_->on_response(line, frame);
+        const Version version = to.request_api_version;
+        const Bytes body = decode_response_frame(forgery_.key, version, frame)->body;
+        const Bytes other = encode_response_frame({forgery_.key, version, to.correlation_id},
+                                                  forgery_.body(body, version))
+                                .flatten();
+        checks_->on_response(line,
+                             other.slice(length_prefix_size, other.size() - length_prefix_size));
+    }
+
+    void on_closed(const ServerLine& line) override { checks_->on_closed(line); }
+
+    void on_fold(const metadata::Image& image, const raft::CommittedBatch* batch) override {
+        checks_->on_fold(image, batch);
+        if (!forgery_.loads_other_image) return;
+        metadata::Image loaded = image;
+        loaded.brokers = {};
+        checks_->on_fold(loaded, nullptr);
+        checks_->on_fold(image, nullptr);
+    }
+
+    void on_recovered(const replication::Replica& one) override { checks_->on_recovered(one); }
+
+    void on_step(const replication::Replica& one) override { checks_->on_step(one); }
+
+    void on_append(const replication::Replica& one, const Bytes& batches) override {
+        const bool is_dropped = forgery_.drops_appends &&
+                                one.name().topic == "__transaction_state" &&
+                                one.state()->log_end > Offset(1);
+        if (!is_dropped) checks_->on_append(one, batches);
+    }
+
+    void on_copies(const replication::Replica& one, const replication::Chain& chain) override {
+        checks_->on_copies(one, chain);
+    }
+
+    void on_gone(const replication::Replica& one) override { checks_->on_gone(one); }
+
+private:
+    std::unique_ptr<ServerObserver> checks_;
+    const Forgery& forgery_;
+    std::map<std::pair<std::uint64_t, CorrelationId>, RequestHeader> headers_;
+};
+
+class WatchedCluster {
+public:
+    explicit WatchedCluster(Forgery forgery = {})
+        : forgery_(std::move(forgery)),
+          scenario_(*parse_scenario(busy_cluster, "busy")),
+          cluster_(scenario_, 1, history_, sessions_),
+          checks_(
+              cluster_,
+              Reporter([this](const Property& one, const Evidence&) { violated.emplace(one.name); },
+                       [this](const Property& one, std::int64_t) { compared.emplace(one.name); })) {
+        cluster_.on_broken_rule([](const BrokenRule& rule) { ADD_FAILURE() << rule.text; });
+        cluster_.watch_servers([this](NodeId node, BrokerProgram& program) {
+            return std::make_unique<Forger>(checks_.watch(node, program), forgery_);
+        });
+        cluster_.begin();
+        cluster_.world().run_for(Duration::seconds(3));
+    }
+
+    // Stops the broker cleanly, so that its next start trusts the files as `change` leaves them.
+    void restart_with(const std::function<void(DiskImage&)>& change) {
+        World& world = cluster_.world();
+        const NodeId broker = *world.find_node("b1");
+        cluster_.stop(broker);
+        ASSERT_TRUE(
+            world.run_until([&] { return !world.is_running(broker); }, Duration::seconds(60)));
+        change(world.disk(broker));
+        world.restart(broker);
+        world.run_for(Duration::seconds(2));
+    }
+
+    std::set<std::string> violated;
+    std::set<std::string> compared;
+
+private:
+    Forgery forgery_;
+    Scenario scenario_;
+    History history_;
+    EnsembleHistory sessions_;
+    ScenarioCluster cluster_;
+    ServerChecks checks_;
+};
+
+std::set<std::string> violated_by(Forgery forgery) {
+    return WatchedCluster(std::move(forgery)).violated;
+}
+
+Forgery forged_fetch(const std::function<void(FetchResponse::Partition&)>& change) {
+    return forged<FetchRequest>([change](FetchResponse& response) {
+        for (FetchResponse::Topic& topic : response.responses)
+            std::ranges::for_each(topic.partitions, change);
+    });
+}
+
+Forgery forged_produce(const std::function<void(ProduceResponse::Partition&)>& change) {
+    return forged<ProduceRequest>([change](ProduceResponse& response) {
+        change(response.responses.at(0).partition_responses.at(0));
+    });
+}
+
+TEST(ServerChecksTest, AHealthyClusterExercisesThePropertiesAndBreaksNone) {
+    WatchedCluster cluster;
+
+    cluster.restart_with([](DiskImage&) {});
+
+    EXPECT_THAT(cluster.violated, IsEmpty());
+    for (const Property* const one : server_subject.properties) {
+        const bool is_due = one->part_of != nullptr && one->needs != Need::tiers;
+        EXPECT_EQ(cluster.compared.contains(std::string(one->name)), is_due) << one->name;
+    }
+}
+
+TEST(ServerChecksTest, EachApiHasRules) {
+    for (const Api& api : apis())
+        EXPECT_NE(servers::find_rules(api.key), nullptr) << api.name;
+    EXPECT_NE(servers::find_rules(LeaderAndIsrRequest::key), nullptr);
+}
+
+TEST(ServerChecksTest, AnErrorIsLegalOnlyFromTheVersionThatHasIntroducedIt) {
+    const servers::ApiRules& rules = *servers::find_rules(EndTxnRequest::key);
+
+    EXPECT_FALSE(rules.allows(WireError::producer_fenced, Version(1)));
+    EXPECT_TRUE(rules.allows(WireError::producer_fenced, Version(2)));
+}
+
+TEST(ServerChecksTest, ObjectsToAResponseThatDoesNotFitItsRequest) {
+    const auto shortened = [](const Bytes& body, Version) {
+        return body.slice(0, body.size() - 1);
+    };
+    const auto without_topics = [](auto& response) { response.topics.clear(); };
+    const auto twice = [](auto& response) {
+        response.responses.push_back(response.responses.at(0));
+    };
+
+    for (const Forgery& forgery : {Forgery{HeartbeatRequest::key, shortened},
+                                   forged<OffsetCommitRequest>(without_topics),
+                                   forged<ProduceRequest>(twice)})
+        EXPECT_THAT(violated_by(forgery), ElementsAre("responses-well-formed"));
+}
+
+TEST(ServerChecksTest, ObjectsToAnErrorOfAnotherApi) {
+    const auto change = [](auto& response) {
+        response.error_code = WireError::not_leader_or_follower;
+    };
+
+    EXPECT_THAT(violated_by(forged<EndTxnRequest>(change)), ElementsAre("errors-legal"));
+}
+
+TEST(ServerChecksTest, ObjectsToEachWrongFieldOfAProduce) {
+    for (const Forgery& forgery :
+         {forged_produce([](auto& one) { one.base_offset = Offset(0); }),
+          forged_produce([](auto& one) { one.log_start_offset = Offset(1); }),
+          forged_produce([](auto& one) { one.log_append_time_ms = 7; }),
+          forged_produce([](auto& one) { one.error_code = WireError::invalid_txn_state; }),
+          forged_produce([](auto& one) { one.error_code = WireError::not_leader_or_follower; })})
+        EXPECT_THAT(violated_by(forgery), ElementsAre("produce-matches-log"));
+}
+
+TEST(ServerChecksTest, ObjectsToEachWrongFieldOfAFetch) {
+    for (const Forgery& forgery :
+         {forged_fetch([](auto& one) { one.last_stable_offset = one.high_watermark; }),
+          forged_fetch([](auto& one) { one.aborted_transactions.reset(); }),
+          forged_fetch([](auto& one) { one.records = Payload(); }),
+          forged_fetch([](auto& one) { one.diverging_epoch = {LeaderEpoch(0), Offset(0)}; }),
+          forged_fetch([](auto& one) { one.error_code = WireError::offset_out_of_range; })})
+        EXPECT_THAT(violated_by(forgery), ElementsAre("fetch-matches-log"));
+}
+
+TEST(ServerChecksTest, ObjectsToAWrongOffsetOrAddress) {
+    const auto later = [](auto& response) { ++response.topics.at(0).partitions.at(0).offset; };
+    const auto without_isr = [](MetadataResponse& response) {
+        for (MetadataResponse::Topic& topic : response.topics) {
+            for (MetadataResponse::Partition& partition : topic.partitions)
+                partition.isr_nodes.clear();
+        }
+    };
+    const auto elsewhere = [](auto& response) { ++response.coordinators.at(0).port; };
+
+    EXPECT_THAT(violated_by(forged<ListOffsetsRequest>(later)), ElementsAre("offsets-match-log"));
+    for (const Forgery& forgery :
+         {forged<MetadataRequest>(without_isr), forged<FindCoordinatorRequest>(elsewhere)})
+        EXPECT_THAT(violated_by(forgery), ElementsAre("metadata-matches-image"));
+}
+
+TEST(ServerChecksTest, ObjectsToWhatACoordinatorOrControllerHasNotStored) {
+    const auto next_epoch = [](auto& response) { response.member_epoch += 100; };
+    const auto unassigned = [](auto& response) { response.assignment = {}; };
+    const auto expelled = [](auto& response) {
+        response.error_code = WireError::unknown_member_id;
+    };
+    const auto other_epoch = [](auto& response) { ++response.producer_epoch; };
+    const auto longer = [](auto& response) { ++response.producer_id_len; };
+    const auto without_records = [](ShareFetchResponse& response) {
+        for (ShareFetchResponse::Topic& topic : response.responses)
+            topic.partitions.at(0).records = {};
+    };
+
+    for (const Forgery& forgery : {forged<ConsumerGroupHeartbeatRequest>(next_epoch),
+                                   forged<SyncGroupRequest>(unassigned),
+                                   forged<HeartbeatRequest>(expelled)})
+        EXPECT_THAT(violated_by(forgery), ElementsAre("group-answers-committed"));
+    EXPECT_THAT(violated_by(forged<InitProducerIdRequest>(other_epoch)),
+                ElementsAre("transaction-answers-committed"));
+    EXPECT_THAT(violated_by(forged<AllocateProducerIdsRequest>(longer)),
+                ElementsAre("controller-answers-committed"));
+    EXPECT_THAT(violated_by(forged<ShareFetchRequest>(without_records)),
+                ElementsAre("share-answers-stored"));
+}
+
+TEST(ServerChecksTest, ObjectsToAStateThatDiffersFromItsLog) {
+    EXPECT_THAT(violated_by({.drops_appends = true}), testing::Contains("coordinator-matches-log"));
+    EXPECT_THAT(violated_by({.loads_other_image = true}), ElementsAre("snapshot-restores-state"));
+}
+
+TEST(ServerChecksTest, ObjectsToARecoveryThatTrustsAWrongFile) {
+    const auto replaced = [](std::string_view ending, const Bytes& content) {
+        return std::function<void(DiskImage&)>([=](DiskImage& disk) {
+            for (const std::string& path : disk.files()) {
+                if (!path.starts_with("data/orders-0/") || !path.ends_with(ending)) continue;
+                ASSERT_TRUE(disk.remove(path).has_value());
+                disk.put(path, content);
+            }
+        });
+    };
+    for (const auto& change :
+         {replaced("leader-epoch-checkpoint", Bytes::copy_of(as_bytes("0\n1\n0 5\n"))),
+          replaced(".txnindex", Bytes()),
+          replaced(".snapshot", log::encode_snapshot(log::ProducerState()))}) {
+        WatchedCluster cluster;
+
+        cluster.restart_with(change);
+
+        EXPECT_THAT(cluster.violated, testing::Contains("recovery-matches-files"));
+    }
+}
+
+TEST(RecentTest, KeepsTheValuesThatAnOpenRequestMayHaveSeen) {
+    servers::Ticks ticks;
+    servers::Recent<int> recent;
+    recent.set(ticks.next(), 1, ticks);
+    recent.set(ticks.next(), 2, ticks);
+    const servers::Tick arrival = ticks.open_request();
+
+    for (int value = 3; value < 100; ++value)
+        recent.set(ticks.next(), value, ticks);
+
+    EXPECT_FALSE(recent.ever(arrival, [](int value) { return value == 1; }));
+    EXPECT_TRUE(recent.ever(arrival, [](int value) { return value == 2; }));
+    EXPECT_TRUE(recent.always(arrival, [](int value) { return value >= 2; }));
+    EXPECT_EQ(recent.since(arrival).size(), 98U);
+}
+
+}  // namespace
+}  // namespace glasslog::sim
