@@ -98,6 +98,11 @@ void Expectations::report(const Property& property, Evidence evidence) {
     if (!is_counted && scope_ == CheckScope::all) report_unnamed(property, evidence);
 }
 
+void Expectations::report_legal(const Property& anomaly, Evidence evidence) {
+    evidence.excuse = "Kafka does not rule it out";
+    if (!count_as(anomaly, anomaly, evidence)) report_unnamed(anomaly, evidence);
+}
+
 Reporter Expectations::reporter() {
     return Reporter(
         [this](const Property& one, const Evidence& evidence) { report(one, evidence); },

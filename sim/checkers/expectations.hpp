@@ -53,9 +53,8 @@ public:
     // Returns a Reporter that calls report(), and counts the comparisons.
     Reporter reporter();
 
-    // A violation of `property` counts for the lines that have `name`, and for no others. Returns
-    // false if no line applies to it.
-    bool count_as(const Property& name, const Property& property, const Evidence& evidence);
+    // Reports an anomaly that Kafka does not rule out. Only a line with its own name forbids it.
+    void report_legal(const Property& anomaly, Evidence evidence);
 
     // Called if an invariant of a state machine is violated (machine_checks.hpp). No scenario can
     // expect this.
@@ -115,6 +114,9 @@ private:
     Violation violation_of(const Property& name,
                            const Property& property,
                            const Evidence& evidence);
+
+    // Counts the violation for the lines that have `name`. Returns false if none applies to it.
+    bool count_as(const Property& name, const Property& property, const Evidence& evidence);
     void report_unnamed(const Property& property, const Evidence& evidence);
     bool is_side_effect(const Property& property, const Affected& affected) const;
     void decide_pending();

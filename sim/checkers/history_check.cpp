@@ -359,7 +359,7 @@ void HistoryChecks::conclude() {
         const auto& [evidence, is_allowed] = first;
         const Property& anomaly = property_of(std::get<jepsen::AnomalyKind>(sort));
         if (is_allowed) {
-            expectations_.count_as(anomaly, anomaly, evidence);
+            expectations_.report_legal(anomaly, evidence);
         } else {
             expectations_.report(anomaly, evidence);
         }

@@ -75,13 +75,13 @@ std::optional<Lack> lack_of(Need need, const Scenario& setup) {
         case Need::groups:
             return unless(has(does_work<MemberLoad>), "no load is in a consumer group", true);
         case Need::streams:
-            return unless(has(is_streams_load), "no load is in a streams group");
+            return unless(has(is_streams_load), "no load is in a streams group", true);
         case Need::queues:
-            return unless(has(does_work<WorkerLoad>), "no load is in a share group");
+            return unless(has(does_work<WorkerLoad>), "no load is in a share group", true);
         case Need::dead_letters:
-            return unless(has(writes_dead_letters), "no share group has a dead-letter topic");
+            return unless(has(writes_dead_letters), "no share group has a dead-letter topic", true);
         case Need::transactions:
-            return unless(has(is_transactional_load), "no load has transactions");
+            return unless(has(is_transactional_load), "no load has transactions", true);
         case Need::topic_creators:
             return unless(has(does_work<TopicsLoad>), "no load creates topics");
         case Need::locks:
