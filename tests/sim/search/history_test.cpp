@@ -58,7 +58,7 @@ TEST(HistoryLineTest, WhatTheClusterRemovesIsNotLost) {
     EXPECT_THAT(
         run("cluster brokers 1 log.cleanup.policy=compact log.cleaner.backoff.ms=200" + rest)
             .verdict,
-        HasSubstr("the history has no record"));
+        HasSubstr("history was never exercised"));
 }
 
 TEST(HistoryLineTest, AFirstStartExcusesNothing) {
