@@ -39,7 +39,7 @@ glasslog_bundle(bundle_broker core_coordinator core_broker)
 glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper core_metadata core_zookeeper_mode
     core_replication)
 glasslog_bundle(bundle_sim sim_world sim_specification sim_mistakes sim_language sim_history sim_properties sim_direct
-    sim_workloads sim_cluster sim_checkers sim_run sim_search sim_fuzz)
+    sim_lab sim_workloads sim_cluster sim_checkers sim_run sim_search sim_fuzz)
 glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up
     cli_reference)
 glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_os core_schema)

@@ -76,8 +76,6 @@ void show_links(Stage& stage, const kraft::World& before, const kraft::World& no
 
 // --- partitions
 
-constexpr NodeId staged_controller{partitions::brokers_max + 1};
-
 std::vector<StagedNode> staged(const partitions::World& world) {
     std::vector<StagedNode> nodes{{staged_controller, "c1", trace::NodeRole::controller, true}};
     for (const partitions::Broker& broker : world.brokers()) {
@@ -124,13 +122,39 @@ bool is_routine(partitions::Verb verb) {
 
 }  // namespace
 
+void show_world(Stage& stage, const kraft::World& world) {
+    stage.show(staged(world));
+}
+
+void show_world(Stage& stage, const partitions::World& world) {
+    stage.show(staged(world));
+}
+
+void show_command(Stage& stage,
+                  const kraft::World& before,
+                  const kraft::Command& command,
+                  const kraft::World& after) {
+    stage.pass_time(message_of(command));
+    show_links(stage, before, after);
+    stage.show(staged(after), trace::CrashSort::power);
+}
+
+void show_command(Stage& stage,
+                  const partitions::World& before,
+                  const partitions::Command& command,
+                  const partitions::World& after) {
+    const bool is_power_loss = command.verb == partitions::Verb::power;
+    stage.pass_time(message_of(command, before));
+    stage.show(staged(after), is_power_loss ? trace::CrashSort::power : trace::CrashSort::process);
+}
+
 Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink) {
-    Stage stage(sink, text(script));
+    Stage stage(sink, text(script), "glasslog sim exhibits");
     kraft::World world(script.world);
     kraft::Pacer pacer(world, script.world.pace);
-    stage.show(staged(world));
+    show_world(stage, world);
     stage.emit(no_node, trace::kinds::Said{introduction, {}});
     stage.emit(no_node, trace::kinds::PanesShown{"map quorum"});
     for (const kraft::Command& command : script.commands) {
@@ -138,9 +162,7 @@ Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
         // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the pacer changes the world.
         const kraft::World before = world;
         if (!pacer.apply(command)) continue;
-        stage.pass_time(message_of(command));
-        show_links(stage, before, world);
-        stage.show(staged(world), trace::CrashSort::power);
+        show_command(stage, before, command, world);
         if (!is_routine(command.verb)) stage.say(narration_of(command, script.world));
     }
     stage.judge(world.finding());
@@ -150,19 +172,16 @@ Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
 Expected<void, IoError> write_trace(const direct::Script<partitions::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink) {
-    Stage stage(sink, text(script));
+    Stage stage(sink, text(script), "glasslog sim exhibits");
     partitions::World world(script.world);
-    stage.show(staged(world));
+    show_world(stage, world);
     stage.emit(no_node, trace::kinds::Said{introduction, {}});
     stage.emit(no_node, trace::kinds::PanesShown{"map logs"});
     for (const partitions::Command& command : script.commands) {
         if (world.finding()) break;
         const partitions::World before = world;
         if (!world.apply(command)) continue;
-        stage.pass_time(message_of(command, before));
-        stage.show(staged(world),
-                   command.verb == partitions::Verb::power ? trace::CrashSort::power
-                                                           : trace::CrashSort::process);
+        show_command(stage, before, command, world);
         if (!is_routine(command.verb)) stage.say(narration_of(command, script.world));
     }
     stage.judge(world.finding());

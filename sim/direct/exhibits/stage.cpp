@@ -21,8 +21,8 @@ Offset end_of(const StagedLog& log) {
 
 }  // namespace
 
-Stage::Stage(trace::Sink& sink, const std::string& script)
-    : writer_(sink, {.build = "glasslog sim exhibits", .configuration = script}) {}
+Stage::Stage(trace::Sink& sink, const std::string& script, const std::string& command)
+    : writer_(sink, {.build = command, .configuration = script}) {}
 
 void Stage::emit_bytes(NodeId node, std::uint16_t kind, Bytes payload) {
     const trace::EventId cause(event_count_);

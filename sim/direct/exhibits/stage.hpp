@@ -47,8 +47,8 @@ struct StagedMessage {
 
 class Stage {
 public:
-    // The header of the trace gets the text of the script.
-    Stage(trace::Sink& sink, const std::string& script);
+    // The header of the trace gets the text of the script, and the command that writes it.
+    Stage(trace::Sink& sink, const std::string& script, const std::string& command);
 
     template <typename Kind>
     void emit(NodeId node, const Kind& fields) {

@@ -16,8 +16,9 @@ struct WorldOptions {
     int replicas = 3;
     int partitions = 1;
     int min_isr = 2;
-    int flush = 0;        // flush.messages; 0: the logs are not synced
-    int batch_count = 2;  // batches in a response to a follower
+    int flush = 0;                   // flush.messages; 0: the logs are not synced
+    int batch_count = 2;             // batches in a response to a follower
+    bool has_larger_batches = true;  // false: each batch has one record
     PlantedRules rules;
     PropertySet watched;
 };

@@ -127,7 +127,8 @@ bool World::produce(const Place& place, std::size_t client, bool is_again) {
     const bool is_new = !is_again && (last == 0 || partition.sent[last - 1].is_acked);
     if (is_new) {
         SentBatch batch{.client = static_cast<std::uint8_t>(client)};
-        batch.record_count = record_count_of(std::ssize(partition.sent) + 1);
+        if (options_.has_larger_batches)
+            batch.record_count = record_count_of(std::ssize(partition.sent) + 1);
         if (client < idempotent_count) {
             batch.sequence = last == 0 ? Sequence(0)
                                        : log::sequence_after(partition.sent[last - 1].sequence,

@@ -75,6 +75,13 @@ public:
     // Returns a hash of the results of all steps, which is equal for equal runs.
     std::uint64_t digest() const { return digest_.value(); }
 
+    // These limit the faults to those that replication must survive. spent_budget() has all that
+    // they depend on.
+    bool may_crash(const Broker& broker) const;
+    bool may_lose_power(const Broker& broker) const;
+
+    std::uint64_t spent_budget() const { return std::uint64_t{crashed_} << 32 | lossy_; }
+
 private:
     // The clients and properties of one partition.
     struct Partition {
@@ -160,6 +167,7 @@ private:
     void check_producers(const Place& place);
     bool is_registered(const Broker& broker) const;
     bool leads_now(const Place& place) const;
+    void renew_budget();
 
     // --- settling.cpp: liveness
     void settle();
@@ -168,11 +176,6 @@ private:
     bool is_settled(std::size_t index) const;
     bool is_last_acked(std::size_t index) const;
     void check_settled(std::size_t index);
-
-    // These limit the faults to those that replication must survive.
-    bool may_crash(const Broker& broker) const;
-    bool may_lose_power(const Broker& broker) const;
-    void renew_budget();
 
     WorldOptions options_;
     ControllerHost controller_;

@@ -1,0 +1,51 @@
+#include "sim/lab/step.hpp"
+
+#include <algorithm>
+#include <bit>
+
+namespace glasslog::sim::lab {
+namespace {
+
+constexpr bool is_indexed_by_action() {
+    std::size_t at = 0;
+    return std::ranges::all_of(action_kinds, [&](const ActionKind& kind) {
+        return static_cast<std::size_t>(kind.action) == at++;
+    });
+}
+
+static_assert(is_indexed_by_action());
+
+void add_steps(const ActionKind& kind, int node_count, std::vector<Step>& steps) {
+    if (kind.parties == Parties::all) return steps.push_back({.action = kind.action});
+    int peer_count = kind.parties == Parties::pair ? 1 : 0;
+    if (kind.parties == Parties::majority) peer_count = node_count / 2;
+    for (int id = 1; id <= node_count; ++id) {
+        // No node has the id 0, so the sets are the even numbers.
+        for (unsigned peers = 0; peers < only_node(node_count + 1); peers += 2) {
+            if ((peers & only_node(id)) != 0 || std::popcount(peers) != peer_count) continue;
+            steps.push_back(
+                {kind.action, static_cast<std::uint8_t>(id), static_cast<NodeSet>(peers)});
+        }
+    }
+}
+
+}  // namespace
+
+std::vector<int> ids_in(NodeSet nodes) {
+    std::vector<int> ids;
+    for (int id = 1; id <= nodes_max; ++id) {
+        if ((nodes & only_node(id)) != 0) ids.push_back(id);
+    }
+    return ids;
+}
+
+std::vector<Step> all_steps(Arena arena, const Setup& setup) {
+    std::vector<Step> steps;
+    for (const ActionKind& kind : action_kinds) {
+        if (kind.is_in(arena) && std::ranges::count(setup.without, kind.action) == 0)
+            add_steps(kind, setup.nodes, steps);
+    }
+    return steps;
+}
+
+}  // namespace glasslog::sim::lab

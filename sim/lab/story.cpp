@@ -1,0 +1,159 @@
+// Tells a run of the laboratory: each step, its election, and what has changed in the logs.
+
+#include "core/trace/kinds/lesson.hpp"
+#include "sim/direct/exhibits/stage.hpp"
+#include "sim/lab/laboratory.hpp"
+#include "sim/lab/words.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace glasslog::sim::lab {
+namespace {
+
+// The names of the records of `log` that `other` lacks.
+std::vector<std::string> only_in(const Log& log, const Log& other) {
+    std::vector<std::string> names;
+    for (const Record& record : log) {
+        if (!other.contains(record)) names.push_back(name_of(record));
+    }
+    return names;
+}
+
+std::string choice_sentence(const Rulings::Choice& choice) {
+    const auto& [election, id] = choice;
+    const bool is_replica = id >= 1 && id <= election.replicas.size();
+    if (!is_replica && id != nobody) return fmt::format("The rule returns {}.", id);
+    const std::string own = id == nobody ? "The rule waits, so nobody leads"
+                                         : "The rule elects " + name_of(Arena::partition, id);
+    if (id == election.kafka_choice) return own + ".";
+    if (election.kafka_choice == nobody) return own + "; Kafka would wait.";
+    return fmt::format("{}; Kafka would elect {}.",
+                       own,
+                       name_of(Arena::partition, election.kafka_choice));
+}
+
+std::string answer_sentence(const Rulings::Answer& answer) {
+    const char* const difference = answer.is_granted ? "; Raft would refuse" : "; Raft would agree";
+    return fmt::format("{} {} {}{}.",
+                       name_of(Arena::quorum, answer.vote.voter.id),
+                       answer.is_granted ? "votes for" : "refuses",
+                       name_of(Arena::quorum, answer.vote.candidate.id),
+                       answer.is_granted == answer.vote.raft_answer ? "" : difference);
+}
+
+std::vector<std::string> election_lines(const Rulings& rulings) {
+    std::vector<std::string> lines;
+    if (rulings.choice) {
+        lines = table_of(rulings.choice->election);
+        lines.push_back(choice_sentence(*rulings.choice));
+    }
+    for (const Rulings::Answer& answer : rulings.answers) {
+        for (const std::string& line : table_of(answer.vote))
+            lines.push_back(line);
+        lines.push_back(answer_sentence(answer));
+    }
+    return lines;
+}
+
+// What a step has done, in the order in which it has happened.
+std::string consequences(Arena arena,
+                         const Cluster& before,
+                         const Rulings& rulings,
+                         const Cluster& after) {
+    std::string out;
+    for (const Replica& replica : after.replicas) {
+        const Replica& earlier = before.replica(replica.id);
+        const std::string name = name_of(arena, replica.id);
+        const std::vector<std::string> lost = only_in(earlier.log, replica.log);
+        if (!lost.empty() && !replica.is_alive)
+            out += fmt::format(" It loses {}, which it had not synced.", joined(lost));
+        if (!lost.empty() && replica.is_alive)
+            out += fmt::format(" {} drops {}, which its leader lacks.", name, joined(lost));
+        if (replica.is_in_sync && !earlier.is_in_sync && replica.id != after.leader)
+            out += fmt::format(" {} is in sync again.", name);
+    }
+    const std::vector<std::string> committed = only_in(after.committed, before.committed);
+    if (!committed.empty()) {
+        out += fmt::format(" {} {} committed.",
+                           joined(committed),
+                           committed.size() == 1 ? "is" : "are");
+    }
+    if (rulings.choice) out += " " + choice_sentence(*rulings.choice);
+    for (const Rulings::Answer& answer : rulings.answers)
+        out += " " + answer_sentence(answer);
+    if (rulings.answers.empty()) return out;
+    if (after.epoch == before.epoch) return out + " Nobody wins.";
+    return out + fmt::format(" {0} wins, and opens epoch {1} with the record e{1}.",
+                             name_of(arena, after.leader),
+                             after.epoch);
+}
+
+// Breaks a text into lines that begin with `first`, and then with as many spaces.
+std::string wrapped(std::string first, std::string_view words) {
+    constexpr std::size_t columns_max = 80;
+    const std::size_t width = columns_max - first.size();
+    std::string out;
+    while (!words.empty()) {
+        const std::size_t end = words.size() <= width ? words.size() : words.rfind(' ', width);
+        out += fmt::format("{}{}\n", first, words.substr(0, end));
+        words.remove_prefix(end < words.size() ? end + 1 : words.size());
+        first.assign(first.size(), ' ');
+    }
+    return out;
+}
+
+}  // namespace
+
+Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps, trace::Sink* sink) {
+    const Arena arena = probe_.arena;
+    Trial trial = start_;
+    Story story;
+    story.opening = {fmt::format("At first {} leads, and all logs are equal.", name_of(arena, 1)),
+                     state_line(arena, trial.cluster())};
+    std::optional<Stage> stage;
+    if (sink != nullptr) {
+        trial.show_on(stage.emplace(*sink, "", "glasslog sim lab"));
+        stage->emit(no_node, trace::kinds::Said{story.opening.text, {}});
+        stage->emit(no_node,
+                    trace::kinds::PanesShown{arena == Arena::quorum ? "map quorum" : "map logs"});
+    }
+    for (const Step& step : steps) {
+        if (!trial.allows(step)) continue;
+        const Cluster before = trial.cluster();
+        trial.take(step);
+        const Rulings& rulings = referee_.rulings();
+        story.steps.push_back({sentence_of(arena, trial.steps()) +
+                                   consequences(arena, before, rulings, trial.cluster()),
+                               state_line(arena, trial.cluster())});
+        if (stage) stage->emit(no_node, trace::kinds::Said{story.steps.back().text, {}});
+        if (rulings.empty()) continue;
+        story.election_step = story.steps.size();
+        story.election = election_lines(rulings);
+    }
+    story.finding = trial.finding();
+    if (!stage) return story;
+    stage->pass_time();
+    stage->judge(story.finding);
+    TRY(stage->finish());
+    return story;
+}
+
+std::string text(const Story& story) {
+    const auto scene_text = [](const std::string& label, const Story::Scene& scene) {
+        return fmt::format("{}         {}\n", wrapped(label, scene.text), scene.state);
+    };
+    std::string out = scene_text("     ", story.opening);
+    for (std::size_t at = 0; at < story.steps.size(); ++at)
+        out += scene_text(fmt::format("{:>3}. ", at + 1), story.steps[at]);
+    if (story.election_step > 0) {
+        out += fmt::format("\nThe election in step {}, as the rule saw it:\n     {}\n",
+                           story.election_step,
+                           fmt::join(story.election, "\n     "));
+    }
+    if (!story.finding) return out;
+    return out +
+           fmt::format("\nviolated: {}: {}\n", story.finding->property->name, story.finding->text);
+}
+
+}  // namespace glasslog::sim::lab

@@ -1,0 +1,74 @@
+#include "sim/lab/trial.hpp"
+
+#include <iterator>
+
+namespace glasslog::sim::lab {
+namespace {
+
+void add_log(StableHash& hash, const Log& log) {
+    add_numbers(hash, {log.size()});
+    for (const Record& record : log)
+        add_numbers(hash, {record.number, record.epoch});
+}
+
+}  // namespace
+
+Trial::Trial(Arena arena, const Setup& setup, Referee& referee)
+    : referee_(referee),
+      machines_(arena == Arena::partition ? partition_machines(setup, referee)
+                                          : quorum_machines(setup, referee)) {
+    look();
+}
+
+Trial::Trial(const Trial& other)
+    : referee_(other.referee_),
+      machines_(other.machines_->clone()),
+      steps_(other.steps_),
+      cluster_(other.cluster_),
+      finding_(other.finding_) {}
+
+bool Trial::allows(const Step& step) const {
+    return !finding_ && std::ssize(steps_) < steps_max && machines_->allows(step);
+}
+
+void Trial::take(const Step& step) {
+    steps_.push_back(step);
+    referee_.begin_step(cluster_, steps_);
+    machines_->take(step);
+    look();
+    finding_ = referee_.end_step(cluster_);
+    if (!finding_) finding_ = machines_->finding();
+}
+
+// A deposed leader counts too: its clients take what it commits for safe.
+void Trial::look() {
+    machines_->look(cluster_);
+    if (cluster_.leader != nobody) cluster_.last_leader = cluster_.leader;
+    for (const Replica& replica : cluster_.replicas) {
+        for (int at = 0; replica.is_leading && at < replica.high_watermark; ++at) {
+            const Record& record = replica.log[at];
+            if (!cluster_.committed.contains(record)) cluster_.committed.push_back(record);
+        }
+    }
+}
+
+std::uint64_t Trial::fingerprint() const {
+    StableHash hash = hash_of(cluster_);
+    machines_->add_hidden_state(hash);
+    return hash.value();
+}
+
+StableHash hash_of(const Cluster& cluster) {
+    StableHash hash;
+    add_numbers(hash, {cluster.leader, cluster.last_leader, cluster.epoch});
+    add_log(hash, cluster.committed);
+    for (const Replica& one : cluster.replicas) {
+        add_numbers(
+            hash,
+            {one.is_alive, one.is_leading, one.is_in_sync, one.is_eligible, one.high_watermark});
+        add_log(hash, one.log);
+    }
+    return hash;
+}
+
+}  // namespace glasslog::sim::lab
