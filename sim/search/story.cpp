@@ -4,6 +4,7 @@
 #include "core/timeline/query/event_index.hpp"
 #include "core/timeline/query/explanation.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/quorum.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
 #include "sim/faults/fault_kind.hpp"
@@ -14,7 +15,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <set>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -120,6 +123,62 @@ std::vector<Incident> client_incidents(const trace::Timeline& timeline, const In
     return found;
 }
 
+// Says what a new role means for an election. The chronicle has the elections that are won.
+std::string candidacy_text(const trace::Word<trace::QuorumRole>& before,
+                           const trace::kinds::QuorumRoleChanged& now) {
+    using Role = trace::QuorumRole;
+    if (before == Role::candidate && now.role != Role::leader && now.role != Role::candidate)
+        return "failed to win its election";
+    if (now.role == Role::candidate)
+        return fmt::format("stood for election in epoch {}", now.epoch);
+    if (now.role == Role::prospective)
+        return fmt::format("heard no leader in epoch {}, and asked for pre-votes", now.epoch);
+    if (before == Role::prospective) return "failed to win its pre-vote";
+    if (now.role == Role::resigned) return fmt::format("gave up the lead of epoch {}", now.epoch);
+    return {};
+}
+
+// The elections from `begin` on that have brought no leader: those of the quorum, unless the
+// symptom names something else, and those of its partition. A sentence appears once, however often
+// a node tries again.
+std::vector<Incident> election_incidents(const trace::Timeline& timeline,
+                                         Instant begin,
+                                         const Incident& symptom) {
+    namespace kinds = trace::kinds;
+    const kinds::Affected affected =
+        trace::affected_by(trace::decode(event_of(timeline, symptom.id)));
+    const bool is_of_cluster =
+        affected.partition.empty() && affected.group.empty() && affected.client.empty();
+    const trace::Snapshot names = timeline.after(timeline.find(symptom.id).value());
+    std::vector<Incident> found;
+    std::set<std::string> seen;
+    std::map<NodeId, trace::Word<trace::QuorumRole>> roles;
+    for (const trace::Event& event : timeline.events()) {
+        if (event.id == symptom.id) break;
+        std::string what;
+        if (trace::decode<kinds::NodeStarted>(event)) roles.erase(event.node);
+        const auto role = trace::decode<kinds::QuorumRoleChanged>(event);
+        if (role && is_of_cluster)
+            what = candidacy_text(std::exchange(roles[event.node], role->role), *role);
+        const auto vote = trace::decode<kinds::QuorumVoteAnswered>(event);
+        if (vote && is_of_cluster && !vote->is_granted) {
+            what = fmt::format("refused {} its {} in epoch {}",
+                               names.node_name(vote->candidate),
+                               vote->is_pre_vote ? "pre-vote" : "vote",
+                               vote->epoch);
+        }
+        const auto change = trace::decode<kinds::LeaderChanged>(event);
+        const std::string partition = change ? trace::partition_of(event)->text() : "";
+        if (change && change->leader == no_node &&
+            (is_of_cluster || partition == affected.partition))
+            what = fmt::format("learned that no replica could be elected for {}", partition);
+        if (what.empty() || event.time < begin) continue;
+        what = names.node_name(event.node) + " " + what;
+        if (seen.insert(what).second) found.push_back({event.time, event.id, what, Sort::change});
+    }
+    return found;
+}
+
 std::string line_of(const Incident& incident, const std::string& text) {
     const std::int64_t ms = incident.time.nanoseconds() / 1'000'000;
     return fmt::format("{:3}.{:03} s  {}.", ms / 1'000, ms % 1'000, text);
@@ -157,8 +216,14 @@ std::vector<std::string> story_of(const trace::Timeline& timeline) {
     std::vector<Incident> of_clients = client_incidents(timeline, last);
     keep_last(of_clients, Sort::change, story_changes_max / 2);
     keep_last(of_clients, Sort::acknowledgement, story_changes_max / 2);
-    for (const Incident& one : of_clients) {
-        if (std::ranges::count(incidents, one.id, &Incident::id) == 0) incidents.push_back(one);
+    const auto fault = std::ranges::find(incidents, Sort::fault, &Incident::sort);
+    std::vector<Incident> of_elections =
+        election_incidents(timeline, fault == incidents.end() ? Instant() : fault->time, last);
+    keep_last(of_elections, Sort::change, story_changes_max);
+    for (const auto* const more : {&of_clients, &of_elections}) {
+        for (const Incident& one : *more) {
+            if (std::ranges::count(incidents, one.id, &Incident::id) == 0) incidents.push_back(one);
+        }
     }
     std::ranges::stable_sort(incidents, {}, position);
 

@@ -10,9 +10,10 @@
 namespace glasslog::sim {
 
 // One line for each fault, and for each change of the partition or group that the violation is
-// about, if a fault happens before it. A change begins with "then" if the previous line happens
-// before it, and with "meanwhile" if not. The last line is the violation. Meant for shrunk runs, in
-// which every fault is necessary. Empty if the run has no violation and no verdict.
+// about, if a fault happens before it. Elections that bring no leader count as changes. A change
+// begins with "then" if the previous line happens before it, and with "meanwhile" if not. The last
+// line is the violation. Meant for shrunk runs, in which every fault is necessary. Empty if the run
+// has no violation and no verdict.
 std::vector<std::string> story_of(const trace::Timeline& timeline);
 
 // Returns the last fault and the last change before the violation, as in "crash, then

@@ -92,6 +92,15 @@ TEST(StoryTest, NamesWhoHasProcessedARecordTwice) {
     EXPECT_THAT(story, testing::Contains(HasSubstr("m1 processed offset ")));
 }
 
+TEST(StoryTest, IncludesTheElectionThatHasFailed) {
+    const std::vector<std::string> story = story_of(timeline_of(
+        parsed("cluster brokers 1 controllers 3\ntopic orders\nat 3s crash c1\nat 3s crash c2\n"
+               "at 4s crash b1\nexpect leader(orders-0) == 7\nend at 12s")));
+
+    EXPECT_THAT(story, testing::Contains(HasSubstr("c3 heard no leader in epoch ")));
+    EXPECT_THAT(story, testing::Contains(HasSubstr("c3 failed to win its pre-vote")));
+}
+
 // The runs are made up: b2 must be cut, and with the mistake that is enough. Otherwise any run
 // fails that lacks the pause.
 Trial made_up(const Scenario& scenario) {
