@@ -152,8 +152,7 @@ ExitCode replay_script(const DirectFlags& flags) {
 }
 
 template <direct::Model M>
-ExitCode explore_seed(const direct::ExploreOptions& options, const DirectFlags& flags) {
-    const direct::RandomRun<M> run = direct::explore<M>(options, *flags.seed);
+ExitCode print_random_run(const direct::RandomRun<M>& run, const DirectFlags& flags) {
     if (flags.is_traced) print_states(run.script);
     if (run.finding) fmt::print(stderr, "seed {}: {}\n", run.seed, direct_verdict(run.finding));
     if (flags.is_shrunk) return print_shrunk<M>(run);
@@ -167,17 +166,32 @@ ExitCode explore_seed(const direct::ExploreOptions& options, const DirectFlags& 
     return run.finding ? ExitCode::failed : ExitCode::done;
 }
 
+// --shrink and --trace need one run, so they get the first that fails.
+template <direct::Model M>
+ExitCode print_first_failure(const direct::ExploreOptions& options,
+                             SeedRange seeds,
+                             const DirectFlags& flags) {
+    for (std::uint64_t seed = seeds.first;; ++seed) {
+        const direct::RandomRun<M> run = direct::explore<M>(options, seed);
+        if (run.finding) return print_random_run(run, flags);
+        if (seed == seeds.last) break;
+    }
+    fmt::print(stderr,
+               "seeds {}..{}: all properties hold, so there is no run to {}\n",
+               seeds.first,
+               seeds.last,
+               flags.is_shrunk ? "shrink" : "trace");
+    return ExitCode::done;
+}
+
 template <direct::Model M>
 ExitCode explore_seeds(const direct::ExploreOptions& options, const DirectFlags& flags) {
-    if (flags.is_shrunk || flags.is_traced) {
-        return complain(direct_path<M>(),
-                        "--shrink and --trace need one run; add --seed N or --replay FILE");
-    }
     const auto seeds = parse_seeds(flags.seeds);
     if (!seeds) {
         return complain(direct_path<M>(),
                         fmt::format("--seeds: '{}' is not a range; expected A..B", flags.seeds));
     }
+    if (flags.is_shrunk || flags.is_traced) return print_first_failure<M>(options, *seeds, flags);
     const RunSeed run = [&](std::uint64_t seed) {
         return json_line_of(direct::explore<M>(options, seed));
     };
@@ -229,7 +243,8 @@ ExitCode run_model(const DirectFlags& flags) {
     const auto options = explore_options<M>(flags);
     if (!options) return complain(direct_path<M>(), options.error());
     if (flags.is_exhaustive) return explore_all_runs(*options, flags);
-    return flags.seed ? explore_seed<M>(*options, flags) : explore_seeds<M>(*options, flags);
+    if (!flags.seed) return explore_seeds<M>(*options, flags);
+    return print_random_run(direct::explore<M>(*options, *flags.seed), flags);
 }
 
 // --- the flags
@@ -260,7 +275,8 @@ void add_model_flags(CLI::App& command, DirectFlags& flags) {
         ->excludes(watch);
     command.add_flag("--shrink",
                      flags.is_shrunk,
-                     "Remove all commands that the violation does not need");
+                     "Remove all commands that the violation does not need; with --seeds, from the "
+                     "first run that fails");
     command.add_flag("--trace", flags.is_traced, "Print each command, and the state after it");
     command.add_flag("--json", flags.is_json, "Print a JSON object for each run");
 }
@@ -271,7 +287,10 @@ void add_raft_flags(CLI::App& command, DirectFlags& flags) {
                     flags.voters,
                     "Number of voters (default: random; 3 with --exhaustive)")
         ->check(CLI::Range(1, 9));
-    command.add_flag("--exhaustive", flags.is_exhaustive, "Search all runs of a small cluster");
+    // That search finds a shortest run by itself, and prints only its commands.
+    command.add_flag("--exhaustive", flags.is_exhaustive, "Search all runs of a small cluster")
+        ->excludes("--shrink")
+        ->excludes("--trace");
     command.add_flag("--led",
                      flags.exhaustive.begins_led,
                      "With --exhaustive: start with an elected leader");
