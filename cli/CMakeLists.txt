@@ -19,6 +19,20 @@ add_custom_command(OUTPUT embedded_files.cpp VERBATIM COMMENT "Embedding lessons
 target_sources(cli_common PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# It also carries the header and the starter files of the election laboratory.
+block()
+    set(names lab_header lab_leader_starter lab_vote_starter)
+    set(paths sim/lab/experiment.hpp docs/examples/elections/any-live-replica.cpp
+        docs/examples/elections/longest-log-vote.cpp)
+    foreach(name path IN ZIP_LISTS names paths)
+        file(READ ${PROJECT_SOURCE_DIR}/${path} ${name})
+        set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${path})
+    endforeach()
+    configure_file(sim/lab/carried_files.cpp.in carried_files.cpp @ONLY)
+endblock()
+target_sources(cli_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/carried_files.cpp)
+target_link_libraries(cli_sim PRIVATE ${CMAKE_DL_LIBS})
+
 glasslog_program(glasslog main.cpp cli_client cli_up cli_reference)
 if(GLASSLOG_SERDE)
     add_dependencies(glasslog glasslog-serde)

@@ -84,7 +84,7 @@ set(CPACK_DEBIAN_NODE_DESCRIPTION "A distributed log that Kafka clients can use,
 service, and a deterministic simulator that runs the same code with faults.")
 set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "systemd-standalone-sysusers | systemd-sysusers")
 set(CPACK_DEBIAN_NODE_PACKAGE_RECOMMENDS openssl)
-set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS "glasslog-gui, kcat")
+set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS "glasslog-gui, kcat, g++")
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
     ${package_files}/conffiles ${package_files}/postinst ${package_files}/prerm ${package_files}/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

@@ -3,6 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/sim/course/course.hpp"
 #include "cli/sim/explore/commands.hpp"
+#include "cli/sim/lab/lab_command.hpp"
 
 namespace glasslog::cli {
 
@@ -21,6 +22,7 @@ void add_sim_command(CLI::App& app, Action& action) {
     add_print_command(*command, action);
     add_message_command(*command, action);
     add_direct_command(*command, action);
+    add_lab_command(*command, action);
     add_bench_command(*command, action);
     add_elections_command(*command, action);
     add_history_command(*command, action);

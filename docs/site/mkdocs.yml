@@ -41,11 +41,13 @@ nav:
       - tutorials/first-cluster.md
       - tutorials/first-failing-seed.md
       - tutorials/first-property.md
+      - tutorials/first-election-rule.md
       - tutorials/first-lesson.md
       - Em português:
           - tutorials/first-cluster.pt.md
           - tutorials/first-failing-seed.pt.md
           - tutorials/first-property.pt.md
+          - tutorials/first-election-rule.pt.md
           - tutorials/first-lesson.pt.md
   - How-to guides:
       - Run a cluster:

@@ -8,7 +8,8 @@ from harness.reader import blocks_of
 
 pytestmark = pytest.mark.timeout(700)
 
-TUTORIALS = ["first-cluster", "first-failing-seed", "first-property", "first-lesson"]
+TUTORIALS = ["first-cluster", "first-failing-seed", "first-property", "first-election-rule",
+             "first-lesson"]
 
 
 @pytest.mark.quick
@@ -23,6 +24,7 @@ def test_a_translation_has_the_same_blocks(name):
 @pytest.mark.parametrize("name", [
     pytest.param("first-cluster", marks=pytest.mark.quick),
     "first-failing-seed",
+    "first-election-rule",
     pytest.param("first-lesson", marks=pytest.mark.quick)])
 def test_a_tutorial_prints_what_it_says(reader, name):
     reader.follow(blocks_of(f"docs/tutorials/{name}.md"))

@@ -1,0 +1,337 @@
+#include "cli/sim/lab/lab_command.hpp"
+
+#include "cli/common/json.hpp"
+#include "cli/common/messages.hpp"
+#include "cli/sim/lab/carried_files.hpp"
+#include "cli/sim/lab/experiment_file.hpp"
+#include "cli/sim/lab/supervisor.hpp"
+#include "core/os/process.hpp"
+#include "core/os/trace/file_sink.hpp"
+#include "sim/direct/names.hpp"
+#include "sim/lab/laboratory.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <memory>
+#include <optional>
+
+namespace glasslog::cli {
+namespace {
+
+namespace lab = sim::lab;
+
+constexpr const char* lab_path = "sim lab";
+
+struct LabFlags {
+    std::string file;
+    int nodes = 3;
+    std::optional<int> min_isr;
+    std::vector<std::string> without;
+    std::vector<std::string> watched;
+    std::optional<int> depth;
+    std::uint64_t runs = 200;
+    std::uint64_t seed = 1;
+    std::vector<std::string> libraries;
+    std::string trace;
+    bool is_new = false;
+    bool is_new_vote = false;
+    bool prints_header = false;
+    bool is_json = false;
+};
+
+// --- what the flags ask for
+
+// These depths take a few seconds even in the demo's unoptimized build.
+int default_lab_depth(lab::Arena arena, int nodes) {
+    if (arena == lab::Arena::quorum) return nodes <= 3 ? 4 : 2;
+    return nodes <= 3 ? 5 : 4;
+}
+
+Expected<lab::Setup, InputError> lab_setup(const LabFlags& flags, lab::Arena arena) {
+    lab::Setup setup{.nodes = flags.nodes, .watched = flags.watched};
+    setup.min_isr = flags.min_isr.value_or(setup.min_isr);
+    if (flags.min_isr && arena == lab::Arena::quorum)
+        return Unexpected{InputError{"--min-isr", "a quorum has no such setting", {}, "omit it"}};
+    if (setup.min_isr > setup.nodes) {
+        return Unexpected{InputError{"--min-isr",
+                                     "it exceeds the number of nodes",
+                                     fmt::format("at most {}", setup.nodes),
+                                     {}}};
+    }
+    std::vector<lab::ActionKind> faults;
+    for (const lab::ActionKind& kind : lab::action_kinds) {
+        if (kind.is_optional && kind.is_in(arena)) faults.push_back(kind);
+    }
+    for (const std::string& name : flags.without) {
+        const std::size_t row = TRY(sim::direct::find_row(faults, "fault", name, "--without"));
+        setup.without.push_back(faults[row].action);
+    }
+    return setup;
+}
+
+// Returns the names of the properties that the search checks.
+Expected<std::vector<std::string>, InputError> watched_in_lab(const LabFlags& flags,
+                                                              const lab::Referee& referee) {
+    std::vector<std::string> names;
+    for (const sim::Property* const property : referee.properties())
+        names.emplace_back(property->name);
+    for (const std::string& name : flags.watched) {
+        if (std::ranges::count(names, name) == 0)
+            return Unexpected{sim::direct::unknown_name("property", name, names, "--watch")};
+    }
+    return flags.watched.empty() ? names : flags.watched;
+}
+
+// --- the report
+
+struct LabReport {
+    lab::Arena arena = lab::Arena::partition;
+    lab::Setup setup;
+    bool has_rule = false;
+    bool has_own_search = false;
+    std::vector<std::string> properties;
+    lab::Coverage coverage;
+    std::optional<lab::Story> story = {};  // of the counter-example
+    std::string trace = {};                // its file, if it was written
+
+    bool is_shortest() const { return std::ssize(story->steps) <= coverage.depth + 1; }
+
+    // A search that has never held an election says nothing about the rule.
+    bool is_vacuous() const {
+        return !story && (has_rule ? coverage.questions : coverage.checks) == 0;
+    }
+};
+
+std::string cluster_text(const LabReport& report) {
+    if (report.arena == lab::Arena::quorum) return counted(unsigned(report.setup.nodes), "voter");
+    return fmt::format("{} brokers and min.insync.replicas={}",
+                       report.setup.nodes,
+                       report.setup.min_isr);
+}
+
+std::vector<std::string_view> action_names(const LabReport& report) {
+    std::vector<std::string_view> names;
+    for (const lab::Step& step : lab::all_steps(report.arena, report.setup)) {
+        if (names.empty() || names.back() != kind_of(step.action).name)
+            names.push_back(kind_of(step.action).name);
+    }
+    return names;
+}
+
+std::string counter_example_text(const LabReport& report) {
+    std::string out = fmt::format("A counter-example of {}, with {}.\n",
+                                  counted(report.story->steps.size(), "step"),
+                                  cluster_text(report));
+    out += report.is_shortest()
+               ? "No run with fewer steps fails.\n"
+               : "It was found at random and shrunk, so a shorter one may exist.\n";
+    out += "\n" + text(*report.story);
+    if (report.trace.empty()) return out;
+    return out + fmt::format("See it in the window: glasslog-gui {}\n", report.trace);
+}
+
+std::string coverage_text(const LabReport& report) {
+    const lab::Coverage& coverage = report.coverage;
+    std::string out = fmt::format("No counter-example, with {}.\n", cluster_text(report));
+    if (coverage.depth > 0) {
+        out += fmt::format("  exhaustive:  every run of up to {} ({} states)\n",
+                           counted(unsigned(coverage.depth), "step"),
+                           coverage.states);
+    }
+    out += fmt::format("  only random: {} {}\n",
+                       counted(coverage.runs, "run"),
+                       report.has_own_search ? "of your own search"
+                                             : fmt::format("of {} steps", lab::random_steps_max));
+    out += fmt::format("  steps:       {}\n", fmt::join(action_names(report), ", "));
+    if (report.arena == lab::Arena::partition)
+        out += "               (no faults beyond those that Kafka promises to survive)\n";
+    out += fmt::format("  held:        {}\n", fmt::join(report.properties, ", "));
+    if (!report.has_rule) return out;
+    return out + fmt::format("  your rule:   gave {}, of which {} differ from {}'s\n",
+                             counted(coverage.questions, "answer"),
+                             coverage.deviations,
+                             report.arena == lab::Arena::quorum ? "Raft" : "Kafka");
+}
+
+std::string lab_json(const LabReport& report) {
+    const char* const without_violation = report.is_vacuous() ? "inconclusive" : "holds";
+    Json json{{"verdict", report.story ? "violated" : without_violation},
+              {"nodes", report.setup.nodes},
+              {"actions", action_names(report)},
+              {"properties", report.properties},
+              {"exhaustive_depth", report.coverage.depth},
+              {"states", report.coverage.states},
+              {"random_runs", report.coverage.runs},
+              {"answers", report.coverage.questions},
+              {"deviations", report.coverage.deviations}};
+    if (!report.story) return to_line(json) + "\n";
+    json["property"] = report.story->finding->property->name;
+    json["violation"] = report.story->finding->text;
+    json["shortest"] = report.is_shortest();
+    for (const lab::Story::Scene& scene : report.story->steps)
+        json["steps"].push_back({{"text", scene.text}, {"state", scene.state}});
+    json["election"] = report.story->election;
+    json["trace"] = report.trace;
+    return to_line(json) + "\n";
+}
+
+LabOutcome outcome_of_report(const LabReport& report, bool is_json) {
+    LabOutcome outcome{.code = report.story ? ExitCode::failed : ExitCode::done};
+    if (is_json) {
+        outcome.output = lab_json(report);
+    } else if (!report.is_vacuous()) {
+        outcome.output = report.story ? counter_example_text(report) : coverage_text(report);
+    }
+    if (!report.is_vacuous()) return outcome;
+    outcome.code = ExitCode::false_green;
+    outcome.complaint =
+        "no run has held an election, so nothing was tested; allow more steps, runs or faults";
+    return outcome;
+}
+
+// --- the work of the forked process
+
+Expected<void, IoError> write_lab_trace(lab::Laboratory& laboratory,
+                                        const std::vector<lab::Step>& steps,
+                                        const std::string& path) {
+    const auto sink = TRY(os::FileSink::create(path));
+    TRY(laboratory.tell(steps, sink.get()));
+    return {};
+}
+
+Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
+                                                const ExperimentFile& file,
+                                                lab::Probe& probe) {
+    probe.call = lab::Probe::Call::loading;
+    const lab::Experiment experiment = TRY(load_experiment(file));
+    probe.call = lab::Probe::Call::none;
+    ignore(os::remove_tree(file.directory), "this only tidies up early, in case of Ctrl-C");
+    LabReport report{.arena = lab::arena_of(experiment)};
+    report.setup = TRY(lab_setup(flags, report.arena));
+    report.has_rule = experiment.choose_leader != nullptr || experiment.grant_vote != nullptr;
+    report.has_own_search = experiment.search != nullptr;
+    lab::Laboratory laboratory(experiment, report.setup, probe);
+    report.properties = TRY(watched_in_lab(flags, laboratory.referee()));
+
+    const int depth = flags.depth.value_or(default_lab_depth(report.arena, flags.nodes));
+    laboratory.search({.depth = depth, .runs = flags.runs, .seed = flags.seed});
+    report.coverage = probe.coverage;
+    const std::vector<lab::Step> steps = laboratory.counter_example();
+    if (!steps.empty()) report.story = *laboratory.tell(steps);
+    if (!laboratory.referee().is_consistent() || (report.story && !report.story->finding)) {
+        return LabOutcome{.code = ExitCode::nondeterminism,
+                          .complaint =
+                              "your code has given different answers to the same "
+                              "question; it must not use random numbers, the time, or "
+                              "variables that it changes"};
+    }
+    if (!report.story) return outcome_of_report(report, flags.is_json);
+
+    const std::string stem = std::filesystem::path(flags.file).stem();
+    const std::string trace = flags.trace.empty() ? stem + ".trace" : flags.trace;
+    const auto written = write_lab_trace(laboratory, steps, trace);
+    if (written) report.trace = trace;
+    LabOutcome outcome = outcome_of_report(report, flags.is_json);
+    if (!written) outcome.complaint = written.error().text() + "; name another file with --trace";
+    return outcome;
+}
+
+// --- the command
+
+ExitCode write_starter(const LabFlags& flags) {
+    if (os::path_exists(flags.file))
+        return complain(lab_path, flags.file + " exists already; choose another name");
+    const std::string_view starter = flags.is_new_vote ? lab_vote_starter : lab_leader_starter;
+    const auto written = os::write_file(flags.file, as_bytes(starter));
+    if (!written) return complain(lab_path, written.error().text());
+    fmt::print("wrote {0}; try its rule with: glasslog sim lab {0}\n", flags.file);
+    return ExitCode::done;
+}
+
+LabOutcome compile_and_run(const LabFlags& flags, const ExperimentFile& file) {
+    const auto refused = [](const InputError& error) {
+        return LabOutcome{.code = ExitCode::unusable, .complaint = error.text()};
+    };
+    if (const auto compiled = compile_experiment(file); !compiled) return refused(compiled.error());
+    return supervise_lab([&](lab::Probe& probe) {
+        const auto outcome = run_experiment(flags, file, probe);
+        return outcome ? *outcome : refused(outcome.error());
+    });
+}
+
+ExitCode run_lab(const LabFlags& flags) {
+    if (flags.prints_header) {
+        fmt::print("{}", lab_header);
+        return ExitCode::done;
+    }
+    if (flags.file.empty())
+        return complain(lab_path, "name a C++ file; 'glasslog sim lab mine.cpp --new' writes one");
+    if (flags.is_new || flags.is_new_vote) return write_starter(flags);
+    const auto directory = os::make_temporary_directory("glasslog-lab");
+    if (!directory) return complain(lab_path, directory.error().text());
+    const LabOutcome outcome = compile_and_run(flags, {flags.file, flags.libraries, *directory});
+    ignore(os::remove_tree(*directory), "a leftover does not change the result");
+    fmt::print("{}", outcome.output);
+    if (!outcome.complaint.empty()) complain(lab_path, outcome.complaint);
+    return outcome.code;
+}
+
+void add_lab_search_flags(CLI::App& command, LabFlags& flags) {
+    command.add_option("--nodes N", flags.nodes, "Number of brokers, or of voters")
+        ->capture_default_str()
+        ->check(CLI::Range(2, lab::nodes_max));
+    command.add_option("--min-isr N", flags.min_isr, "min.insync.replicas (default: 2)")
+        ->check(CLI::Range(1, lab::nodes_max));
+    command
+        .add_option("--without FAULT",
+                    flags.without,
+                    "Leave out crash, cut-off or power-loss; in a quorum, reboot")
+        ->one_value_each();
+    command.add_option("--watch PROPERTY", flags.watched, "Check only this property")
+        ->one_value_each();
+    command
+        .add_option("--depth N",
+                    flags.depth,
+                    "Try every run of up to N steps (default: as many as take a few seconds)")
+        ->check(CLI::Range(0, lab::steps_max));
+    command.add_option("--runs N", flags.runs, "Then try this many longer runs at random")
+        ->capture_default_str();
+    command.add_option("--seed N", flags.seed, "Seed of the random runs")->capture_default_str();
+}
+
+}  // namespace
+
+void add_lab_command(CLI::App& sim, Action& action) {
+    CLI::App* const command =
+        sim.add_subcommand("lab", "Search for a run that breaks your own election rule");
+    auto flags = std::make_shared<LabFlags>();
+    command->add_option("file", flags->file, "A C++ file with a rule and properties");
+    auto* const is_new =
+        command->add_flag("--new", flags->is_new, "Write the file, with a rule for a partition");
+    command->add_flag("--new-vote", flags->is_new_vote, "Write the file, with a rule for Raft")
+        ->excludes(is_new);
+    command->add_flag("--header", flags->prints_header, "Print the header that the file includes");
+    add_lab_search_flags(*command, *flags);
+    command->add_option("--link LIBRARY", flags->libraries, "Link a library, such as rapidcheck")
+        ->one_value_each();
+    command->add_option("--trace FILE",
+                        flags->trace,
+                        "Where to write a counter-example for the window (default: NAME.trace)");
+    command->add_flag("--json", flags->is_json, "Print the result as a JSON object");
+    command->footer(
+        "The compiler in CXX, or else c++, builds the file. Its rule then chooses the\n"
+        "leaders of the real controller, or grants the votes of the real Raft machines.\n"
+        "Examples:\n"
+        "  glasslog sim lab mine.cpp --new\n"
+        "  glasslog sim lab mine.cpp\n"
+        "  glasslog sim lab mine.cpp --without power-loss --depth 7 --runs 5000\n"
+        "  glasslog sim lab votes.cpp --new-vote\n"
+        "Exit codes: 0 all properties hold, 1 one is violated, 2 the file does not\n"
+        "compile, crashes or loops, 3 its answers vary, 4 no election was held.");
+    command->callback([flags, &action] { action = [flags] { return run_lab(*flags); }; });
+}
+
+}  // namespace glasslog::cli

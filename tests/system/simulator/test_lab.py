@@ -1,0 +1,116 @@
+"""`glasslog sim lab`: the examples, and files that a user might write by mistake."""
+import json
+import os
+import shutil
+
+import pytest
+
+from harness.place import ROOT
+
+pytestmark = [pytest.mark.quick, pytest.mark.timeout(300)]
+
+EXAMPLES = ROOT / "docs/examples/elections"
+# Each example, with the property that it violates and the number of steps.
+VERDICTS = {
+    "any-live-replica": ("leader-completeness", 4),
+    "longest-log": ("leader-completeness", 5),
+    "newest-of-a-majority": ("leader-completeness", 6),
+    "in-sync-only": ("partitions-available", 6),
+    "last-leader": ("leader-completeness", 5),
+    "kafka": None,
+    "own-property": ("leader-never-behind", 3),
+    "longest-log-vote": ("leader-completeness", 4),
+    "raft-vote": None,
+}
+HEAD = '#include "sim/lab/experiment.hpp"\nusing namespace glasslog::sim::lab;\n'
+
+
+def with_rule(body, before=""):
+    return (f"{HEAD}{before}\nint rule(const Election& election) {{ {body} }}\n"
+            "const Experiment my_experiment{.choose_leader = rule};\n")
+
+
+def test_every_example_is_tested():
+    assert {path.stem for path in EXAMPLES.glob("*.cpp")} == {*VERDICTS, "with-rapidcheck"}
+
+
+@pytest.mark.parametrize("name", VERDICTS)
+def test_an_example_has_its_verdict(terminal, name):
+    expected = VERDICTS[name]
+
+    report = json.loads(terminal.stdout("sim lab --json", EXAMPLES / f"{name}.cpp",
+                                        code=1 if expected else 0))
+
+    if expected:
+        assert (report["property"], len(report["steps"])) == expected
+        assert report["shortest"] and report["election"]
+    else:
+        assert report["exhaustive_depth"] >= 4 and report["random_runs"] == 200
+        assert report["answers"] > 0 and report["deviations"] == 0
+
+
+@pytest.mark.parametrize("flag", ["--new", "--new-vote"])
+def test_a_copy_of_the_program_needs_no_other_file(terminal, tmp_path, flag):
+    alone = terminal.of(shutil.copy(terminal.program, tmp_path))
+
+    alone(f"sim lab mine.cpp {flag}")
+
+    assert "glasslog-gui mine.trace" in alone("sim lab mine.cpp", code=1)
+    assert "leader-completeness" in alone("sim trace show mine.trace")
+    assert "exists already" in alone(f"sim lab mine.cpp {flag}", code=2)
+
+
+def test_rapidcheck_draws_the_steps(terminal):
+    output = terminal("sim lab --link rapidcheck", EXAMPLES / "with-rapidcheck.cpp", code=1,
+                      env={**os.environ, "RC_PARAMS": "seed=1"})
+
+    assert "Falsifiable" in output and "violated: leader-completeness" in output
+
+
+MISTAKES = {
+    "a typo": (with_rule("return election.replicas[0].name;"), 2, "mine.cpp:4:"),
+    "no return": (with_rule("if (election.epoch == 1) return 1;"), 2, "does not compile"),
+    "no experiment": (HEAD, 2, "does not define my_experiment"),
+    "a null pointer": (with_rule("const Replica* best = nullptr; return best->id;"), 2,
+                       "your rule has ended the process: killed by signal 11"),
+    "an exception": (with_rule("throw 7;"), 2, "1. b1 crashes."),
+    "an exit": (with_rule("std::exit(0);"), 2, "your rule has ended the process: exited with 0"),
+    "a loop": (with_rule("for (;;) {}"), 2, "your rule has not returned within"),
+    "no replica": (with_rule("return 7;"), 1, "no replica has that id"),
+    "a memory": (with_rule("return 2 + turn++ % 2;", "int turn;"), 3, "different answers"),
+    "no leader to look at": (
+        HEAD + "bool holds(const Cluster&, const Cluster& c) { return c.replica(c.leader).id; }\n"
+        'const Experiment my_experiment{.properties = {{"mine", holds}}};', 2,
+        "your property 'mine' has ended the process"),
+}
+
+
+@pytest.mark.parametrize("name", MISTAKES)
+def test_a_mistake_in_the_file_gets_a_message(terminal, tmp_path, name):
+    source, code, message = MISTAKES[name]
+    (tmp_path / "mine.cpp").write_text(source)
+
+    assert message in terminal("sim lab mine.cpp", code=code)
+
+
+def test_a_search_without_an_election_is_inconclusive(terminal):
+    output = terminal("sim lab --without crash --without cut-off --without power-loss --runs 1",
+                      EXAMPLES / "any-live-replica.cpp", code=4)
+
+    assert "nothing was tested" in output
+
+
+def test_a_missing_compiler_is_named(terminal):
+    output = terminal("sim lab", EXAMPLES / "kafka.cpp", code=2,
+                      env={**os.environ, "CXX": "no-such-compiler"})
+
+    assert "no-such-compiler: there is no such compiler" in output
+
+
+def test_direct_shrinks_the_first_of_several_seeds_that_fails(terminal, tmp_path):
+    command = "sim direct raft --mistake no-log-check-in-vote --seeds 1..200 --shrink"
+
+    (tmp_path / "short.direct").write_text(terminal.stdout(command, code=1))
+
+    assert len((tmp_path / "short.direct").read_text().splitlines()) < 100
+    assert "as expected" in terminal("sim direct raft --replay short.direct")
