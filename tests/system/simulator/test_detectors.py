@@ -5,6 +5,7 @@ a row in one of the tables below.
 """
 import json
 import re
+import runpy
 
 import pytest
 
@@ -76,8 +77,10 @@ UNPROMISED = [
     (f"{REGRESSIONS}/transactions-swarm", "always no", "int-send-skip"),
 ]
 
-# `tests/planted/planted.py security` plants the mutants that this one finds.
-BY_MUTANTS = "acls-respected"
+# tests/planted/planted.py searches for mutants. Each one of `servers` names the property that must
+# find it, and acls-respected finds those of `security`.
+BY_MUTANTS = {"acls-respected"} | {
+    mutant[-1] for mutant in runpy.run_path(ROOT / "tests/planted/tables/servers.py")["MUTANTS"].values()}
 
 # No search is known to break these. Remove a name when it gets its row, and add none.
 WITHOUT_MISTAKE = """
@@ -121,7 +124,7 @@ def test_each_property_has_a_mistake_or_is_listed_without_one(terminal):
     exhibits = (ROOT / "scenarios/exhibits/catalogue.json").read_text()
 
     found = {name for row in DIRECT + FULL + UNPROMISED for name in row[2].split()}
-    found |= {*re.findall(r'"detector": "([^"]+)"', exhibits), BY_MUTANTS}
+    found |= set(re.findall(r'"detector": "([^"]+)"', exhibits)) | BY_MUTANTS
 
     assert properties - found == set(WITHOUT_MISTAKE.split())
 
