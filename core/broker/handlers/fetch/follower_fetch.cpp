@@ -141,6 +141,8 @@ private:
             const WireError error = topic == nullptr ? WireError::unknown_topic_id
                                                      : WireError::unknown_topic_or_partition;
             results_[id.topic].push_back(partition_of(id.index, {.error = error}));
+            // The feed may still have a deleted partition, and would answer for it a second time.
+            parts[owner_of(id)].forgotten.push_back(id);
             return;
         }
         parts[owner_of(id)].reads.push_back({.partition = id,
