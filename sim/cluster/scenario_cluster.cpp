@@ -139,9 +139,9 @@ void ScenarioCluster::add_broker_node(const std::string& name,
     NodeConfig config =
         node_config(name, is_broker ? trace::NodeRole::broker : trace::NodeRole::controller);
     if (is_controller) config.controller_port = controller_port;
-    config.reactors = is_broker ? scenario_.reactors : 1;
     config.disk = scenario_.disk;
     read_config(name, properties);
+    config.reactors = static_cast<std::int32_t>(configs_.at(name).reactor_count);
     world_.add_node(config, [this, name](std::vector<runtime::Runtime> reactors) {
         const auto ended = [this, name](BrokerEnd end, const IoError& error) {
             end_broker(name, end, error);
