@@ -84,7 +84,7 @@ void ReplicaChecks::see_leader(const TrackedPartition& partition, const TrackedR
     const std::size_t known = std::exchange(checked.loss_count, partition.losses().size());
     for (const Loss& loss : partition.losses().subspan(known)) {
         if (loss.from == loss.to || partition.state.replicas.size() < 2) continue;
-        note(property::leader_candidate_complete,
+        note(property::committed_records_same,
              partition,
              fmt::format("{} leads without the committed records from {} to {}",
                          cluster_.world().name_of(leader.machine),

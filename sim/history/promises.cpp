@@ -153,6 +153,7 @@ std::optional<LossReason> Promises::damage(const TopicPartition& partition) cons
     for (const Loss& loss : fate.losses) {
         if (!is_intended(loss.reason) && loss.from < loss.to) return loss.reason;
     }
+    if (fate.has_missed_deletes) return LossReason::missed_deletes;
     return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
 }
 

@@ -85,8 +85,8 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     if (replica.is_unassigned || former.end < std::max(fate.log_start, local_start_max))
         owed = Offset(0);
     replica.recovery = {replica.damage, owed, replica.synced};
-    const bool may_lack = replica.damage && !replica.is_unassigned &&
-                          (recovered.end < former.end || !spares_synced_data(replica.damage));
+    const bool may_lack =
+        replica.damage && (recovered.end < former.end || !spares_synced_data(replica.damage));
     if (may_lack && is_flush_promise_kept(replica, recovered.end) && !replica.shortage) {
         const bool is_own_log = replica.damage != LossReason::clone;
         replica.shortage = {*replica.damage,

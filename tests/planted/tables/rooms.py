@@ -180,8 +180,8 @@ MUTANTS = {
         "    const std::int64_t local = (drift_ = parts_per_million, elapsed(engine_.now()));\n", "sim", "order"),
     "leader-candidate-complete ignores the eligible leader replicas": (
         "sim/checkers/replica_checks.cpp",
-        "state->eligible_leader_replicas.end());",
-        "state->eligible_leader_replicas.begin());", "sim", "check"),
+        "node : partition.guardians) {",
+        "node : partition.state.isr) {", "sim", "check"),
     "a response is not drawn at the instant of its sending": (
         "gui/model/flights.cpp",
         "&& event.time <= time) {",
