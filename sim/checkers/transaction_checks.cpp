@@ -76,8 +76,6 @@ TransactionChecks::Partition& TransactionChecks::partition(const TopicPartition&
     found.name = name;
     const std::int32_t incarnation = history_.promises().of_topic(name.topic).incarnation;
     if (found.incarnation == incarnation) return found;
-    for (auto& [node, replica] : found.replicas)
-        replica.is_former = true;
     found = {.name = name,
              .replicas = std::move(found.replicas),
              .incarnation = incarnation,
@@ -95,7 +93,7 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             one.replicas.erase(node);
     }
     kind.match(
-        [&](const kinds::LogOpened& e) { see_opened(node, of(e), e.log_start); },
+        [&](const kinds::LogOpened& e) { of(e).replicas[node] = {.log_start = e.log_start}; },
         [&](const kinds::PartitionDeleted& e) { of(e).replicas.erase(node); },
         [&](const kinds::LogStartMoved& e) { of(e).replicas[node].log_start = e.to; },
         [&](const kinds::StartedFromStore& e) { of(e).replicas[node].log_start = e.log_start; },
@@ -107,10 +105,10 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::MarkerAppended& e) { see_appended(of(e), e); });
 }
 
-void TransactionChecks::see_opened(NodeId node, Partition& where, Offset log_start) {
-    const bool is_former =
-        where.incarnation > 0 && brokers().has_former_topic(node, where.name.topic);
-    where.replicas[node] = {.is_former = is_former, .log_start = log_start};
+// The replica of a deleted topic can still lead, but the model does not find it.
+bool TransactionChecks::is_leading(NodeId node, const Partition& where) const {
+    return where.replicas.at(node).is_leader &&
+           model_.find(node, where.name.topic, where.name.partition);
 }
 
 void TransactionChecks::see_appended(Partition& where, const trace::kinds::MarkerAppended& marker) {
@@ -127,7 +125,7 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
 }
 
 void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset to) {
-    if (where.name.topic == "__cluster_metadata" || where.replicas[node].is_former) return;
+    if (where.name.topic == "__cluster_metadata") return;
     where.replicas[node].high_watermark = to;
     const auto found = model_.find(node, where.name.topic, where.name.partition);
     if (!found) return;
@@ -205,8 +203,7 @@ void TransactionChecks::see_marker(Partition& where, const log::BatchFacts& fact
 void TransactionChecks::check_stable_offsets(Partition& where) {
     where.is_check_planned = false;
     for (const auto& [node, replica] : where.replicas) {
-        if (!replica.is_leader || replica.is_former || replica.high_watermark != where.read_end)
-            continue;
+        if (!is_leading(node, where) || replica.high_watermark != where.read_end) continue;
         const StableOffsets reported{replica.log_start,
                                      replica.held_at.value_or(replica.high_watermark),
                                      replica.high_watermark};
@@ -232,8 +229,7 @@ std::vector<Evidence> TransactionChecks::unfinished() const {
             found.push_back(evidence_in(one, id, hanging_text(producers_.at(id), open)));
         // The ledger has every marker that was committed, also one that an unclean election lost.
         for (const auto& [node, replica] : one.replicas) {
-            if (!replica.is_leader || replica.is_former || !replica.held_at) continue;
-            if (!one.ledger.open.empty()) continue;
+            if (!replica.held_at || !is_leading(node, one) || !one.ledger.open.empty()) continue;
             const std::string text =
                 fmt::format("the last stable offset of the leader stays at {}", *replica.held_at);
             found.push_back(evidence_in(one, no_producer_id, text));

@@ -49,7 +49,6 @@ private:
     // The last values of a replica in the trace.
     struct Replica {
         bool is_leader = false;
-        bool is_former = false;  // it belongs to a deleted topic with this name
         Offset log_start{0};
         Offset high_watermark{0};
         std::optional<Offset> held_at;  // the last stable offset, if it is below the high watermark
@@ -70,7 +69,7 @@ private:
     };
 
     Partition& partition(const TopicPartition& name);
-    void see_opened(NodeId node, Partition& where, Offset log_start);
+    bool is_leading(NodeId node, const Partition& where) const;
     void see_high_watermark(NodeId node, Partition& where, Offset to);
     void see_appended(Partition& where, const trace::kinds::MarkerAppended& marker);
     void see_states(const CommittedBatch& batch);

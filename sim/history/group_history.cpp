@@ -89,6 +89,8 @@ void GroupHistory::remove(const RemoveStep& step) {
 
 bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
     follow_deletions();
+    if (const auto* const fault = kind.as<kinds::FaultInjected>())
+        are_clocks_exact_ &= !is_clock_fault(*fault);
     if (see_cluster(node, kind)) return !groups_.empty();
     if (groups_.empty() || is_of_other_group(kind)) return false;
     return see_coordinator(node, kind) || see_application(node, kind);
@@ -119,7 +121,6 @@ bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LogOpened& e) {
             add_partition(*opened_.insert({e.topic, e.partition}).first);
         },
-        [&](const kinds::FaultInjected& e) { are_clocks_exact_ &= !is_clock_fault(e); },
         [&](const kinds::NodeStarted&) { see_process(node, true); },
         [&](const kinds::NodeCrashed&) { see_process(node, false); },
         [&](const kinds::NodeStopped&) { see_process(node, false); });

@@ -106,9 +106,9 @@ struct AppendedCommit {
 
 // The commits and the processed records of one partition.
 struct GroupPartition {
-    TopicPartition name;                      // the topic is empty until a broker opens the log
-    std::vector<AppendedCommit> commits{{}};  // the first one stands for "no commit"
-    std::size_t acknowledged = 0;             // the index of the last one that a client saw succeed
+    TopicPartition name;  // the topic is empty until a broker opens the log
+    std::vector<AppendedCommit> commits{AppendedCommit()};  // the first one stands for "no commit"
+    std::size_t acknowledged = 0;  // the index of the last one that a client saw succeed
     PartitionProgress progress;
     std::int64_t processed_count = 0;  // each record counts once
 

@@ -31,6 +31,7 @@ testing::AssertionResult holds_and_compares(const std::string& text, std::string
 
 const std::string quick_groups =
     " group.initial.rebalance.delay.ms=100 group.streams.initial.rebalance.delay.ms=100"
+    " group.streams.min.heartbeat.interval.ms=500"
     " group.streams.heartbeat.interval.ms=500 group.consumer.min.heartbeat.interval.ms=500"
     " group.consumer.heartbeat.interval.ms=500 group.share.min.heartbeat.interval.ms=500"
     " group.share.heartbeat.interval.ms=500\n";
