@@ -25,7 +25,10 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
     const bool has_controllers = !scenario.controllers.empty();
     const bool has_brokers = !scenario.brokers.empty();
 
-    promises = make<PromiseModel>(cluster, history, expectations.checks_anything());
+    // Without the records, neither a condition nor the end of a run can tell what a group skips.
+    const bool reads_records = expectations.checks_anything() || history.has_transactions() ||
+                               !scenario.blocks.empty() || !scenario.expects.empty();
+    promises = make<PromiseModel>(cluster, history, reads_records);
     expectations.on_unexcused(
         [this](const Property& property) { return excuse_for(promises->excuse(property)); });
     if (scenario.security.is_given) access = make<AccessChecks>(scenario.security, cluster, report);
