@@ -164,7 +164,7 @@ CoordinatorLog::Added GroupLog::add_record(const protocol::RecordView& record,
     return {};
 }
 
-// Of two offsets that count, the later record wins, whatever the order of the markers.
+// If two offsets count, the later record wins, whatever the order of the markers.
 CoordinatorLog::Added GroupLog::add_offset(const protocol::RecordView& record,
                                            const MirroredBatch& batch) {
     const auto named = TRY(coordinator::after_prefix<protocol::OffsetCommitKey>(*record.key, 0));

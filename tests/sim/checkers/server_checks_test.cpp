@@ -26,8 +26,10 @@ using namespace protocol;  // NOLINT: the tests name many messages
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr auto busy_cluster = R"(
-cluster brokers 1 controllers 1 offsets.topic.num.partitions=1 transaction.state.log.num.partitions=1 group.initial.rebalance.delay.ms=0
+constexpr auto busy_cluster =
+    "cluster brokers 1 controllers 1 offsets.topic.num.partitions=1 "
+    "transaction.state.log.num.partitions=1 group.initial.rebalance.delay.ms=0"
+    R"(
 topic orders partitions 1 replicas 1
 load p1 produce orders rate 20/s idempotent
 load p2 produce orders rate 20/s transaction 2 abort-every 2
