@@ -134,7 +134,8 @@ std::string candidacy_text(const trace::Word<trace::QuorumRole>& before,
     if (now.role == Role::prospective)
         return fmt::format("heard no leader in epoch {}, and asked for pre-votes", now.epoch);
     if (before == Role::prospective) return "failed to win its pre-vote";
-    if (now.role == Role::resigned) return fmt::format("gave up the lead of epoch {}", now.epoch);
+    if (before == Role::leader && now.role == Role::resigned)
+        return fmt::format("gave up the lead of epoch {}", now.epoch);
     return {};
 }
 

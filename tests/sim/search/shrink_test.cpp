@@ -95,7 +95,7 @@ TEST(StoryTest, NamesWhoHasProcessedARecordTwice) {
 TEST(StoryTest, IncludesTheElectionThatHasFailed) {
     const std::vector<std::string> story = story_of(timeline_of(
         parsed("cluster brokers 1 controllers 3\ntopic orders\nat 3s crash c1\nat 3s crash c2\n"
-               "at 4s crash b1\nexpect leader(orders-0) == 7\nend at 12s")));
+               "expect elections(c3) == 0\nend at 12s")));
 
     EXPECT_THAT(story, testing::Contains(HasSubstr("c3 heard no leader in epoch ")));
     EXPECT_THAT(story, testing::Contains(HasSubstr("c3 failed to win its pre-vote")));
