@@ -1,6 +1,7 @@
 #include "sim/checkers/history_check.hpp"
 
 #include "core/base/check.hpp"
+#include "sim/language/applicability.hpp"
 #include "sim/properties/anomalies/checker.hpp"
 #include "sim/properties/transactions.hpp"
 
@@ -365,7 +366,7 @@ void HistoryChecks::conclude() {
         }
     }
     for (const Property* const anomaly : anomaly_subject.properties) {
-        if (anomaly->part_of != nullptr)
+        if (anomaly->part_of != nullptr && !lack_for(*anomaly, scenario_))
             expectations_.reporter().compared(*anomaly, translator.record_count());
     }
 }

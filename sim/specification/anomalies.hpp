@@ -46,12 +46,14 @@ inline constexpr Property never_sent{
 
 inline constexpr Property g1a{.name = "G1a",
                               .part_of = &history,
+                              .needs = Need::transactions,
                               .statement = "No poll returns a value whose send has failed.",
                               .violated = tr_later("a consumer has received an aborted record")};
 
 inline constexpr Property precommitted_read{
     .name = "precommitted-read",
     .part_of = &history,
+    .needs = Need::transactions,
     .statement = "No operation polls a value that it has sent.",
     .violated = tr_later("a transaction has read its own results")};
 
@@ -86,12 +88,14 @@ inline constexpr Property nonmonotonic_poll{
 inline constexpr Property int_send_skip{
     .name = "int-send-skip",
     .part_of = &history,
+    .needs = Need::transactions,
     .statement = "No other value is between two sends of an operation. Kafka allows this anomaly.",
     .violated = tr_later("the writes of transactions interleave")};
 
 inline constexpr Property int_nonmonotonic_send{
     .name = "int-nonmonotonic-send",
     .part_of = &history,
+    .needs = Need::transactions,
     .statement = "The sends of an operation keep their order.",
     .violated = tr_later("records are stored out of order")};
 
@@ -104,6 +108,7 @@ inline constexpr Property nonmonotonic_send{
 inline constexpr Property g0{
     .name = "G0",
     .part_of = &history,
+    .needs = Need::transactions,
     .statement =
         "The order of writes, which only `--write-order` infers, has no cycle. Kafka allows this "
         "anomaly.",
@@ -127,6 +132,7 @@ inline constexpr Property g0_realtime{
 inline constexpr Property g1c{
     .name = "G1c",
     .part_of = &history,
+    .needs = Need::transactions,
     .statement =
         "Operations do not read from each other in a cycle. With `--write-order`, all cycles are "
         "allowed.",

@@ -29,7 +29,8 @@ TEST(HistoryLineTest, AnExpectedAnomalyMustBeOfItsLoad) {
 }
 
 TEST(HistoryLineTest, SingleAnomaliesCanBeForbidden) {
-    EXPECT_EQ(run(lost_tail + "always no lost-write of p2\nalways no G1a").code, RunCode::holds);
+    EXPECT_EQ(run(lost_tail + "always no lost-write of p2\nalways no never-sent").code,
+              RunCode::holds);
     EXPECT_EQ(run(lost_tail + "always no unseen").code, RunCode::violated);
 }
 
