@@ -81,7 +81,7 @@ const std::string& expected_failure(const std::string& file) {
         {"regressions/tiered/aborted-in-store-twin.scenario", "no-aborted-read"},
         {"regressions/tiered/dead-store-twin.scenario", "neither on the disk nor in the store"},
         {"regressions/tiered/new-leader-twin.scenario", "tiers-complete violated"},
-        {"regressions/tiered/total-retention-twin.scenario", "bytes are left"},
+        {"regressions/tiered/total-retention-twin.scenario", "but retention.bytes is"},
         {"regressions/tiered/unclean-election-twin.scenario", "neither on the disk nor"},
         {"regressions/tiered/wiped-follower-twin.scenario", "no-aborted-read"},
         {"lessons/twins/the-bill.scenario", "expected skipped(audit) == 0"},

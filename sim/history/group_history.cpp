@@ -46,7 +46,8 @@ void GroupHistory::add_application(NodeId node,
     added.commits = work.commit != "never";
     added.writes = !work.output.empty();
     added.has_started_at_latest |= work.from == "latest";
-    added.has_read_committed |= work.is_read_committed;
+    // The client library reads only committed input for an application that writes.
+    added.has_read_committed |= work.is_read_committed || added.writes;
     (work.commit == "before" ? added.has_committed_before : added.has_committed_later) = true;
     incarnations_.try_emplace(load.topic, promises().of_topic(load.topic).incarnation);
     if (work.protocol == "streams") {

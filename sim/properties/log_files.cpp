@@ -18,12 +18,14 @@ std::uint64_t hash_of_view(const std::optional<ByteView>& bytes) {
     return bytes ? StableHash().add(*bytes).value() : 0;
 }
 
-// The name of the load is in the value, or in a name_header() if the value is something else.
+// The name of the load is in the value, or in a name_header() if the value is something else. The
+// results of a streams member have no name.
 std::string_view writer_of(const protocol::RecordView& record) {
     protocol::HeaderView header;
     const auto name = protocol::HeaderIterator(record).next(header) ? header.value : record.value;
     const std::string_view text = name ? as_text(*name).substr(0, name_bytes_max) : "";
-    return text.substr(0, text.find('/'));
+    const std::size_t end = text.find('/');
+    return end == text.npos ? "" : text.substr(0, end);
 }
 
 Expected<FileBatch, std::string> read_batch(ByteView bytes) {

@@ -80,7 +80,9 @@ void Settling::help() {
     next_help_ = world_.now() + help_interval;
     cluster_.start_brokers();
     if (++help_count_ > 1) return;
-    cluster_.speed_up_loads();
+    // A broken broker can keep a fast load busy for ever, and its run has failed anyway.
+    if (std::ranges::all_of(context_.expectations.violations(), &Violation::is_expected))
+        cluster_.speed_up_loads();
     std::set<NodeId> impaired;
     for (const FaultReport& report : world_.faults()) {
         if (report.effects > 0 && kind_of(report.fault).harm == FaultHarm::offline_partitions)
