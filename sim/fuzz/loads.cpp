@@ -381,22 +381,21 @@ void draw_loads(const Plan& plan, Dice& dice, Scenario& scenario) {
     if (plan.has(Feature::zookeeper_clients)) drawer.add_zookeeper_loads();
 }
 
-LoadSpec draw_plain_load(const Plan& plan,
+LoadSpec draw_added_load(const Plan& plan,
                          Dice& dice,
                          const Scenario& setup,
                          const std::string& topic) {
     OptionDrawer options(plan, dice, setup);
     const auto peer = std::ranges::find_if(setup.loads, [&](const LoadSpec& load) {
-        return load.topic == topic && std::holds_alternative<MemberLoad>(load.work) &&
-               is_plain(load);
+        return load.topic == topic && !group_of_load(load).empty() && !starts_later(load);
     });
     LoadSpec load{.topic = topic};
     if (peer != setup.loads.end() && dice.percent(60)) {
-        MemberLoad member = options.member_like(std::get<MemberLoad>(peer->work));
-        member.starts_later = false;
-        load.work = std::move(member);
+        load.work = draw_again(plan, dice, setup, *peer).work;
     } else if (dice.percent(50)) {
         load.work = options.consumer();
+    } else if (plan.has(Feature::transactions)) {
+        load.work = options.transactional_producer(topic);
     } else {
         load.work = options.producer(topic);
     }

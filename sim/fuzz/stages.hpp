@@ -26,8 +26,8 @@ std::string unused_name(const Scenario& setup, std::string_view prefix);
 
 TopicSpec draw_topic(const Plan& plan, Dice& dice, const Scenario& setup);
 
-// Returns a producer, a consumer or a member for the topic, which an `add load` step can start.
-LoadSpec draw_plain_load(const Plan& plan,
+// Returns a producer or a consumer of the topic, or a further member of a group that reads it.
+LoadSpec draw_added_load(const Plan& plan,
                          Dice& dice,
                          const Scenario& setup,
                          const std::string& topic);

@@ -60,7 +60,7 @@ public:
         Episode episode =
             maybe_undone(AddTopicStep{topic}, RemoveStep{RemoveStep::What::topic, topic.name});
         episode.insert(episode.begin() + 1,
-                       {Duration(), AddLoadStep{draw_plain_load(plan_, dice_, after, topic.name)}});
+                       {Duration(), AddLoadStep{draw_added_load(plan_, dice_, after, topic.name)}});
         return episode;
     }
 
@@ -178,7 +178,7 @@ public:
     }
 
     Episode add_load() {
-        const LoadSpec load = draw_plain_load(plan_, dice_, setup_, any_topic().name);
+        const LoadSpec load = draw_added_load(plan_, dice_, setup_, any_topic().name);
         return maybe_undone(AddLoadStep{load}, RemoveStep{RemoveStep::What::node, load.client});
     }
 

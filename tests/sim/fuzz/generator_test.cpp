@@ -7,6 +7,10 @@
 #include "sim/fuzz/workable.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/load_options.hpp"
+#include "sim/language/parser/member_parser.hpp"
+#include "sim/language/parser/setting_parser.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/search/shrink.hpp"
 #include "tests/sim/search/support.hpp"
@@ -184,6 +188,30 @@ TEST(GeneratorTest, DrawsEveryKindOfLoadAndVariesEachOption) {
         EXPECT_TRUE(drawn.size() > 1 || fixed.contains(option.second)) << option.second;
     for (const TuningOption& option : tuning_options())
         EXPECT_NE(tunings.find(fmt::format(" {}=", option.key)), tunings.npos) << option.key;
+}
+
+TEST(GeneratorTest, WritesEveryWordOfALoadLineOrSaysWhyNot) {
+    const std::map<std::string, std::string_view> reasons{
+        {"values", "the checkers recognize a record by its numbered value"},
+        {"fields", "a schema is a matter of the clients alone"},
+        {"needs", "a schema is a matter of the clients alone"}};
+    std::map<std::size_t, std::string> lines;  // by the kind of work
+    for (const Scenario& scenario : sample()) {
+        for (const LoadSpec& load : scenario.loads)
+            lines[load.work.index()] += print(load) + " ";
+    }
+
+    const auto expect_words = [&](decltype(LoadSpec::work) work, const auto& words) {
+        const std::string& text = lines[work.index()];
+        for (const std::string& word : words)
+            EXPECT_NE(text.find(" " + word + " ") != text.npos, reasons.contains(word)) << word;
+    };
+    expect_words(ProduceLoad(), producer_words());
+    expect_words(ProduceLoad(), transaction_words());
+    expect_words(ConsumeLoad(), consumer_words());
+    expect_words(MemberLoad(), member_words({}));
+    expect_words(MemberLoad(), member_words({.protocol = "streams"}));
+    expect_words(WorkerLoad(), worker_words());
 }
 
 TEST(FeatureTest, TheRowsAreInOrderAndNameRealEvents) {
