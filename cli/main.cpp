@@ -123,7 +123,7 @@ int run(int argc, char** argv) {
     if (!is_parsed) {
         return exit_code == 0 ? 0 : static_cast<int>(glasslog::cli::ExitCode::unusable);
     }
-    if (app.got_subcommand("sim")) glasslog::cli::exit_on_abort();
+    if (words.size() > 1 && words[1] == std::string("sim")) glasslog::cli::exit_on_abort();
     const glasslog::cli::ExitCode code = action();
     const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
     if (is_written || code != glasslog::cli::ExitCode::done) return static_cast<int>(code);

@@ -8,6 +8,7 @@
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "sim/fuzz/plan.hpp"
+#include "sim/fuzz/setting_rules.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 

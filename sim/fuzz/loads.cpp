@@ -6,6 +6,7 @@
 #include "core/config/values.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
+#include "sim/fuzz/setting_rules.hpp"
 #include "sim/fuzz/stages.hpp"
 #include "sim/language/drawing.hpp"
 #include "sim/language/load_options.hpp"

@@ -347,4 +347,19 @@ std::string draw_value(const config::Definition& setting,
     return std::to_string(std::clamp(number, bounds.first, bounds.last));
 }
 
+bool has_retention(const Settings& topic_configs) {
+    return std::ranges::any_of(topic_configs, [](const auto& one) {
+        const bool is_limit =
+            one.first == settings::retention_ms.key || one.first == settings::retention_bytes.key;
+        return is_limit && one.second != "-1";
+    });
+}
+
+bool has_compaction(const Settings& topic_configs) {
+    return std::ranges::any_of(topic_configs, [](const auto& one) {
+        return one.first == settings::cleanup_policy.key &&
+               std::ranges::count(config::words_of(one.second), "compact") > 0;
+    });
+}
+
 }  // namespace glasslog::sim::fuzz

@@ -7,6 +7,7 @@
 
 #include "core/config/catalogue.hpp"
 #include "sim/fuzz/plan.hpp"
+#include "sim/language/loads.hpp"
 #include "sim/language/tuning.hpp"
 
 #include <array>
@@ -57,5 +58,9 @@ std::string draw_value(const config::Definition& setting,
                        const Plan& plan,
                        std::int64_t replica_count,
                        Dice& dice);
+
+// These look only at the topic's own settings, not at the defaults of the brokers.
+bool has_retention(const Settings& topic_configs);
+bool has_compaction(const Settings& topic_configs);
 
 }  // namespace glasslog::sim::fuzz
