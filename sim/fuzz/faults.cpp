@@ -55,13 +55,15 @@ bool can_upgrade(const Scenario& scenario) {
            metadata::find_release(scenario.release)->level <= metadata::default_metadata_version;
 }
 
-bool can_strike(const FaultKind& kind, const Scenario& scenario, bool are_servers) {
+bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::string& targets) {
+    const bool are_loads = targets == "clients" || targets == "members";
+    const bool are_servers = !are_loads && targets != "all";
     if (kind.in_chaos == nullptr || !has_protection(kind.security, scenario.security)) return false;
     // Without TLS, an attacker can change any record.
     if (kind.sort == FaultSort::meddler)
         return scenario.security.has_tls && scenario.security.plaintext.empty();
-    if (kind.operation == FaultOperation::change_acl) return !are_servers;
-    if (needs_directories(kind)) return are_servers && scenario.directories > 1;
+    if (kind.operation == FaultOperation::change_acl) return are_loads;
+    if (needs_directories(kind)) return targets == "brokers" && scenario.directories > 1;
     if (kind.operation == FaultOperation::upgrade || kind.operation == FaultOperation::clone)
         return are_servers && !scenario.controllers.empty() && can_upgrade(scenario);
     if (kind.part == FaultPart::store) return are_servers && has_store(scenario);
@@ -106,10 +108,9 @@ public:
 private:
     // Returns each kind that fits the targets, as often as its weight says.
     FaultKinds kinds_for(const std::string& targets) const {
-        const bool are_servers = targets != "clients" && targets != "members" && targets != "all";
         FaultKinds kinds;
         for (const FaultKind& kind : fault_kinds()) {
-            if (can_strike(kind, scenario_, are_servers))
+            if (can_strike(kind, scenario_, targets))
                 kinds.insert(kinds.end(), weight_of(kind.part), &kind);
         }
         return kinds;

@@ -39,7 +39,7 @@ bool does(const LoadSpec& load) {
 class Operator {
 public:
     Operator(const Plan& plan, Dice& dice, const Scenario& setup)
-        : plan_(plan), dice_(dice), setup_(setup), first_broker_count_(setup.brokers.size()) {}
+        : plan_(plan), dice_(dice), setup_(setup) {}
 
     // --- topics
 
@@ -108,9 +108,7 @@ public:
         return episode;
     }
 
-    // The internal topics are created at their first use, which may still be to come.
     Episode remove_broker() {
-        if (setup_.brokers.size() <= std::min<std::size_t>(first_broker_count_, 3)) return {};
         return only(RemoveStep{RemoveStep::What::node, dice_.pick(setup_.brokers)});
     }
 
@@ -304,7 +302,6 @@ private:
     const Plan& plan_;
     Dice& dice_;
     const Scenario& setup_;
-    std::size_t first_broker_count_;
 };
 
 // Exactly one of `draw` and `admin` is set. A kind without a feature may be in any scenario.
@@ -412,7 +409,10 @@ private:
         return true;
     }
 
+    // The internal topics are created at their first use, so their brokers must stay.
     bool is_allowed_change(const Scenario& after, const Step& step) const {
+        if (after.brokers.size() < std::min<std::size_t>(scenario_.brokers.size(), 3)) return false;
+        if (after.topics.empty() && plan_.has_brokers) return false;
         const auto* const set = std::get_if<SetTopicStep>(&step);
         return set == nullptr || is_accepted(after,
                                              *find_topic(after, set->topic),
