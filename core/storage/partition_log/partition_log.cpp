@@ -205,6 +205,7 @@ void PartitionLog::State::append(const AppendRequest& request, runtime::IoDone<v
         const bool is_far = request.facts.back().last_offset - log_end_ > INT32_MAX;
         begin_segment(is_far ? first : log_end_);
     }
+    unwritten_.push_back(log_end_);
     record(request);
     if (is_forced(runtime_, runtime::RarePath::evicted_tail)) tail_.drop_below(log_end_);
     write(request.batches, written_of(request), std::move(done));
@@ -301,7 +302,9 @@ void PartitionLog::State::write(Bytes batches, Written what, runtime::IoDone<voi
                          gate_.wrap([this, what = std::move(what), done = std::move(done)](
                                         Expected<void, IoError> outcome) mutable {
                              --writes_in_flight_;
+                             unwritten_.pop_front();
                              if (!outcome) fail(outcome.error());
+                             resume_reads();
                              for (const kinds::BatchAppended& batch : what) {
                                  if (outcome) trace::emit(runtime_.trace, batch);
                              }
@@ -310,6 +313,11 @@ void PartitionLog::State::write(Bytes batches, Written what, runtime::IoDone<voi
                                  std::exchange(on_written_, {})();
                              done(std::move(outcome));
                          }));
+}
+
+void PartitionLog::State::resume_reads() {
+    for (Action& read : std::exchange(waiting_reads_, {}))
+        read();
 }
 
 void PartitionLog::State::in_order(Action action) {
@@ -386,6 +394,7 @@ void PartitionLog::State::fail(const IoError& error) {
                "storage",
                fmt::format("{}: {}; all further appends are rejected", directory_, error.text()));
     flusher_.refuse_syncs(error);
+    resume_reads();
     check_settled();
 }
 

@@ -292,6 +292,13 @@ void PartitionLog::Search::read(const ReadRequest& request, runtime::IoDone<Read
         return log_.answer<ReadResult>(std::move(done), Unexpected{gone(request.from)});
     if (auto cached = read_cached(request))
         return log_.answer<ReadResult>(std::move(done), std::move(*cached));
+    // The tail can drop a batch before its file has it, because all logs share one budget. The file
+    // would then seem to end early, and a controller would stop for lack of a committed record.
+    if (!log_.unwritten_.empty() && request.from >= log_.unwritten_.front()) {
+        log_.waiting_reads_.emplace_back(
+            [this, request, done = std::move(done)]() mutable { read(request, std::move(done)); });
+        return;
+    }
     std::make_shared<Reader>(log_, request, std::move(done))
         ->start(log_.segment_holding(request.from));
 }

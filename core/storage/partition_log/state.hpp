@@ -103,6 +103,7 @@ private:
     bool must_roll(const AppendRequest& request) const;
     void record(const AppendRequest& request);
     void write(Bytes batches, Written what, runtime::IoDone<void> done);
+    void resume_reads();
     Written written_of(const AppendRequest& request) const;
     void run_exclusive(Job job, UniqueFunction<void(Expected<void, IoError>)> then);
     void exclusive_over();
@@ -159,6 +160,8 @@ private:
     std::size_t waiting_bytes_ = 0;
     std::uint64_t writes_in_flight_ = 0;  // appends to active_file_
     Action on_written_;                   // runs when the last of them has completed
+    std::deque<Offset> unwritten_;        // the log end before each append that is in no file yet
+    std::vector<Action> waiting_reads_;   // they want one of these appends, which the tail lacks
     std::vector<Action> on_settled_;
     JobRunner runner_;
     log::EpochCache stored_epochs_;  // see epochs.cpp
