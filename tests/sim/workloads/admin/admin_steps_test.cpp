@@ -68,7 +68,7 @@ TEST(AdminCatalogueTest, NamesWhatIsWrongWithALine) {
         {"at 1s quota p1 connection_creation_rate to 3", "only with each other"},
         {"at 1s move-replica orders-0 on b1 to data3", "a log directory: data, data2"},
         {"at 1s add-voter b1", "a controller"},
-        {"at 1s remove topic orders\n throttle orders", "orders has been removed"},
+        {"at 1s remove topic orders\n throttle-replicas orders", "orders has been removed"},
         {"load p2 produce orders compresion=lz4", "did you mean 'compression'?"},
         {"load p2 produce orders compression=zip", "one of none, gzip"},
         {"load c9 consume orders burst=3", "has no option burst"}};
@@ -213,10 +213,10 @@ TEST(AdminStepsTest, AThrottledReassignmentCanBeCancelledHalfWay) {
         "cluster brokers 2 controllers 1 replica.fetch.max.bytes=2000\ntopic orders\n"
         "load p1 produce orders size 1000 count 100 linger 0s\n"
         "at 0.6s reassign orders-0 to b1\n"
-        "at 2s throttle orders to 1000\n"
+        "at 2s throttle-replicas orders to 1000\n"
         "at 2.5s reassign orders-0 to b2\n"
         "at 5s check isr(orders-0) == {b1}\n cancel-reassignment orders-0\n"
-        "at 5.5s throttle orders\n"
+        "at 5.5s throttle-replicas orders\n"
         "expect isr(orders-0) == {b1}\nend at 8s");
 
     EXPECT_THAT(run.operator_lines, Contains("cancel-reassignment orders-0: done"));
