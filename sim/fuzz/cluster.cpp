@@ -25,14 +25,15 @@ bool has_any(const Plan& plan, std::initializer_list<Feature> features) {
 
 std::size_t draw_broker_count(const Plan& plan, Dice& dice) {
     std::size_t count = dice.pick<std::size_t>({1, 1, 1, 2});
-    if (plan.has(Feature::replication)) count = dice.pick<std::size_t>({2, 2, 3, 3, 3, 3, 3, 4});
-    if (plan.has(Feature::replication) && dice.percent(4)) count = 5 + dice.below(3);
-    const bool needs_room = plan.has(Feature::reassignment) && (count == 1 || dice.percent(50));
+    if (plan.has(Feature::replication)) count = dice.pick<std::size_t>({2, 2, 2, 3, 3, 3, 3, 3});
+    if (plan.has(Feature::replication) && dice.percent(6))
+        count = dice.pick<std::size_t>({4, 4, 4, 5, 7});
+    const bool needs_room = plan.has(Feature::reassignment) && (count == 1 || dice.percent(35));
     return count + (needs_room ? 1 : 0);
 }
 
 std::size_t draw_voter_count(bool needs_several, Dice& dice) {
-    if (!needs_several && dice.percent(60)) return 1;
+    if (!needs_several && dice.percent(70)) return 1;
     return dice.percent(85) ? 3 : dice.pick<std::size_t>({2, 4, 5});
 }
 
@@ -73,10 +74,13 @@ std::string draw_release(const Plan& plan, Dice& dice) {
     return dice.pick(names);
 }
 
-// Even the slowest of these operations leaves time for many rounds within a timeout.
+// Even the slowest of these operations leaves time for many rounds within a timeout. Slow ones are
+// frequent, because a fault then has a better chance to strike while something is half done.
 Latency draw_latency(const Plan& plan, std::int64_t low_us, Dice& dice) {
     const std::int64_t limit_us = plan.patience.nanoseconds() / 1'000 / 100;
-    const std::int64_t high_us = dice.magnitude(2 * low_us, std::min(limit_us, 100 * low_us));
+    const std::int64_t most_us = std::min(limit_us, 100 * low_us);
+    const std::int64_t high_us =
+        dice.magnitude(dice.percent(50) ? most_us / 3 : 2 * low_us, most_us);
     return {Duration::microseconds(low_us),
             Duration::microseconds(high_us),
             dice.percent(70) ? Shape::exponential : Shape::uniform};

@@ -18,6 +18,9 @@ namespace {
 
 using FaultKinds = std::vector<const FaultKind*>;
 
+// A fault that is over at once still needs a duration.
+constexpr Duration instant_fault_time = Duration::milliseconds(1);
+
 // How often a fault of this part is chosen, among those that fit.
 std::size_t weight_of(FaultPart part) {
     switch (part) {
@@ -44,6 +47,11 @@ bool has_protection(SecurityNeed need, const SecuritySpec& spec) {
     return need == SecurityNeed::nothing || spec.is_given;
 }
 
+template <FaultPart part>
+bool is_of(const FaultKind& kind) {
+    return kind.part == part;
+}
+
 bool needs_directories(const FaultKind& kind) {
     return kind.operation == FaultOperation::move_replicas ||
            kind.parameters.front().type == FaultParameter::Type::directory;
@@ -62,6 +70,7 @@ bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::stri
     // Without TLS, an attacker can change any record.
     if (kind.sort == FaultSort::meddler)
         return scenario.security.has_tls && scenario.security.plaintext.empty();
+    if (kind.operation == FaultOperation::backup) return false;  // see add_backups()
     if (kind.operation == FaultOperation::change_acl) return are_loads;
     if (needs_directories(kind)) return targets == "brokers" && scenario.directories > 1;
     if (kind.operation == FaultOperation::upgrade || kind.operation == FaultOperation::clone)
@@ -83,10 +92,13 @@ public:
             add_line(phase, scenario_.ensemble.empty() ? "controllers" : "ensemble");
         if (dice_.percent(50)) add_line(phase, "members");
         if (dice_.percent(45)) add_line(phase, dice_.percent(85) ? "clients" : "all");
-        if (scenario_.directories > 1) add_own_line(phase, needs_directories);
-        if (has_store(scenario_) && dice_.percent(70))
+        if (scenario_.directories > 1) add_own_line(phase, "brokers", needs_directories);
+        if (scenario_.security.is_given && dice_.percent(70))
             add_own_line(phase,
-                         [](const FaultKind& kind) { return kind.part == FaultPart::store; });
+                         dice_.percent(70) ? "clients" : "servers",
+                         is_of<FaultPart::security>);
+        if (has_store(scenario_) && dice_.percent(70))
+            add_own_line(phase, "brokers", is_of<FaultPart::store>);
         if (plan_.has(Feature::storms)) add_storm(phase);
         for (std::size_t left = dice_.pick<std::size_t>({0, 0, 1, 2, 3}); left > 0; --left)
             add_triggered_line(phase);
@@ -95,13 +107,30 @@ public:
     }
 
     // Each path has a line of its own, so that the shrinker can tell which of them is needed.
-    void add_rare_paths() {
+    void add_rare_paths(const Phase& phase) {
         const FaultKind& kind = sim::kind_of(ForceRarePath{});
+        const Duration from = &phase == &plan_.busy.front() ? Duration() : phase.from;
         for (std::int64_t left = dice_.magnitude(2, 16); left > 0; --left) {
             FaultStep step{.kind = &kind,
                            .values = drawn_values(kind, dice_.next()),
-                           .lasting = plan_.end()};
-            scenario_.timed_faults.push_back({Duration(), std::move(step)});
+                           .lasting = phase.to - from};
+            scenario_.timed_faults.push_back({from, std::move(step)});
+        }
+    }
+
+    // A `restore` is skipped until its server has a backup.
+    void add_backups() {
+        const auto restores = [](const Chaos& line) {
+            const FaultKind* const restore = &sim::kind_of(FaultOperation::restore);
+            return std::ranges::count(line.kinds, restore, &ChaosKind::fault) > 0;
+        };
+        if (std::ranges::none_of(scenario_.chaos, restores)) return;
+        const Phase& phase = plan_.busy.front();
+        for (const std::string& name : all_server_names(scenario_)) {
+            const Duration time = dice_.between(phase.from / 2, phase.from + phase.length() / 3);
+            scenario_.timed_faults.push_back(
+                {time,
+                 random_fault(sim::kind_of(FaultOperation::backup), name, instant_fault_time)});
         }
     }
 
@@ -118,11 +147,15 @@ private:
 
     ChaosKind with_duration(const FaultKind& fault) {
         ChaosKind kind{.fault = &fault};
-        kind.is_past_timeout = dice_.percent(12);
-        if (!kind.is_past_timeout)
-            kind.lasting_max = dice_.percent(35)
-                                   ? dice_.magnitude(plan_.patience / 32, plan_.patience / 2)
-                                   : dice_.between(plan_.patience, plan_.patience * 3);
+        if (fault.ends_by == FaultEnding::nothing) {
+            kind.lasting_max = instant_fault_time;
+        } else if (dice_.percent(15)) {
+            kind.is_past_timeout = true;
+        } else if (dice_.percent(40)) {
+            kind.lasting_max = dice_.magnitude(plan_.patience / 32, plan_.patience / 2);
+        } else {
+            kind.lasting_max = dice_.between(plan_.patience, plan_.fault_time_max());
+        }
         return kind;
     }
 
@@ -150,20 +183,26 @@ private:
 
     void add_line(const Phase& phase, const std::string& targets) {
         const std::size_t kind_count = 1 + dice_.below(6);
-        Chaos line = line_of(phase, kinds_for(targets), kind_count, dice_.magnitude(4, 32));
+        const std::int64_t at_most = dice_.pick({1, 1, 2, 2, 3});
+        const std::int64_t count = dice_.between(
+            1 + at_most,
+            (1 + at_most) * phase.length().milliseconds() / plan_.patience.milliseconds() / 2 + 1);
+        Chaos line = line_of(phase, kinds_for(targets), kind_count, count);
         line.targets = targets;
-        line.at_most = dice_.pick({1, 1, 2, 2, 3});
+        line.at_most = at_most;
         line.is_paired = dice_.percent(20);
         add(std::move(line));
     }
 
     // Gives the faults of one feature a budget of their own.
-    void add_own_line(const Phase& phase, bool (*belongs)(const FaultKind&)) {
-        FaultKinds kinds = kinds_for("brokers");
+    void add_own_line(const Phase& phase,
+                      const std::string& targets,
+                      bool (*belongs)(const FaultKind&)) {
+        FaultKinds kinds = kinds_for(targets);
         std::erase_if(kinds, [&](const FaultKind* kind) { return !belongs(*kind); });
         const std::size_t kind_count = 1 + dice_.below(3);
-        Chaos line = line_of(phase, kinds, kind_count, dice_.magnitude(2, 12));
-        line.targets = "brokers";
+        Chaos line = line_of(phase, kinds, kind_count, dice_.magnitude(2, 6));
+        line.targets = targets;
         line.at_most = dice_.pick({1, 2, 3});
         add(std::move(line));
     }
@@ -181,7 +220,7 @@ private:
         Chaos line = line_of(storm,
                              kinds,
                              kind_count,
-                             dice_.magnitude(is_together ? 3 : 10, is_together ? 8 : 40));
+                             is_together ? dice_.between(2, 4) : dice_.between(4, 12));
         line.is_together = is_together;
         line.at_most = dice_.between(2, std::ssize(all_server_names(scenario_)));
         add(std::move(line));
@@ -210,7 +249,10 @@ private:
 
     // A random target seldom is the one node whose loss matters most.
     void add_aimed_fault() {
-        std::vector<std::string> roles{plan_.has_brokers ? "controller" : "ensemble-leader"};
+        std::vector<std::string> roles;
+        if (!scenario_.ensemble.empty()) roles.emplace_back("ensemble-leader");
+        if (scenario_.is_zookeeper_mode || !scenario_.controllers.empty())
+            roles.emplace_back("controller");
         for (const LoadSpec& load : scenario_.loads) {
             const auto* const producer = std::get_if<ProduceLoad>(&load.work);
             if (const auto* const member = std::get_if<MemberLoad>(&load.work))
@@ -226,7 +268,7 @@ private:
             return !is_plain || kind->others == OthersAllowed::never;
         });
         const FaultKind& kind = *dice_.pick(kinds);
-        const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.patience * 4);
+        const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.fault_time_max());
         FaultStep step = random_fault(kind, dice_.pick(roles), lasting);
         step.values = drawn_values(kind, dice_.next());
         scenario_.timed_faults.push_back({plan_.draw_moment(dice_), std::move(step)});
@@ -241,9 +283,11 @@ private:
 
 void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     FaultDrawer drawer(plan, dice, scenario);
-    if (plan.has(Feature::rare_paths)) drawer.add_rare_paths();
-    for (const Phase& phase : plan.busy)
+    for (const Phase& phase : plan.busy) {
+        if (plan.has(Feature::rare_paths)) drawer.add_rare_paths(phase);
         drawer.add_faults(phase);
+    }
+    drawer.add_backups();
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
 }
 

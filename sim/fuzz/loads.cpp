@@ -33,7 +33,8 @@ public:
 
     ProduceLoad producer(const std::string& topic) {
         ProduceLoad load;
-        load.every = dice_.magnitude(plan_.gap, plan_.gap * 4);
+        load.every = dice_.between(plan_.gap, plan_.gap * 2) *
+                     std::min<std::int64_t>(std::ssize(setup_.topics), 2);
         load.size_bytes = dice_.magnitude(16, dice_.percent(97) ? 1'024 : 60'000);
         load.acks = dice_.percent(80) ? "all" : dice_.pick({"1", "1", "0"});
         load.is_idempotent = load.acks == "all" && dice_.percent(75);
@@ -54,8 +55,8 @@ public:
         load.acks = "all";
         load.is_idempotent = true;
         load.delivery_timeout = ProduceLoad().delivery_timeout;
-        load.transaction_records = dice_.magnitude(1, 8);
-        load.every = *load.every * 2;
+        load.transaction_records = dice_.magnitude(1, dice_.percent(80) ? 3 : 8);
+        load.every = *load.every + plan_.gap;
         const Duration length =
             dice_.percent(85) ? *load.every * load.transaction_records : Duration();
         load.transactions = transactions(length + load.linger);
@@ -81,9 +82,9 @@ public:
         load.poll_interval_max =
             poll * 2 + plan_.draw_timeout(dice_) * (dice_.percent(80) ? 2 : 20);
         load.request_timeout = request_timeout();
-        load.fetch_wait_max =
-            dice_.magnitude(std::min(plan_.patience / 8, load.request_timeout / 2),
-                            std::min(plan_.patience, load.request_timeout / 2));
+        load.fetch_wait_max = dice_.magnitude(
+            std::min(plan_.patience / (dice_.percent(15) ? 16 : 2), load.request_timeout / 2),
+            std::min(plan_.patience, load.request_timeout / 2));
         if (load.protocol == "streams") {
             load.process = dice_.percent(30) ? "shared" : "";
             return load;
@@ -93,7 +94,7 @@ public:
         if (!load.output.empty()) load.transactions = transactions(poll * 2 + plan_.patience);
         if (load.protocol != "classic") return load;
         load.session_timeout = plan_.draw_timeout(dice_);
-        load.heartbeat_interval = load.session_timeout / dice_.between(3, 6);
+        load.heartbeat_interval = load.session_timeout / dice_.pick({3, 3, 3, 4, 6});
         load.heartbeat_interval = Duration::milliseconds(load.heartbeat_interval.milliseconds());
         return load;
     }
@@ -117,6 +118,11 @@ public:
             if (dice_.percent(is_of_versions ? 60 : share))
                 draw_tuning(option, load, [this] { return dice_.next(); });
         }
+        // The records of a burst share few batches, so the budget allows more of them.
+        auto* const producer = std::get_if<ProduceLoad>(&load.work);
+        if (producer == nullptr || load.tuning.burst_count == 0) return;
+        const Duration gap = *producer->every / std::min<std::int64_t>(load.tuning.burst_count, 4);
+        producer->every = dice_.magnitude(gap, gap * 2);
     }
 
 private:
@@ -182,13 +188,13 @@ public:
         if (plan_.has(Feature::streams_groups)) add_group("streams");
         if (plan_.has(Feature::share_groups)) add_share_group();
         add_administrators();
-        if (dice_.percent(2)) add_models();
+        if (dice_.percent(1)) add_models();
     }
 
     void add_zookeeper_loads() {
         const std::size_t kinds = 1 + dice_.below(15);  // a bit for each, and at least one
         for (std::size_t left = (kinds & 1) != 0 ? 1 + dice_.below(2) : 0; left > 0; --left)
-            add_session("random", RandomWork{std::max(rounds_of(20, 160), option_time_min)});
+            add_session("random", RandomWork{std::max(rounds_of(16, 80), option_time_min)});
         if ((kinds & 2) != 0) add_lock_holders();
         if ((kinds & 4) != 0) {
             add_session("present", PresenceWork{dice_.percent(20)});
@@ -239,9 +245,9 @@ private:
             const bool is_transactional =
                 has_transactions && (&topic == &inputs_.back() || dice_.percent(60));
             if (is_transactional) add_transactional_producers(topic.name);
-            if (!is_transactional || dice_.percent(40))
+            if (!is_transactional || dice_.percent(30))
                 add("p", topic.name, options_.producer(topic.name));
-            if (!dice_.percent(30)) continue;
+            if (!dice_.percent(20)) continue;
             ProduceLoad further = options_.producer(topic.name);
             further.starts_later = dice_.percent(30);
             add("p", topic.name, std::move(further));
@@ -323,14 +329,14 @@ private:
 
     void add_administrators() {
         if (plan_.has(Feature::reassignment) && dice_.percent(70))
-            add_reader("a", ReassignLoad{rounds_of(4, 24)});
-        if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 16)});
-        if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 40)});
-        if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(20, 160)});
+            add_reader("a", ReassignLoad{rounds_of(3, 12)});
+        if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 12)});
+        if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 20)});
+        if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(16, 64)});
         if (dice_.percent(plan_.has(Feature::snapshots) || plan_.has(Feature::voters) ? 35 : 8))
             add("a",
                 "",
-                TopicsLoad{dice_.magnitude(1, 8), dice_.between(1, 2), dice_.magnitude(2, 16)});
+                TopicsLoad{dice_.magnitude(1, 8), dice_.between(1, 2), dice_.magnitude(2, 10)});
     }
 
     // These models only produce and consume, so they are rare.
@@ -360,9 +366,9 @@ private:
         LockWork lock{.is_herd = dice_.percent(25), .resource = unused_name(scenario_, "f")};
         add("f", "", ResourceLoad{});
         for (std::size_t left = 2 + dice_.below(2); left > 0; --left) {
-            lock.hold = std::max(rounds_of(6, 60), option_time_min);
-            lock.rest = std::max(rounds_of(20, 200), option_time_min);
-            lock.every = std::max(rounds_of(30, 120), option_time_min);
+            lock.hold = std::max(rounds_of(6, 30), option_time_min);
+            lock.rest = std::max(rounds_of(12, 60), option_time_min);
+            lock.every = std::max(rounds_of(20, 60), option_time_min);
             add_session("lock", lock);
         }
     }

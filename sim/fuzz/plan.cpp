@@ -47,18 +47,23 @@ void choose_use_of_ensemble(std::optional<Feature> focus, Dice& dice, Plan& plan
     std::erase_if(plan.features, [&](Feature feature) { return !possible.contains(feature); });
 }
 
-// The quiet phase outlasts the periods that no setting can shorten.
+// Some waits are fixed, such as those of the quorum's Fetch and of a client's retry, so a short
+// patience is cheapest. Two short runs also find more than a long one. The quiet phase outlasts the
+// periods that no setting can shorten, most of which are a minute.
 void draw_phases(Dice& dice, Plan& plan) {
     const bool is_quiet = plan.has(Feature::quiet);
-    const Duration patience_max = Duration::seconds(dice.percent(80) ? 2 : 9);
-    plan.patience = is_quiet ? dice.magnitude(Duration::seconds(3), Duration::seconds(12))
+    const Duration patience_max = dice.percent(92) ? patience_min * 2 : Duration::seconds(9);
+    plan.patience = is_quiet ? dice.between(Duration::seconds(2), Duration::seconds(5))
                              : dice.magnitude(patience_min, patience_max);
-    const Duration from = dice.percent(10) ? Duration() : dice.between(patience_min, plan.patience);
-    const Duration length = plan.patience * dice.between(4, is_quiet ? 5 : 10);
+    const Duration from =
+        dice.percent(8) ? Duration() : dice.between(plan.patience / 2, plan.patience * 3 / 2);
+    const std::int64_t rounds_max = is_quiet ? 3 : dice.percent(92) ? 6 : 16;
+    const Duration length = plan.patience * dice.between(is_quiet ? 2 : 3, rounds_max);
     plan.busy = {{from, from + length}};
     if (!is_quiet) return;
+    const Duration rest_max = Duration::seconds(dice.percent(95) ? 80 : 640);
     const Duration again =
-        plan.end() + dice.magnitude(Duration::seconds(70), Duration::seconds(960));
+        plan.end() + plan.fault_time_max() + dice.magnitude(Duration::seconds(65), rest_max);
     plan.busy.push_back({again, again + length});
 }
 
@@ -69,7 +74,9 @@ Duration Plan::draw_timeout(Dice& dice) const {
 }
 
 Duration Plan::draw_period(Dice& dice) const {
-    return dice.magnitude(std::min(end() / 100, patience), patience * 2);
+    const Duration shortest = std::min(end() / 200, patience);
+    return dice.magnitude(dice.percent(12) ? shortest : std::max(shortest, patience / 6),
+                          patience * 2);
 }
 
 Duration Plan::draw_moment(Dice& dice) const {
@@ -83,8 +90,9 @@ Plan draw_plan(std::optional<Feature> focus, Dice& dice) {
     plan.features = draw_features(focus, coordination, dice);
     if (coordination == Coordination::zookeeper) choose_use_of_ensemble(focus, dice, plan);
     draw_phases(dice, plan);
-    const std::int64_t record_count = dice.magnitude(40, dice.percent(95) ? 320 : 2'500);
-    plan.gap = plan.busy.front().length() * std::ssize(plan.busy) / record_count;
+    const std::int64_t batch_count = dice.magnitude(16, dice.percent(96) ? 64 : 1'000);
+    const std::int64_t busy_ms = plan.busy.front().length().milliseconds() * std::ssize(plan.busy);
+    plan.gap = Duration::milliseconds(busy_ms / batch_count + 1);
     return plan;
 }
 

@@ -4,7 +4,7 @@
 // its pace and its size.
 //
 // A run costs about as much as it has events, however long it lasts. So all times are multiples of
-// the patience or fractions of the end, and the number of records is a budget.
+// the patience or fractions of the end, and the number of batches is a budget.
 
 #include "sim/fuzz/feature.hpp"
 #include "sim/search/dice.hpp"
@@ -30,16 +30,20 @@ struct Plan {
     bool has_brokers = true;  // otherwise the cluster is only a ZooKeeper ensemble
     Duration patience;        // about how long a node waits before it gives up on another
     std::vector<Phase> busy;  // steps and faults happen in these; between two, producers rest
-    Duration gap;             // the mean time between two records while the cluster is busy
+    Duration gap;             // about the time between two batches while the cluster is busy
 
     bool has(Feature feature) const { return features.contains(feature); }
 
     Duration end() const { return busy.back().to; }
 
+    // Few faults last longer than this.
+    Duration fault_time_max() const { return patience * 3; }
+
     // Returns a time after which something is given up. A healthy cluster stays well within it.
     Duration draw_timeout(Dice& dice) const;
 
-    // Returns the interval of something that repeats throughout the run, at most 100 times.
+    // Returns the interval of something that repeats throughout the run, at most 200 times. Few
+    // intervals are that short, because each repetition costs time.
     Duration draw_period(Dice& dice) const;
 
     // Returns a time in one of the busy phases.

@@ -51,6 +51,7 @@ constexpr SettingRule any_replica_count = at_start({Scale::replicas});
 constexpr SettingRule beyond_quorum_fetch{Scale::timeout, {.low = 700}};  // which waits 500 ms
 constexpr SettingRule an_address = never("the simulator chooses the addresses and ids of nodes");
 constexpr SettingRule set_by_workers = never("a worker sets it according to its options");
+constexpr SettingRule set_by_throttling = never("the step throttle-replicas sets it");
 constexpr SettingRule outside_the_node = never("only the program around a real node reads it");
 
 namespace zoo = zookeeper::keys;
@@ -74,12 +75,15 @@ constexpr SpecialSetting special_settings[]{
     {settings::glasslog_metrics_listener.key, outside_the_node},
     {settings::glasslog_log_json.key, outside_the_node},
     {settings::connection_failed_authentication_delay.key, {Scale::period}},
-    {settings::delegation_token_secret_key.key, at_start(among({"secret"}))},
+    {settings::delegation_token_secret_key.key,
+     at_start(among({"secret"}), Feature::zookeeper_mode)},
     {settings::delegation_token_expiry_time_ms.key, {Scale::age}},
     {settings::delegation_token_max_lifetime_ms.key, {Scale::age}},
     // --- controllers. A broker that cannot register in time stops, and no step would start it.
     {settings::initial_broker_registration_timeout.key, {Scale::whole_run}},
     {settings::controller_quorum_fetch_timeout.key, beyond_quorum_fetch},
+    {settings::controller_quorum_election_timeout.key, {Scale::brief}},
+    {settings::metadata_max_idle_interval.key, {Scale::seldom}},
     {settings::controller_quorum_request_timeout.key, beyond_quorum_fetch},
     {settings::glasslog_quorum_observer_session.key, beyond_quorum_fetch},
     {settings::controller_quorum_fetch_snapshot_max_bytes.key, in_range(64, 8'192)},
@@ -98,14 +102,15 @@ constexpr SpecialSetting special_settings[]{
     {settings::leader_imbalance_check_interval_seconds.key, in_range(1, 8)},
     {settings::replica_selector_class.key,
      among({"org.apache.kafka.common.replica.RackAwareReplicaSelector"})},
-    {settings::leader_replication_throttled_rate.key, never("the step throttle sets it")},
-    {settings::follower_replication_throttled_rate.key, never("the step throttle sets it")},
+    {settings::leader_replication_throttled_rate.key, set_by_throttling},
+    {settings::follower_replication_throttled_rate.key, set_by_throttling},
     // --- topics
     {settings::cleanup_policy.key, among({"delete", "compact", "compact,delete"})},
     {settings::min_cleanable_dirty_ratio.key, among({"0", "0.01", "0.1", "0.5"})},
     {settings::segment_ms.key, {Scale::period}},
     {settings::segment_index_bytes.key, in_range(4, 256)},
     {settings::index_interval_bytes.key, in_range(0, 1'024)},
+    {settings::retention_ms.key, {Scale::age, {.low = 1}}},  // brokers refuse 0 as a default
     {settings::retention_bytes.key, in_range(0, 16'384)},
     {settings::local_retention_bytes.key, in_range(1, 16'384)},
     {settings::max_message_bytes.key, in_range(32 << 10, 256 << 10)},
@@ -195,6 +200,9 @@ constexpr UsualSetting usual_settings[]{
     {settings::replica_socket_timeout.key},
     {settings::controller_quorum_fetch_timeout.key},
     {settings::controller_quorum_election_timeout.key},
+    {settings::controller_quorum_election_backoff_max.key},
+    {settings::controller_quorum_retry_backoff.key},
+    {settings::metadata_max_idle_interval.key},
     {settings::replica_high_watermark_checkpoint_interval.key},
     {settings::log_flush_offset_checkpoint_interval.key},
     {settings::log_cleaner_backoff_ms.key, Feature::compaction},
@@ -214,7 +222,6 @@ constexpr UsualSetting usual_settings[]{
     {settings::share_coordinator_updates_per_snapshot.key, Feature::share_groups},
     {settings::metadata_log_max_bytes_between_snapshots.key, Feature::snapshots},
     {settings::delegation_token_secret_key.key, Feature::security},
-    {settings::metadata_max_idle_interval.key, Feature::quiet},
     {settings::replica_fetch_wait_max.key, Feature::quiet},
     {settings::offsets_retention_minutes.key, Feature::quiet},
     {settings::offsets_retention_check_interval.key, Feature::quiet},
@@ -268,7 +275,9 @@ std::int64_t draw_in(NumberRange range, Dice& dice) {
 
 Duration draw_time(Scale scale, const Plan& plan, Dice& dice) {
     if (scale == Scale::timeout) return plan.draw_timeout(dice);
-    if (scale == Scale::period) return plan.draw_period(dice);
+    if (scale == Scale::brief) return dice.between(plan.patience / 3, plan.patience);
+    if (scale == Scale::seldom && dice.percent(80)) return dice.between(plan.patience, plan.end());
+    if (scale == Scale::period || scale == Scale::seldom) return plan.draw_period(dice);
     if (scale == Scale::tick) return dice.between(plan.patience / 8, plan.patience / 4);
     if (scale == Scale::whole_run) return plan.end() + Duration::seconds(dice.between(600, 900));
     return dice.percent(8) ? Duration() : dice.magnitude(plan.patience / 32, plan.end() / 2);

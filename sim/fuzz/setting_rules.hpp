@@ -24,9 +24,11 @@ enum class Scale : std::uint8_t {
     excluded,   // see SettingRule::reason
     own_stage,  // the stage of the feature sets it
     timeout,    // Plan::draw_timeout()
+    brief,      // a timeout in the lower half of that range
     period,     // Plan::draw_period()
+    seldom,     // a period that is usually longer, because each repetition wakes all servers
     tick,       // several of these fit into the shortest timeout
-    age,        // from nothing to half of the run
+    age,        // from nothing, or NumberRange::low, to half of the run
     whole_run,  // longer than the run
     replicas,   // from one to the number of replicas that the cluster can have
     range,

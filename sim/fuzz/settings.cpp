@@ -112,8 +112,9 @@ private:
 };
 
 TopicSpec draw_bare_topic(const Plan& plan, Dice& dice, const Scenario& setup) {
-    TopicSpec topic{.name = unused_name(setup, "t"), .partitions = dice.pick({1, 1, 1, 2, 2, 3})};
-    if (dice.percent(3)) topic.partitions = static_cast<std::int32_t>(dice.between(4, 12));
+    TopicSpec topic{.name = unused_name(setup, "t"),
+                    .partitions = dice.pick({1, 1, 1, 1, 2, 2, 3})};
+    if (dice.percent(2)) topic.partitions = static_cast<std::int32_t>(dice.between(4, 12));
     if (!plan.has(Feature::replication)) return topic;
     const std::int32_t most = started_broker_count(setup);
     topic.replicas =
@@ -153,7 +154,7 @@ void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
         // Without these two, the generated members would be refused, and brokers would give up.
         const bool is_needed = setting->key == settings::group_min_session_timeout.key ||
                                setting->key == settings::initial_broker_registration_timeout.key;
-        if (!is_needed && !dice.percent(is_usually_drawn(*setting, plan) ? 92 : share)) continue;
+        if (!is_needed && !dice.percent(is_usually_drawn(*setting, plan) ? 96 : share)) continue;
         configs.emplace_back(setting->key,
                              draw_value(*setting, plan, internal_replicas_max(scenario), dice));
     }
@@ -170,7 +171,7 @@ TopicSpec draw_topic(const Plan& plan, Dice& dice, const Scenario& setup) {
 // There are few topics, so that the features meet in the same log.
 void draw_topics(const Plan& plan, Dice& dice, Scenario& scenario) {
     if (!plan.has_brokers) return;
-    std::size_t count = dice.pick<std::size_t>({1, 1, 1, 2, 2, 3});
+    std::size_t count = dice.percent(70) ? 1 : dice.pick<std::size_t>({2, 2, 2, 3});
     if (plan.has(Feature::tiers) && plan.has(Feature::compaction))
         count = std::max<std::size_t>(count, 2);
     std::vector<TopicSpec>& topics = scenario.topics;

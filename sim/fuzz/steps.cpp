@@ -366,8 +366,7 @@ std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
     for (const auto& [feature, own] : by_feature) {
         if (feature ? !plan.has(*feature) : dice.percent(45)) continue;
         const std::vector<EpisodeKind> swarm = dice.some(own, 1 + dice.below(own.size()));
-        for (std::int64_t left = dice.magnitude(feature ? 1 : 2, feature ? 6 : 12); left > 0;
-             --left)
+        for (std::int64_t left = dice.magnitude(feature ? 1 : 2, feature ? 4 : 8); left > 0; --left)
             kinds.push_back(dice.pick(swarm));
     }
     return kinds;
@@ -436,7 +435,7 @@ void plan_late_starts(const Plan& plan, Dice& dice, Agenda& agenda) {
 }
 
 // The producers stay connected, so that their ids can expire. Some groups leave, so that their
-// offsets can.
+// offsets can. They do so late, because the end of a fault would start them again.
 void plan_quiet_phase(const Plan& plan, Dice& dice, Agenda& agenda) {
     const Phase quiet{plan.busy.front().to, plan.busy.back().from};
     const bool do_groups_leave = dice.percent(50);
@@ -447,8 +446,8 @@ void plan_quiet_phase(const Plan& plan, Dice& dice, Agenda& agenda) {
                         SetLoadStep{load.client, {{"every", duration_text(producer->gap())}}});
         } else if (does<ConsumeLoad>(load) || (do_groups_leave && !group_of_load(load).empty())) {
             FaultStep stop = operation_on(FaultOperation::stop, load.client);
-            stop.lasting = quiet.length();
-            agenda.plan(quiet.from, std::move(stop));
+            stop.lasting = quiet.length() - plan.fault_time_max();
+            agenda.plan(quiet.from + plan.fault_time_max(), std::move(stop));
         }
     }
 }
