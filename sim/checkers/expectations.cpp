@@ -160,7 +160,7 @@ void Expectations::report_unnamed(const Property& property, const Evidence& evid
     }
 }
 
-// The same accident cannot strike two partitions. A violation without a partition may be about any.
+// One accident cannot strike two partitions. A violation without a partition may be about any.
 bool Expectations::is_side_effect(const Property& property, const Affected& affected) const {
     return std::ranges::any_of(named_, [&](const Property* named) {
         const auto record = records_.find(named);

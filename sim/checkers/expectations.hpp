@@ -102,7 +102,7 @@ private:
     // What has happened to one property.
     struct Record {
         std::int64_t comparisons = 0;
-        std::set<std::string> named_partitions;  // of its violations that a line has counted
+        std::set<std::string> named_partitions;  // where a line has counted a violation
         bool is_violated = false;
         std::string allowed;  // describes the first violation that Kafka allows
     };

@@ -52,8 +52,8 @@ inline constexpr Property offsets_match_log{
     .name = "offsets-match-log",
     .part_of = &responses_sound,
     .statement =
-        "ListOffsets, OffsetForLeaderEpoch and DeleteRecords return the offsets that follow from "
-        "the batches of the log.",
+        "The start and end of a log, the end of a leader epoch and the offset of a time follow "
+        "from the batches of the log.",
     .violated = tr_later("a broker has named a wrong offset"),
     .source = "KIP-107, KIP-207, KIP-279, KIP-734"};
 

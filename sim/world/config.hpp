@@ -65,8 +65,7 @@ struct NodeConfig {
     ClockConfig clock;
     Latency mailbox{Duration::microseconds(1), Duration::microseconds(20)};
     std::size_t mailbox_messages_max = 4096;  // waiting for each (sender, receiver)
-    std::uint16_t controller_port =
-        0;  // not 0 if the node is a controller, perhaps besides its role
+    std::uint16_t controller_port = 0;        // a node that is no controller has 0
 };
 
 // How late timers fire. Usually it is less than `usual`. On a busy machine a process sometimes

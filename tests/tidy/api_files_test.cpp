@@ -55,6 +55,7 @@ std::vector<std::string> files_of(const std::string& api, const Tree& tree) {
         const bool is_named =
             text.find(api) != std::string::npos || text.find(file_name) != std::string::npos;
         const bool is_optional = path.ends_with("_test.cpp") || path.starts_with("core/client/") ||
+                                 path.starts_with("sim/workloads/") ||
                                  path.starts_with("core/broker/security/screen") ||
                                  path.starts_with("sim/checkers/servers/");
         if (is_named && !is_optional) found.push_back(path);

@@ -94,7 +94,7 @@ struct LabReport {
     bool has_own_search = false;
     std::vector<std::string> properties;
     lab::Coverage coverage;
-    std::optional<lab::Story> story = {};  // of the counter-example
+    std::optional<lab::Story> story = {};  // tells the counter-example
     std::string trace = {};                // its file, if it was written
 
     bool is_shortest() const { return std::ssize(story->steps) <= coverage.depth + 1; }

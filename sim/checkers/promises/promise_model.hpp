@@ -70,7 +70,7 @@ public:
 private:
     struct Machine {
         NodeId broker = no_node;       // its node.id
-        metadata::StaticConfigs file;  // of the present process
+        metadata::StaticConfigs file;  // what the present process has read
         metadata::ImagePtr image;
         bool is_unclean = false;     // it has crashed since its last registration
         bool is_superseded = false;  // a later process on another machine has its node.id

@@ -85,10 +85,10 @@ struct TrackedPartition {
 
     CommittedRecords committed;
     UncompactedLog records;
-    Offset previous_log_start{0};  // of the fate, before the present event
+    Offset previous_log_start{0};  // what the fate had before the present event
     Offset local_start_max{0};
     Offset untiered_end{0};  // the committed end when tiered storage was turned off
-    TopicLimits loosest;     // of all replicas and all times
+    TopicLimits loosest;     // over all replicas and all times
     std::optional<LossReason> compaction_loss;  // records were lost that had replaced others
 
     // The losses under this topic id.

@@ -43,7 +43,7 @@ public:
 
 private:
     std::vector<NodeId> voters_;
-    Offset voters_offset_ = no_offset;  // of their VotersRecord; no_offset in a static quorum
+    Offset voters_offset_ = no_offset;  // locates their VotersRecord, if they have one
     Offset log_end_{0};                 // the highest of all nodes
     std::map<NodeId, Offset> forgotten_ends_;
     std::set<NodeId> forgetful_;

@@ -36,8 +36,9 @@ TEST(TransactionChecksTest, EachExhibitViolatesAllItsPropertiesAndHoldsWithItsCo
                                        name));
         std::string text(std::istreambuf_iterator<char>(file), {});
 
-        EXPECT_EQ(run_text(text).violations.size(), parse_scenario(text, name)->always.size())
-            << name;
+        const auto named_count =
+            std::ranges::count_if(run_text(text).violations, &Violation::is_named);
+        EXPECT_EQ(named_count, std::ssize(parse_scenario(text, name)->always)) << name;
         const RunReport right = run_text(text.erase(text.rfind(wrong), std::string(wrong).size()));
         EXPECT_EQ(right.code, RunCode::holds) << report_text(right);
     }

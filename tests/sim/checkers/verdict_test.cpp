@@ -64,10 +64,10 @@ TEST(VerdictTest, TellsHeldFromNeverExercisedAndNotApplicable) {
 }
 
 TEST(VerdictTest, ANamedPropertyThatIsNeverExercisedIsInconclusive) {
-    const RunReport report = run(one_broker + "always log-contiguous\nend at 1s");
+    const RunReport report = run(one_producer + "always consumed-in-order");
 
     EXPECT_EQ(report.code, RunCode::false_green);
-    EXPECT_THAT(report.verdict, HasSubstr("log-contiguous was never exercised"));
+    EXPECT_THAT(report.verdict, HasSubstr("consumed-in-order was never exercised"));
 }
 
 TEST(VerdictTest, RefusesALineWhosePropertyCannotApply) {

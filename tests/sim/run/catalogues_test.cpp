@@ -88,13 +88,16 @@ TEST(FaultCatalogueTest, EveryRandomFaultCanBeWrittenDown) {
 // `stop` and `resume` show in the trace as events of the node, and `change-acl` as its ACL step.
 TEST(FaultCatalogueTest, EveryExampleRunsAndNamesItsTargetsInTheTrace) {
     for (const FaultKind& kind : fault_kinds()) {
-        const Scenario scenario = scenario_for_faults(fmt::format("at 1ms {}", kind.example));
+        const bool needs_backup = kind.operation == FaultOperation::restore;
+        const Scenario scenario = scenario_for_faults(
+            fmt::format("{}at 1ms {}", needs_backup ? "at 0s backup b1\n" : "", kind.example));
         std::vector<trace::kinds::FaultInjected> events;
 
         sim::Run(scenario, 1, collecting(events)).run_until(Instant() + Duration::milliseconds(2));
 
         if (kind.operation == FaultOperation::stop || kind.operation == FaultOperation::resume)
             continue;
+        if (needs_backup) events.erase(events.begin());
         ASSERT_FALSE(events.empty()) << kind.name;
         const std::vector<std::string> nodes = example_of(kind).nodes;
         if (kind.operation == FaultOperation::change_acl || nodes.empty()) continue;

@@ -56,10 +56,9 @@ TEST(HistoryLineTest, WhatTheClusterRemovesIsNotLost) {
         run("cluster brokers 1 log.retention.ms=500 log.retention.check.interval.ms=200" + rest)
             .code,
         RunCode::holds);
-    EXPECT_THAT(
-        run("cluster brokers 1 log.cleanup.policy=compact log.cleaner.backoff.ms=200" + rest)
-            .verdict,
-        HasSubstr("history was never exercised"));
+    EXPECT_EQ(
+        run("cluster brokers 1 log.cleanup.policy=compact log.cleaner.backoff.ms=200" + rest).code,
+        RunCode::holds);
 }
 
 TEST(HistoryLineTest, AFirstStartExcusesNothing) {

@@ -82,11 +82,12 @@ TEST(ChaosTest, TheSecondFaultOfAPairBeginsWhileTheFirstLasts) {
     EXPECT_LT(faults[1].time, faults[0].time + *faults[0].step.lasting);
 }
 
-TEST(ChaosTest, AWrittenFaultIsSkippedIfReplicationCannotSurviveIt) {
-    const auto faults = random_faults(parsed(
-        three_brokers + "chaos at 4s power-loss b1 for 1s\nchaos at 4.1s power-loss b2 for 1s\n"));
+TEST(ChaosTest, OnlyAScenarioThatDemandsSomethingIsSparedWhatReplicationCannotSurvive) {
+    const std::string text =
+        three_brokers + "chaos at 4s power-loss b1 for 1s\nchaos at 4.1s power-loss b2 for 1s\n";
 
-    EXPECT_THAT(faults, SizeIs(1));
+    EXPECT_THAT(random_faults(parsed(text)), SizeIs(2));
+    EXPECT_THAT(random_faults(parsed(text + "always replicas-equal\n")), SizeIs(1));
 }
 
 // The leader is alone in the ISR when it crashes, and a follower takes over.
