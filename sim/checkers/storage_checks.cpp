@@ -211,7 +211,8 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
                        agreed,
                        partition->fate.compacted_end,
                        world_.now(),
-                       partition->loosest.delete_retention_ms};
+                       partition->loosest.delete_retention_ms,
+                       replica->missed.tombstone};
     note(property::log_intact, found, log_intact(files));
     inspect_compaction(found, std::move(files));
     return agreed;
@@ -221,8 +222,8 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
 void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
     const TrackedPartition& partition = *found.partition;
     const DiskImage& disk = world_.disk(found.replica->machine);
-    const std::string excuse = excuse_for(
-        found.replica->has_missed_deletes ? LossReason::missed_deletes : partition.compaction_loss);
+    const std::string excuse = excuse_for(found.replica->missed.marker ? LossReason::missed_deletes
+                                                                       : partition.compaction_loss);
     note(property::indexes_agree, found, indexes_agree(files, disk), excuse);
     const auto has_batch = [&files](const auto& is_wanted) {
         return std::ranges::any_of(files.committed(), is_wanted);

@@ -85,7 +85,8 @@ std::optional<std::string> acked_topics_kept(const History& history,
             const metadata::Topic* const topic = image.find_topic(name);
             if (topic == nullptr)
                 return fmt::format("topic {} was acknowledged, but is missing on {}", name, node);
-            if (topic->id != asked.id)
+            // The response has the id only from version 7 on (KIP-516).
+            if (!asked.id.is_zero() && topic->id != asked.id)
                 return fmt::format("topic {} was acknowledged with id {}, but on {} it has id {}",
                                    name,
                                    asked.id.text(),

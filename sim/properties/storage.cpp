@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -238,7 +239,8 @@ std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files) {
                                    record.offset,
                                    files.now - batch.committed_at);
             const auto older = kept.find(record.key_hash);
-            if (older == kept.end() || older->second.value_hash == 0) continue;
+            if (older == kept.end() || older->second.value_hash == 0 || files.has_missed_tombstone)
+                continue;
             return fmt::format("the value at {} remains without its tombstone at {}",
                                older->second.offset,
                                record.offset);
@@ -368,12 +370,17 @@ std::optional<Evidence> no_duplicate_record(const UncompactedLog& log) {
 
 std::optional<Evidence> sequences_contiguous(const UncompactedLog& log) {
     std::map<std::pair<ProducerId, ProducerEpoch>, Sequence> next;
+    std::set<ProducerId> known;
     std::optional<Evidence> worst;
     for (const CommittedBatch& batch : log.batches()) {
         const log::BatchFacts& facts = batch.facts;
         if (facts.base_sequence == no_sequence) continue;
+        // A producer may have given up its first batch, and a leader accepts any number from a
+        // producer that it does not know (KIP-360). Each later epoch must begin at 0.
+        const Sequence first =
+            known.insert(facts.producer_id).second ? facts.base_sequence : Sequence(0);
         Sequence& expected =
-            next.try_emplace({facts.producer_id, facts.producer_epoch}, Sequence(0)).first->second;
+            next.try_emplace({facts.producer_id, facts.producer_epoch}, first).first->second;
         if (auto text = sequence_contiguous(facts.producer_id, expected, facts.base_sequence)) {
             keep_worse(worst,
                        Evidence{.text = *std::move(text),

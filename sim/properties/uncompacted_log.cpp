@@ -74,6 +74,7 @@ bool UncompactedLog::may_have_forgotten(ProducerId producer, const CommitTime& t
 void UncompactedLog::end_transaction(const log::BatchFacts& marker) {
     const auto first = open_.extract(marker.producer_id);
     if (first.empty()) return;
+    batches_.back().transaction_start = batches_[first.mapped()].facts.base_offset;
     for (CommittedBatch& batch : std::span(batches_).subspan(first.mapped())) {
         if (!batch.is_open() || batch.facts.producer_id != marker.producer_id) continue;
         batch.marker = marker.base_offset;

@@ -17,6 +17,7 @@ struct CommittedBatch : FileBatch {
     Instant committed_at;
     Offset marker = no_offset;  // the marker that has ended its transaction
     bool is_aborted = false;
+    Offset transaction_start = no_offset;  // in a marker: the first record that it decides
 
     // The leader may have forgotten the previous batch of its producer, and then accepts any
     // sequence number (KIP-360).
@@ -99,6 +100,7 @@ struct ReplicaFiles {
     Offset compacted_end;               // no replica has compacted from here on
     Instant now;
     std::int64_t delete_retention_ms = 0;
+    bool has_missed_tombstone = false;  // one had expired before the replica could copy it
 
     // The committed batches from the first segment to `end`.
     std::span<const CommittedBatch> committed() const;

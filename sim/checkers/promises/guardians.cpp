@@ -1,6 +1,7 @@
 #include "sim/checkers/promises/guardians.hpp"
 
 #include "core/metadata/configs/configs.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
@@ -22,6 +23,25 @@ bool keeps_leavers_eligible(const PartitionChange& change) {
 }
 
 }  // namespace
+
+// Older metadata does not show a failed directory. Without transactions, it can also show an
+// election before the fencing that has caused it.
+bool has_steady_candidate(const PartitionChange& change) {
+    const metadata::PartitionState& after = change.after;
+    if (change.ancestor == nullptr || !metadata::has_directory_ids(change.image_after) ||
+        after.partition_epoch != change.before.partition_epoch + 1)
+        return false;
+    for (std::size_t at = 0; at < after.replicas.size(); ++at) {
+        const NodeId node = after.replicas[at];
+        const metadata::Broker* const broker = change.image_after.find_broker(node);
+        if (metadata::contains(change.before.isr, node) &&
+            metadata::is_active(change.image_after, node) &&
+            broker == change.ancestor->find_broker(node) &&
+            metadata::is_directory_online(*broker, after.directories[at]))
+            return true;
+    }
+    return false;
+}
 
 std::vector<NodeId> next_guardians(const std::vector<NodeId>& guardians,
                                    const PartitionChange& change) {

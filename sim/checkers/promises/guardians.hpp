@@ -18,7 +18,15 @@ struct PartitionChange {
     const std::string& topic;
     const metadata::PartitionState& before;
     const metadata::PartitionState& after;
+
+    // The image from which a node has computed `image_after`, or nullptr. It can be older than
+    // `image_before`. Both share the brokers that no record in between has changed.
+    const metadata::Image* ancestor = nullptr;
 };
+
+// True if an in-sync replica could have been elected throughout the change. No setting and no
+// operator allows an unclean election then.
+bool has_steady_candidate(const PartitionChange& change);
 
 // Returns the guardians after the change. They include a replica that the controller should have
 // kept eligible, so that a controller which forgets one cannot excuse the loss that follows.

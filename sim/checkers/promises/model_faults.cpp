@@ -165,7 +165,7 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
         const auto found = partition.replicas.find(node);
         if (found == partition.replicas.end() || !is_empty) continue;
         found->second.is_rotten = false;
-        found->second.has_missed_deletes = false;
+        found->second.missed = {};
     }
     damage_all(node, is_empty ? LossReason::disk_replaced : LossReason::disk_restored);
 }

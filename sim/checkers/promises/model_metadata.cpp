@@ -10,18 +10,22 @@
 
 namespace glasslog::sim {
 
+// A leader can learn of a new ISR, and a client of a deletion, before any broker has a new image.
+void PromiseModel::see_znode(const std::string& path) {
+    if (!cluster_.setup().is_zookeeper_mode || !path.starts_with("/brokers/")) return;
+    const metadata::ImagePtr latest = cluster_.latest_image();
+    if (latest != nullptr && latest != image_) adopt(latest, nullptr);
+}
+
 // The event is emitted when the node has the new image, before any of its replicas acts on it.
 void PromiseModel::see_metadata(NodeId node) {
-    const bool is_zookeeper_mode = cluster_.setup().is_zookeeper_mode;
     metadata::ImagePtr own;
     if (auto* const service = cluster_.metadata(node)) own = service->image();
     if (auto* const mode = cluster_.zookeeper_mode(node)) own = mode->image();
     if (own == nullptr) return;
-    const metadata::ImagePtr latest = is_zookeeper_mode ? cluster_.latest_image() : own;
-    if (latest != nullptr && latest != image_ &&
-        (is_zookeeper_mode || latest->offset > image_->offset))
-        adopt(latest);
     const metadata::ImagePtr former = std::exchange(machine_of(node).image, own);
+    if (!cluster_.setup().is_zookeeper_mode && own->offset > image_->offset)
+        adopt(own, former.get());
     if (former == nullptr || former == own || !has_new_settings(*former, *own)) return;
     for (auto& [name, partition] : partitions_) {
         if (name.topic != metadata::metadata_topic && find(node, name.topic, name.partition))
@@ -45,7 +49,7 @@ void PromiseModel::read_limits(TrackedPartition& partition, TrackedReplica& repl
     producer_expiration_ms_ = std::min(producer_expiration_ms_, expiration.milliseconds());
 }
 
-void PromiseModel::adopt(metadata::ImagePtr image) {
+void PromiseModel::adopt(metadata::ImagePtr image, const metadata::Image* ancestor) {
     const metadata::ImagePtr before = std::exchange(image_, std::move(image));
     using Change = const metadata::TopicPtr*;
     decltype(before->topics)::for_each_change(
@@ -54,7 +58,7 @@ void PromiseModel::adopt(metadata::ImagePtr image) {
         [&](const std::string& /*name*/, Change former, Change present) {
             if (former != nullptr && (present == nullptr || (*present)->id != (*former)->id))
                 end_topic(**former);
-            if (present != nullptr) change_topic(*before, **present);
+            if (present != nullptr) change_topic(*before, ancestor, **present);
         });
     for (auto& [node, machine] : machines_) {
         if (machine.is_unclean && has_new_registration(*before, *image_, node))
@@ -81,7 +85,9 @@ void PromiseModel::end_topic(const metadata::Topic& topic) {
     whole.partition_count = 0;
 }
 
-void PromiseModel::change_topic(const metadata::Image& before, const metadata::Topic& topic) {
+void PromiseModel::change_topic(const metadata::Image& before,
+                                const metadata::Image* ancestor,
+                                const metadata::Topic& topic) {
     TopicFate& whole = promises_.edit_topic(topic.name);
     for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i) {
         const TopicPartition name{topic.name, PartitionIndex(i)};
@@ -90,7 +96,7 @@ void PromiseModel::change_topic(const metadata::Image& before, const metadata::T
         const metadata::PartitionState& state = *topic.find(name.partition);
         if (state == partition.state) continue;
         const metadata::PartitionState former = std::exchange(partition.state, state);
-        change_partition(partition, {before, *image_, topic.name, former, state});
+        change_partition(partition, {before, *image_, topic.name, former, state, ancestor});
     }
     whole.partition_count =
         std::max(whole.partition_count, static_cast<std::int32_t>(topic.partitions.size()));
@@ -119,6 +125,7 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
 // In ZooKeeper mode, the controller may not have read a change of the setting yet.
 bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
                                            const PartitionChange& change) const {
+    if (has_steady_candidate(change)) return false;
     if (history_.operations().may_have_elected_uncleanly(partition.name)) return true;
     if (partition.is_zookeeper_mode && partition.loosest.allows_unclean_election) return true;
     const auto allows = [&](const metadata::Image& image, const Machine& machine) {
@@ -127,8 +134,9 @@ bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
                                      settings::unclean_leader_election_enable);
     };
     return std::ranges::any_of(machines_, [&](const auto& entry) {
-        return allows(change.image_before, entry.second) ||
-               allows(change.image_after, entry.second);
+        const Machine& machine = entry.second;
+        if (partition.is_zookeeper_mode) return machine.image && allows(*machine.image, machine);
+        return allows(change.image_before, machine) || allows(change.image_after, machine);
     });
 }
 

@@ -7,6 +7,7 @@
 #include "core/storage/checkpoints.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/tiered.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -62,21 +63,33 @@ ReplicaLog log_in_files(const DiskImage& disk,
     return log;
 }
 
-// True if a follower that has older records copies a batch after compaction has removed a tombstone
-// or a marker from it, or from before it.
-bool skips_deletes(const TrackedPartition& partition,
-                   const ReplicaLog& log,
-                   const kinds::BatchAppended& copy) {
-    if (log.batches.empty() || log.end >= partition.fate.compacted_end) return false;
+// True if the log has a batch of the transaction that this marker ends.
+bool has_records_of(const ReplicaLog& log,
+                    const UncompactedLog& records,
+                    const CommittedBatch& marker) {
+    if (marker.transaction_start == no_offset) return false;
+    for (auto own = log.from(marker.transaction_start); own != log.batches.end(); ++own) {
+        const auto known = records.from(own->base);
+        if (!known.empty() && known.front().marker == marker.facts.base_offset) return true;
+    }
+    return false;
+}
+
+// Notes the tombstones and markers that compaction has removed from the batch that a follower
+// copies, or from the gap before it.
+void note_missed_deletes(const TrackedPartition& partition,
+                         TrackedReplica& follower,
+                         const kinds::BatchAppended& copy) {
+    const ReplicaLog& log = follower.log;
+    if (log.batches.empty() || log.end >= partition.fate.compacted_end) return;
     for (const CommittedBatch& batch : partition.records.from(log.end)) {
         if (batch.facts.base_offset > copy.base) break;
         if (batch.facts.base_offset == copy.base && copy.records == std::ssize(batch.records))
             break;
-        if (batch.facts.marker ||
-            std::ranges::count(batch.records, 0U, &FileRecord::value_hash) > 0)
-            return true;
+        if (has_records_of(log, partition.records, batch)) follower.missed.marker = true;
+        if (std::ranges::count(batch.records, 0U, &FileRecord::value_hash) > 0)
+            follower.missed.tombstone = true;
     }
-    return false;
 }
 
 }  // namespace
@@ -141,6 +154,7 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
     if (cluster_.ensemble().has_server(node)) {
         if (const auto* const e = kind.as<kinds::BatchAppended>())
             ensemble_.see_append(e->last + 1);
+        if (const auto* const e = kind.as<kinds::ZnodeChanged>()) see_znode(e->path);
         return;
     }
     const bool is_seen = kind.match([&](const kinds::BatchAppended& e) { see_appended(node, e); },
@@ -183,7 +197,6 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             replica->synced_max = std::max(replica->synced_max, e.upto);
         },
         [&](const kinds::LeaderChanged& e) {
-            if (cluster_.setup().is_zookeeper_mode) see_metadata(node);
             if (!is_open(e) || (replica->leads() && e.leader == replica->broker &&
                                 e.leader_epoch == replica->log.leader_epoch))
                 return;
@@ -218,7 +231,7 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::SegmentsCompacted& e) {
             if (!is_open(e)) return;
-            partition->fate.compacted_end = std::max(partition->fate.compacted_end, e.upto);
+            partition->compact(*replica, e.upto);
         });
 }
 
@@ -257,7 +270,7 @@ void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) 
     }
     TrackedPartition& partition = *partition_of(batch.topic, batch.partition);
     TrackedReplica& replica = partition.replicas.at(node);
-    if (skips_deletes(partition, replica.log, batch)) replica.has_missed_deletes = true;
+    note_missed_deletes(partition, replica, batch);
     replica.log.append(batch);
     replica.limits.see_work(now);
     partition.mend(replica);

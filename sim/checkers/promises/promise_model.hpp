@@ -91,11 +91,14 @@ private:
     void commit(TrackedPartition& partition, const TrackedReplica& leader);
 
     // These are in model_metadata.cpp.
+    void see_znode(const std::string& path);
     void see_metadata(NodeId node);
     void read_limits(TrackedPartition& partition, TrackedReplica& replica);
-    void adopt(metadata::ImagePtr image);
+    void adopt(metadata::ImagePtr image, const metadata::Image* ancestor);
     void end_topic(const metadata::Topic& topic);
-    void change_topic(const metadata::Image& before, const metadata::Topic& topic);
+    void change_topic(const metadata::Image& before,
+                      const metadata::Image* ancestor,
+                      const metadata::Topic& topic);
     void change_partition(TrackedPartition& partition, const PartitionChange& change);
     bool allows_unclean_election(const TrackedPartition& partition,
                                  const PartitionChange& change) const;

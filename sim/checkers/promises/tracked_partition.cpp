@@ -123,7 +123,9 @@ void TrackedPartition::take_over(TrackedReplica& replica, Instant now) {
     if (epoch >= leader_epoch) {
         if (const auto reason = why_incomplete(replica)) give_up(replica, *reason, now);
         if (replica.is_rotten) fate.corruption = LossReason::bit_rot;
-        if (replica.has_missed_deletes) fate.has_missed_deletes = true;
+        // A coordinator loads a deleted value as if it were valid. A consumer only reads it.
+        if (replica.missed.marker || (replica.missed.tombstone && name.topic.starts_with("__")))
+            fate.has_missed_deletes = true;
         leader = replica.machine;
         leader_epoch = epoch;
         fate.log_start = std::max(fate.log_start, replica.log_start);
@@ -140,7 +142,7 @@ void TrackedPartition::give_up(TrackedReplica& replica, LossReason reason, Insta
     if (from == committed.end()) return;
     // Followers find the end of the common records only by the epochs (KIP-101).
     if (replica.log.leader_epoch == leader_epoch) fate.corruption = reason;
-    if (fate.compacted_end > Offset(0)) compaction_loss = reason;
+    if (compacted_by_end_ > from) compaction_loss = reason;
     committed.cut_to(from);
     records.cut_to(from);
     fate.log_start = std::min(fate.log_start, from);
@@ -164,6 +166,15 @@ void TrackedPartition::move_log_start(TrackedReplica& replica, Offset start) {
     const Loss* const loss = pending_loss(replica);
     const Offset common = loss == nullptr ? start : std::min(start, loss->from);
     fate.log_start = std::max(fate.log_start, common);
+}
+
+// A pass swaps its segments in several groups, so the records that replace others can lie beyond
+// `end`. A deposed leader goes on compacting until it learns of a loss.
+void TrackedPartition::compact(const TrackedReplica& replica, Offset end) {
+    fate.compacted_end = std::max(fate.compacted_end, end);
+    compacted_by_end_ = std::max({compacted_by_end_, end, replica.log.high_watermark});
+    const Loss* const loss = pending_loss(replica);
+    if (loss != nullptr && loss->from < replica.log.high_watermark) compaction_loss = loss->reason;
 }
 
 }  // namespace glasslog::sim

@@ -40,6 +40,12 @@ struct Recovery {
     Offset synced_end{0};
 };
 
+// What had expired on the leader before a follower could copy it.
+struct MissedDeletes {
+    bool tombstone = false;  // so the follower may keep a deleted value
+    bool marker = false;     // so it may take the records of that transaction for those of the next
+};
+
 // The log of one partition on one machine.
 struct TrackedReplica {
     NodeId machine = no_node;
@@ -62,7 +68,7 @@ struct TrackedReplica {
     LeaderEpoch last_alone = no_leader_epoch;  // the last epoch in which it was the only guardian
     bool is_unassigned = false;                // so its broker deletes it
     bool is_rotten = false;
-    bool has_missed_deletes = false;  // it has copied a log without an expired tombstone or marker
+    MissedDeletes missed;
 
     bool leads() const { return log.is_open && log.leader == broker; }
 };
@@ -125,11 +131,15 @@ struct TrackedPartition {
 
     void move_log_start(TrackedReplica& replica, Offset start);
 
+    // The replica has compacted its records below `end`.
+    void compact(const TrackedReplica& replica, Offset end);
+
 private:
     bool is_flush_promise_kept(const TrackedReplica& replica, Offset log_end) const;
     void give_up(TrackedReplica& replica, LossReason reason, Instant now);
 
     std::size_t first_loss_ = 0;
+    Offset compacted_by_end_{0};  // no record from here on has replaced another one in a compaction
 };
 
 }  // namespace glasslog::sim

@@ -2,6 +2,7 @@
 // scenarios have no `always` line, so only the model of the promises decides.
 
 #include "sim/checkers/parse.hpp"
+#include "sim/checkers/promises/guardians.hpp"
 #include "sim/checkers/promises/voter_memory.hpp"
 #include "sim/history/promises.hpp"
 #include "sim/run/run.hpp"
@@ -10,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -159,6 +161,41 @@ TEST(PromiseModelTest, AnOldImageOfAStartingControllerNamesNoCandidates) {
                  "always leader-candidate-complete\nend at 4s\n"));
 }
 
+const std::string zookeeper_cluster =
+    "cluster brokers 3 ensemble 1 coordination zookeeper replica.lag.time.max.ms=600 "
+    "replica.fetch.wait.max.ms=200\n"
+    "topic orders replicas 3\nload p1 produce orders rate 10/s\n";
+
+TEST(PromiseModelTest, TheLeaderMayActOnAZnodeBeforeAnyBrokerHasANewImage) {
+    EXPECT_TRUE(is_green(zookeeper_cluster + "at 1s stall-disk follower(orders-0) for 1500ms\n"
+                                             "always leader-candidate-complete\nend at 3s\n"));
+    EXPECT_TRUE(is_green(zookeeper_cluster + "branch at 1s remove topic orders\nend at 1200ms\n"));
+}
+
+TEST(PromiseModelTest, AProducerMayGiveUpItsFirstBatch) {
+    const std::string text =
+        "cluster brokers b1\ntopic orders\n"
+        "load p1 produce orders rate 10/s idempotent request-timeout 300ms delivery-timeout 400ms\n"
+        "at 0s hold-message p1 -> b1 Produce request 1 for 900ms\n"
+        "always sequence-contiguous\nexpect failed(p1) > 0\nend at 2s\n";
+
+    EXPECT_TRUE(is_green(text));
+}
+
+// The follower keeps the value of a key whose tombstone it never gets.
+TEST(PromiseModelTest, AMissedTombstoneExcusesOnlyTheValueThatItWouldHaveDeleted) {
+    const std::string text =
+        quick_cluster +
+        "topic table replicas 2 cleanup.policy=compact segment.ms=100 delete.retention.ms=0 "
+        "min.cleanable.dirty.ratio=0\n"
+        "load p1 produce table rate 20/s keys 7 delete-every 3 idempotent\n"
+        "at 1s stop follower(table-0) for 1500ms\n"
+        "always compaction-keeps-latest\nalways indexes-agree\nend at 3s\n";
+
+    EXPECT_TRUE(is_green(text));
+    EXPECT_TRUE(breaks("mistake swap-without-sync\n" + text, property::synced_is_durable));
+}
+
 TEST(PromiseModelTest, TheBudgetSkipsOnlyWhatReplicationNeedNotSurvive) {
     const std::string text =
         quick_cluster +
@@ -222,6 +259,33 @@ TEST_F(PromisesTest, AChangeOfTheLeaderTakesOnlyUncommittedRecords) {
     EXPECT_EQ(why_gone(6), std::nullopt);
     EXPECT_EQ(with_acks_one(5), std::nullopt);
     EXPECT_EQ(with_acks_one(9), std::nullopt);
+}
+
+TEST(GuardiansTest, OnlyAnInSyncBrokerThatNoRecordHasChangedIsASteadyCandidate) {
+    const auto with_first_broker = [](bool is_fenced) {
+        metadata::Broker broker;
+        broker.id = NodeId(1);
+        broker.is_fenced = is_fenced;
+        metadata::Image image;
+        image.brokers = image.brokers.with(broker.id, std::make_shared<metadata::Broker>(broker));
+        return image;
+    };
+    metadata::PartitionState before;
+    before.replicas = {NodeId(1), NodeId(2)};
+    before.directories.resize(2);
+    before.isr = {NodeId(1)};
+    metadata::PartitionState after = before;
+    after.isr = {NodeId(2)};
+    after.partition_epoch = before.partition_epoch + 1;
+    const auto is_steady = [&](const metadata::Image& first, const metadata::Image& second) {
+        return has_steady_candidate({first, second, "orders", before, after, &first});
+    };
+    const metadata::Image active = with_first_broker(false);
+    const metadata::Image fenced = with_first_broker(true);
+
+    EXPECT_TRUE(is_steady(active, active));
+    EXPECT_FALSE(is_steady(fenced, fenced));
+    EXPECT_FALSE(is_steady(active, with_first_broker(false)));
 }
 
 TEST(VoterMemoryTest, AQuorumSurvivesTheDisksOfAMinority) {
