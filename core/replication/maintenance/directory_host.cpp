@@ -1,6 +1,7 @@
 #include "core/replication/maintenance/directory_host.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace glasslog::replication {
@@ -166,8 +167,13 @@ void DirectoryHost::removed(const storage::PartitionName& name,
     // name would serve as its own. So the name is blocked until the next start. The test
     // `ANewTopicDoesNotGetAFolderThatCouldNotBeDeleted` checks it.
     if (!outcome) folders_[name] = {.topic_id = Uuid{}, .failure = outcome.error()};
+    // The waiting creations are older than all held calls. If the removal of such a topic overtook
+    // its creation, nobody would delete its folder, and the next topic of this name would wait for
+    // ever. The scenario `recreated-twice` checks it.
+    auto younger = std::exchange(held_, {});
     for (Waiting& waiting : folder.mapped().waiting)
         create(name, waiting.topic_id, std::move(waiting.done));
+    std::ranges::move(younger, std::back_inserter(held_));
 }
 
 void DirectoryHost::checkpoint(ReactorId reactor,
