@@ -15,16 +15,20 @@ namespace {
 constexpr Duration check_interval = Duration::milliseconds(250);
 constexpr std::int64_t election_rounds_max = 2;
 
+// A broker waits this long for the response to a heartbeat, whatever its settings are.
+constexpr Duration heartbeat_response_timeout = Duration::seconds(5);
+
 // One after the other: the voters elect a leader; a broker finds it, asking one at a time; a
-// session ends; a follower connects again, or leaves the ISR.
+// session ends; a broker gives up its silent connections, or a follower leaves the ISR.
 Duration recovery_time_max(const broker::Config& config) {
     const raft::Timing& quorum = config.quorum.timing;
     const Duration election =
         quorum.fetch_timeout + quorum.election_timeout * 2 * election_rounds_max;
     const Duration discovery = quorum.request_timeout * std::ssize(config.quorum.bootstrap_servers);
     return election + discovery + config.life.session_timeout +
-           std::max(config.get(settings::replica_lag_time_max),
-                    config.get(settings::replica_socket_timeout));
+           std::max({config.get(settings::replica_lag_time_max),
+                     config.get(settings::replica_socket_timeout),
+                     heartbeat_response_timeout});
 }
 
 }  // namespace
