@@ -30,14 +30,17 @@ std::string chaos_text(const ChaosCounts& counts) {
     for (const auto& [line, count] : counts.injected)
         injected += count;
     std::int64_t skipped = 0;
-    std::string details;
+    std::map<Skip, std::int64_t> by_reason;
     for (const auto& [kind, reasons] : counts.skipped) {
         for (const auto& [skip, count] : reasons) {
             skipped += count;
-            details += fmt::format("    {} {} skipped: {}\n", count, kind, words_of(skip).text);
+            by_reason[skip] += count;
         }
     }
-    return fmt::format("  random faults: {} injected, {} skipped\n{}", injected, skipped, details);
+    std::string text = fmt::format("  random faults: {} injected, {} skipped\n", injected, skipped);
+    for (const auto& [skip, count] : by_reason)
+        text += fmt::format("    {} because {}\n", count, words_of(skip).text);
+    return text;
 }
 
 std::string chaos_json(const ChaosCounts& counts) {

@@ -37,8 +37,8 @@ struct ChaosCounts {
     void add(const ChaosCounts& other);
 };
 
-// Returns a line with the sums, and one for each kind and reason of skipped faults. It is empty
-// without `chaos` lines.
+// Returns a line with the sums, and one for each reason of skipped faults. It is empty without
+// `chaos` lines.
 std::string chaos_text(const ChaosCounts& counts);
 
 // Returns {"injected": {LINE: N}, "skipped": {KIND: {REASON: N}}}.

@@ -5,10 +5,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iterator>
 
 namespace glasslog::sim {
 namespace {
+
+// A brief report omits the random faults if there are more than this.
+constexpr std::ptrdiff_t brief_random_faults_max = 10;
 
 const char* word(RunCode code) {
     switch (code) {
@@ -42,7 +46,11 @@ std::string report_text(const RunReport& report, Detail detail) {
     out += properties_text(report.properties, detail) + chaos_text(report.chaos);
     for (const Mark& mark : report.marks)
         out += fmt::format("  sometimes {}: {}reached\n", mark.text, mark.is_reached ? "" : "not ");
+    const bool lists_random_faults =
+        detail == Detail::full ||
+        std::ranges::count(report.are_random, true) <= brief_random_faults_max;
     for (std::size_t i = 0; i < report.faults.size(); ++i) {
+        if (report.are_random[i] && !lists_random_faults) continue;
         out += fmt::format("  {} {}: had an effect {} time{}\n",
                            report.faults[i].injected_at,
                            report.fault_texts[i],

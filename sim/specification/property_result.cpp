@@ -9,6 +9,9 @@
 namespace glasslog::sim {
 namespace {
 
+// A campaign breaks dozens of properties as Kafka allows, which would bury its failures.
+constexpr std::ptrdiff_t brief_allowed_max = 5;
+
 // The standings in the order of a report, with their words.
 struct StandingTitle {
     Standing standing;
@@ -69,11 +72,14 @@ void add_results(std::vector<PropertyResult>& sums, std::span<const PropertyResu
 std::string properties_text(std::span<const PropertyResult> results, Detail detail) {
     std::string sums;
     std::string lines;
+    const bool are_few_allowed =
+        std::ranges::count(results, Standing::allowed, &PropertyResult::standing) <=
+        brief_allowed_max;
     for (const StandingTitle& title : standing_titles) {
         if (const std::string sum = standing_sum(results, title); !sum.empty())
             sums += (sums.empty() ? "" : ", ") + sum;
-        const bool is_listed = detail == Detail::full || title.standing == Standing::allowed ||
-                               title.standing == Standing::waived;
+        const bool is_listed = detail == Detail::full || title.standing == Standing::waived ||
+                               (title.standing == Standing::allowed && are_few_allowed);
         for (const PropertyResult& result : results) {
             if (is_listed && result.standing == title.standing) lines += result_line(result, title);
         }

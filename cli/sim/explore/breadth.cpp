@@ -13,7 +13,7 @@
 namespace glasslog::cli {
 namespace {
 
-constexpr std::size_t listed_gaps_max = 6;
+constexpr std::size_t listed_gaps_max = 3;
 
 std::string mark_of(const runtime::RarePathKind& path) {
     return fmt::format("rare-path {}", path.name);
@@ -103,6 +103,7 @@ std::string Breadth::text(Properties properties, sim::Detail detail) const {
         }
         text += gap_count == 0 ? "\n" : fmt::format("; not {}\n", fmt::join(reach.missing, ", "));
     }
+    if (detail == sim::Detail::brief) text += "  --properties prints these lists in full\n";
     return text;
 }
 

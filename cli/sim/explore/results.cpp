@@ -14,6 +14,7 @@ namespace glasslog::cli {
 namespace {
 
 constexpr std::size_t shown_shapes_max = 3;
+constexpr std::size_t kept_seeds_max = 100;
 constexpr std::int64_t simulated_ms_max = 100'000'000'000;  // for one run
 
 std::string counted(std::uint64_t count, const char* noun) {
@@ -160,6 +161,8 @@ bool Summary::add(const RunResult& result) {
     if (result.failure) {
         Finding& finding = findings_[result.failure->name];
         finding.all.add(result);
+        finding.seeds.insert(result.key.seed);
+        if (finding.seeds.size() > kept_seeds_max) finding.seeds.erase(*finding.seeds.rbegin());
         finding.shapes[result.shape].add(result);
     }
     return true;
@@ -222,10 +225,10 @@ std::string Summary::text_of(const Finding& finding) {
     std::ranges::stable_sort(shapes, std::greater(), &Group::count);
     for (std::size_t i = 0; i < std::min(shapes.size(), shown_shapes_max); ++i) {
         const RunResult& run = shapes[i]->first;
-        text += fmt::format("  {} after {}; the first: {} seed {}{}\n",
+        text += fmt::format("  {} after {}; the first: {}seed {}{}\n",
                             counted(shapes[i]->count, "run"),
                             run.shape,
-                            run.key.strategy,
+                            run.is_generated() ? "" : run.key.strategy + " ",
                             run.key.seed,
                             run.scenario == first.scenario ? "" : " of " + run.scenario);
     }
@@ -264,12 +267,14 @@ Json Summary::json() const {
     for (const auto& [name, finding] : findings_) {
         Json failure{{"name", name}};
         failure.update(json_of_group(finding.all.count, finding.all.first));
+        failure["seeds"] = finding.seeds;
         if (!finding.file.empty()) failure["file"] = finding.file;
         for (const auto& [shape, group] : finding.shapes)
             failure["shapes"][shape] = json_of_group(group.count, group.first);
         failures.push_back(std::move(failure));
     }
-    Json json{{"builds", builds_},
+    Json json{{"code", static_cast<int>(exit_code())},
+              {"builds", builds_},
               {"runs", runs_.size()},
               {"strategies", by_strategy_},
               {"simulated_ms", simulated_ms_},

@@ -100,7 +100,8 @@ private:
     struct Finding {
         Group all;
         std::map<std::string, Group> shapes;
-        std::string file;  // may be empty
+        std::set<std::uint64_t> seeds;  // the lowest ones
+        std::string file;               // may be empty
     };
 
     static std::string text_of(const Finding& finding);

@@ -105,7 +105,7 @@ TEST(VerdictTest, CountsSkippedFaultsByKindAndReason) {
                 ElementsAre(Pair(HasSubstr("crash"), 1), Pair(HasSubstr("pause"), 0)));
     EXPECT_THAT(report.chaos.skipped,
                 ElementsAre(Pair("pause", ElementsAre(Pair(Skip::not_running, 1)))));
-    EXPECT_THAT(report_text(report), HasSubstr("1 pause skipped: the node was not running"));
+    EXPECT_THAT(report_text(report), HasSubstr("1 because the node was not running"));
 }
 
 TEST(VerdictTest, TheCheckersThatAWorkshopOmitsDoNotChangeTheRun) {
