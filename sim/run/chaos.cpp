@@ -16,6 +16,13 @@ namespace {
 // The time between the two faults of a pair.
 constexpr Duration pair_gap_max = Duration::milliseconds(300);
 
+// Loads talk only to servers, and few of them to controllers.
+std::vector<std::string> peers_of(const Chaos& chaos, const Scenario& scenario) {
+    if (!chaos.is_varied) return targets_of(chaos, scenario);
+    const bool are_loads = chaos.targets == "clients" || chaos.targets == "members";
+    return are_loads && scenario.ensemble.empty() ? scenario.brokers : all_server_names(scenario);
+}
+
 }  // namespace
 
 FaultStep random_fault(const FaultKind& kind, const std::string& target, Duration lasting) {
@@ -49,6 +56,7 @@ void ChaosPlay::begin(const Scenario& scenario) {
         lines_.push_back({.chaos = chaos,
                           .key = fmt::format("line {}", lines_.size() + 1),
                           .nodes = targets_of(chaos, scenario),
+                          .peers = peers_of(chaos, scenario),
                           .end = chaos.to == Duration::max() ? end_ : Instant() + chaos.to,
                           .budget = budget_of(chaos),
                           .event = find_event_word(chaos.event)});
@@ -162,7 +170,7 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
                                           const ChaosKind& kind,
                                           std::size_t target) {
     const std::string& node = line.nodes[target];
-    const auto other = std::size_t(draw(line, "other", kind, line.nodes.size() + 1));
+    const auto other = std::size_t(draw(line, "other", kind, line.peers.size() + 1));
     const Duration lasting = draw_lasting(line, kind);
     const Instant now = world_.now();
     Budget& faulty = *line.budget;
@@ -175,8 +183,8 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     FaultStep step = random_fault(*kind.fault, node, lasting);
     if (line.chaos.is_varied || kind.fault->is_always_varied())
         step.values = drawn_values(*kind.fault, draw(line, "values", kind, UINT64_MAX));
-    if (kind.fault->has_two_nodes() && other < line.nodes.size() && other != target)
-        step.nodes.back() = line.nodes[other];
+    if (kind.fault->has_two_nodes() && other < line.peers.size() && line.peers[other] != node)
+        step.nodes.back() = line.peers[other];
     inject(name_of(line.chaos), std::move(step));
     return lasting;
 }

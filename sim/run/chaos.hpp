@@ -49,6 +49,7 @@ private:
         const Chaos& chaos;
         std::string key;  // selects its sequence of random numbers
         std::vector<std::string> nodes;
+        std::vector<std::string> peers;  // at the other end of a faulty link
         Instant end;
         Budget* budget = nullptr;
         const EventWord* event = nullptr;

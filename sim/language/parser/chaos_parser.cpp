@@ -109,6 +109,7 @@ Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
     chaos.event = TRY(line.take_one_of(event_words()));
     TRY(line.take_one_of({"chance"}));
     chaos.percent = TRY(take_percent(line));
+    chaos.is_varied = line.skip("varied");
     ChaosKind& kind = chaos.kinds.emplace_back();
     kind.fault = find_fault_kind(TRY(line.take_one_of(chaos_words())));
     if (chaos.event != "vote-granted" || !line.skip("voter")) TRY(line.take_one_of({"node"}));
@@ -181,9 +182,10 @@ std::string print(const Chaos& chaos) {
             : fmt::format("from {} to {} ", duration_text(chaos.from), duration_text(chaos.to));
     const std::string targets = fmt::format("on {} at-most {}", chaos.targets, chaos.at_most);
     if (!chaos.event.empty()) {
-        return fmt::format("chaos    on event {} chance {}% {} node for {} {}{}",
+        return fmt::format("chaos    on event {} chance {}% {}{} node for {} {}{}",
                            chaos.event,
                            chaos.percent,
+                           chaos.is_varied ? "varied " : "",
                            chaos.kinds.front().fault->name,
                            print_lasting(chaos.kinds.front()),
                            period,

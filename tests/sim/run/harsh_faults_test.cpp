@@ -257,6 +257,20 @@ TEST(HarshChaosTest, TheNewWordsOfALineArePrinted) {
         std::string::npos);
 }
 
+TEST(HarshChaosTest, AVariedLineCutsALoadFromServersInsteadOfOtherLoads) {
+    const Scenario scenario = harsh_scenario(
+        "cluster brokers 2 controllers 1\ntopic t\nload p1 produce t count 1\n"
+        "load r1 consume t\nchaos from 1s to 9s varied { cut 20/s ..10ms } on clients\n");
+    std::set<std::string> peers;
+    RunOptions options;
+    options.on_random_fault = [&](const TimedFault& one) { peers.insert(one.step.nodes.back()); };
+
+    run_scenario(scenario, scenario.seed, std::move(options));
+
+    EXPECT_FALSE(peers.contains("p1") || peers.contains("r1"));
+    EXPECT_TRUE(peers.contains("b1") || peers.contains("b2"));
+}
+
 TEST(HarshChaosTest, DrawnArgumentsAreLegalAndDiffer) {
     for (const FaultKind& kind : fault_kinds()) {
         if (kind.in_chaos == nullptr || kind.part == FaultPart::security) continue;
