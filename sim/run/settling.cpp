@@ -16,6 +16,9 @@ namespace {
 // An operator looks after a cluster that has not settled by itself at these intervals.
 constexpr Duration help_interval = Duration::seconds(10);
 
+// Waits that Kafka allows to be in vain get this long each, once two helps have changed nothing.
+constexpr Duration outage_patience = Duration::seconds(2);
+
 // Conditions that are costly to evaluate are tested this often.
 constexpr Duration settling_step = Duration::milliseconds(50);
 
@@ -108,7 +111,9 @@ bool Settling::wait(const Condition& is_done, Duration limit) {
         left = left - slice;
         if (left == Duration()) return false;
         help();
-        if (help_count_ > 1 && promises_.any_outage()) return false;
+        if (help_count_ <= 1 || !promises_.any_outage()) continue;
+        next_help_ = world_.now() + outage_patience;
+        return false;
     }
 }
 
