@@ -6,6 +6,8 @@
 #include "sim/fuzz/stages.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/parser/fault_parser.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/run/chaos.hpp"
 
 #include <algorithm>
@@ -83,27 +85,19 @@ bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::stri
 class FaultDrawer {
 public:
     FaultDrawer(const Plan& plan, Dice& dice, Scenario& scenario)
-        : plan_(plan), dice_(dice), scenario_(scenario) {}
+        : plan_(plan), dice_(dice), scenario_(scenario), may_lose_data_(dice.percent(55)) {}
 
+    // Some bugs need a cluster that makes steady progress, so a calm run has only aimed faults.
     void add_faults(const Phase& phase) {
-        const char* const main_targets = plan_.has_brokers ? "brokers" : "ensemble";
-        if (dice_.percent(85)) add_line(phase, dice_.percent(75) ? main_targets : "servers");
-        if (dice_.percent(35))
-            add_line(phase, scenario_.ensemble.empty() ? "controllers" : "ensemble");
-        if (dice_.percent(50)) add_line(phase, "members");
-        if (dice_.percent(45)) add_line(phase, dice_.percent(85) ? "clients" : "all");
-        if (scenario_.directories > 1) add_own_line(phase, "brokers", needs_directories);
-        if (scenario_.security.is_given && dice_.percent(70))
-            add_own_line(phase,
-                         dice_.percent(70) ? "clients" : "servers",
-                         is_of<FaultPart::security>);
-        if (has_store(scenario_) && dice_.percent(70))
-            add_own_line(phase, "brokers", is_of<FaultPart::store>);
-        if (plan_.has(Feature::storms)) add_storm(phase);
-        for (std::size_t left = dice_.pick<std::size_t>({0, 0, 1, 2, 3}); left > 0; --left)
+        if (dice_.percent(75)) add_random_lines(phase);
+        add_lines_of_features(phase);
+        for (int left = dice_.pick({0, 0, 1, 1, 2, 3}); left > 0; --left)
             add_triggered_line(phase);
-        for (std::size_t left = dice_.pick<std::size_t>({0, 0, 1, 3}); left > 0; --left)
-            add_aimed_fault();
+        for (int left = dice_.pick({0, 0, 1, 1, 2}); left > 0; --left)
+            add_failover(phase);
+        if (dice_.percent(40)) add_zombie(phase, server_roles());
+        for (int left = dice_.pick({0, 1, 1, 2}); left > 0; --left)
+            add_zombie(phase, fenced_loads());
     }
 
     // Each path has a line of its own, so that the shrinker can tell which of them is needed.
@@ -135,11 +129,32 @@ public:
     }
 
 private:
+    void add_random_lines(const Phase& phase) {
+        const char* const main_targets = plan_.has_brokers ? "brokers" : "ensemble";
+        if (dice_.percent(85)) add_line(phase, dice_.percent(75) ? main_targets : "servers");
+        if (dice_.percent(35))
+            add_line(phase, scenario_.ensemble.empty() ? "controllers" : "ensemble");
+        if (dice_.percent(50)) add_line(phase, "members");
+        if (dice_.percent(45)) add_line(phase, dice_.percent(85) ? "clients" : "all");
+    }
+
+    void add_lines_of_features(const Phase& phase) {
+        if (scenario_.directories > 1) add_own_line(phase, "brokers", needs_directories);
+        if (scenario_.security.is_given && dice_.percent(70))
+            add_own_line(phase,
+                         dice_.percent(70) ? "clients" : "servers",
+                         is_of<FaultPart::security>);
+        if (has_store(scenario_) && dice_.percent(70))
+            add_own_line(phase, "brokers", is_of<FaultPart::store>);
+        if (plan_.has(Feature::storms)) add_storm(phase);
+    }
+
     // Returns each kind that fits the targets, as often as its weight says.
     FaultKinds kinds_for(const std::string& targets) const {
         FaultKinds kinds;
         for (const FaultKind& kind : fault_kinds()) {
-            if (can_strike(kind, scenario_, targets))
+            const bool is_wanted = may_lose_data_ || kind.harm != FaultHarm::data_loss;
+            if (is_wanted && can_strike(kind, scenario_, targets))
                 kinds.insert(kinds.end(), weight_of(kind.part), &kind);
         }
         return kinds;
@@ -184,9 +199,10 @@ private:
     void add_line(const Phase& phase, const std::string& targets) {
         const std::size_t kind_count = 1 + dice_.below(6);
         const std::int64_t at_most = dice_.pick({1, 1, 2, 2, 3});
-        const std::int64_t count = dice_.between(
-            1 + at_most,
-            (1 + at_most) * phase.length().milliseconds() / plan_.patience.milliseconds() / 2 + 1);
+        // The limit lets about this many faults through.
+        const std::int64_t fitting = 1 + at_most * phase.length().milliseconds() /
+                                             (plan_.patience + settling_time).milliseconds();
+        const std::int64_t count = dice_.between(2, fitting + 1);
         Chaos line = line_of(phase, kinds_for(targets), kind_count, count);
         line.targets = targets;
         line.at_most = at_most;
@@ -238,45 +254,93 @@ private:
 
     void add_triggered_line(const Phase& phase) {
         FaultKinds kinds = kinds_for("servers");
-        std::erase_if(kinds, [](const FaultKind* kind) { return kind->nodes == FaultNodes::none; });
+        const bool are_of_processes = dice_.percent(40);
+        std::erase_if(kinds, [&](const FaultKind* kind) {
+            return are_of_processes ? kind->part != FaultPart::process
+                                    : kind->nodes == FaultNodes::none;
+        });
         Chaos line{.from = phase.from, .to = phase.to};
         line.event = draw_event();
-        line.percent = dice_.magnitude(3, 100);
+        line.is_varied = true;
+        line.percent = dice_.magnitude(6, 100);
         line.kinds = {with_duration(*dice_.pick(kinds))};
         line.at_most = dice_.pick({1, 1, 2});
         add(std::move(line));
     }
 
-    // A random target seldom is the one node whose loss matters most.
-    void add_aimed_fault() {
+    // Returns the roles of servers, each as often as loads depend on it.
+    std::vector<std::string> server_roles() const {
         std::vector<std::string> roles;
         if (!scenario_.ensemble.empty()) roles.emplace_back("ensemble-leader");
-        if (scenario_.is_zookeeper_mode || !scenario_.controllers.empty())
-            roles.emplace_back("controller");
+        if (scenario_.is_zookeeper_mode) roles.insert(roles.end(), 3, "controller");
+        if (!scenario_.controllers.empty()) roles.emplace_back("controller");
         for (const LoadSpec& load : scenario_.loads) {
-            const auto* const producer = std::get_if<ProduceLoad>(&load.work);
             if (const auto* const member = std::get_if<MemberLoad>(&load.work))
                 roles.push_back("coordinator(" + member->group + ")");
-            if (producer != nullptr) roles.push_back("leader(" + load.topic + "-0)");
-            if (producer != nullptr && producer->transaction_records > 0)
+            if (transactions_of(load) != nullptr)
                 roles.push_back("transaction-coordinator(" + load.client + ")");
+            if (std::holds_alternative<ProduceLoad>(load.work) ||
+                std::holds_alternative<WorkerLoad>(load.work))
+                roles.push_back("leader(" + load.topic + "-0)");
         }
+        return roles;
+    }
+
+    // Returns the loads that a server must fence when they have been away for too long.
+    std::vector<std::string> fenced_loads() const {
+        std::vector<std::string> names;
+        for (const LoadSpec& load : scenario_.loads) {
+            if (transactions_of(load) != nullptr || !group_of_load(load).empty() ||
+                std::holds_alternative<SessionLoad>(load.work))
+                names.push_back(load.client);
+        }
+        return names;
+    }
+
+    void add_at(Duration time, const FaultKind& kind, const std::string& node, Duration lasting) {
+        FaultStep step = random_fault(kind, node, lasting);
+        step.values = drawn_values(kind, dice_.next());
+        scenario_.timed_faults.push_back({time, std::move(step)});
+    }
+
+    // A random target seldom is the one node whose loss matters most. Often its successor is struck
+    // too, while that is still taking over.
+    void add_failover(const Phase& phase) {
         FaultKinds kinds = kinds_for("servers");
         std::erase_if(kinds, [](const FaultKind* kind) {
             const bool is_plain =
                 kind->part == FaultPart::process || kind->part == FaultPart::network;
             return !is_plain || kind->others == OthersAllowed::never;
         });
-        const FaultKind& kind = *dice_.pick(kinds);
-        const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.fault_time_max());
-        FaultStep step = random_fault(kind, dice_.pick(roles), lasting);
-        step.values = drawn_values(kind, dice_.next());
-        scenario_.timed_faults.push_back({plan_.draw_moment(dice_), std::move(step)});
+        const std::vector<std::string> roles = server_roles();
+        const std::string& role = dice_.pick(roles);
+        Duration time = dice_.between(phase.from, phase.to);
+        for (int left = dice_.pick({1, 1, 2, 3}); left > 0 && time < phase.to; --left) {
+            const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.fault_time_max());
+            add_at(time, *dice_.pick(kinds), role, lasting);
+            time = time + dice_.magnitude(plan_.patience / 16, plan_.patience * 2);
+        }
+    }
+
+    // The node, or one of its requests, comes back when the others have gone on without it.
+    void add_zombie(const Phase& phase, const std::vector<std::string>& nodes) {
+        if (nodes.empty()) return;
+        const FaultKind* const kind = dice_.pick({&sim::kind_of(Pause{}),
+                                                  &sim::kind_of(Pause{}),
+                                                  &sim::kind_of(CutOff{}),
+                                                  &sim::kind_of(Clog{}),
+                                                  &sim::kind_of(StallConnections{}),
+                                                  &sim::kind_of(StallConnections{}),
+                                                  &sim::kind_of(HoldMessage{})});
+        const Duration lasting = dice_.between(plan_.patience, plan_.fault_time_max());
+        const Duration time = dice_.between(phase.from, phase.to - lasting);
+        add_at(time, *kind, dice_.pick(nodes), lasting);
     }
 
     const Plan& plan_;
     Dice& dice_;
     Scenario& scenario_;
+    const bool may_lose_data_;  // without such faults, no loss is excused
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "sim/fuzz/plan.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::sim::fuzz {
 namespace {
@@ -15,6 +16,15 @@ Coordination draw_coordination(std::optional<Feature> focus, Dice& dice) {
     return dice.percent(percent) ? Coordination::zookeeper : Coordination::kraft;
 }
 
+// The first feature often brings the second, because much code exists only for their combination.
+constexpr std::pair<Feature, Feature> companions[]{
+    {Feature::compaction, Feature::transactions},
+    {Feature::tiers, Feature::transactions},
+    {Feature::tiers, Feature::retention},
+    {Feature::consumer_groups, Feature::classic_groups},
+    {Feature::share_groups, Feature::deleted_records},
+    {Feature::voters, Feature::snapshots}};
+
 // Most scenarios have few features, which then work hard, and some have many (Groce and others,
 // "Swarm Testing", 2012).
 Features draw_features(std::optional<Feature> focus, Coordination coordination, Dice& dice) {
@@ -27,6 +37,9 @@ Features draw_features(std::optional<Feature> focus, Coordination coordination, 
             features.insert(kind.feature);
     }
     if (focus) features.insert(*focus);
+    for (const auto& [feature, companion] : companions) {
+        if (features.contains(feature) && dice.percent(20)) features.insert(companion);
+    }
     return features;
 }
 
@@ -90,7 +103,9 @@ Plan draw_plan(std::optional<Feature> focus, Dice& dice) {
     plan.features = draw_features(focus, coordination, dice);
     if (coordination == Coordination::zookeeper) choose_use_of_ensemble(focus, dice, plan);
     draw_phases(dice, plan);
-    const std::int64_t batch_count = dice.magnitude(16, dice.percent(96) ? 64 : 1'000);
+    const bool needs_segments = plan.has(Feature::compaction) || plan.has(Feature::tiers);
+    const std::int64_t batch_count =
+        dice.magnitude(needs_segments ? 32 : 16, dice.percent(97) ? 64 : 512);
     const std::int64_t busy_ms = plan.busy.front().length().milliseconds() * std::ssize(plan.busy);
     plan.gap = Duration::milliseconds(busy_ms / batch_count + 1);
     return plan;

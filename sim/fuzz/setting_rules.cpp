@@ -188,10 +188,14 @@ constexpr SpecialSetting special_settings[]{
     {zoo::session_requires_sasl.key, never("the simulated clients of ZooKeeper do not log in")},
 };
 
-// A setting without a feature is usually drawn in every scenario with brokers.
+constexpr std::size_t usually = 96;
+constexpr std::size_t often = 30;
+
+// A row without a feature applies to every scenario.
 struct UsualSetting {
     std::string_view key;
     std::optional<Feature> with = {};
+    std::size_t percent = usually;
 };
 
 constexpr UsualSetting usual_settings[]{
@@ -214,6 +218,7 @@ constexpr UsualSetting usual_settings[]{
     {settings::remote_log_manager_task_interval_ms.key, Feature::tiers},
     {settings::group_initial_rebalance_delay.key, Feature::classic_groups},
     {settings::group_consumer_session_timeout.key, Feature::consumer_groups},
+    {settings::group_consumer_assignment_interval.key, Feature::consumer_groups},
     {settings::group_streams_session_timeout.key, Feature::streams_groups},
     {settings::group_streams_initial_rebalance_delay.key, Feature::streams_groups},
     {settings::group_share_session_timeout.key, Feature::share_groups},
@@ -226,7 +231,20 @@ constexpr UsualSetting usual_settings[]{
     {settings::offsets_retention_minutes.key, Feature::quiet},
     {settings::offsets_retention_check_interval.key, Feature::quiet},
     {zoo::tick_time.key},
-    {zoo::snap_count.key, Feature::snapshots}};
+    {zoo::snap_count.key, Feature::snapshots},
+    // These decide whether something expires, or is done in several pieces.
+    {settings::producer_id_expiration.key, {}, often},
+    {settings::glasslog_fast_fence.key, {}, often},
+    {settings::leader_imbalance_check_interval_seconds.key, {}, often},
+    {settings::unclean_leader_election_interval.key, {}, often},
+    {settings::index_interval_bytes.synonyms[0], {}, often},
+    {settings::replica_fetch_max_bytes.key, Feature::replication, often},
+    {settings::transactional_id_expiration.key, Feature::transactions, often},
+    {settings::log_cleaner_dedupe_buffer_size.key, Feature::compaction, often},
+    {settings::log_cleaner_io_buffer_size.key, Feature::compaction, often},
+    {settings::group_share_partition_max_record_locks.key, Feature::share_groups, often},
+    {settings::controller_quorum_fetch_snapshot_max_bytes.key, Feature::snapshots, often},
+    {zoo::container_check_interval.key, Feature::zookeeper_clients, often}};
 
 constexpr std::string_view ensemble_section = "zoo.cfg";
 
@@ -321,13 +339,14 @@ bool can_draw(const SettingRule& rule, const Plan& plan) {
     return has_values && !(rule.unless && plan.has(*rule.unless));
 }
 
-bool is_usually_drawn(const config::Definition& setting, const Plan& plan) {
+std::size_t percent_drawn(const config::Definition& setting, const Plan& plan) {
     // Without a lower limit, the controller would refuse the short times that set-group asks for.
     if (setting.relation == config::Relation::lowest_of_groups)
-        return plan.has(Feature::setting_changes);
-    return std::ranges::any_of(usual_settings, [&](const UsualSetting& usual) {
+        return plan.has(Feature::setting_changes) ? usually : 0;
+    const auto* const found = std::ranges::find_if(usual_settings, [&](const UsualSetting& usual) {
         return usual.key == setting.key && (!usual.with || plan.has(*usual.with));
     });
+    return found == std::end(usual_settings) ? 0 : found->percent;
 }
 
 std::string draw_value(const config::Definition& setting,

@@ -52,8 +52,9 @@ std::vector<config::Definition> ensemble_settings();
 // True if the rule has values that fit the plan.
 bool can_draw(const SettingRule& rule, const Plan& plan);
 
-// True if the default is so long or large that the features of the plan would hardly show.
-bool is_usually_drawn(const config::Definition& setting, const Plan& plan);
+// Returns the least chance with which the setting is drawn. It is 0, unless the default is so long
+// or large that the features of the plan would hardly show.
+std::size_t percent_drawn(const config::Definition& setting, const Plan& plan);
 
 // `replica_count` is the limit for Scale::replicas.
 std::string draw_value(const config::Definition& setting,

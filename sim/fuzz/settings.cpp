@@ -52,7 +52,7 @@ void draw_ensemble_settings(const Plan& plan, std::size_t share, Dice& dice, Sce
         // On a line with brokers, a key with a dot is one of theirs.
         if (plan.has_brokers && setting.key.find('.') != setting.key.npos) continue;
         if (!can_draw(rule_of(setting), plan)) continue;
-        if (is_usually_drawn(setting, plan) || dice.percent(share))
+        if (dice.percent(std::max(percent_drawn(setting, plan), share)))
             scenario.ensemble_configs.emplace_back(setting.key, draw_value(setting, plan, 1, dice));
     }
 }
@@ -137,6 +137,11 @@ void draw_further_settings(const Plan& plan, Dice& dice, const Scenario& setup, 
     }
     if (topic.replicas == 1 && dice.percent(30))
         put(topic.configs, settings::flush_messages.key, "1");
+    // The producer then splits batches, and gives up records in the middle of its sequence.
+    if (dice.percent(8))
+        put(topic.configs,
+            settings::max_message_bytes.key,
+            std::to_string(dice.magnitude(200, 1'600)));
     if (dice.percent(25)) TopicTuner(plan, dice, setup, topic).draw(settings::segment_ms.key);
 }
 
@@ -154,7 +159,7 @@ void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
         // Without these two, the generated members would be refused, and brokers would give up.
         const bool is_needed = setting->key == settings::group_min_session_timeout.key ||
                                setting->key == settings::initial_broker_registration_timeout.key;
-        if (!is_needed && !dice.percent(is_usually_drawn(*setting, plan) ? 96 : share)) continue;
+        if (!is_needed && !dice.percent(std::max(percent_drawn(*setting, plan), share))) continue;
         configs.emplace_back(setting->key,
                              draw_value(*setting, plan, internal_replicas_max(scenario), dice));
     }
