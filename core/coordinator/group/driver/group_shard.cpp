@@ -120,8 +120,13 @@ Response GroupShard::refuse(const Request& request, shard::Refusal why) {
         case shard::Refusal::not_leader:
         case shard::Refusal::stopping:
             return Failure{WireError::not_coordinator};
-        case shard::Refusal::loading:
         case shard::Refusal::overloaded:
+            // A classic member gets no error while its coordinator loads, because no session can
+            // end then. Here one can, and the member would keep partitions that others have.
+            if (std::holds_alternative<protocol::HeartbeatRequest>(request.body))
+                return Failure{WireError::coordinator_not_available};
+            [[fallthrough]];
+        case shard::Refusal::loading:
             return Failure{WireError::coordinator_load_in_progress};
         case shard::Refusal::log_unavailable:
         case shard::Refusal::timed_out:
