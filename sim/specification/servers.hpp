@@ -25,6 +25,15 @@ inline constexpr Property responses_well_formed{
         "requested partition, topic or group once.",
     .violated = tr_later("a response does not fit its request")};
 
+inline constexpr Property responses_timely{
+    .name = "responses-timely",
+    .part_of = &responses_sound,
+    .statement =
+        "A server that no fault or quota slows down responds within about a second once a request "
+        "has nothing to wait for: its records are there or committed, its time is over, or the "
+        "server has lost its role.",
+    .violated = tr_later("a server has left a request without a response")};
+
 inline constexpr Property errors_legal{
     .name = "errors-legal",
     .part_of = &responses_sound,
@@ -149,6 +158,7 @@ inline constexpr Property copies_match_log{
 
 inline constexpr const Property* server_list[]{&responses_sound,
                                                &responses_well_formed,
+                                               &responses_timely,
                                                &errors_legal,
                                                &produce_matches_log,
                                                &fetch_matches_log,

@@ -5,6 +5,7 @@
 // An API without a row gets the common rules, and may return every error that Kafka defines.
 
 #include "sim/checkers/servers/exchange.hpp"
+#include "sim/checkers/servers/waiting.hpp"
 
 #include <cstdint>
 #include <span>
@@ -24,12 +25,12 @@ struct ApiRules {
     protocol::ApiKey key;
     const protocol::MessageFacts* request;
     const protocol::MessageFacts* response;
-    std::span<const protocol::WireError> family =
-        {};                                        // the errors that it shares with related APIs
-    std::vector<protocol::WireError> errors = {};  // further ones
+    std::span<const protocol::WireError> family = {};  // the errors of related APIs
+    std::vector<protocol::WireError> errors = {};      // further ones
     Echo echo = Echo::nothing;
     void (*check)(const Exchange&) = nullptr;
     void (*note)(ServerView&, Asked&) = nullptr;
+    bool (*may_wait)(const Unanswered&) = nullptr;  // null if it depends on other servers
     bool is_listed = true;
 
     bool allows(protocol::WireError error, protocol::Version version) const;

@@ -11,12 +11,48 @@ namespace {
 
 constexpr std::size_t printed_bytes_max = 700;
 
+std::string printed_start(const protocol::MessageFacts& facts,
+                          const void* message,
+                          const Asked& asked) {
+    return protocol::print_message(facts, message, asked.header.request_api_version)
+        .substr(0, printed_bytes_max);
+}
+
+}  // namespace
+
 const metadata::Topic* topic_named(const metadata::Image& image, const NamedPartition& named) {
     return named.topic_id.is_zero() ? image.find_topic(named.topic)
                                     : image.find_topic(named.topic_id);
 }
 
-}  // namespace
+void FetchSession::follow(const protocol::FetchRequest& request) {
+    const bool continues = request.session_epoch > 0 && request.session_id == id &&
+                           request.session_epoch == next_epoch;
+    if (!continues) positions.clear();
+    next_epoch = request.session_epoch == INT32_MAX ? 1 : request.session_epoch + 1;
+    for (const auto& topic : request.topics) {
+        for (const auto& asked : topic.partitions)
+            positions[{topic.topic, topic.topic_id, asked.partition}].asked = asked;
+    }
+    if (request.session_epoch <= 0) return;
+    for (const auto& topic : request.forgotten_topics_data) {
+        for (const PartitionIndex index : topic.partitions)
+            positions.erase({topic.topic, topic.topic_id, index});
+    }
+}
+
+std::string Asked::text() const {
+    return fmt::format("{} version {} was {}",
+                       protocol::api_name(header.request_api_key),
+                       header.request_api_version,
+                       printed_start(*rules->request, body.get(), *this));
+}
+
+NodeId fetcher_of(const Asked& fetch) {
+    const auto& request = fetch.as<protocol::FetchRequest>();
+    const bool has_state = fetch.header.request_api_version.value() >= 15;
+    return has_state ? request.replica_state.replica_id : request.replica_id;
+}
 
 std::optional<PartitionIndex> home_of(std::string_view key, const metadata::Topic& topic) {
     std::uint32_t hash = 0;
@@ -59,17 +95,11 @@ void Exchange::report(const Property& property,
                       const Complaint& complaint,
                       const ReplicaMirror* mirror) const {
     if (!complaint) return server.report(property, complaint);
-    const auto printed = [this](const protocol::MessageFacts& facts, const void* message) {
-        return protocol::print_message(facts, message, asked.header.request_api_version)
-            .substr(0, printed_bytes_max);
-    };
     server.report(property,
-                  fmt::format("{}; {} version {} was {}, and its response is {}",
+                  fmt::format("{}; {}, and its response is {}",
                               *complaint,
-                              protocol::api_name(asked.header.request_api_key),
-                              version(),
-                              printed(*asked.rules->request, asked.body.get()),
-                              printed(*asked.rules->response, answer)),
+                              asked.text(),
+                              printed_start(*asked.rules->response, answer, asked)),
                   mirror);
 }
 

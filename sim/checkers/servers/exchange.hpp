@@ -28,12 +28,19 @@ struct NamedPartition {
     friend auto operator<=>(const NamedPartition&, const NamedPartition&) = default;
 };
 
+// Returns nullptr if the image lacks the topic.
+const metadata::Topic* topic_named(const metadata::Image& image, const NamedPartition& named);
+
 // The partitions of the fetch session that a connection has used last (KIP-227).
 struct FetchSession {
     struct Position {
         protocol::FetchRequest::Partition asked;
         Offset high_watermark = no_offset;  // as the last response with this partition had it
     };
+
+    // Applies a request. If it continues a session from another connection, only the partitions
+    // that it lists itself are known.
+    void follow(const protocol::FetchRequest& request);
 
     std::int32_t id = 0;
     std::int32_t next_epoch = 0;
@@ -61,11 +68,17 @@ struct Asked {
     std::optional<ClassicStanding> standing = {};
     bool expects_response = true;
 
+    // Returns the API, the version and the first fields. The request must have rules.
+    std::string text() const;
+
     template <typename Request>
     const Request& as() const {
         return *static_cast<const Request*>(body.get());
     }
 };
+
+// Returns the replica id in a Fetch: -1 for a consumer.
+NodeId fetcher_of(const Asked& fetch);
 
 // The log of a coordinator while a request was open.
 template <typename Log>

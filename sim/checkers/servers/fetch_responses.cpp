@@ -17,11 +17,6 @@ using protocol::FetchResponse;
 using protocol::IsolationLevel;
 using protocol::WireError;
 
-NodeId fetcher_of(const Exchange& exchange) {
-    const auto& request = exchange.asked.as<FetchRequest>();
-    return exchange.version() >= 15 ? request.replica_state.replica_id : request.replica_id;
-}
-
 // One partition of a Fetch.
 class PartitionFetch {
 public:
@@ -31,7 +26,7 @@ public:
         : exchange_(exchange),
           mirror_(mirror),
           asked_(asked),
-          reader_(fetcher_of(exchange)),
+          reader_(fetcher_of(exchange.asked)),
           isolation_(exchange.asked.as<FetchRequest>().isolation_level) {}
 
     Complaint judge(const FetchResponse::Partition& result) const {
@@ -207,27 +202,6 @@ private:
     IsolationLevel isolation_;
 };
 
-// Applies the request to the session of the connection. If it continues a session from another
-// connection, only the partitions that it lists itself are known.
-void follow_session(const FetchRequest& request,
-                    const FetchResponse& response,
-                    FetchSession& known) {
-    const bool continues = request.session_epoch > 0 && request.session_id == known.id &&
-                           request.session_epoch == known.next_epoch;
-    if (!continues) known.positions.clear();
-    known.id = response.session_id;
-    known.next_epoch = request.session_epoch == INT32_MAX ? 1 : request.session_epoch + 1;
-    for (const FetchRequest::Topic& topic : request.topics) {
-        for (const FetchRequest::Partition& asked : topic.partitions)
-            known.positions[{topic.topic, topic.topic_id, asked.partition}].asked = asked;
-    }
-    if (request.session_epoch <= 0) return;
-    for (const FetchRequest::ForgottenTopic& topic : request.forgotten_topics_data) {
-        for (const PartitionIndex index : topic.partitions)
-            known.positions.erase({topic.topic, topic.topic_id, index});
-    }
-}
-
 // What the partitions of a response have together.
 struct FetchTotals {
     std::set<NamedPartition> answered;
@@ -288,7 +262,8 @@ void check_fetch(const Exchange& exchange) {
         exchange.session = {};
         return;
     }
-    follow_session(exchange.asked.as<FetchRequest>(), response, exchange.session);
+    exchange.session.follow(exchange.asked.as<FetchRequest>());
+    exchange.session.id = response.session_id;
     FetchTotals totals;
     for (const FetchResponse::Topic& topic : response.responses) {
         for (const FetchResponse::Partition& result : topic.partitions)
@@ -301,7 +276,7 @@ void check_fetch(const Exchange& exchange) {
     const bool may_be_throttled =
         totals.answered.empty() && (response.throttle_time_ms > 0 || !exchange.has_same_image() ||
                                     !exchange.image->security.quotas.empty());
-    if (fetcher_of(exchange) == no_node && !may_be_throttled)
+    if (fetcher_of(exchange.asked) == no_node && !may_be_throttled)
         check_nothing_withheld(exchange, totals);
 }
 

@@ -19,8 +19,13 @@ ServerChecks::~ServerChecks() {
 }
 
 std::unique_ptr<ServerObserver> ServerChecks::watch(NodeId node, BrokerProgram& program) {
+    // This covers late timers, the pauses of rare paths, and a queue of operations on the disk.
+    constexpr std::int64_t queued_operations_max = 50;
+    const DiskConfig& disk = cluster_.setup().disk;
+    const Duration operation = disk.sync.high + disk.append.high + disk.read.high;
     return std::make_unique<servers::ServerWatch>(
-        servers::ServerView{cluster_.world(), node, program, *past_, report_});
+        servers::ServerView{cluster_.world(), node, program, *past_, report_},
+        Duration::seconds(1) + operation * queued_operations_max);
 }
 
 }  // namespace glasslog::sim

@@ -1,5 +1,6 @@
 #include "sim/checkers/servers/server_view.hpp"
 
+#include "core/base/overloaded.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/driver/service.hpp"
 
@@ -64,6 +65,19 @@ bool ServerView::is_stopping() const {
         if (program.reactor(i).is_stopping()) return true;
     }
     return false;
+}
+
+bool ServerView::was_slowed_since(Instant since) const {
+    const auto slows = overloaded{[this](const Pause& fault) { return fault.node == node; },
+                                  [this](const Busy& fault) { return fault.node == node; },
+                                  [this](const SlowDisk& fault) { return fault.node == node; },
+                                  [this](const StallDisk& fault) { return fault.node == node; },
+                                  [this](const ClockDrift& fault) { return fault.node == node; },
+                                  [](const auto&) { return false; }};
+    return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
+        return (!report.is_healed || report.injected_at >= since) &&
+               std::visit(slows, report.fault);
+    });
 }
 
 LeaderEpoch ServerView::controller_epoch() const {

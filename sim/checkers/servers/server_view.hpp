@@ -65,6 +65,10 @@ struct ServerView {
     // A server that stops turns all clients away, whatever it leads.
     bool is_stopping() const;
 
+    // True if a fault is delaying the tasks, the disk or the timers of this node, or has begun to
+    // since that time.
+    bool was_slowed_since(Instant since) const;
+
     // Returns the epoch in which this node is the active controller, or no_leader_epoch.
     LeaderEpoch controller_epoch() const;
 };

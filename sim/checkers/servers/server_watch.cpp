@@ -19,6 +19,8 @@ namespace {
 // only this often. A new one is compared before its first request.
 constexpr Duration coordinator_interval = Duration::milliseconds(100);
 
+constexpr Duration wait_interval = Duration::milliseconds(250);  // between two looks at the waits
+
 // Larger images are written to a snapshot only when a node does so itself.
 constexpr std::size_t round_trip_topics_max = 32;
 
@@ -53,8 +55,7 @@ std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::strin
 
 }  // namespace
 
-// --------------------------------------------------------------------------- requests and
-// responses
+// -------------------------------------------------------------------------- requests and responses
 
 std::optional<Asked> ServerWatch::read_request(const ServerLine& line, const Bytes& frame) const {
     const auto request = protocol::decode_request_frame(frame);
@@ -82,7 +83,13 @@ void ServerWatch::on_request(const ServerLine& line, const Bytes& frame) {
     // Such a request is not kept, so a response to it finds none.
     if (!asked->expects_response) return;
     asked->arrival = view_.ticks.open_request();
+    has_had_quotas_ = has_had_quotas_ || !asked->image->security.quotas.empty();
+    if (conversation.open.empty()) {
+        conversation.line = line;
+        conversation.begin_wait(view_.world.now());
+    }
     conversation.open.push_back(*std::move(asked));
+    plan_look_at_waits();
 }
 
 void ServerWatch::on_response(const ServerLine& line, const Bytes& frame) {
@@ -94,6 +101,7 @@ void ServerWatch::on_response(const ServerLine& line, const Bytes& frame) {
     }
     const Asked asked = std::move(conversation.open.front());
     conversation.open.pop_front();
+    conversation.begin_wait(view_.world.now());
     judge_response(line, asked, frame);
     view_.ticks.close_request(asked.arrival);
 }
@@ -141,6 +149,47 @@ void ServerWatch::on_closed(const ServerLine& line) {
     if (conversation.empty()) return;
     for (const Asked& asked : conversation.mapped().open)
         view_.ticks.close_request(asked.arrival);
+}
+
+// ------------------------------------------------------------------------------------------- waits
+
+void ServerWatch::plan_look_at_waits() {
+    if (std::exchange(is_look_planned_, true)) return;
+    view_.world.inspect_at(view_.world.now() + wait_interval, gate_.wrap([this] {
+        is_look_planned_ = false;
+        if (view_.world.program(view_.node) == &view_.program) look_at_waits();
+    }));
+}
+
+void ServerWatch::look_at_waits() {
+    const Instant now = view_.world.now();
+    const bool is_excused =
+        has_had_quotas_ || view_.is_stopping() || view_.was_slowed_since(now - wait_interval);
+    for (auto& [id, conversation] : conversations_) {
+        if (conversation.open.empty()) continue;
+        is_excused ? conversation.begin_wait(now) : judge_wait(conversation);
+        plan_look_at_waits();
+    }
+}
+
+void ServerWatch::judge_wait(Conversation& conversation) {
+    const Asked& asked = conversation.open.front();
+    if (asked.rules == nullptr || asked.rules->may_wait == nullptr) return;
+    const Instant now = view_.world.now();
+    const Duration waited = now - conversation.waits_since;
+    if (asked.rules->may_wait({view_, conversation.line, conversation.session, asked, waited})) {
+        conversation.due_since.reset();
+    } else if (!conversation.due_since) {
+        conversation.due_since = now;
+    }
+    Complaint complaint;
+    if (conversation.due_since && now - *conversation.due_since > response_delay_max_) {
+        complaint = fmt::format("a response has been due since {}; {}",
+                                *conversation.due_since,
+                                asked.text());
+        conversation.begin_wait(now);
+    }
+    view_.report(property::responses_timely, complaint);
 }
 
 // ---------------------------------------------------------------------------------------- metadata

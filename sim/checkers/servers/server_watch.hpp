@@ -3,6 +3,7 @@
 // ServerWatch: follows one process of a broker or controller. It keeps its ServerView, pairs each
 // response with its request, and compares derived state with its source whenever that is rebuilt.
 
+#include "core/runtime/gate.hpp"
 #include "sim/checkers/servers/exchange.hpp"
 
 #include <deque>
@@ -13,7 +14,9 @@ namespace glasslog::sim::servers {
 
 class ServerWatch final : public ServerObserver {
 public:
-    explicit ServerWatch(ServerView view) : view_(std::move(view)) {}
+    // A response may leave `response_delay_max` after the last reason to hold it has gone.
+    ServerWatch(ServerView view, Duration response_delay_max)
+        : view_(std::move(view)), response_delay_max_(response_delay_max) {}
 
     void on_request(const ServerLine& line, const Bytes& frame) override;
     void on_response(const ServerLine& line, const Bytes& frame) override;
@@ -30,11 +33,22 @@ private:
         std::deque<Asked> open;  // the server limits their number, and reads no further
         FetchSession session;
         bool is_readable = true;  // false after bytes that are not a request of Kafka
+        ServerLine line;
+        Instant waits_since;               // these two are about the first open request
+        std::optional<Instant> due_since;  // it has had no reason to wait from then on
+
+        void begin_wait(Instant now) {
+            waits_since = now;
+            due_since.reset();
+        }
     };
 
     std::optional<Asked> read_request(const ServerLine& line, const Bytes& frame) const;
     void judge_response(const ServerLine& line, const Asked& asked, const Bytes& frame);
     void judge_forwarded(const Exchange& envelope);
+    void plan_look_at_waits();
+    void look_at_waits();
+    void judge_wait(Conversation& conversation);
     ReplicaMirror* find_mirror(const replication::Replica& replica);
     void forget_coordinator(const replication::PartitionId& partition);
     void judge_files(ReplicaMirror& mirror, bool is_opened);
@@ -42,10 +56,14 @@ private:
     void judge_snapshot(const metadata::Image& loaded);
 
     ServerView view_;
+    Duration response_delay_max_;
+    bool is_look_planned_ = false;
+    bool has_had_quotas_ = false;  // a connection can stay muted after its quota is gone
     std::map<std::uint64_t, Conversation> conversations_;  // by connection
 
     // The coordinators that have changed since their last comparison, and when the next is due.
     std::map<replication::PartitionId, Instant> unjudged_;
+    runtime::Gate gate_;
 };
 
 }  // namespace glasslog::sim::servers

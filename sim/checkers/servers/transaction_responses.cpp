@@ -225,18 +225,19 @@ void check_end_transaction(const Exchange& exchange) {
 
 void check_markers(const Exchange& exchange) {
     using Request = protocol::WriteTxnMarkersRequest;
+    const auto check = [&](const NamedPartition& named, const auto& marker) {
+        const ReplicaMirror* const mirror = exchange.replica(named);
+        if (mirror == nullptr || !mirror->has_only_grown_since(exchange.arrival())) return;
+        exchange.report(property::transaction_answers_committed,
+                        judge_marker(exchange, *mirror, marker),
+                        mirror);
+    };
     const auto& sent = exchange.asked.as<Request>().markers;
     const auto& results = exchange.response_to<Request>().markers;
     for (std::size_t i = 0; i < std::min(sent.size(), results.size()); ++i) {
         for (const auto& topic : results[i].topics) {
             for (const auto& [index, error] : topic.partitions) {
-                const ReplicaMirror* const mirror = exchange.replica({topic.name, {}, index});
-                const bool is_judged = error == WireError::none && mirror != nullptr &&
-                                       mirror->has_only_grown_since(exchange.arrival());
-                if (is_judged)
-                    exchange.report(property::transaction_answers_committed,
-                                    judge_marker(exchange, *mirror, sent[i]),
-                                    mirror);
+                if (error == WireError::none) check({topic.name, {}, index}, sent[i]);
             }
         }
     }

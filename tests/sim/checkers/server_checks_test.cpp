@@ -22,7 +22,12 @@
 namespace glasslog::sim {
 namespace {
 
-using namespace protocol;  // NOLINT: the tests name many messages
+using protocol::ApiKey;
+using protocol::FetchResponse;
+using protocol::ProduceResponse;
+using protocol::RequestHeader;
+using protocol::Version;
+using protocol::WireError;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
@@ -46,14 +51,15 @@ struct Forgery {
     std::function<Payload(const Bytes& body, Version)> body = {};
     bool drops_appends = false;  // those of the transaction coordinator after its first
     bool loads_other_image = false;
+    ApiKey unanswered{-1};  // a connection falls silent at the first response to this API
 };
 
 template <typename Request>
 Forgery forged(std::function<void(typename Request::Response&)> change) {
     return {Request::key, [change](const Bytes& body, Version version) {
-                auto response = *decode<typename Request::Response>(body, version);
+                auto response = *protocol::decode<typename Request::Response>(body, version);
                 change(response);
-                return encode(response, version);
+                return protocol::encode(response, version);
             }};
 }
 
@@ -64,22 +70,26 @@ public:
         : checks_(std::move(checks)), forgery_(forgery) {}
 
     void on_request(const ServerLine& line, const Bytes& frame) override {
-        const RequestHeader header = decode_request_frame(frame)->header;
+        const RequestHeader header = protocol::decode_request_frame(frame)->header;
         headers_[{line.id, header.correlation_id}] = header;
         checks_->on_request(line, frame);
     }
 
     void on_response(const ServerLine& line, const Bytes& frame) override {
         const RequestHeader& to =
-            headers_.at({line.id, *peek_response_correlation_id(frame.view())});
+            headers_.at({line.id, *protocol::peek_response_correlation_id(frame.view())});
+        if (to.request_api_key == forgery_.unanswered) silent_.insert(line.id);
+        if (silent_.contains(line.id)) return;
         if (to.request_api_key != forgery_.key) return checks_->on_response(line, frame);
         const Version version = to.request_api_version;
-        const Bytes body = decode_response_frame(forgery_.key, version, frame)->body;
-        const Bytes other = encode_response_frame({forgery_.key, version, to.correlation_id},
-                                                  forgery_.body(body, version))
-                                .flatten();
-        checks_->on_response(line,
-                             other.slice(length_prefix_size, other.size() - length_prefix_size));
+        const Bytes body = protocol::decode_response_frame(forgery_.key, version, frame)->body;
+        const Bytes other =
+            protocol::encode_response_frame({forgery_.key, version, to.correlation_id},
+                                            forgery_.body(body, version))
+                .flatten();
+        checks_->on_response(
+            line,
+            other.slice(protocol::length_prefix_size, other.size() - protocol::length_prefix_size));
     }
 
     void on_closed(const ServerLine& line) override { checks_->on_closed(line); }
@@ -114,6 +124,7 @@ private:
     std::unique_ptr<ServerObserver> checks_;
     const Forgery& forgery_;
     std::map<std::pair<std::uint64_t, CorrelationId>, RequestHeader> headers_;
+    std::set<std::uint64_t> silent_;
 };
 
 class WatchedCluster {
@@ -163,14 +174,14 @@ std::set<std::string> violated_by(Forgery forgery) {
 }
 
 Forgery forged_fetch(const std::function<void(FetchResponse::Partition&)>& change) {
-    return forged<FetchRequest>([change](FetchResponse& response) {
+    return forged<protocol::FetchRequest>([change](FetchResponse& response) {
         for (FetchResponse::Topic& topic : response.responses)
             std::ranges::for_each(topic.partitions, change);
     });
 }
 
 Forgery forged_produce(const std::function<void(ProduceResponse::Partition&)>& change) {
-    return forged<ProduceRequest>([change](ProduceResponse& response) {
+    return forged<protocol::ProduceRequest>([change](ProduceResponse& response) {
         change(response.responses.at(0).partition_responses.at(0));
     });
 }
@@ -188,13 +199,13 @@ TEST(ServerChecksTest, AHealthyClusterExercisesThePropertiesAndBreaksNone) {
 }
 
 TEST(ServerChecksTest, EachApiHasRules) {
-    for (const Api& api : apis())
+    for (const protocol::Api& api : protocol::apis())
         EXPECT_NE(servers::find_rules(api.key), nullptr) << api.name;
-    EXPECT_NE(servers::find_rules(LeaderAndIsrRequest::key), nullptr);
+    EXPECT_NE(servers::find_rules(protocol::LeaderAndIsrRequest::key), nullptr);
 }
 
 TEST(ServerChecksTest, AnErrorIsLegalOnlyFromTheVersionThatHasIntroducedIt) {
-    const servers::ApiRules& rules = *servers::find_rules(EndTxnRequest::key);
+    const servers::ApiRules& rules = *servers::find_rules(protocol::EndTxnRequest::key);
 
     EXPECT_FALSE(rules.allows(WireError::producer_fenced, Version(1)));
     EXPECT_TRUE(rules.allows(WireError::producer_fenced, Version(2)));
@@ -209,10 +220,17 @@ TEST(ServerChecksTest, ObjectsToAResponseThatDoesNotFitItsRequest) {
         response.responses.push_back(response.responses.at(0));
     };
 
-    for (const Forgery& forgery : {Forgery{HeartbeatRequest::key, shortened},
-                                   forged<OffsetCommitRequest>(without_topics),
-                                   forged<ProduceRequest>(twice)})
+    for (const Forgery& forgery : {Forgery{protocol::HeartbeatRequest::key, shortened},
+                                   forged<protocol::OffsetCommitRequest>(without_topics),
+                                   forged<protocol::ProduceRequest>(twice)})
         EXPECT_THAT(violated_by(forgery), ElementsAre("responses-well-formed"));
+}
+
+TEST(ServerChecksTest, ObjectsToAResponseThatNeverComes) {
+    for (const ApiKey key : {protocol::ProduceRequest::key,
+                             protocol::FetchRequest::key,
+                             protocol::OffsetCommitRequest::key})
+        EXPECT_THAT(violated_by({.unanswered = key}), ElementsAre("responses-timely"));
 }
 
 TEST(ServerChecksTest, ObjectsToAnErrorOfAnotherApi) {
@@ -220,7 +238,7 @@ TEST(ServerChecksTest, ObjectsToAnErrorOfAnotherApi) {
         response.error_code = WireError::not_leader_or_follower;
     };
 
-    EXPECT_THAT(violated_by(forged<EndTxnRequest>(change)), ElementsAre("errors-legal"));
+    EXPECT_THAT(violated_by(forged<protocol::EndTxnRequest>(change)), ElementsAre("errors-legal"));
 }
 
 TEST(ServerChecksTest, ObjectsToEachWrongFieldOfAProduce) {
@@ -245,17 +263,18 @@ TEST(ServerChecksTest, ObjectsToEachWrongFieldOfAFetch) {
 
 TEST(ServerChecksTest, ObjectsToAWrongOffsetOrAddress) {
     const auto later = [](auto& response) { ++response.topics.at(0).partitions.at(0).offset; };
-    const auto without_isr = [](MetadataResponse& response) {
-        for (MetadataResponse::Topic& topic : response.topics) {
-            for (MetadataResponse::Partition& partition : topic.partitions)
+    const auto without_isr = [](protocol::MetadataResponse& response) {
+        for (protocol::MetadataResponse::Topic& topic : response.topics) {
+            for (protocol::MetadataResponse::Partition& partition : topic.partitions)
                 partition.isr_nodes.clear();
         }
     };
     const auto elsewhere = [](auto& response) { ++response.coordinators.at(0).port; };
 
-    EXPECT_THAT(violated_by(forged<ListOffsetsRequest>(later)), ElementsAre("offsets-match-log"));
-    for (const Forgery& forgery :
-         {forged<MetadataRequest>(without_isr), forged<FindCoordinatorRequest>(elsewhere)})
+    EXPECT_THAT(violated_by(forged<protocol::ListOffsetsRequest>(later)),
+                ElementsAre("offsets-match-log"));
+    for (const Forgery& forgery : {forged<protocol::MetadataRequest>(without_isr),
+                                   forged<protocol::FindCoordinatorRequest>(elsewhere)})
         EXPECT_THAT(violated_by(forgery), ElementsAre("metadata-matches-image"));
 }
 
@@ -267,20 +286,20 @@ TEST(ServerChecksTest, ObjectsToWhatACoordinatorOrControllerHasNotStored) {
     };
     const auto other_epoch = [](auto& response) { ++response.producer_epoch; };
     const auto longer = [](auto& response) { ++response.producer_id_len; };
-    const auto without_records = [](ShareFetchResponse& response) {
-        for (ShareFetchResponse::Topic& topic : response.responses)
+    const auto without_records = [](protocol::ShareFetchResponse& response) {
+        for (protocol::ShareFetchResponse::Topic& topic : response.responses)
             topic.partitions.at(0).records = {};
     };
 
-    for (const Forgery& forgery : {forged<ConsumerGroupHeartbeatRequest>(next_epoch),
-                                   forged<SyncGroupRequest>(unassigned),
-                                   forged<HeartbeatRequest>(expelled)})
+    for (const Forgery& forgery : {forged<protocol::ConsumerGroupHeartbeatRequest>(next_epoch),
+                                   forged<protocol::SyncGroupRequest>(unassigned),
+                                   forged<protocol::HeartbeatRequest>(expelled)})
         EXPECT_THAT(violated_by(forgery), ElementsAre("group-answers-committed"));
-    EXPECT_THAT(violated_by(forged<InitProducerIdRequest>(other_epoch)),
+    EXPECT_THAT(violated_by(forged<protocol::InitProducerIdRequest>(other_epoch)),
                 ElementsAre("transaction-answers-committed"));
-    EXPECT_THAT(violated_by(forged<AllocateProducerIdsRequest>(longer)),
+    EXPECT_THAT(violated_by(forged<protocol::AllocateProducerIdsRequest>(longer)),
                 ElementsAre("controller-answers-committed"));
-    EXPECT_THAT(violated_by(forged<ShareFetchRequest>(without_records)),
+    EXPECT_THAT(violated_by(forged<protocol::ShareFetchRequest>(without_records)),
                 ElementsAre("share-answers-stored"));
 }
 

@@ -1,0 +1,124 @@
+#include "sim/checkers/servers/waiting.hpp"
+
+#include "core/protocol/messages/groups/join_group.hpp"
+#include "core/protocol/messages/groups/sync_group.hpp"
+#include "core/protocol/messages/partitions/delete_records.hpp"
+#include "core/protocol/messages/partitions/produce.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace glasslog::sim::servers {
+namespace {
+
+using protocol::FetchRequest;
+
+metadata::ImagePtr present_image(const Unanswered& request) {
+    return request.server.program.image_at(request.line.reactor, request.line.listener);
+}
+
+// Returns nullptr unless the server has a replica of the partition.
+const ReplicaMirror* present_replica(const Unanswered& request, const NamedPartition& named) {
+    const metadata::Topic* const topic = topic_named(*request.asked.image, named);
+    if (topic == nullptr) return nullptr;
+    const auto found = request.server.replicas.find({topic->id, named.index});
+    return found == request.server.replicas.end() ? nullptr : &found->second;
+}
+
+bool leads_uncommitted_records(const ReplicaMirror* mirror) {
+    if (mirror == nullptr) return false;
+    const Stance& stance = mirror->stances().last();
+    return stance.leads() && stance.high_watermark < stance.log_end;
+}
+
+bool coordinates_group(const Unanswered& request, const std::string& group) {
+    const ReplicaMirror* const home =
+        find_home(request.server, *request.asked.image, GroupLog::topic(), group);
+    return home != nullptr && home->stances().last().leads();
+}
+
+// A leader may throttle a follower that is out of sync (KIP-73).
+bool may_be_throttled(const Unanswered& request, const ReplicaMirror& mirror, NodeId reader) {
+    const auto& [topic_id, index] = mirror.replica().id();
+    const metadata::ImagePtr image = present_image(request);
+    const metadata::PartitionState* const state = image->find_partition(topic_id, index);
+    return reader != no_node && (state == nullptr || std::ranges::count(state->isr, reader) == 0);
+}
+
+// True if the reader is due an error or records from this partition.
+bool has_news_for(const Unanswered& request,
+                  const ReplicaMirror& mirror,
+                  const FetchRequest::Partition& asked) {
+    const auto& fetch = request.asked.as<FetchRequest>();
+    const NodeId reader = fetcher_of(request.asked);
+    const Stance& stance = mirror.stances().last();
+    if (!stance.has_epoch(asked.current_leader_epoch)) return true;
+    const MirroredBatch* const next = mirror.at(asked.fetch_offset);
+    return fetch.min_bytes <= 1 && asked.partition_max_bytes > 0 && next != nullptr &&
+           !mirror.is_compacted() &&
+           next->facts.last_offset < stance.readable_end(reader, fetch.isolation_level) &&
+           !may_be_throttled(request, mirror, reader);
+}
+
+}  // namespace
+
+bool never_waits(const Unanswered& /*request*/) {
+    return false;
+}
+
+bool waits_for_coordinator_log(const Unanswered& request) {
+    return std::ranges::any_of(request.server.coordinators, [&](const auto& entry) {
+        return leads_uncommitted_records(&request.server.replicas.at(entry.first));
+    });
+}
+
+// The controller of ZooKeeper mode waits for the ensemble.
+bool waits_for_quorum(const Unanswered& request) {
+    return request.server.program.metadata() == nullptr ||
+           request.server.controller_epoch() != no_leader_epoch;
+}
+
+bool join_waits(const Unanswered& request) {
+    return coordinates_group(request, request.asked.as<protocol::JoinGroupRequest>().group_id);
+}
+
+bool sync_waits(const Unanswered& request) {
+    return coordinates_group(request, request.asked.as<protocol::SyncGroupRequest>().group_id);
+}
+
+// A transactional batch first waits for its coordinator, by the timeouts of the broker (KIP-890).
+bool produce_waits(const Unanswered& request) {
+    const auto& produce = request.asked.as<protocol::ProduceRequest>();
+    if (produce.transactional_id) return true;
+    if (request.waited > Duration::milliseconds(produce.timeout_ms)) return false;
+    for (const auto& topic : produce.topic_data) {
+        for (const auto& partition : topic.partition_data) {
+            const NamedPartition named{topic.name, topic.topic_id, partition.index};
+            if (leads_uncommitted_records(present_replica(request, named))) return true;
+        }
+    }
+    return false;
+}
+
+bool delete_records_waits(const Unanswered& request) {
+    const auto& deletion = request.asked.as<protocol::DeleteRecordsRequest>();
+    return request.waited <= Duration::milliseconds(deletion.timeout_ms);
+}
+
+// A read from the store has a timeout of its own, and a session can hide which partitions it reads.
+bool fetch_waits(const Unanswered& request) {
+    const auto is_tiered = [](const auto& entry) {
+        return entry.second.replica().has_remote_part();
+    };
+    if (std::ranges::any_of(request.server.replicas, is_tiered)) return true;
+    const auto& fetch = request.asked.as<FetchRequest>();
+    if (request.waited > Duration::milliseconds(fetch.max_wait_ms)) return false;
+    FetchSession session = request.session;
+    session.follow(fetch);
+    return std::ranges::none_of(session.positions, [&](const auto& entry) {
+        const ReplicaMirror* const mirror = present_replica(request, entry.first);
+        return mirror != nullptr && has_news_for(request, *mirror, entry.second.asked);
+    });
+}
+
+}  // namespace glasslog::sim::servers

@@ -1,0 +1,37 @@
+#pragma once
+
+// Says for each kind of request whether a server has a reason not to respond yet. A client hides a
+// lost response by its timeout and a retry, so only the server's side shows it.
+
+#include "sim/checkers/servers/exchange.hpp"
+
+namespace glasslog::sim::servers {
+
+// The oldest request of a connection.
+struct Unanswered {
+    const ServerView& server;
+    const ServerLine& line;
+    const FetchSession& session;
+    const Asked& asked;
+    Duration waited;  // since it became the oldest, or since the server was last slowed down
+};
+
+// The server responds from its memory or its disk.
+bool never_waits(const Unanswered& request);
+
+// A coordinator waits until its records are committed.
+bool waits_for_coordinator_log(const Unanswered& request);
+
+// A controller waits for its quorum, for as long as it is the active one.
+bool waits_for_quorum(const Unanswered& request);
+
+// These wait for the other members, for as long as the broker coordinates the group.
+bool join_waits(const Unanswered& request);
+bool sync_waits(const Unanswered& request);
+
+// These wait for replicas or for records, but not beyond the time that the request names.
+bool produce_waits(const Unanswered& request);
+bool delete_records_waits(const Unanswered& request);
+bool fetch_waits(const Unanswered& request);
+
+}  // namespace glasslog::sim::servers
