@@ -38,6 +38,7 @@ Topology::Topology(std::set<NodeId> live, std::span<const FaultReport> faults)
                               [this](const Clog& clog) { unlink(clog.a, clog.b); },
                               [](const Pause&) {},
                               [](const CrashAt&) {},
+                              [](const ForceRarePath&) {},
                               [](const PowerLossAt&) {},
                               [this](const auto&) { is_exact_ = false; }},
                    report.fault);
