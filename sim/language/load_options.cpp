@@ -103,8 +103,7 @@ std::vector<LoadOption> options_in(MemberLoad& work) {
         std::erase_if(options,
                       [&](const LoadOption& one) { return std::ranges::count(keys, one.key) > 0; });
     };
-    if (work.protocol == "streams")
-        erase({"commit", "from", "assignor", "static", "read-committed"});
+    if (work.protocol == "streams") erase({"commit", "assignor"});
     if (!work.output.empty()) {
         erase({"commit", "read-committed"});
         add_transaction_options(work.transactions, options);

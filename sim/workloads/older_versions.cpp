@@ -81,7 +81,11 @@ VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
         need(HeartbeatRequest::key, 3);
         need(OffsetCommitRequest::key, 7);
     }
-    if (member != nullptr && member->protocol != "classic") need(OffsetCommitRequest::key, 9);
+    if (member != nullptr &&
+        member->protocol != "classic") {  // KIP-848 assigns topics by their ids
+        need(MetadataRequest::key, 10);
+        need(OffsetCommitRequest::key, 9);
+    }
     if (load.tuning.subscribe == "pattern") need(ConsumerGroupHeartbeatRequest::key, 1);
     return needed;
 }

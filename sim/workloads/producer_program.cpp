@@ -95,6 +95,8 @@ void ProducerProgram::change(const ProduceLoad& work) {
 void ProducerProgram::start() {
     serializer_.register_schema(load_.topic, [this](std::optional<std::string> problem) {
         if (problem) return fail(*std::move(problem));
+        for (const SendStep& step : std::exchange(unencoded_, {}))
+            send_record(step);
         next_ = runtime_.clock.now();
         tick();
     });
@@ -121,6 +123,7 @@ void ProducerProgram::tick() {
 }
 
 void ProducerProgram::send_record(const SendStep& step) {
+    if (!serializer_.can_encode()) return unencoded_.push_back(step);
     const std::int64_t number = history_.produced(load_.client);
     client::NewRecord record = numbered_record(load_, work_, number);
     if (record.value && !work_.schema.fields.empty()) {

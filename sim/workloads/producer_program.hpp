@@ -59,6 +59,7 @@ private:
     std::optional<Instant> next_;  // the time of the next automatic record; empty before the start
     std::int64_t outstanding_ = 0;
     bool is_finished_ = false;
+    std::vector<SendStep> unencoded_;  // they wait until the registry has the schema
     bool is_holding_ = false;
     std::vector<std::pair<std::int64_t, client::NewRecord>> held_;  // with their numbers
     runtime::Timer timer_;

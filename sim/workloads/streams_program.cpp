@@ -5,7 +5,6 @@
 #include "core/trace/kinds/group.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/workloads/member_program.hpp"
-#include "sim/workloads/tuned.hpp"
 
 #include <algorithm>
 
@@ -61,12 +60,6 @@ client::PartitionSet tasks_without(client::PartitionSet some, const client::Part
     return some;
 }
 
-client::ConsumerConfig streams_consumer_config(const LoadSpec& load) {
-    client::ConsumerConfig config{.fetch_wait_max = std::get<MemberLoad>(load.work).fetch_wait_max};
-    tune(load.tuning, config);
-    return config;
-}
-
 // The checkers find the producer of a record by the name in its value, such as "p1/17". A result is
 // a record of the member, so it gets "p1:17".
 std::optional<Bytes> result_of(const client::ConsumedRecord& input) {
@@ -85,10 +78,11 @@ StreamsProgram::StreamsProgram(const runtime::Runtime& runtime,
     : runtime_(runtime),
       load_(std::get<MemberLoad>(load.work)),
       source_(source),
-      consumer_(runtime, cluster, streams_consumer_config(load)),
+      consumer_(runtime, cluster, member_config(load).fetching),
       producer_(runtime, cluster, {}),
       link_(consumer_.cluster(), load_.group) {
     if (load_.process.empty()) load_.process = load.client;
+    if (load_.is_static) instance_id_ = load.client;
 }
 
 void StreamsProgram::start() {
@@ -111,7 +105,9 @@ void StreamsProgram::heartbeat() {
     if (is_beating_ || (epoch_ == 0 && has_tasks)) return;
     heartbeat_timer_.cancel();
     StreamsHeartbeat request{.group_id = load_.group, .member_id = member_id_};
-    request.member_epoch = stopped_ && !has_tasks && is_idle() ? -1 : epoch_;
+    const std::int32_t leaving_epoch = instance_id_ ? -2 : -1;  // with -2, its tasks wait for it
+    request.member_epoch = stopped_ && !has_tasks && is_idle() ? leaving_epoch : epoch_;
+    request.instance_id = instance_id_;
     request.active_tasks = task_list(held_.active, target_.active, source_.name);
     request.standby_tasks = task_list(held_.standby, target_.standby, source_.name);
     request.warmup_tasks = TaskList();
@@ -144,6 +140,7 @@ void StreamsProgram::answered(const Answer& answer) {
                        task_inputs(*answer->standby_tasks, load_.group, source_)};
     } else if (answer && (answer->error_code == WireError::fenced_member_epoch ||
                           answer->error_code == WireError::unknown_member_id ||
+                          answer->error_code == WireError::fenced_instance_id ||
                           answer->error_code == WireError::group_id_not_found)) {
         epoch_ = 0;
         target_ = {};
@@ -187,7 +184,10 @@ void StreamsProgram::resume() {
     auto fetched = [this](const Fetched& offsets) {
         if (!offsets) return advance_later();
         for (const client::TopicPartition& task : std::exchange(unpositioned_, {})) {
+            // Kafka Streams reads its own topics from their start, whatever its setting is.
             client::Assignment assignment{task, client::Earliest()};
+            if (load_.from == "latest" && task.topic == source_.name)
+                assignment = {task, client::Latest()};
             if (const auto found = offsets->find(task); found != offsets->end())
                 assignment = {task, found->second.offset, found->second.leader_epoch};
             consumer_.add(assignment);
@@ -259,7 +259,7 @@ void StreamsProgram::commit() {
         advance();
     };
     client::commit_offsets(link_,
-                           {member_id_, std::nullopt, epoch_},
+                           {member_id_, instance_id_, epoch_},
                            uncommitted_,
                            load_.request_timeout,
                            gate_.wrap(committed));

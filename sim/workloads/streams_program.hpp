@@ -15,6 +15,7 @@
 #include "sim/workloads/load_program.hpp"
 
 #include <deque>
+#include <optional>
 
 namespace glasslog::protocol {
 struct StreamsGroupHeartbeatResponse;
@@ -65,6 +66,7 @@ private:
     client::CoordinatorLink link_;
 
     std::string member_id_;
+    std::optional<std::string> instance_id_;
     std::int32_t epoch_ = 0;  // 0: it must join
     Tasks target_;            // from the last response
     Tasks held_;

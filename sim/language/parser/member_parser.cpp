@@ -51,9 +51,12 @@ std::vector<std::string> member_words(const MemberLoad& load) {
                                    "writes",
                                    "later"};
     if (load.protocol == "classic") words.insert(words.end(), {"session", "heartbeat"});
-    if (load.protocol == "streams")
-        words =
-            {"process", "batch", "work", "poll-interval", "request-timeout", "fetch-wait", "later"};
+    // Kafka Streams refuses to be given an assignor or automatic commits, too.
+    if (load.protocol == "streams") {
+        for (const char* const word : {"assignor", "commit", "writes"})
+            std::erase(words, word);
+        words.emplace_back("process");
+    }
     if (!load.output.empty())
         words.insert(words.end(), transaction_words().begin(), transaction_words().end());
     return words;
@@ -88,8 +91,8 @@ std::string print_member_load(const MemberLoad& load) {
     std::string out = fmt::format("{} protocol {}", load.group, load.protocol);
     if (!load.assignor.empty()) out += " assignor " + load.assignor;
     if (!load.process.empty()) out += " process " + load.process;
-    if (load.protocol != "streams")
-        out += fmt::format(" commit {} from {}", load.commit, load.from);
+    if (load.protocol != "streams") out += " commit " + load.commit;
+    if (load.protocol != "streams" || load.from != MemberLoad().from) out += " from " + load.from;
     out += fmt::format(" batch {} work {}", load.poll_records_max, duration_text(load.work));
     if (load.protocol == "classic") {
         out += " session " + duration_text(load.session_timeout);

@@ -73,11 +73,7 @@ Expected<Step, InputError> take_remove(TokenReader& line, const Vocabulary& word
 }
 
 Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words) {
-    std::vector<std::string> producers = words.producers;
-    std::erase_if(producers, [&](const std::string& name) {
-        return !std::get<ProduceLoad>(find_load(*words.setup, name)->work).schema.fields.empty();
-    });
-    SendStep step{TRY(line.take_name("a producer without fields", producers))};
+    SendStep step{TRY(line.take_name("a producer", words.producers))};
     while (!line.is_at_end()) {
         const bool is_key = TRY(line.take_one_of({"key", "value"})) == "key";
         (is_key ? step.key : step.value) = TRY(take_word_or_text(line));

@@ -94,7 +94,7 @@ TEST(AdminStepsTest, AStepWaitsForABrokerThatReturnsAndGivesUpOnOneThatDoesNot) 
         "cluster brokers 2 controllers 1\ntopic orders\nload p1 produce orders count 30\n"
         "at 2s let L = leader(orders-0)\n crash L for 2s\n delete-records orders-0 before 5\n"
         "when log-start(orders-0) == 5\n"
-        "after 1s crash L\n delete-records orders-0 before 9\n"
+        "after 1s stop L\n delete-records orders-0 before 9\n"
         "expect log-start(orders-0) == 5\nend at 30s");
 
     EXPECT_THAT(run.operator_lines,
@@ -253,10 +253,11 @@ TEST(AdminStepsTest, ElectionsMoveTheLeader) {
 
 TEST(AdminStepsTest, ARemovedVoterIsNotNeededForAMajority) {
     const WatchedRun run(
-        "cluster brokers 1 controllers 2\nload a topics rate 2/s later\n"
+        "cluster brokers 1 controllers 2\nload a topics rate 2/s\n"
         "at 3s let F = follower\n remove-voter F\n"
-        "at 4s crash F for 3s\n restart a\n"
-        "at 6s check topics-acked(a) >= 3\n"
+        "at 4s crash F for 3s\n"
+        "at 4.1s let BEFORE = topics-acked(a)\n"
+        "at 6s check topics-acked(a) > BEFORE\n"
         "at 8s add-voter F\nend at 10s");
 
     EXPECT_THAT(run.operator_lines, ElementsAre(HasSubstr("done"), HasSubstr("done")));

@@ -193,6 +193,30 @@ TEST(LegalCombinationsTest, AStepMayAddAnyLoadOfKafka) {
         "end at 12s");
 }
 
+TEST(LegalCombinationsTest, ASentRecordWaitsForTheRegistry) {
+    run_loads(
+        "load r1 registry invoices\nload p1 produce orders rate 0/s fields id registry r1\n"
+        "load c1 consume orders needs id registry r1\n"
+        "at 0.5s crash r1 for 1s\n crash p1 for 100ms\n"
+        "at 1s send p1\nat 1.4s check produced(p1) == 0\nexpect consumed(c1) == 1\nend at 4s");
+}
+
+TEST(LegalCombinationsTest, AStreamsMemberMayBeginAtTheEndAndSkipAbortedRecords) {
+    run_loads(
+        "load t1 produce orders rate 0/s transaction 1 abort-every 2\n"
+        "load m1 consume orders group s protocol streams from latest read-committed\n"
+        "at 1s send t1\nat 12s send t1\n send t1\nexpect processed(s) == 2\nend at 14s");
+}
+
+TEST(LegalCombinationsTest, TheTasksOfAStaticStreamsMemberWaitForIt) {
+    const WatchedRun run(
+        "cluster brokers 1\ntopic orders partitions 2\nload p1 produce orders keyed rate 5/s\n"
+        "load m1 consume orders group s protocol streams static\n"
+        "load m2 consume orders group s protocol streams\n"
+        "at 16s check assigned(m2) == 2\n stop m1 for 12s\n"
+        "at 27s check assigned(m2) == 2\nat 29s check assigned(m1) == 2\nend at 30s");
+}
+
 TEST(LegalCombinationsTest, TransactionsTakeSentRecordsAndFields) {
     run_loads(
         "load t1 produce orders rate 0/s transaction 2\n"
