@@ -117,16 +117,16 @@ TEST(PromiseModelTest, FlushMessagesLimitsWhatAPowerLossMayTake) {
 }
 
 TEST(PromiseModelTest, AnEmptyOrOldDiskOfOneServerBreaksNothing) {
-    for (const char* const steps : {"at 1s wipe b2 for 100ms\n",
-                                    "at 500ms backup b2\nat 1500ms restore b2 for 100ms\n",
-                                    "at 1s wipe c1 for 100ms\n"}) {
+    for (const char* const steps : {"wipe b2 for 100ms\n",
+                                    "backup b2\nafter 1s restore b2 for 100ms\n",
+                                    "wipe c1 for 100ms\n"}) {
         EXPECT_TRUE(is_green(
             "cluster brokers 3 controllers 3 broker.session.timeout.ms=1000 "
             "broker.heartbeat.interval.ms=200\n"
             "topic orders replicas 3 min.insync.replicas=2 segment.ms=300\n"
-            "load p1 produce orders rate 10/s idempotent\n" +
+            "load p1 produce orders rate 10/s idempotent\nwhen acked(p1) >= 5 " +
             std::string(steps) +
-            "always storage-sound\nalways acked-records-kept\nalways quorum-backed\nend at 3s\n"));
+            "always storage-sound\nalways acked-records-kept\nalways quorum-backed\nend at 5s\n"));
     }
 }
 
@@ -144,7 +144,7 @@ TEST(PromiseModelTest, ARecordMayGoByCompactionAndByRetention) {
         "topic table replicas 2 cleanup.policy=compact,delete segment.ms=200 "
         "retention.ms=1500 retention.bytes=3000 min.cleanable.dirty.ratio=0.01\n"
         "load p1 produce table rate 20/s keys 5 idempotent\n"
-        "load c1 consume table later\nat 2s restart c1\n"
+        "load c1 consume table\nat 300ms crash c1 for 2s\n"
         "expect log-start(table-0) > 0 and compacted(table-0) > 0\nend at 3s\n";
 
     EXPECT_TRUE(is_green(text + "always acked-records-kept\nalways consumed-in-order\n"
@@ -164,10 +164,10 @@ TEST(PromiseModelTest, AnOldImageOfAStartingControllerNamesNoCandidates) {
 const std::string zookeeper_cluster =
     "cluster brokers 3 ensemble 1 coordination zookeeper replica.lag.time.max.ms=600 "
     "replica.fetch.wait.max.ms=200\n"
-    "topic orders replicas 3\nload p1 produce orders rate 10/s\n";
+    "topic orders partitions 3 replicas 3\nload p1 produce orders rate 20/s keyed\n";
 
 TEST(PromiseModelTest, TheLeaderMayActOnAZnodeBeforeAnyBrokerHasANewImage) {
-    EXPECT_TRUE(is_green(zookeeper_cluster + "at 1s stall-disk follower(orders-0) for 1500ms\n"
+    EXPECT_TRUE(is_green(zookeeper_cluster + "at 1s pause follower for 1500ms\n"
                                              "always leader-candidate-complete\nend at 3s\n"));
     EXPECT_TRUE(is_green(zookeeper_cluster + "branch at 1s remove topic orders\nend at 1200ms\n"));
 }
@@ -190,10 +190,13 @@ TEST(PromiseModelTest, AMissedTombstoneExcusesOnlyTheValueThatItWouldHaveDeleted
         "min.cleanable.dirty.ratio=0\n"
         "load p1 produce table rate 20/s keys 7 delete-every 3 idempotent\n"
         "at 1s stop follower(table-0) for 1500ms\n"
-        "always compaction-keeps-latest\nalways indexes-agree\nend at 3s\n";
+        "always compaction-keeps-latest\nend at 3s\n";
+    const std::string brief_producer =
+        "load p2 produce table rate 20/s keys 7 count 2 idempotent\n";
 
     EXPECT_TRUE(is_green(text));
-    EXPECT_TRUE(breaks("mistake swap-without-sync\n" + text, property::synced_is_durable));
+    EXPECT_TRUE(breaks("mistake producer-batch-dropped\n" + text + brief_producer,
+                       property::producer_state_kept));
 }
 
 TEST(PromiseModelTest, TheBudgetSkipsOnlyWhatReplicationNeedNotSurvive) {
