@@ -12,6 +12,7 @@ from tables import rooms, simulator
 
 GLASSLOG = f"{BUILD}/bin/glasslog"
 SYSTEM_TESTS = "tests/system"
+SEARCHES = "tests/planted/searches"
 NOT_FOUND = "NOT FOUND"
 SEEDS_PER_ROUND = 5
 DIRECT_SEEDS_PER_ROUND = 500
@@ -210,6 +211,29 @@ def named_property(scratch, mutant, options):
                 return str(seed)
         return None
     probe = Probe(f"{mutant.kind} in {mutant.room}-swarm", run)
+    seed = probe.run()
+    return [mutant.kind, mutant.room, seed or NOT_FOUND], [probe] if seed else []
+
+
+def named_detector(scratch, mutant, options):
+    """The first run of the mutant's search that violates the mutant's property. Other failures do not count."""
+    def failing_seeds(seeds):
+        if not mutant.room.endswith(".scenario"):
+            failed = verdicts(scratch, ["direct", mutant.room, "--watch", mutant.kind], seeds)
+            return [seed for seed, verdict in failed.items() if mutant.kind in verdict]
+        scratch.build("glasslog")
+        done = scratch.run(GLASSLOG, "sim", "run", f"{SEARCHES}/{mutant.room}", "--json",
+                           "--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", str(scratch.jobs))
+        return [report["seed"] for report in map(json.loads, done.stdout.splitlines())
+                if "properties" in report and report["properties"][mutant.kind]["standing"] == "violated"]
+
+    def run():
+        size = SEEDS_PER_ROUND if mutant.room.endswith(".scenario") else DIRECT_SEEDS_PER_ROUND
+        for first in range(1, (options.seeds or 8 * size) + 1, size):
+            if failed := failing_seeds(range(first, first + size)):
+                return str(min(failed))
+        return None
+    probe = Probe(f"{mutant.kind} in {mutant.room}", run)
     seed = probe.run()
     return [mutant.kind, mutant.room, seed or NOT_FOUND], [probe] if seed else []
 

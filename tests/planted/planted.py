@@ -18,7 +18,8 @@ sys.dont_write_bytecode = True
 import finders  # noqa: E402 (no byte code in the sources)
 from scratch import ROOT, Error, Scratch  # noqa: E402
 
-from tables import Mutant, basic, partitions, raft, rooms, security, servers, simulator, storage, transactions, zookeeper  # noqa: E402
+from tables import (Mutant, basic, detectors, partitions, raft, rooms, security, servers, simulator,  # noqa: E402
+                    storage, transactions, zookeeper)
 
 Table = collections.namedtuple("Table", "mutants find columns")
 PROPERTY_COLUMNS = ["first seed", "found in", "property", "commands left"]
@@ -32,6 +33,7 @@ TABLES = {
     "transactions": Table(transactions.MUTANTS, finders.scenario_properties, ["found in", "first violation"]),
     "security": Table(security.MUTANTS, finders.access, ["found in", "first seed", "violation"]),
     "servers": Table(servers.MUTANTS, finders.named_property, ["property", "swarm", "first seed"]),
+    "detectors": Table(detectors.MUTANTS, finders.named_detector, ["property", "search", "first seed"]),
     "zookeeper": Table(zookeeper.MUTANTS, finders.direct_properties("zookeeper", 2_000), PROPERTY_COLUMNS),
 }
 

@@ -19,7 +19,7 @@ SEARCHES = "tests/planted/searches"
 # The model, the mistake, and the properties that it breaks.
 DIRECT = [
     ("raft", "raft-figure-8", "commit-monotonic"),
-    ("raft", "vote-not-persisted", "vote-durable election-safety"),
+    ("raft", "vote-not-persisted", "vote-durable election-safety never-two-leaders-in-same-epoch"),
     ("raft", "no-log-check-in-vote", "eventual-leader state-machine-safety only-committed-visible "
                                      "replica-determinism snapshot-prefix reconfig-not-stuck"),
     ("raft", "single-server-change-no-noop", "removed-leader-resigns"),
@@ -66,6 +66,8 @@ FULL = [
     (f"{SEARCHES}/quorum", "kraft-no-flush", "metadata-log-matching broker-epochs acked-topics-kept"),
     (f"{SEARCHES}/ensemble", "zab-ack-newleader-early",
      "ensemble-leader-completeness ensemble-log-matching ensemble-eventual-leader"),
+    (f"{SEARCHES}/votes", "vote-not-persisted",
+     "ensemble-vote-once ensemble-election-safety ensemble-never-two-leaders-in-same-epoch"),
     (f"{SEARCHES}/replicas", "unclean-election",
      "consumed-is-committed resume-rule offsets-survive-failover nonmonotonic-send"),
 ]
@@ -77,17 +79,15 @@ UNPROMISED = [
     (f"{REGRESSIONS}/transactions-swarm", "always no", "int-send-skip"),
 ]
 
-# tests/planted/planted.py searches for mutants. Each one of `servers` names the property that must
-# find it, and acls-respected finds those of `security`.
+# tests/planted/planted.py searches for mutants. Each one of `servers` and `detectors` names the
+# property that must find it, and acls-respected finds those of `security`.
 BY_MUTANTS = {"acls-respected"} | {
-    mutant[-1] for mutant in runpy.run_path(ROOT / "tests/planted/tables/servers.py")["MUTANTS"].values()}
+    mutant[-1] for table in ("servers", "detectors")
+    for mutant in runpy.run_path(ROOT / f"tests/planted/tables/{table}.py")["MUTANTS"].values()}
 
 # No search is known to break these. Remove a name when it gets its row, and add none.
 WITHOUT_MISTAKE = """
-    never-two-leaders-in-same-epoch leader-append-only snapshot-at-log-start local-sanity
-    ensemble-election-safety ensemble-never-two-leaders-in-same-epoch ensemble-vote-once
-    committed-records-recovered log-contiguous checkpoints-complete quorum-available partitions-available
-    producer-id-unique producer-ids-disjoint generation-monotonic no-circular-read coordinator-fenced
+    generation-monotonic no-circular-read coordinator-fenced
     never-sent precommitted-read G0 G0-process G0-realtime G1c G1c-process G1c-realtime
 """
 

@@ -142,10 +142,10 @@ TEST(PromiseModelTest, ARecordMayGoByCompactionAndByRetention) {
     const std::string text =
         quick_cluster +
         "topic table replicas 2 cleanup.policy=compact,delete segment.ms=200 "
-        "retention.ms=1500 retention.bytes=3000 min.cleanable.dirty.ratio=0.01\n"
+        "retention.ms=1000 min.cleanable.dirty.ratio=0.01\n"
         "load p1 produce table rate 20/s keys 5 idempotent\n"
-        "load c1 consume table\nat 300ms crash c1 for 2s\n"
-        "expect log-start(table-0) > 0 and compacted(table-0) > 0\nend at 3s\n";
+        "load c1 consume table\nat 300ms crash c1 for 2700ms\nat 1s crash p1 for 1500ms\n"
+        "expect log-start(table-0) > 0 and compacted(table-0) > 0\nend at 3500ms\n";
 
     EXPECT_TRUE(is_green(text + "always acked-records-kept\nalways consumed-in-order\n"
                                 "always retention-legal\nalways compaction-keeps-latest\n"));

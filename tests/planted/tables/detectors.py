@@ -1,0 +1,60 @@
+"""Mistakes for the properties that no rule of sim/mistakes breaks. Each names a search, and the property that must
+find it there. A search is a model of `glasslog sim direct`, or a file in tests/planted/searches."""
+
+MUTANTS = {
+    "a new leader discards the records above its high watermark": (
+        "core/raft/machine/roles.cpp",
+        "    state_.leading.epoch_start = state_.log_end;\n",
+        "    state_.leading.epoch_start = state_.log_end;\n"
+        "    if (Offset(0) < state_.high_watermark && state_.high_watermark < state_.log_end)\n"
+        "        effects_.truncate = state_.high_watermark;\n",
+        "raft", "leader-append-only"),
+    "the log keeps the last record of its snapshot": (
+        "core/raft/machine/snapshots.cpp",
+        "    state_.log_start = event.id.end;\n    state_.epochs.truncate_from_start(",
+        "    state_.log_start = event.id.end - 1;\n    state_.epochs.truncate_from_start(",
+        "raft", "snapshot-at-log-start"),
+    "the driver does not learn of a new role": (
+        "core/raft/machine/roles.cpp",
+        "    effects_.has_role_changed = true;\n",
+        "",
+        "raft", "local-sanity"),
+    "recovery keeps only the records below the recovery point": (
+        "core/storage/recovery/recovery_segment.cpp",
+        "    if (!fits) return fmt::format(\"offset {} is outside this segment\", facts.base_offset);\n",
+        "    if (!fits || (pass_ == Pass::recover && plan_.open.recovery_point > Offset(0) &&\n"
+        "                  facts.base_offset >= plan_.open.recovery_point))\n"
+        "        return fmt::format(\"offset {} is outside this segment\", facts.base_offset);\n",
+        "broker.scenario", "committed-records-recovered"),
+    "a checkpoint is renamed before it is synced": (
+        "core/storage/atomic_file.cpp",
+        "    operations.emplace_back(SyncFile{slot});\n",
+        "",
+        "broker.scenario", "checkpoints-complete"),
+    "a broker hands out the first producer id of its block again": (
+        "core/broker/cluster/producer_ids.cpp",
+        "        ++*next_;\n",
+        "",
+        "broker.scenario", "producer-id-unique"),
+    "a fetch that is behind begins one record late": (
+        "core/replication/fetch/fetch_join.cpp",
+        "std::max(reply.offset, job.resume_at);",
+        "std::max(reply.offset + (reply.offset + 1 < reply.upto ? 1 : 0), job.resume_at);",
+        "replicas.scenario", "log-contiguous"),
+    "a node that has known a leader refuses every pre-vote": (
+        "core/raft/machine/votes.cpp",
+        "    if (request.is_pre_vote) {\n        switch",
+        "    if (request.is_pre_vote && state_.leader != no_node) return false;\n"
+        "    if (request.is_pre_vote) {\n        switch",
+        "links.scenario", "quorum-available"),
+    "a follower that has once caught up stays in sync": (
+        "core/replication/partition/isr.cpp",
+        "now - *follower.caught_up_at <= state.config.replica_lag_max;",
+        "now >= *follower.caught_up_at;",
+        "links.scenario", "partitions-available"),
+    "a new controller begins at the last producer id of the stored block": (
+        "core/zookeeper_mode/znodes.cpp",
+        "return ProducerId(*last + 1);",
+        "return ProducerId(*last);",
+        "producer-ids.scenario", "producer-ids-disjoint"),
+}
