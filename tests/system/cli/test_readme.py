@@ -17,7 +17,8 @@ def test_the_four_doors_open(reader):
 
     assert {str(number) for number in range(1, 11)} <= set(printed.splitlines())
     assert "the leader does not have them" in printed
-    assert "which was committed in epoch" in printed
+    assert "10 runs" in printed
+    assert "leads without r1, which was committed" in printed
     assert "Who chooses the new leader?" in printed
 
 
