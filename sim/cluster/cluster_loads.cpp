@@ -52,17 +52,19 @@ bool watches_partitions(const LoadSpec& load, const Scenario& scenario) {
            });
 }
 
+// A topology names the replicas of its internal topics, and a group accepts only one topology. So
+// a member that starts again must ignore that its source has been spread over more brokers.
+const TopicSpec& streams_source(const LoadSpec& load, const Scenario& first, const TopicSpec& now) {
+    const auto topic = std::ranges::find(first.topics, load.topic, &TopicSpec::name);
+    return topic == first.topics.end() ? now : *topic;
+}
+
 std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
                                             const client::ClusterConfig& cluster,
                                             const LoadSpec& load,
                                             const Scenario& scenario,
                                             History& history) {
-    const auto& member = std::get<MemberLoad>(load.work);
-    if (member.protocol == "streams") {
-        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
-        return std::make_unique<StreamsProgram>(runtime, cluster, load, *topic);
-    }
-    if (!member.output.empty())
+    if (!std::get<MemberLoad>(load.work).output.empty())
         return std::make_unique<ProcessorProgram>(runtime, cluster, load, scenario, history);
     return std::make_unique<MemberProgram>(runtime, cluster, load, history);
 }
@@ -151,8 +153,11 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                          topic->partitions,
                                                          history_);
             },
-            [&](const MemberLoad&) {
-                return member_program(runtime, cluster, load, scenario_, history_);
+            [&](const MemberLoad& work) -> Made {
+                if (work.protocol != "streams")
+                    return member_program(runtime, cluster, load, scenario_, history_);
+                const TopicSpec& source = streams_source(load, first_, *topic);
+                return std::make_unique<StreamsProgram>(runtime, cluster, load, source);
             },
             [&](const WorkerLoad&) -> Made {
                 return std::make_unique<WorkerProgram>(runtime, cluster, load);

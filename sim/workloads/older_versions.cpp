@@ -81,11 +81,11 @@ VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
         need(HeartbeatRequest::key, 3);
         need(OffsetCommitRequest::key, 7);
     }
-    if (member != nullptr &&
-        member->protocol != "classic") {  // KIP-848 assigns topics by their ids
+    const bool has_member_epoch = member != nullptr && member->protocol != "classic";
+    if (has_member_epoch) need(OffsetCommitRequest::key, 9);
+    // The newer kinds of groups assign partitions by the ids of their topics (KIP-516).
+    if (has_member_epoch || std::holds_alternative<WorkerLoad>(load.work))
         need(MetadataRequest::key, 10);
-        need(OffsetCommitRequest::key, 9);
-    }
     if (load.tuning.subscribe == "pattern") need(ConsumerGroupHeartbeatRequest::key, 1);
     return needed;
 }

@@ -6,6 +6,8 @@
 #include "sim/history/group_record.hpp"
 #include "sim/workloads/member_program.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace glasslog::sim {
@@ -226,6 +228,9 @@ void StreamsProgram::process_next() {
             result.topic = changelog_topic(load_.group);
             result.partition = index;
         }
+        // An input can be processed twice, but a result is a duplicate only if it is stored twice.
+        const std::string serial = fmt::format("{}:{}", member_id_, ++result_count_);
+        result.headers.push_back({"serial", Bytes::copy_of(as_bytes(serial))});
         write(result);
         process_next();
     });
