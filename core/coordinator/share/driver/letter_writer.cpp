@@ -34,6 +34,14 @@ bool rejects_all(WireError error) {
     return error == WireError::invalid_timestamp || error == WireError::topic_authorization_failed;
 }
 
+// Letters that took this long may have been refused only for their delay, so fresh ones can pass.
+// A limit that no letter could meet counts as a setting that rejects all.
+Duration letter_age_max(std::int64_t topic_limit_ms) {
+    constexpr std::int64_t lowest_ms = 100;
+    return Duration::milliseconds(
+        std::clamp(topic_limit_ms, lowest_ms, letter_timeout.milliseconds()));
+}
+
 std::vector<OffsetRange> ranges_of(const std::vector<DeadLetters>& due) {
     std::vector<OffsetRange> ranges;
     for (const DeadLetters& letters : due)
@@ -114,9 +122,13 @@ void LetterWriter::produce(Job job) {
     const metadata::Topic* const target = image_->find_topic(job.topic);
     if (source == nullptr || target == nullptr || target->partitions.empty())
         return finish(std::move(job.done), {});
-    const std::int64_t bytes_max = metadata::topic_value({*image_, setup_.file, setup_.node},
-                                                         job.topic,
-                                                         settings::max_message_bytes);
+    const metadata::ConfigLayers layers{*image_, setup_.file, setup_.node};
+    const std::int64_t bytes_max =
+        metadata::topic_value(layers, job.topic, settings::max_message_bytes);
+    const Instant stale_at =
+        runtime_.clock.now() +
+        letter_age_max(
+            metadata::topic_value(layers, job.topic, settings::message_timestamp_before_max_ms));
     LetterBatch batch =
         letter_batch({job.key.group,
                       source->name,
@@ -135,11 +147,14 @@ void LetterWriter::produce(Job job) {
         .acks = -1,
         .timeout_ms = static_cast<std::int32_t>(letter_timeout.milliseconds()),
         .topic_data = {{target->name, target->id, {{index, Payload(batch.bytes)}}}}};
-    auto produced =
-        [this, job = std::move(job), batch = std::move(batch)](const auto& answer) mutable {
-            if (!answer) return postpone(std::move(job), answer.error().text());
-            on_produced(std::move(job), std::move(batch), error_of(answer->response));
-        };
+    auto produced = [this, stale_at, job = std::move(job), batch = std::move(batch)](
+                        const auto& answer) mutable {
+        if (!answer) return postpone(std::move(job), answer.error().text());
+        const WireError error = error_of(answer->response);
+        if (error == WireError::invalid_timestamp && runtime_.clock.now() >= stale_at)
+            return postpone(std::move(job), "they were on their way for too long");
+        on_produced(std::move(job), std::move(batch), error);
+    };
     channel_.send(*image_,
                   target->find(index)->leader,
                   std::move(request),
