@@ -1,12 +1,32 @@
 #include "sim/checkers/cluster_facts.hpp"
 
+#include "core/broker/reactor.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/config/settings/transactions.hpp"
 #include "core/coordinator/group/machine/group_settings.hpp"
+#include "core/coordinator/share/machine/dead_letters.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 
 #include <algorithm>
 
 namespace glasslog::sim {
+namespace {
+
+void add_letter_rules(const metadata::ConfigLayers& layers,
+                      const std::string& topic,
+                      QueueRules& rules) {
+    if (topic.empty() || coordinator::share::dead_letter_topic_complaint(layers, topic)) {
+        rules.writes_letters = false;
+        return;
+    }
+    const auto is_default = [&](const auto& limit) {
+        return metadata::topic_value(layers, topic, limit) >= limit.default_value;
+    };
+    rules.accepts_any_timestamp &= is_default(settings::message_timestamp_before_max_ms) &&
+                                   is_default(settings::message_timestamp_after_max_ms);
+}
+
+}  // namespace
 
 metadata::ImagePtr ClusterFacts::image_of(NodeId broker) {
     if (auto* const mode = cluster_.zookeeper_mode(broker)) return mode->image();
@@ -52,6 +72,25 @@ GroupLimits ClusterFacts::group_limits(NodeId broker, const std::string& group) 
             .consumer_member_count_max = usual.consumer.member_count_max,
             .streams_member_count_max = usual.streams.member_count_max,
             .may_migrate = usual.consumer.may_upgrade && usual.consumer.may_downgrade};
+}
+
+QueueRules ClusterFacts::queue_rules(NodeId broker, const std::string& group) {
+    auto& program = dynamic_cast<BrokerProgram&>(*cluster_.world().program(broker));
+    const broker::Config& config = *cluster_.config_of(broker);
+    QueueRules rules;
+    for (std::int32_t i = 0; i < program.reactor(0).runtime().reactor_count; ++i) {
+        const metadata::Image& image = program.reactor(static_cast<std::size_t>(i)).image();
+        const coordinator::GroupSettings own(image, group);
+        const std::int64_t limit = own.number(settings::group_share_delivery_count_limit,
+                                              program.group_options().share.delivery_count_max);
+        rules.delivery_count_min = std::min(rules.delivery_count_min, limit);
+        const bool is_isolated = own.get(settings::share_isolation_level) == "read_committed";
+        (is_isolated ? rules.is_read_uncommitted : rules.is_read_committed) = false;
+        add_letter_rules({image, config.properties, broker},
+                         coordinator::share::dead_letter_topic(image, group),
+                         rules);
+    }
+    return rules;
 }
 
 bool ClusterFacts::verifies_transactions() {

@@ -183,7 +183,8 @@ std::optional<std::string> GroupChecks::missing_of(const std::string& id) const 
         const Offset log_end(conditions_.partition(name).log_end);
         if (auto missing = partition_converges(group, name, log_end, promises_)) return missing;
     }
-    return std::nullopt;
+    if (!are_all_members || topics.size() != 1) return std::nullopt;
+    return load_is_even(group, *topics.begin());
 }
 
 bool GroupChecks::have_converged() const {

@@ -63,7 +63,9 @@ public:
     // Says why Kafka allows the anomaly. It must be called for all of them, in their order.
     std::string excuse_of(const jepsen::Anomaly& anomaly) {
         using enum jepsen::AnomalyKind;
-        if (anomaly.kind == never_sent || jepsen::is_cycle(anomaly.kind)) return {};
+        if (jepsen::is_cycle(anomaly.kind)) return {};
+        if (anomaly.kind == never_sent)
+            return history_.promises().has_meddler() ? excuse_for(LossReason::meddling) : "";
         if (anomaly.kind == aborted_read || anomaly.kind == precommitted_read)
             return excuse_of_record(anomaly.value);
         const auto damage = history_.promises().damage(partitions_.at(std::size_t(anomaly.key)));
@@ -104,7 +106,8 @@ private:
 
     jepsen::Value value_of(const std::string& producer, std::int64_t number) const {
         const LoadSpec* const load = find_load(producer);
-        return load == nullptr ? -1 : (load - scenario_.loads.data()) * values_per_load + number;
+        if (load == nullptr || number < 0 || number >= values_per_load) return -1;
+        return (load - scenario_.loads.data()) * values_per_load + number;
     }
 
     jepsen::Key key_of(const TopicPartition& partition) {
@@ -150,8 +153,17 @@ private:
         return scenario_.loads.at(std::size_t(value / values_per_load)).client;
     }
 
+    // True if the value has the name of a producer that has never had this record.
+    bool is_invented(jepsen::Value value) const {
+        if (value < 0) return false;
+        const auto producer = history_.producers().find(producer_of(value));
+        return producer != history_.producers().end() &&
+               value % values_per_load >= std::ssize(producer->second.records);
+    }
+
     // Says why Kafka allows that the record is lost, or visible although it was aborted.
     std::string excuse_of_record(jepsen::Value value) const {
+        if (is_invented(value)) return {};
         const std::string& producer = producer_of(value);
         const std::int64_t number = value % values_per_load;
         if (const auto gone = history_.why_gone(producer, number)) return excuse_for(gone);
@@ -287,7 +299,7 @@ private:
 
     void poll(const JournalEntry& entry) {
         const jepsen::Value value = value_of(entry.producer, entry.number);
-        if (!places_.contains(value)) return;
+        if (!places_.contains(value) && !is_invented(value)) return;
         Client& client = clients_[entry.client];
         client.polled.push_back({key_of(entry.partition), entry.offset.value(), value});
         if (client.transaction == nullptr) polling_ = entry.client;
@@ -329,10 +341,29 @@ private:
     std::string polling_;             // the client whose poll is being collected; may be empty
 };
 
+bool needs_write_order(const Property& anomaly) {
+    return &anomaly == &property::g0 || &anomaly == &property::g0_process ||
+           &anomaly == &property::g0_realtime;
+}
+
+// The order of writes makes every cycle legal, so it is inferred only if a line asks for it.
+bool asks_for_write_order(const Scenario& scenario) {
+    const auto asks = [](const std::string& name) {
+        const Property* const named = find_property(name, Simulation::scenario);
+        return named != nullptr && needs_write_order(*named);
+    };
+    return std::ranges::any_of(scenario.always, asks, &Always::name) ||
+           std::ranges::any_of(scenario.expects, [&](const Expect& expect) {
+               const auto* const violation = std::get_if<ExpectViolation>(&expect);
+               return violation != nullptr && asks(violation->name);
+           });
+}
+
 }  // namespace
 
 void HistoryChecks::conclude() {
-    jepsen::Checker checker;
+    const bool has_write_order = asks_for_write_order(scenario_);
+    jepsen::Checker checker({.infers_write_order = has_write_order});
     Expected<void, std::string> added;
     Translator translator(scenario_, history_, [&](const Operation& operation) {
         if (on_operation_) on_operation_(operation);
@@ -366,6 +397,7 @@ void HistoryChecks::conclude() {
         }
     }
     for (const Property* const anomaly : anomaly_subject.properties) {
+        if (needs_write_order(*anomaly) && !has_write_order) continue;
         if (anomaly->part_of != nullptr && !lack_for(*anomaly, scenario_))
             expectations_.reporter().compared(*anomaly, translator.record_count());
     }

@@ -33,11 +33,6 @@ void add_letters(const FileBatch& batch, const std::string& group, ShareHistory:
     }
 }
 
-bool accepts_letters(const TopicSpec& topic) {
-    const Settings::value_type enabled{"errors.deadletterqueue.group.enable", "true"};
-    return std::ranges::count(topic.configs, enabled) > 0;
-}
-
 }  // namespace
 
 bool QueueChecks::is_running_worker(const LoadSpec& load) const {
@@ -79,9 +74,10 @@ ShareHistory::Letters QueueChecks::read_letters(const std::string& group,
     const Promises& promises = conditions_.history().promises();
     const TopicSpec* const spec = find_topic(cluster_.setup(), topic);
     const TopicFate& fate = promises.of_topic(topic);
-    ShareHistory::Letters letters{.loss = promises.topic_damage(topic)};
-    letters.are_complete =
-        spec != nullptr && accepts_letters(*spec) && !fate.may_be_deleted && !fate.has_compacted;
+    ShareHistory::Letters letters{
+        .are_complete = spec != nullptr && !fate.may_be_deleted && !fate.has_compacted,
+        .are_clocks_exact = conditions_.group_history().are_clocks_exact(),
+        .loss = promises.topic_damage(topic)};
     for (std::int32_t i = 0; spec != nullptr && i < spec->partitions; ++i) {
         const std::string name = TopicPartition{topic, PartitionIndex(i)}.text();
         const PartitionValues values = conditions_.partition(name);

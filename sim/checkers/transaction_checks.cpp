@@ -1,7 +1,6 @@
 #include "sim/checkers/transaction_checks.hpp"
 
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
-#include "core/coordinator/transaction/machine/log_format.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "sim/properties/groups.hpp"
@@ -22,16 +21,21 @@ Evidence TransactionChecks::evidence_in(const Partition& where,
                                         const std::string& text) const {
     Evidence evidence{where.name.text() + ": " + text, {.partition = where.name.text()}};
     const Promises& promises = history_.promises();
-    auto loss = promises.damage(where.name);
-    if (!loss) loss = promises.topic_damage(std::string(coordinator::transaction_topic));
-    if (!loss && where.is_ambiguous) loss = LossReason::topic_deleted;
-    evidence.excuse = excuse_for(loss);
     const auto ledger = producers_.find(producer);
-    if (loss || ledger == producers_.end()) return evidence;
+    const TransactionalClient* owner = nullptr;
     for (const auto& [name, client] : history_.transactions().clients()) {
-        if (client.transactional_id == ledger->second.transactional_id)
-            evidence.excuse = client.excuse;
+        if (ledger != producers_.end() &&
+            client.transactional_id == ledger->second.transactional_id)
+            owner = &client;
     }
+    auto loss = promises.damage(where.name);
+    if (!loss) {
+        loss = owner != nullptr
+                   ? promises.damage(owner->coordinator_log)
+                   : promises.topic_damage(std::string(coordinator::transaction_topic));
+    }
+    if (!loss && where.is_ambiguous) loss = LossReason::topic_deleted;
+    evidence.excuse = loss || owner == nullptr ? excuse_for(loss) : owner->excuse;
     return evidence;
 }
 
@@ -43,10 +47,12 @@ void TransactionChecks::note(const Property& property,
     report_(property, evidence_in(where, producer, *text));
 }
 
-void TransactionChecks::note_of_coordinator(const std::optional<std::string>& text) {
-    if (!text) return report_.compared(property::decision_durable);
-    const auto loss = history_.promises().topic_damage(std::string(coordinator::transaction_topic));
-    report_(property::decision_durable, Evidence{.text = *text, .excuse = excuse_for(loss)});
+void TransactionChecks::note_of_coordinator(const Property& property,
+                                            const Partition& log,
+                                            const std::optional<std::string>& text) {
+    if (!text) return report_.compared(property);
+    const auto loss = history_.promises().damage(log.name);
+    report_(property, Evidence{.text = *text, .excuse = excuse_for(loss)});
 }
 
 GroupExcuses TransactionChecks::excuses_of(const std::string& id,
@@ -61,7 +67,10 @@ GroupExcuses TransactionChecks::excuses_of(const std::string& id,
     const Promises& promises = history_.promises();
     const std::string again = why_read_again(group, partition, promises);
     GroupExcuses excuses{both.empty() ? again : both, both};
-    if (both.empty()) excuses.for_none = excuse_for(promises.damage(name));
+    // If the log of the offsets loses an abort marker, the next commit marker covers its offsets.
+    const auto loss = promises.damage(name);
+    if (both.empty())
+        excuses.for_none = excuse_for(loss ? loss : promises.damage(group.offsets_partition));
     excuses.starts_at_latest = group.has(&ApplicationView::has_started_at_latest);
     const bool may_have_reset = !again.empty() || promises.log_start(name) > Offset(0);
     if (excuses.starts_at_latest && may_have_reset)
@@ -102,6 +111,10 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LastStableOffsetMoved& e) {
             of(e).replicas[node].held_at = e.is_held ? std::optional(e.to) : std::nullopt;
         },
+        [&](const kinds::TransactionChanged& e) {
+            if (e.reason == coordinator::transaction::timeout_reason)
+                timeouts_[e.transactional_id] = {e.producer_id, e.producer_epoch};
+        },
         [&](const kinds::MarkerAppended& e) { see_appended(of(e), e); });
 }
 
@@ -131,8 +144,8 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
     if (!found) return;
     for (const CommittedBatch& batch : found.partition->records.from(where.read_end)) {
         where.read_end = batch.facts.last_offset + 1;
-        if (where.name.topic == coordinator::transaction_topic) see_states(batch);
-        if (batch.facts.marker) see_marker(where, batch.facts);
+        if (where.name.topic == coordinator::transaction_topic) see_states(where, batch);
+        if (batch.facts.marker) see_marker(where, batch.facts, found.partition->records);
         if (batch.facts.is_transactional && !batch.facts.is_control) see_batch(where, batch.facts);
     }
     // The last stable offset is reported later in this step.
@@ -140,26 +153,45 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
     world_.at(world_.now(), [this, &where] { check_stable_offsets(where); });
 }
 
-void TransactionChecks::see_states(const CommittedBatch& batch) {
-    coordinator::transaction::Transactions states;
-    const auto applied = apply_batch(*protocol::BatchView::read(batch.bytes.view()), states);
-    if (!applied) note_of_coordinator("__transaction_state: " + applied.error().text());
-    for (const auto& [id, state] : states) {
-        // The completion of a transaction that has used the last epoch has the next producer id.
-        if (state.previous_id != state.producer.id && producers_.contains(state.previous_id))
-            producers_[state.previous_id].advance(state);
-        ProducerLedger& producer = producers_[state.producer.id];
-        producer.transactional_id = id;
-        if (is_prepared(producer.stored.phase))
-            note_of_coordinator(decision_is_kept(producer, state));
-        producer.advance(state);
-        // Before KIP-890, all transactions of a producer have the same epoch. A request that has
-        // timed out can then arrive in the next transaction (KAFKA-17754).
-        if (!is_prepared(state.phase) || state.client_version >= 2) continue;
-        for (const auto& [name, client] : history_.transactions().clients()) {
-            if (client.keeps_epoch && client.transactional_id == producer.transactional_id)
-                history_.transactions().excuse(id, name + " uses one epoch for all transactions");
-        }
+void TransactionChecks::see_states(const Partition& log, const CommittedBatch& batch) {
+    const coordinator::transaction::Transactions before = states_;
+    const auto applied = apply_batch(*protocol::BatchView::read(batch.bytes.view()), states_);
+    if (!applied) note_of_coordinator(property::decision_durable, log, applied.error().text());
+    for (const auto& [id, earlier] : before) {
+        const auto found = states_.find(id);
+        const auto* const next = found == states_.end() ? nullptr : &found->second;
+        if (next != nullptr && *next == earlier) continue;
+        if (next == nullptr) history_.transactions().expired(id);
+        const bool has_timed_out = next != nullptr && timeouts_[id] == next->producer &&
+                                   next->phase == coordinator::transaction::Phase::prepare_abort &&
+                                   earlier.phase == coordinator::transaction::Phase::ongoing;
+        const bool are_clocks_exact = conditions_.group_history().are_clocks_exact();
+        note_of_coordinator(property::transaction_state_follows,
+                            log,
+                            state_follows({id, earlier, next, has_timed_out, are_clocks_exact}));
+    }
+    for (const auto& [id, state] : states_) {
+        if (!before.contains(id) || before.at(id) != state) see_state(log, id, state);
+    }
+}
+
+void TransactionChecks::see_state(const Partition& log,
+                                  const std::string& id,
+                                  const coordinator::transaction::Transaction& state) {
+    // The completion of a transaction that has used the last epoch has the next producer id.
+    if (state.previous_id != state.producer.id && producers_.contains(state.previous_id))
+        producers_[state.previous_id].advance(state);
+    ProducerLedger& producer = producers_[state.producer.id];
+    producer.transactional_id = id;
+    if (is_prepared(producer.stored.phase))
+        note_of_coordinator(property::decision_durable, log, decision_is_kept(producer, state));
+    producer.advance(state);
+    // Before KIP-890, all transactions of a producer have the same epoch. A request that has
+    // timed out can then arrive in the next transaction (KAFKA-17754).
+    if (!is_prepared(state.phase) || state.client_version >= 2) return;
+    for (const auto& [name, client] : history_.transactions().clients()) {
+        if (client.keeps_epoch && client.transactional_id == id)
+            history_.transactions().excuse(id, name + " uses one epoch for all transactions");
     }
 }
 
@@ -183,7 +215,9 @@ void TransactionChecks::see_batch(Partition& where, const log::BatchFacts& facts
          marker_precedes_next(producer, open->second, facts));
 }
 
-void TransactionChecks::see_marker(Partition& where, const log::BatchFacts& facts) {
+void TransactionChecks::see_marker(Partition& where,
+                                   const log::BatchFacts& facts,
+                                   const UncompactedLog& records) {
     const ProducerId id = facts.producer_id;
     if (const auto ended = where.ledger.open.extract(id)) {
         note(property::marker_matches_decision,
@@ -191,10 +225,15 @@ void TransactionChecks::see_marker(Partition& where, const log::BatchFacts& fact
              id,
              marker_matches_decision(producers_[id], ended.mapped(), facts));
     }
-    // A partition forgets a producer, and the epoch of its coordinator, with its last batch.
+    // A partition forgets a producer, and the epoch of its coordinator, when its last batch is
+    // deleted, or is older than producer.id.expiration.ms.
+    const auto is_remembered = [&](Offset marker) {
+        const std::span<const CommittedBatch> later = records.from(marker);
+        return marker >= history_.promises().log_start(where.name) && !later.empty() &&
+               later.front().age_ms(world_.now()) < model_.producer_expiration_ms();
+    };
     const auto last = where.last_markers.find(id);
-    if (last != where.last_markers.end() &&
-        last->second >= history_.promises().log_start(where.name))
+    if (last != where.last_markers.end() && is_remembered(last->second))
         note(property::coordinator_fenced, where, id, coordinator_fenced(where.ledger, facts));
     where.ledger.coordinator_epochs[id] = facts.marker->coordinator_epoch;
     where.last_markers[id] = facts.base_offset;

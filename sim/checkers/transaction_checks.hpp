@@ -3,6 +3,7 @@
 // TransactionChecks: checks the properties of sim/properties/transactions during a run and at its
 // end. It takes each batch from the PromiseModel when it is committed.
 
+#include "core/coordinator/transaction/machine/log_format.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
@@ -72,9 +73,12 @@ private:
     bool is_leading(NodeId node, const Partition& where) const;
     void see_high_watermark(NodeId node, Partition& where, Offset to);
     void see_appended(Partition& where, const trace::kinds::MarkerAppended& marker);
-    void see_states(const CommittedBatch& batch);
+    void see_states(const Partition& log, const CommittedBatch& batch);
+    void see_state(const Partition& log,
+                   const std::string& id,
+                   const coordinator::transaction::Transaction& state);
     void see_batch(Partition& where, const log::BatchFacts& facts);
-    void see_marker(Partition& where, const log::BatchFacts& facts);
+    void see_marker(Partition& where, const log::BatchFacts& facts, const UncompactedLog& records);
     void check_stable_offsets(Partition& where);
     std::vector<Evidence> unfinished() const;
     GroupExcuses excuses_of(const std::string& group, const TopicPartition& partition) const;
@@ -87,7 +91,9 @@ private:
               const Partition& where,
               ProducerId producer,
               const std::optional<std::string>& text);
-    void note_of_coordinator(const std::optional<std::string>& text);
+    void note_of_coordinator(const Property& property,
+                             const Partition& log,
+                             const std::optional<std::string>& text);
 
     BrokerFacts& brokers() const { return conditions_.group_history().brokers(); }
 
@@ -97,6 +103,8 @@ private:
     const PromiseModel& model_;
     Reporter report_;
     ProducerLedgers producers_;
+    coordinator::transaction::Transactions states_;  // as committed, by transactional id
+    std::map<std::string, coordinator::transaction::Producer> timeouts_;  // the last of each id
     std::map<TopicPartition, Partition> partitions_;
 };
 

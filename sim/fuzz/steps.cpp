@@ -2,6 +2,7 @@
 // it impossible, and so that the shrinker can remove it alone.
 
 #include "core/config/catalogue.hpp"
+#include "core/config/settings/share_groups.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/fuzz/settings.hpp"
 #include "sim/fuzz/stages.hpp"
@@ -434,6 +435,17 @@ void plan_late_starts(const Plan& plan, Dice& dice, Agenda& agenda) {
                     FaultStep{.kind = &sim::kind_of(Restart{}), .nodes = {name}});
 }
 
+// Only a setting of the group can hide aborted records from its workers.
+void plan_isolated_queue(Agenda& agenda) {
+    const auto worker = std::ranges::find_if(agenda.setup().loads, does<WorkerLoad>);
+    if (worker == agenda.setup().loads.end()) return;
+    agenda.plan(
+        Duration(),
+        AdminStep{.kind = &sim::kind_of(AdminOperation::set_group),
+                  .subject = group_of_load(*worker),
+                  .word = fmt::format("{}=read_committed", settings::share_isolation_level.key)});
+}
+
 // The producers stay connected, so that their ids can expire. Some groups leave, so that their
 // offsets can. They do so late, because the end of a fault would start them again.
 void plan_quiet_phase(const Plan& plan, Dice& dice, Agenda& agenda) {
@@ -458,6 +470,7 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
     Agenda agenda(plan, scenario);
     Operator drawer(plan, dice, agenda.setup());
     plan_late_starts(plan, dice, agenda);
+    if (plan.has(Feature::transactions) && dice.percent(60)) plan_isolated_queue(agenda);
     if (plan.has(Feature::upgrades)) {
         const Phase& first = plan.busy.front();
         const Duration begin = dice.between(first.from, first.from + first.length() / 4);

@@ -24,6 +24,16 @@ struct GroupLimits {
     bool may_migrate = true;  // a classic group with members may become a consumer group
 };
 
+// What a broker applies to a share group. Its reactors learn of a change one after the other, so a
+// flag is true only if all of them have it.
+struct QueueRules {
+    std::int64_t delivery_count_min = INT64_MAX;  // the lowest limit among the reactors
+    bool is_read_committed = true;
+    bool is_read_uncommitted = true;
+    bool writes_letters = true;         // the group has a dead-letter topic that it may use
+    bool accepts_any_timestamp = true;  // that topic does not refuse the letters of a wrong clock
+};
+
 class BrokerFacts {
 public:
     virtual ~BrokerFacts() = default;
@@ -34,6 +44,9 @@ public:
 
     // Returns the defaults of GroupLimits if the broker is not running.
     virtual GroupLimits group_limits(NodeId broker, const std::string& group) = 0;
+
+    // The broker must be leading a share partition.
+    virtual QueueRules queue_rules(NodeId broker, const std::string& group) = 0;
 
     // False if a broker has transaction.partition.verification.enable=false.
     virtual bool verifies_transactions() = 0;

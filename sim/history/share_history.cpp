@@ -1,11 +1,13 @@
 #include "sim/history/share_history.hpp"
 
 #include "sim/specification/groups.hpp"
+#include "sim/specification/transactions.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace glasslog::sim {
 namespace {
@@ -20,6 +22,18 @@ std::int64_t offset_count(const Pieces& pieces, Counts counts) {
         if (counts(value)) sum += range.count();
     }
     return sum;
+}
+
+// Returns the parts of `range` for which `ranges` has no value.
+template <typename Ranges>
+std::vector<OffsetRange> parts_outside(const Ranges& ranges, OffsetRange range) {
+    std::vector<OffsetRange> parts;
+    for (const auto& piece : ranges.within(range)) {
+        if (range.first < piece.range.first) parts.push_back({range.first, piece.range.first - 1});
+        range.first = piece.range.last + 1;
+    }
+    if (range.first <= range.last) parts.push_back(range);
+    return parts;
 }
 
 constexpr auto any_value = [](const auto& /*value*/) { return true; };
@@ -65,11 +79,14 @@ bool ShareHistory::is_set_by_operator(const trace::kinds::ShareLoaded& loaded) c
 void ShareHistory::see_loaded(NodeId node, const trace::kinds::ShareLoaded& loaded) {
     Queue& queue = queue_of(loaded.group, {loaded.topic, loaded.partition});
     if (queue.incarnation > 0 && brokers_->has_former_topic(node, loaded.topic)) return;
-    if (is_set_by_operator(loaded)) queue = {queue.name, queue.incarnation, true};
+    if (is_set_by_operator(loaded))
+        queue = {queue.name, queue.incarnation, true, std::move(queue.past)};
     if (queue.first == no_offset) queue.first = loaded.start;
     if (queue.latest == no_node || queue.leaders.at(queue.latest).epoch <= loaded.leader_epoch)
         queue.latest = node;
-    queue.leaders[node] = {loaded.leader_epoch, loaded.start};
+    const QueueRules rules = brokers_->queue_rules(node, loaded.group);
+    groups_.at(loaded.group).has_read_committed |= !rules.is_read_uncommitted;
+    queue.leaders[node] = {loaded.leader_epoch, loaded.start, rules.is_read_committed};
     queue.start = std::max(queue.start, loaded.start);
     check_passed(queue);
 }
@@ -81,10 +98,34 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     const auto found = queue.leaders.find(node);
     if (found == queue.leaders.end()) return;
     Leader& leader = found->second;
+    Group& group = groups_.at(change.group);
+    const QueueRules rules = brokers_->queue_rules(node, change.group);
+    leader.is_read_committed &= rules.is_read_committed;
+    group.has_read_committed |= !rules.is_read_uncommitted;
+    std::int64_t& limit = group.delivery_count_max;
+    if (change.state == ShareState::available || change.deliveries > limit)
+        limit = std::max(limit, brokers_->group_limits(node, change.group).delivery_count_max);
+
     const OffsetRange range{change.first, change.last};
-    const auto locks = leader.locks.within(range);
-    for (const auto& [part, holder] : locks) {
-        if (change.member.empty()) continue;
+    check_holder(queue, leader, change);
+    const bool is_acquired = change.state == ShareState::acquired;
+    if (is_acquired && leader.locks.within(range).empty()) see_delivery(queue, leader, change);
+    if (change.state == ShareState::acknowledged) see_acceptance(queue, change);
+    if (change.state.is_one_of(ShareState::archiving, ShareState::archived))
+        see_drop(queue, leader, change, rules);
+
+    leader.start = change.start;
+    queue.start = std::max(queue.start, change.start);
+    is_acquired ? leader.locks.set(range, change.member) : leader.locks.erase(range);
+    leader.deliveries.set(range, change.deliveries);
+    leader.deliveries.erase_below(change.start);
+}
+
+void ShareHistory::check_holder(const Queue& queue,
+                                const Leader& leader,
+                                const trace::kinds::ShareChanged& change) const {
+    if (change.member.empty()) return;
+    for (const auto& [part, holder] : leader.locks.within({change.first, change.last})) {
         report_.compared(property::one_lock_holder, part.count());
         if (change.member == holder) continue;
         note(property::one_lock_holder,
@@ -92,46 +133,81 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
              part.first,
              fmt::format("is locked for one member, and {} by another", change.state));
     }
-    leader.start = change.start;
-    queue.start = std::max(queue.start, change.start);
-    leader.locks.erase(range);
-    if (change.state.is_one_of(ShareState::acknowledged, ShareState::archived))
-        queue.finished.set(range, change.state == ShareState::acknowledged);
-    if (change.state == ShareState::archiving) leader.archiving.set(range, true);
-    if (change.state == ShareState::archived) {
-        for (const auto& piece : leader.archiving.within(range))
-            queue.given_up.set(piece.range, true);
-    }
-    if (!change.state.is_one_of(ShareState::available, ShareState::acquired)) return;
-    std::int64_t& limit = groups_.at(change.group).delivery_count_max;
-    if (change.state == ShareState::available || change.deliveries > limit)
-        limit = std::max(limit, brokers_->group_limits(node, change.group).delivery_count_max);
-    if (change.state == ShareState::available) return;
-    leader.locks.set(range, change.member);
-    const bool is_renewed = !locks.empty();
-    if (!is_renewed) see_delivery(queue, leader.epoch, change);
 }
 
-void ShareHistory::see_delivery(const Queue& queue,
-                                LeaderEpoch epoch,
-                                const trace::kinds::ShareChanged& change) {
-    Group& group = groups_.at(change.group);
+void ShareHistory::see_acceptance(Queue& queue, const trace::kinds::ShareChanged& change) const {
     const OffsetRange range{change.first, change.last};
-    group.counts.deliveries += range.count();
-    if (change.deliveries > 1) group.counts.redeliveries += range.count();
-    report_.compared(property::delivery_limit, range.count());
-    if (change.deliveries > group.delivery_count_max) {
-        note(property::delivery_limit,
-             queue,
-             range.first,
-             fmt::format("is delivered {} times; the limit is {}",
-                         change.deliveries,
-                         group.delivery_count_max));
+    queue.finished.set(range, true);
+    report_.compared(property::no_record_passed, range.count());
+    for (const OffsetRange& part : parts_outside(queue.past.processed, range))
+        note(property::no_record_passed, queue, part.first, "is accepted, but was not processed");
+}
+
+// A leader that loads the state reports earlier drops again. Whether a skipped record is aborted is
+// decided at the end, because a leader can know of a marker that is not committed yet.
+void ShareHistory::see_drop(Queue& queue,
+                            Leader& leader,
+                            const trace::kinds::ShareChanged& change,
+                            const QueueRules& rules) const {
+    const OffsetRange range{change.first, change.last};
+    const bool has_cause = !change.member.empty() || change.deliveries >= rules.delivery_count_min;
+    const Promises& promises = history_.promises();
+    for (const OffsetRange& part : parts_outside(queue.past.dropped, range)) {
+        report_.compared(property::no_record_passed, part.count());
+        for (Offset at = part.first; !has_cause && at <= part.last; ++at) {
+            if (promises.first_due(queue.name, at, at + 1, false))
+                queue.past.skipped.set({at, at}, groups_.at(change.group).has_read_committed);
+        }
     }
+    queue.past.dropped.set(range, true);
+    if (change.state == trace::ShareState::archiving) return leader.archiving.set(range, true);
+    queue.finished.set(range, false);
+    if (!rules.writes_letters) return;
+    for (const auto& piece : leader.archiving.within(range))
+        queue.given_up.set(piece.range, rules.accepts_any_timestamp);
+}
+
+// Locks are not stored, so a new leader may lack every delivery that no release has followed.
+void ShareHistory::check_count(const Queue& queue,
+                               const Leader& leader,
+                               const trace::kinds::ShareChanged& change) const {
+    const OffsetRange range{change.first, change.last};
+    const auto complain = [&](Offset record, std::string_view why, std::optional<LossReason> loss) {
+        const auto what = fmt::format("has the delivery count {}, but {}", change.deliveries, why);
+        note(property::delivery_limit, queue, record, what, loss);
+    };
+    report_.compared(property::delivery_limit, range.count());
+    const std::int64_t limit = groups_.at(change.group).delivery_count_max;
+    if (change.deliveries > limit)
+        complain(range.first, fmt::format("the limit is {}", limit), std::nullopt);
+    for (const auto& [part, before] : leader.deliveries.within(range)) {
+        if (change.deliveries != before + 1)
+            complain(part.first, fmt::format("it had {} before", before), std::nullopt);
+    }
+    if (change.deliveries > 1) {
+        for (const OffsetRange& part : parts_outside(leader.deliveries, range))
+            complain(part.first, "it is new", std::nullopt);
+        return;
+    }
+    for (const auto& [part, released_in] : queue.released.within(range)) {
+        if (leader.epoch >= released_in)
+            complain(part.first, "its release was confirmed", state_loss());
+    }
+}
+
+void ShareHistory::see_delivery(Queue& queue,
+                                const Leader& leader,
+                                const trace::kinds::ShareChanged& change) {
+    QueueCounts& counts = groups_.at(change.group).counts;
+    const OffsetRange range{change.first, change.last};
+    counts.deliveries += range.count();
+    if (change.deliveries > 1) counts.redeliveries += range.count();
+    if (leader.is_read_committed) queue.past.isolated.set(range, true);
+    check_count(queue, leader, change);
     if (!queue.confirmed.pieces().empty())
         report_.compared(property::accepted_stays, range.count());
     for (const auto& [part, confirmed_in] : queue.confirmed.within(range)) {
-        if (epoch < confirmed_in) continue;
+        if (leader.epoch < confirmed_in) continue;
         note(property::accepted_stays,
              queue,
              part.first,
@@ -140,22 +216,32 @@ void ShareHistory::see_delivery(const Queue& queue,
     }
 }
 
+// A confirmation can still be on its way when the queue begins again.
+void ShareHistory::see_confirmation(Queue& queue, const trace::kinds::WorkReported& work) const {
+    if (queue.latest == no_node) return;
+    const OffsetRange record{work.offset, work.offset};
+    const LeaderEpoch epoch = queue.leaders.at(queue.latest).epoch;
+    if (work.what == trace::WorkStep::released) {
+        if (!queue.has_begun_again) queue.released.set(record, epoch);
+        return;
+    }
+    const auto finished = queue.finished.within(record);
+    if (!queue.has_begun_again || !finished.empty()) queue.confirmed.set(record, epoch);
+    // A late acceptance of a record below the start offset is confirmed, and has no effect.
+    if (work.what == trace::WorkStep::accepted && offset_count(finished, std::identity()) > 0)
+        queue.accepted.insert(work.offset);
+}
+
 void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     using trace::WorkStep;
     Queue& queue = queue_of(work.group, {work.topic, work.partition});
     Group& group = groups_.at(work.group);
     if (work.what == WorkStep::unconfirmed) ++group.counts.unconfirmed;
-    if (work.what.is_one_of(WorkStep::accepted, WorkStep::rejected) && queue.latest != no_node) {
-        const auto finished = queue.finished.within({work.offset, work.offset});
-        // A confirmation can still be on its way when the queue begins again.
-        if (!queue.has_begun_again || !finished.empty())
-            queue.confirmed.set({work.offset, work.offset}, queue.leaders.at(queue.latest).epoch);
-        // A late acceptance of a record below the start offset is confirmed, and has no effect.
-        if (work.what == WorkStep::accepted && offset_count(finished, std::identity()) > 0)
-            queue.accepted.insert(work.offset);
-    }
+    if (work.what.is_one_of(WorkStep::accepted, WorkStep::released, WorkStep::rejected))
+        see_confirmation(queue, work);
     if (work.what != WorkStep::processed) return;
     ++processed_count_;
+    queue.past.processed.set({work.offset, work.offset}, true);
     report_.compared(property::worked_once);
     report_.compared(property::worked_in_order);
     if (!queue.processed.insert(work.offset).second) {
@@ -190,12 +276,9 @@ void ShareHistory::note(const Property& property,
 
 void ShareHistory::check_passed(const Queue& queue) const {
     if (queue.start <= queue.first) return;
-    Offset next = queue.first;
-    for (const auto& [range, is_acknowledged] :
-         queue.finished.within({queue.first, queue.start - 1})) {
-        if (range.first == next) next = range.last + 1;
-    }
-    if (next >= queue.start) return report_.compared(property::no_record_passed);
+    const auto unfinished = parts_outside(queue.finished, {queue.first, queue.start - 1});
+    if (unfinished.empty()) return report_.compared(property::no_record_passed);
+    const Offset next = unfinished.front().first;
     const std::string name = queue.name.text();
     report_(
         property::no_record_passed,
@@ -205,6 +288,28 @@ void ShareHistory::check_passed(const Queue& queue) const {
                                      next),
                  .affected = {.partition = name, .offset = next},
                  .excuse = excuse_for(state_loss())});
+}
+
+// After a loss in the partition, an offset can belong to another record than it did at the time.
+void ShareHistory::check_past(const Queue& queue) const {
+    const Promises& promises = history_.promises();
+    if (queue.incarnation != promises.of_topic(queue.name.topic).incarnation) return;
+    const PartitionFate& fate = promises.of(queue.name);
+    const auto loss = promises.damage(queue.name);
+    for (const auto& [range, hides_aborted] : queue.past.skipped.within(all_offsets)) {
+        for (Offset at = range.first; at <= range.last; ++at) {
+            if (!hides_aborted || !fate.facts_at(at).is_aborted)
+                note(property::no_record_passed, queue, at, "is archived without a cause", loss);
+        }
+    }
+    if (!history_.has_transactions()) return;
+    for (const auto& piece : queue.past.isolated.within(all_offsets)) {
+        report_.compared(property::no_aborted_read, piece.range.count());
+        for (Offset at = piece.range.first; at <= piece.range.last; ++at) {
+            if (fate.facts_at(at).is_aborted)
+                note(property::no_aborted_read, queue, at, "is aborted, but was delivered", loss);
+        }
+    }
 }
 
 Offset ShareHistory::start_of(const std::string& group, const TopicPartition& partition) const {
@@ -219,8 +324,10 @@ Offset ShareHistory::start_of(const std::string& group, const TopicPartition& pa
 
 void ShareHistory::conclude() const {
     for (const auto& [id, group] : groups_) {
-        for (const auto& [name, queue] : group.queues)
+        for (const auto& [name, queue] : group.queues) {
             check_passed(queue);
+            check_past(queue);
+        }
     }
 }
 
@@ -240,7 +347,7 @@ void ShareHistory::check_letters(const Queue& queue, const Letters& letters) con
         for (Offset at = piece.range.first; at <= last; ++at) {
             if (offsets.contains(at)) {
                 report_.compared(exact);
-            } else if (letters.are_complete) {
+            } else if (letters.are_complete && (piece.value || letters.are_clocks_exact)) {
                 note(exact, queue, at, "was archived without its dead letter", loss);
             }
         }

@@ -58,13 +58,14 @@ public:
     // The start offset at the latest leader, or the log start if no leader has loaded the state.
     Offset start_of(const std::string& group, const TopicPartition& partition) const;
 
-    // Checks "no-record-passed". Called once, at the end.
+    // Checks "no-record-passed" and "no-aborted-read". Called once, at the end.
     void conclude() const;
 
     // The dead letters of one group.
     struct Letters {
         std::map<std::string, std::set<Offset>> offsets;  // those that they name, by partition
         bool are_complete = true;  // false if some were deleted on purpose, or were not accepted
+        bool are_clocks_exact = true;
         std::optional<LossReason> loss = {};
     };
 
@@ -86,8 +87,18 @@ private:
     struct Leader {
         LeaderEpoch epoch;
         Offset start;
+        bool is_read_committed = false;  // ever since it has loaded the state
         Ranges<std::string> locks = {};  // with their members
+        Ranges<std::int16_t> deliveries = {};
         Ranges<bool> archiving = {};
+    };
+
+    // What remains true of the records of a topic when an operator moves the start offset.
+    struct Past {
+        Ranges<bool> processed = {};
+        Ranges<bool> dropped = {};   // archived, or about to be
+        Ranges<bool> skipped = {};   // dropped without a cause; true: unless they are aborted
+        Ranges<bool> isolated = {};  // delivered with read_committed
     };
 
     // It begins again when its topic is deleted, or an operator sets or deletes its start offset.
@@ -95,15 +106,17 @@ private:
         TopicPartition name;
         std::int32_t incarnation = 0;  // as in TopicFate
         bool has_begun_again = false;
+        Past past = {};
         Offset first = no_offset;  // the start that the first leader has chosen
         Offset start = no_offset;
         NodeId latest = no_node;  // the leader with the highest epoch
         std::map<NodeId, Leader> leaders = {};
         Ranges<bool> finished = {};          // true: acknowledged; false: archived
         Ranges<LeaderEpoch> confirmed = {};  // with the highest epoch at that time
+        Ranges<LeaderEpoch> released = {};   // like `confirmed`, for releases
         std::set<Offset> processed = {};
         std::set<Offset> accepted = {};  // those whose acceptance was confirmed
-        Ranges<bool> given_up = {};      // archived after archiving
+        Ranges<bool> given_up = {};      // they need a letter; false: only if clocks are exact
     };
 
     struct Group {
@@ -112,17 +125,29 @@ private:
 
         // The highest limit so far: a record that was released under it gets one more delivery.
         std::int64_t delivery_count_max = 0;
+        bool has_read_committed = false;
     };
 
     Queue& queue_of(const std::string& group, const TopicPartition& partition);
     bool is_set_by_operator(const trace::kinds::ShareLoaded& loaded) const;
     void see_loaded(NodeId node, const trace::kinds::ShareLoaded& loaded);
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);
-    void see_delivery(const Queue& queue,
-                      LeaderEpoch epoch,
-                      const trace::kinds::ShareChanged& change);
+    void check_holder(const Queue& queue,
+                      const Leader& leader,
+                      const trace::kinds::ShareChanged& change) const;
+    void see_delivery(Queue& queue, const Leader& leader, const trace::kinds::ShareChanged& change);
+    void check_count(const Queue& queue,
+                     const Leader& leader,
+                     const trace::kinds::ShareChanged& change) const;
+    void see_acceptance(Queue& queue, const trace::kinds::ShareChanged& change) const;
+    void see_drop(Queue& queue,
+                  Leader& leader,
+                  const trace::kinds::ShareChanged& change,
+                  const QueueRules& rules) const;
+    void see_confirmation(Queue& queue, const trace::kinds::WorkReported& work) const;
     void see_work(const trace::kinds::WorkReported& work);
     void check_passed(const Queue& queue) const;
+    void check_past(const Queue& queue) const;
     void check_letters(const Queue& queue, const Letters& letters) const;
 
     // Reports that a record of a queue violates a property. what: "is processed a second time".

@@ -46,7 +46,8 @@ void TransactionHistory::produced(const std::string& name, std::int64_t number) 
         ClientTransaction& begun = mine.transactions.emplace_back();
         begun.first = number;
         if (!mine.initializations.empty())
-            begun.initialized_at = mine.initializations.back().completed_at;
+            begun.initialized_at =
+                std::max(mine.initializations.back().completed_at, mine.expired_at);
     }
     mine.transactions.back().end = number + 1;
 }
@@ -69,6 +70,12 @@ void TransactionHistory::set_outcome(const std::string& name, TransactionOutcome
 void TransactionHistory::fenced(const std::string& name) {
     ++clients_[name].fenced;
     changed_();
+}
+
+void TransactionHistory::expired(const std::string& transactional_id) {
+    for (auto& [name, one] : clients_) {
+        if (one.transactional_id == transactional_id) one.expired_at = ++moment_;
+    }
 }
 
 void TransactionHistory::received(const Receipt& receipt) {

@@ -54,9 +54,11 @@ struct WrongRead {
 // A load with a transactional id. It has a new producer after each restart.
 struct TransactionalClient {
     std::string transactional_id;
-    std::string group;  // consumes its inputs; empty without inputs
-    std::string topic;  // gets its records
+    std::string group;                       // consumes its inputs; empty without inputs
+    std::string topic;                       // gets its records
+    client::TopicPartition coordinator_log;  // its partition of __transaction_state
     bool keeps_epoch = false;
+    std::uint64_t expired_at = 0;  // when the coordinator last forgot its transactional id
     std::vector<Initialization> initializations;
     std::vector<ClientTransaction> transactions;  // in the order of their records
     std::int64_t commits = 0;
@@ -97,6 +99,9 @@ public:
     // Changes the outcome of the client's last transaction; in_doubt precedes a commit.
     void set_outcome(const std::string& name, TransactionOutcome outcome);
     void fenced(const std::string& name);
+
+    // The coordinator has forgotten this id, so a replaced producer can obtain it again (KIP-360).
+    void expired(const std::string& transactional_id);
 
     void received(const Receipt& receipt);
 

@@ -176,8 +176,12 @@ std::optional<std::string> static_member_survives(const GroupRecord& group,
 std::optional<std::string> generation_monotonic(const CoordinatorView& view,
                                                 const trace::kinds::GroupChanged& change) {
     if (view.is_classic != (change.protocol == trace::GroupProtocol::classic)) return std::nullopt;
-    if (change.generation >= view.generation || change.state == trace::GroupState::dead)
-        return std::nullopt;
+    if (change.state == trace::GroupState::dead) return std::nullopt;
+    const bool ends_join_phase =
+        view.joining_since && change.state != trace::GroupState::preparing_rebalance;
+    if (ends_join_phase && change.generation == view.generation)
+        return fmt::format("a rebalance keeps the generation {}", view.generation);
+    if (change.generation >= view.generation) return std::nullopt;
     return fmt::format("the generation goes back from {} to {}",
                        view.generation,
                        change.generation);
@@ -207,8 +211,9 @@ std::optional<Evidence> resume_rule(const GroupRecord& group,
     const GroupPartition& partition = group.partitions.at(name);
     const GroupInput input{promises, partition.name, application.has_read_committed};
     const Offset log_start = promises.log_start(partition.name);
-    const bool fits_reset =
-        application.has_started_at_latest || is_first_from(log_start, first.offset, input);
+    // The log start can pass a record between its Fetch and the poll that returns it.
+    const bool fits_reset = application.has_started_at_latest ||
+                            is_first_from(std::min(log_start, first.offset), first.offset, input);
     const auto commits = partition.commits_since(owned->second.first_commit);
     const auto explains = [&](const AppendedCommit& commit) {
         const bool is_outside = commit.offset < log_start || commit.is_beyond_end;
@@ -289,6 +294,22 @@ std::optional<std::string> partition_converges(const GroupRecord& group,
     if (reached >= ownership.next && may_be_at_latest(owner, partition, ownership, promises))
         return std::nullopt;
     return fmt::format("{} has reached offset {} of {} in {}", owner.name, reached, log_end, name);
+}
+
+std::optional<std::string> load_is_even(const GroupRecord& group, const std::string& topic) {
+    const auto is_of_topic = [&](const auto& owned) {
+        return group.partitions.at(owned.first).name.topic == topic;
+    };
+    std::set<std::int64_t> counts;
+    for (const auto& [node, application] : group.applications) {
+        if (application.is_running)
+            counts.insert(std::ranges::count_if(application.owned, is_of_topic));
+    }
+    if (*counts.rbegin() - *counts.begin() <= 1) return std::nullopt;
+    return fmt::format("one member has {} partitions of {}, and another {}",
+                       *counts.rbegin(),
+                       topic,
+                       *counts.begin());
 }
 
 // A gap that Kafka does not allow is preferred, so that no other gap hides it.

@@ -94,6 +94,10 @@ std::optional<std::string> partition_converges(const GroupRecord& group,
                                                Offset log_end,
                                                const Promises& promises);
 
+// All running applications must be members, and subscribe to this topic. Each of Kafka's assignors
+// then spreads its partitions evenly.
+std::optional<std::string> load_is_even(const GroupRecord& group, const std::string& topic);
+
 // --- at-least-once, at-most-once
 
 // Called at the end: until then, a slow member may still process the records.

@@ -338,6 +338,61 @@ void check_results(const History& history,
     }
 }
 
+// Counts the records of transactions that a read_committed consumer has reached: it has received
+// them, has passed over them, or has waited in front of them.
+void count_reached_records(const History& history, const Reporter& report) {
+    const auto is_reached = [&](const ProducedRecord& record) {
+        return std::ranges::any_of(history.consumers(), [&](const auto& entry) {
+            const auto& [name, consumer] = entry;
+            const auto next = consumer.next.find(record.partition);
+            return consumer.is_read_committed && next != consumer.next.end() &&
+                   record.offset <= next->second;
+        });
+    };
+    std::int64_t count = 0;
+    for (const auto& [name, producer] : history.producers()) {
+        if (history.transactions().clients().contains(name))
+            count += std::ranges::count_if(producer.records, is_reached);
+    }
+    count = std::max(count, history.transactions().isolated_read_count());
+    report.compared(property::no_precommitted_read, count);
+    report.compared(property::no_aborted_read, count);
+}
+
+using coordinator::transaction::Transaction;
+
+bool has_all_partitions(const Transaction& later, const Transaction& earlier) {
+    return std::ranges::all_of(earlier.partitions, [&](const auto& topic) {
+        const auto own = later.partitions.find(topic.first);
+        return own != later.partitions.end() && std::ranges::includes(own->second, topic.second);
+    });
+}
+
+// Returns nullptr if the epoch of `after` can follow that of `before`.
+const char* wrong_epoch(const Transaction& before, const Transaction& after, bool has_timed_out) {
+    using coordinator::transaction::epoch_max;
+    if (after.producer.id != before.producer.id)
+        return before.producer.epoch < epoch_max ? "changes its producer id too early" : nullptr;
+    if (after.producer.epoch < before.producer.epoch) return "returns to a lower epoch";
+    const bool must_fence =
+        has_timed_out || (is_prepared(after.phase) && after.client_version >= 2);
+    const bool keeps_epoch = after.producer == before.producer && after.producer.epoch <= epoch_max;
+    return must_fence && keeps_epoch ? "ends a transaction without a new epoch" : nullptr;
+}
+
+// Returns nullptr if `after` begins or continues a transaction as it should.
+const char* wrong_continuation(const Transaction& before, const Transaction& after) {
+    using coordinator::transaction::Phase;
+    if (before.phase != Phase::ongoing) {
+        const bool is_stale = after.phase == Phase::ongoing && after.started != after.updated;
+        return is_stale ? "begins a transaction with a wrong start time" : nullptr;
+    }
+    if (after.phase != Phase::ongoing && !is_prepared(after.phase))
+        return "drops its transaction without a decision";
+    if (after.started != before.started) return "changes the start time of its transaction";
+    return has_all_partitions(after, before) ? nullptr : "loses a partition of its transaction";
+}
+
 const char* decision_text(log::EndMarker::Kind kind) {
     return kind == log::EndMarker::Kind::commit ? "commit" : "abort";
 }
@@ -350,8 +405,7 @@ void check_transactions(const History& history,
                         const ExcusesOfGroup& excuses_of) {
     const VisibleRecords visible(history);
     report_wrong_reads(history, report);
-    report.compared(property::no_precommitted_read, history.transactions().isolated_read_count());
-    report.compared(property::no_aborted_read, history.transactions().isolated_read_count());
+    count_reached_records(history, report);
     check_atomicity(history, visible, {property::all_or_nothing, report});
     check_zombies(history, visible, {property::zombie_fenced, report});
     check_circular_reads(history, report);
@@ -376,7 +430,7 @@ std::string why_not_atomic(const History& history, const std::string& client, st
     const TransactionalClient& own = history.transactions().clients().at(client);
     if (!own.excuse.empty()) return own.excuse;
     const Promises& promises = history.promises();
-    auto loss = promises.topic_damage("__transaction_state");
+    auto loss = promises.damage(own.coordinator_log);
     if (!loss) loss = promises.topic_loss_since(own.topic, history.sent_at(client, number));
     return loss ? excuse_for(loss) : history.transactions().obstacle();
 }
@@ -433,6 +487,22 @@ std::optional<std::string> decision_is_kept(const ProducerLedger& producer,
                        producer.transactional_id,
                        name_of(phase),
                        name_of(next.phase));
+}
+
+std::optional<std::string> state_follows(const StateChange& change) {
+    const auto& [id, before, after, has_timed_out, are_clocks_exact] = change;
+    if (after == nullptr) {
+        if (before.phase != coordinator::transaction::Phase::ongoing && !is_prepared(before.phase))
+            return std::nullopt;
+        return fmt::format("{} expires in state {}", id, name_of(before.phase));
+    }
+    const char* wrong = wrong_epoch(before, *after, has_timed_out);
+    if (wrong == nullptr) wrong = wrong_continuation(before, *after);
+    if (wrong != nullptr) return fmt::format("{} {}", id, wrong);
+    // The clock of a coordinator counts whole milliseconds.
+    const std::int64_t age_ms = after->updated.milliseconds() - before.started.milliseconds();
+    if (!has_timed_out || !are_clocks_exact || age_ms + 2 >= before.timeout_ms) return std::nullopt;
+    return fmt::format("{} times out after {} ms instead of {}", id, age_ms, before.timeout_ms);
 }
 
 std::optional<std::string> marker_matches_decision(const ProducerLedger& producer,

@@ -106,6 +106,19 @@ std::optional<std::string> marker_precedes_next(const ProducerLedger& producer,
 std::optional<std::string> coordinator_fenced(const PartitionLedger& partition,
                                               const log::BatchFacts& marker);
 
+// --- transaction-state-follows
+
+// Two committed records of one transactional id, with no other between them.
+struct StateChange {
+    const std::string& id;
+    const coordinator::transaction::Transaction& before;
+    const coordinator::transaction::Transaction* after;  // null if the id has expired
+    bool has_timed_out = false;  // the coordinator aborts the transaction for this reason
+    bool are_clocks_exact = true;
+};
+
+std::optional<std::string> state_follows(const StateChange& change);
+
 // --- last-stable-offset-exact, no-hanging-transaction
 
 // The offsets of a leader that has committed all batches of the ledger.

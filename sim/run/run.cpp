@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/writer.hpp"
 #include "sim/checkers/checkers.hpp"
@@ -175,8 +176,9 @@ void Run::Parts::add_application(const LoadSpec& load) {
         client.topic = member == nullptr ? load.topic : member->output;
         client.keeps_epoch |= transactions_of(load)->keeps_epoch;
         if (member != nullptr) client.group = member->group;
-        conditions.coordinates(load.client,
-                               transaction_partition_of(scenario, client.transactional_id));
+        client.coordinator_log = {std::string(coordinator::transaction_topic),
+                                  transaction_partition_of(scenario, client.transactional_id)};
+        conditions.coordinates(load.client, client.coordinator_log.partition);
     }
     if (const auto* const worker = std::get_if<WorkerLoad>(&load.work)) {
         for (std::int32_t i = 0; i < find_topic(cluster.setup(), load.topic)->partitions; ++i)

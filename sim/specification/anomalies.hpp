@@ -109,15 +109,17 @@ inline constexpr Property g0{
     .name = "G0",
     .part_of = &history,
     .needs = Need::transactions,
+    .not_promised = "Kafka does not isolate the writes of transactions",
     .statement =
-        "The order of writes, which only `--write-order` infers, has no cycle. Kafka allows this "
-        "anomaly.",
+        "The order of writes has no cycle. Kafka allows this anomaly. That order is inferred only "
+        "with `--write-order`, or if a scenario names a G0.",
     .violated = tr_later("the writes of transactions interleave"),
     .source = "Adya"};
 
 inline constexpr Property g0_process{
     .name = "G0-process",
     .part_of = &history,
+    .not_promised = "Kafka does not isolate the writes of transactions",
     .statement = "The order of writes agrees with that of each process. Kafka allows this anomaly.",
     .violated = tr_later("the writes of transactions interleave"),
     .source = "Adya"};
@@ -125,6 +127,7 @@ inline constexpr Property g0_process{
 inline constexpr Property g0_realtime{
     .name = "G0-realtime",
     .part_of = &history,
+    .not_promised = "Kafka does not isolate the writes of transactions",
     .statement = "The order of writes agrees with real time. Kafka allows this anomaly.",
     .violated = tr_later("the writes of transactions interleave"),
     .source = "Adya"};

@@ -50,7 +50,8 @@ inline constexpr Property generation_monotonic{
     .name = "generation-monotonic",
     .part_of = &groups_sound,
     .statement =
-        "At one coordinator, the generation of a group and the epoch of a member never decrease.",
+        "At one coordinator, the generation of a group and the epoch of a member never decrease. "
+        "Each rebalance has a new generation.",
     .violated = tr_later("the generation of a group has gone back")};
 
 inline constexpr Property resume_rule{
@@ -66,7 +67,7 @@ inline constexpr Property groups_converge{
     .part_of = &groups_sound,
     .statement =
         "After the end, each group with a running member becomes stable, each partition gets one "
-        "owner, and this owner commits all records.",
+        "owner, and this owner commits all records. Members with one topic share it evenly.",
     .violated = tr_later("a consumer group has not caught up")};
 
 inline constexpr Property at_least_once{
@@ -164,14 +165,19 @@ inline constexpr Property accepted_stays{
 inline constexpr Property delivery_limit{
     .name = "delivery-limit",
     .part_of = &queues_sound,
-    .statement = "No record has a higher delivery count than the limit.",
+    .statement =
+        "Each delivery raises the count of a record by one, and never above the limit. A new "
+        "leader "
+        "knows of a delivery whose release was confirmed.",
     .violated = tr_later("a record was delivered more often than the limit"),
     .source = "KIP-932"};
 
 inline constexpr Property no_record_passed{
     .name = "no-record-passed",
     .part_of = &queues_sound,
-    .statement = "The start offset passes only finished records.",
+    .statement =
+        "The start offset passes only finished records. A record is finished only by a worker, at "
+        "the delivery limit, or because the group cannot read it.",
     .violated = tr_later("a share group has skipped a record"),
     .source = "KIP-932"};
 

@@ -77,6 +77,15 @@ inline constexpr Property decision_durable{
     .violated = tr_later("the decision of a transaction was not durable"),
     .source = "KIP-98"};
 
+inline constexpr Property transaction_state_follows{
+    .name = "transaction-state-follows",
+    .part_of = &transactions_sound,
+    .statement =
+        "An open transaction keeps its partitions and its start time, does not expire, and does "
+        "not time out early. Its epoch never falls, and rises when the producer must be fenced.",
+    .violated = tr_later("the coordinator has changed a transaction against the rules"),
+    .source = "KIP-98, KIP-890"};
+
 inline constexpr Property marker_matches_decision{
     .name = "marker-matches-decision",
     .part_of = &transactions_sound,
@@ -116,6 +125,7 @@ inline constexpr const Property* transaction_list[]{&transactions_sound,
                                                     &exactly_once,
                                                     &added_before_data,
                                                     &decision_durable,
+                                                    &transaction_state_follows,
                                                     &marker_matches_decision,
                                                     &coordinator_fenced,
                                                     &last_stable_offset_exact,

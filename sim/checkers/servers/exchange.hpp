@@ -61,6 +61,7 @@ struct ClassicStanding {
 struct Asked {
     protocol::RequestHeader header;
     Tick arrival = 0;
+    Instant arrived_at = {};
     const ApiRules* rules = nullptr;  // null if the request is unknown or malformed
     protocol::AnyMessage body{nullptr, nullptr};
     metadata::ImagePtr image = {};

@@ -3,6 +3,7 @@
 
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group/driver/service.hpp"
+#include "core/coordinator/group/machine/group_settings.hpp"
 #include "core/protocol/messages/groups/delete_groups.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "sim/checkers/servers/response_checks.hpp"
@@ -103,7 +104,7 @@ void check_fetched_offset(const Exchange& exchange,
     if (!may_be_too_new) check_offsets(exchange, group, named, claim, fits);
 }
 
-// ---------------------------------------------------------------------------------- classic groups
+// ---------------------------------------------------------------------------------------- sessions
 
 const coordinator::Group* live_group(const ServerView& server,
                                      const ReplicaMirror& home,
@@ -114,6 +115,61 @@ const coordinator::Group* live_group(const ServerView& server,
     if (state == nullptr) return nullptr;
     return &coordinator::row_or_empty(state->groups, id);
 }
+
+// Returns Instant::never() for a member without a session.
+Instant session_end_of(const coordinator::Group& group, const std::string& member) {
+    for (auto timers = group.timers; timers.next() != Instant::never();) {
+        const Instant due = timers.next();
+        const coordinator::TimerKey timer = *timers.take_due(due);
+        if (timer.kind == coordinator::TimerKind::session && timer.member == member) return due;
+    }
+    return Instant::never();
+}
+
+Duration session_timeout_in(const coordinator::Group& group,
+                            const std::string& member,
+                            const coordinator::GroupSettings& own,
+                            const coordinator::Options& usual) {
+    using coordinator::row_or_empty;
+    switch (group.type()) {
+        case coordinator::GroupType::classic: {
+            const coordinator::ClassicMember& one = row_or_empty(group.classic.members, member);
+            return one.is_new ? usual.classic.first_join_timeout : one.session_timeout;
+        }
+        case coordinator::GroupType::share:
+            return own.time(settings::group_share_session_timeout, usual.share.session_timeout);
+        case coordinator::GroupType::streams:
+            return own.time(settings::group_streams_session_timeout, usual.streams.session_timeout);
+        case coordinator::GroupType::consumer:
+            break;
+    }
+    if (const auto& classic = row_or_empty(group.stored.members, member).classic_member_metadata)
+        return Duration::milliseconds(classic->session_timeout_ms);
+    return own.time(settings::group_consumer_session_timeout, usual.consumer.session_timeout);
+}
+
+// A member whose heartbeats do not count is expelled again and again, which only looks like a slow
+// group. The coordinator's clock may run fast, so half of the session is enough.
+void check_session(const Exchange& exchange, const std::string& id, const std::string& member) {
+    const ServerView& server = exchange.server;
+    const ReplicaMirror* const home = find_home(server, *exchange.image, GroupLog::topic(), id);
+    const auto* const group = home == nullptr ? nullptr : live_group(server, *home, id);
+    const Instant end = group == nullptr ? Instant::never() : session_end_of(*group, member);
+    if (end == Instant::never()) return;
+    const auto timeout_by = [&](const metadata::Image& image) {
+        return session_timeout_in(*group, member, {image, id}, server.program.group_options());
+    };
+    const broker::Reactor& owner = server.owner_of(home->replica().id());
+    const Duration due = std::min(timeout_by(*exchange.asked.image), timeout_by(owner.image()));
+    const Duration open = server.world.now() - exchange.asked.arrived_at;
+    const Duration left = end - owner.runtime().clock.now();
+    Complaint complaint;
+    if (left + open * 2 < due / 2)
+        complaint = fmt::format("the session of {} ends in {}, and not in {}", member, left, due);
+    exchange.report(property::group_answers_committed, complaint);
+}
+
+// ---------------------------------------------------------------------------------- classic groups
 
 // The result is empty unless a loaded coordinator has a classic group with this id, or no group.
 template <typename Request>
@@ -225,6 +281,7 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
     if (result.error != WireError::none) return;
     if (sent < 0)
         return check("the member has left", [](const Member& one) { return one.epoch <= 0; });
+    check_session(exchange, request.group_id, id);
     if (sent > 0) {
         check("the epoch of the request is valid",
               [&](const Member& one) { return one.epoch == sent || one.previous_epoch == sent; });
@@ -354,7 +411,12 @@ void note_heartbeat(ServerView& server, Asked& asked) {
 }
 
 void check_heartbeat(const Exchange& exchange) {
-    check_fencing<protocol::HeartbeatRequest>(exchange, false);
+    using Request = protocol::HeartbeatRequest;
+    check_fencing<Request>(exchange, false);
+    const WireError error = exchange.response_to<Request>().error_code;
+    const auto& request = exchange.asked.as<Request>();
+    if (error == WireError::none || error == WireError::rebalance_in_progress)
+        check_session(exchange, request.group_id, request.member_id);
 }
 
 void check_consumer_heartbeat(const Exchange& exchange) {

@@ -61,6 +61,7 @@ std::optional<Asked> ServerWatch::read_request(const ServerLine& line, const Byt
     const auto request = protocol::decode_request_frame(frame);
     if (!request) return std::nullopt;
     Asked asked{.header = request->header,
+                .arrived_at = view_.world.now(),
                 .image = view_.program.image_at(line.reactor, line.listener),
                 .controller_epoch = view_.controller_epoch()};
     const ApiRules* const rules = find_rules(asked.header.request_api_key);

@@ -26,6 +26,8 @@ public:
         return {.offsets_retention = Duration::seconds(60)};
     }
 
+    QueueRules queue_rules(NodeId /*broker*/, const std::string& /*group*/) override { return {}; }
+
     bool verifies_transactions() override { return true; }
 };
 
