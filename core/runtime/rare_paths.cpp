@@ -79,6 +79,8 @@ constexpr RarePathKind rare_path_table[]{
      "A coordinator ignores that a marker was written, and sends it again."},
     {RarePath::refused_verification, "refused-verification", "coordinators", 2,
      "A leader cannot verify a transactional write now, and lets the producer retry."},
+    {RarePath::last_epochs, "last-epochs", "coordinators", 0,
+     "A transactional producer starts with one of its last epochs, so it soon needs a new id."},
 
     {RarePath::lost_response, "lost-response", "connections", 20,
      "A client or broker loses its connection instead of receiving a response."},

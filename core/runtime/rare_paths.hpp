@@ -48,6 +48,7 @@ enum class RarePath : std::uint8_t {
     late_marker,
     repeated_marker,
     refused_verification,
+    last_epochs,
     lost_response,
     dropped_idle_connection,
     short_socket_read,

@@ -2,6 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/config/settings/transactions.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/log.hpp"
 
@@ -48,6 +49,20 @@ std::optional<Producer> producer_of(const transaction::Request& request) {
                    [](const transaction::EndTransaction& body) { return Found(body.producer); },
                    [](const auto&) { return Found(); }},
         request.body);
+}
+
+// Gives a producer that has just started one of its last epochs, as after 32,000 transactions.
+void use_up_epochs(const runtime::Runtime& runtime, transaction::Outcome& outcome) {
+    constexpr std::uint64_t epochs_left_max = 6;
+    const auto& record = outcome.record;
+    if (!record || !record->value || record->value->phase != transaction::Phase::empty ||
+        !is_forced(runtime, runtime::RarePath::last_epochs))
+        return;
+    const auto left = static_cast<int>(runtime.random.draw("epochs", record->id) % epochs_left_max);
+    const ProducerEpoch late(static_cast<std::int16_t>(transaction::epoch_max.value() - left));
+    Producer& producer = outcome.record->value->producer;
+    producer.epoch = std::max(producer.epoch, late);
+    outcome.response = producer;
 }
 
 // Clients choose the length of an id, so it is cut before it is logged.
@@ -97,6 +112,7 @@ TransactionShard::Decision TransactionShard::handle(const Request& request,
     transaction::Outcome outcome = coordinator_.handle(request, input);
     if (const auto* error = std::get_if<protocol::WireError>(&outcome.response))
         report(request, *error);
+    use_up_epochs(surroundings_.runtime, outcome);
     Decision decision = decide(std::move(outcome.record), input);
     decision.replies.push_back({token, std::move(outcome.response)});
     return decision;
