@@ -210,11 +210,12 @@ void Consumer::Fetcher::look_up(NodeId leader,
     asked_for.timestamp = timestamp_of(*position.looking_for);
     request.topics.push_back({.name = partition.topic, .partitions = {asked_for}});
     position.is_asked = true;
+    const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
     cluster_.send<protocol::ListOffsetsResponse>(
         leader,
         std::move(request),
         rpc::SendOptions{.timeout = cluster_.config().request_timeout},
-        gate_.wrap([this, asked = Asked{partition, position.generation}](
+        gate_.wrap([this, asked = Asked{partition, position.generation, epoch}](
                        const OffsetsAnswer& answer) { looked_up(asked, answer); }));
 }
 
@@ -232,10 +233,17 @@ void Consumer::Fetcher::looked_up(const Asked& asked, const OffsetsAnswer& answe
     const Offset offset = answer->response.topics.front().partitions.front().offset;
     if (offset < Offset{0}) {  // no record has such a late timestamp: start at the end
         position->looking_for = Latest{};
-    } else {
-        position->looking_for.reset();
-        position->consumed = position->decoded = position->fetched = offset;
+        return pump_soon();
     }
+    // Suppose that retention has passed our offset on one leader, and its successor still has the
+    // older records. From its log start, we would read again what we have already returned.
+    const std::optional<Refusal> refusal = std::exchange(position->refusal, std::nullopt);
+    const bool may_continue =
+        refusal && refusal->leader_epoch != asked.leader_epoch && offset < refusal->offset;
+    if (may_continue) position->topic_id = refusal->topic_id;
+    position->looking_for.reset();
+    position->consumed = position->decoded = position->fetched =
+        may_continue ? refusal->offset : offset;
     pump_soon();
 }
 
@@ -319,10 +327,14 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     if (position == nullptr) return;
     position->last_fetch_error = answer.error_code;
     if (answer.error_code == WireError::offset_out_of_range) {
-        if (asked.leader_epoch >= position->start_epoch)
-            return out_of_range(asked.partition, *position);
-        again_later(*position);
-        return want_metadata();
+        if (asked.leader_epoch < position->start_epoch) {
+            again_later(*position);
+            return want_metadata();
+        }
+        const Refusal refusal{position->fetched, asked.leader_epoch, position->topic_id};
+        out_of_range(asked.partition, *position);
+        if (position->looking_for.has_value()) position->refusal = refusal;
+        return;
     }
     if (answer.error_code != WireError::none) {
         again_later(*position);

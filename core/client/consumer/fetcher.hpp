@@ -74,9 +74,17 @@ public:
     Cluster& cluster() { return cluster_; }
 
 private:
+    // A leader has answered a Fetch at this offset with OFFSET_OUT_OF_RANGE.
+    struct Refusal {
+        Offset offset;
+        LeaderEpoch leader_epoch;
+        Uuid topic_id;
+    };
+
     // An assigned partition. consumed <= decoded <= fetched; each is the offset of a next record.
     struct Position {
         std::optional<StartAt> looking_for;  // until ListOffsets returns
+        std::optional<Refusal> refusal;      // if that has caused the search
         bool is_asked = false;               // a Fetch or ListOffsets is in flight
         std::uint64_t generation = 0;        // ignores responses to requests from before a seek
         Uuid topic_id;  // the topic of these offsets; zero until the first Fetch
@@ -98,7 +106,7 @@ private:
     struct Asked {
         TopicPartition partition;
         std::uint64_t generation = 0;
-        LeaderEpoch leader_epoch = no_leader_epoch;  // the epoch of the leader that got the Fetch
+        LeaderEpoch leader_epoch = no_leader_epoch;  // the epoch of the leader that got the request
     };
 
     struct Poll {
