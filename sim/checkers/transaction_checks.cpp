@@ -112,8 +112,9 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             of(e).replicas[node].held_at = e.is_held ? std::optional(e.to) : std::nullopt;
         },
         [&](const kinds::TransactionChanged& e) {
-            if (e.reason == coordinator::transaction::timeout_reason)
-                timeouts_[e.transactional_id] = {e.producer_id, e.producer_epoch};
+            const auto open = states_.find(e.transactional_id);
+            if (open != states_.end() && e.reason == coordinator::transaction::timeout_reason)
+                timeouts_[open->first] = {{e.producer_id, e.producer_epoch}, open->second.started};
         },
         [&](const kinds::MarkerAppended& e) { see_appended(of(e), e); });
 }
@@ -162,9 +163,9 @@ void TransactionChecks::see_states(const Partition& log, const CommittedBatch& b
         const auto* const next = found == states_.end() ? nullptr : &found->second;
         if (next != nullptr && *next == earlier) continue;
         if (next == nullptr) history_.transactions().expired(id);
-        const bool has_timed_out = next != nullptr && timeouts_[id] == next->producer &&
+        const bool has_timed_out = next != nullptr &&
                                    next->phase == coordinator::transaction::Phase::prepare_abort &&
-                                   earlier.phase == coordinator::transaction::Phase::ongoing;
+                                   timeouts_[id] == std::pair(next->producer, earlier.started);
         const bool are_clocks_exact = conditions_.group_history().are_clocks_exact();
         note_of_coordinator(property::transaction_state_follows,
                             log,
@@ -200,6 +201,7 @@ void TransactionChecks::see_batch(Partition& where, const log::BatchFacts& facts
     const ProducerLedger& producer = producers_[id];
     const auto [open, is_first] =
         where.ledger.open.try_emplace(id, OpenTransaction{facts.base_offset, producer.number});
+    open->second.batches.emplace(facts.last_offset, facts.base_offset);
     if (is_first && where.incarnation > 0 && !where.is_ambiguous)
         where.is_ambiguous = brokers().has_former_topic(no_node, where.name.topic);
     const auto outside = added_before_data(producer, where.name, facts);

@@ -104,7 +104,10 @@ private:
     Reporter report_;
     ProducerLedgers producers_;
     coordinator::transaction::Transactions states_;  // as committed, by transactional id
-    std::map<std::string, coordinator::transaction::Producer> timeouts_;  // the last of each id
+
+    // The last abort that a timer has proposed for each id: its producer, and the start of the
+    // transaction. A fail-over can lose it.
+    std::map<std::string, std::pair<coordinator::transaction::Producer, WallTime>> timeouts_;
     std::map<TopicPartition, Partition> partitions_;
 };
 

@@ -40,11 +40,12 @@ std::optional<Duration> request_timeout_of(const LoadSpec& load) {
 
 constexpr Duration growing_metadata_age = Duration::seconds(5);
 
-// Only the members of a classic group notice that their topic has grown. With the default of
-// metadata.max.age.ms, the end of a run would have to wait five minutes for them.
+// In a classic group, only the members notice that their topic has grown, or that a new one matches
+// their pattern. With the default of metadata.max.age.ms, that would take five minutes.
 bool watches_partitions(const LoadSpec& load, const Scenario& scenario) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr || member->protocol != "classic") return false;
+    if (load.tuning.subscribe == "pattern") return true;
     const auto is_growth = [](const Step& step) { return std::holds_alternative<GrowStep>(step); };
     return std::ranges::any_of(scenario.branches, is_growth, &Branch::step) ||
            std::ranges::any_of(scenario.blocks, [&](const Block& block) {

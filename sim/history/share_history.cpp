@@ -178,8 +178,12 @@ void ShareHistory::check_count(const Queue& queue,
     };
     report_.compared(property::delivery_limit, range.count());
     const std::int64_t limit = groups_.at(change.group).delivery_count_max;
-    if (change.deliveries > limit)
-        complain(range.first, fmt::format("the limit is {}", limit), std::nullopt);
+    if (change.deliveries > limit) {
+        note(property::delivery_limit,
+             queue,
+             range.first,
+             fmt::format("is delivered {} times; the limit is {}", change.deliveries, limit));
+    }
     for (const auto& [part, before] : leader.deliveries.within(range)) {
         if (change.deliveries != before + 1)
             complain(part.first, fmt::format("it had {} before", before), std::nullopt);

@@ -546,9 +546,10 @@ std::optional<std::string> last_stable_offset_exact(const ProducerLedgers& produ
     Offset lowest = reported.high_watermark;
     Offset highest = reported.high_watermark;
     for (const auto& [id, open] : partition.open) {
-        const Offset first = std::max(open.first, reported.log_start);
         lowest = std::min(lowest, open.first);
-        if (!producers.at(id).decisions.contains(open.number)) highest = std::min(highest, first);
+        const auto kept = open.batches.lower_bound(reported.log_start);
+        if (kept != open.batches.end() && !producers.at(id).decisions.contains(open.number))
+            highest = std::min(highest, std::max(kept->second, reported.log_start));
     }
     if (lowest <= reported.last_stable && reported.last_stable <= highest) return std::nullopt;
     return fmt::format("the last stable offset is {}, but should be {}",

@@ -65,7 +65,8 @@ struct ProducerLedger {
 // A transaction whose marker is not committed in a partition yet.
 struct OpenTransaction {
     Offset first;
-    std::int64_t number = 0;  // as in ProducerLedger
+    std::int64_t number = 0;                // as in ProducerLedger
+    std::map<Offset, Offset> batches = {};  // the base offset of each, by its last offset
 };
 
 // The committed transactional batches of one partition.
@@ -130,7 +131,8 @@ struct StableOffsets {
 
 // After a restart, a marker in the log counts before it is committed. That is safe, because its
 // decision is committed; so the offset may pass such a transaction. It follows a new log start when
-// the deletion has completed.
+// the deletion has completed. A replica that has begun at the log start knows a transaction only
+// from its first batch there.
 std::optional<std::string> last_stable_offset_exact(const ProducerLedgers& producers,
                                                     const PartitionLedger& partition,
                                                     const StableOffsets& reported);

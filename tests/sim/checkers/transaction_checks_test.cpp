@@ -101,7 +101,7 @@ protected:
 
     const ProducerId id_{1};
     ProducerLedgers producers_;
-    PartitionLedger partition_{{{id_, {Offset(5), 1}}}, {{id_, 3}}};
+    PartitionLedger partition_{{{id_, {Offset(5), 1, {{Offset(5), Offset(5)}}}}}, {{id_, 3}}};
     const log::BatchFacts marker_{.producer_id = id_,
                                   .marker = log::EndMarker{log::EndMarker::Kind::commit, 2}};
 };
