@@ -19,10 +19,6 @@ std::vector<std::string> numbered_names(char letter, std::size_t count) {
     return names;
 }
 
-bool has_any(const Plan& plan, std::initializer_list<Feature> features) {
-    return std::ranges::any_of(features, [&](Feature feature) { return plan.has(feature); });
-}
-
 std::size_t draw_broker_count(const Plan& plan, Dice& dice) {
     std::size_t count = dice.pick<std::size_t>({1, 1, 1, 2});
     if (plan.has(Feature::replication)) count = dice.pick<std::size_t>({2, 2, 2, 3, 3, 3, 3, 3});
@@ -38,12 +34,11 @@ std::size_t draw_voter_count(bool needs_several, Dice& dice) {
 }
 
 void draw_controllers(const Plan& plan, Dice& dice, Scenario& scenario) {
-    const bool needs_format = has_any(plan,
-                                      {Feature::security,
-                                       Feature::voters,
-                                       Feature::upgrades,
-                                       Feature::broker_changes,
-                                       Feature::combined_nodes});
+    const bool needs_format = plan.has_any({Feature::security,
+                                            Feature::voters,
+                                            Feature::upgrades,
+                                            Feature::broker_changes,
+                                            Feature::combined_nodes});
     if (scenario.brokers.size() == 1 && !needs_format && dice.percent(30)) return;
     const std::size_t count = draw_voter_count(plan.has(Feature::voters), dice);
     scenario.is_quorum_static = !plan.has(Feature::voters) && dice.percent(15);

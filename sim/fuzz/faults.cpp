@@ -112,6 +112,37 @@ public:
         }
     }
 
+    // What a server forgets to store, or loads wrongly, shows only after a restart.
+    void add_late_restarts() {
+        const FaultKind& kind =
+            dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
+        const Duration gap_max = dice_.percent(50) ? Duration() : plan_.patience / 2;
+        Duration time = plan_.draw_late_moment(dice_);
+        for (const std::string& name : dice_.some(all_server_names(scenario_), SIZE_MAX)) {
+            if (time >= plan_.end()) return;
+            add_at(time, kind, name, dice_.magnitude(plan_.patience / 32, plan_.patience / 4));
+            time = time + dice_.between(Duration(), gap_max);
+        }
+    }
+
+    // A follower copies a log whose beginning has changed or is gone, and may then lead it.
+    void add_rebuilt_replica() {
+        const TopicSpec& topic = dice_.pick(scenario_.topics);
+        if (topic.replicas == 1) return;
+        const Duration back = plan_.draw_late_moment(dice_) - plan_.patience / 2;
+        const std::string follower = "follower(" + topic.name + "-0)";
+        if (dice_.percent(60)) {
+            add_at(back, sim::kind_of(FaultOperation::wipe), follower, instant_fault_time);
+        } else {
+            const Duration time = std::min(back / 2, plan_.busy.back().from + plan_.patience / 2);
+            add_at(time, sim::kind_of(Crash{}), follower, back - time);
+        }
+        add_at(back + dice_.between(plan_.patience / 4, plan_.patience),
+               sim::kind_of(FaultOperation::stop),
+               "leader(" + topic.name + "-0)",
+               plan_.patience);
+    }
+
     // A `restore` is skipped until its server has a backup.
     void add_backups() {
         const auto restores = [](const Chaos& line) {
@@ -351,6 +382,8 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
         if (plan.has(Feature::rare_paths)) drawer.add_rare_paths(phase);
         drawer.add_faults(phase);
     }
+    if (dice.percent(25)) drawer.add_late_restarts();
+    if (plan.has_cleanup() && dice.percent(35)) drawer.add_rebuilt_replica();
     drawer.add_backups();
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
 }

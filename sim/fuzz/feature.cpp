@@ -154,7 +154,7 @@ constexpr FeatureKind feature_table[]{
     {.feature = Feature::quiet,
      .name = "quiet",
      .about = "a minute has passed in which no record was produced",
-     .percent = 3},
+     .percent = 2},
 };
 
 // Maps the names of requests to the feature that a successful response shows.

@@ -55,7 +55,7 @@ public:
         load.acks = "all";
         load.is_idempotent = true;
         load.delivery_timeout = ProduceLoad().delivery_timeout;
-        load.transaction_records = dice_.magnitude(1, dice_.percent(80) ? 3 : 8);
+        load.transaction_records = dice_.between(1, dice_.percent(85) ? 3 : 8);
         load.every = *load.every + plan_.gap;
         const Duration length =
             dice_.percent(85) ? *load.every * load.transaction_records : Duration();
@@ -85,10 +85,7 @@ public:
         load.fetch_wait_max = dice_.magnitude(
             std::min(plan_.patience / (dice_.percent(15) ? 16 : 2), load.request_timeout / 2),
             std::min(plan_.patience, load.request_timeout / 2));
-        if (load.protocol == "streams") {
-            load.process = dice_.percent(30) ? "shared" : "";
-            return load;
-        }
+        if (load.protocol == "streams") load.process = dice_.percent(30) ? "shared" : "";
         load.is_static = dice_.percent(25);
         load.is_read_committed = dice_.percent(plan_.has(Feature::transactions) ? 70 : 5);
         if (!load.output.empty()) load.transactions = transactions(poll * 2 + plan_.patience);
@@ -273,6 +270,7 @@ private:
     void add_group(const std::string& protocol) {
         MemberLoad common{.group = protocol + "-group", .protocol = protocol};
         const std::string topic = any_input();
+        if (dice_.percent(12)) common.from = "latest";
         if (protocol != "streams") draw_habits(common);
         const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(50);
         const std::size_t count = dice_.pick<std::size_t>({1, 2, 2, 3, 3});
@@ -291,7 +289,6 @@ private:
     void draw_habits(MemberLoad& member) {
         const std::vector<std::string> assignors = assignors_of(member);
         if (dice_.percent(75)) member.assignor = dice_.pick(assignors);
-        if (dice_.percent(12)) member.from = "latest";
         if (!plan_.has(Feature::transactions) || dice_.percent(40)) {
             member.commit =
                 dice_.percent(65) ? "after" : dice_.pick({"auto", "auto", "before", "never"});
@@ -407,6 +404,16 @@ LoadSpec draw_added_load(const Plan& plan,
         load.work = options.producer(topic);
     }
     load.client = unused_name(setup, "n");
+    options.tune(load);
+    return load;
+}
+
+LoadSpec draw_added_consumer(const Plan& plan,
+                             Dice& dice,
+                             const Scenario& setup,
+                             const std::string& topic) {
+    OptionDrawer options(plan, dice, setup);
+    LoadSpec load{.client = unused_name(setup, "n"), .topic = topic, .work = options.consumer()};
     options.tune(load);
     return load;
 }

@@ -65,12 +65,12 @@ void choose_use_of_ensemble(std::optional<Feature> focus, Dice& dice, Plan& plan
 // periods that no setting can shorten, most of which are a minute.
 void draw_phases(Dice& dice, Plan& plan) {
     const bool is_quiet = plan.has(Feature::quiet);
-    const Duration patience_max = dice.percent(92) ? patience_min * 2 : Duration::seconds(9);
+    const Duration patience_max = dice.percent(95) ? patience_min * 2 : Duration::seconds(9);
     plan.patience = is_quiet ? dice.between(Duration::seconds(2), Duration::seconds(5))
                              : dice.magnitude(patience_min, patience_max);
     const Duration from =
         dice.percent(8) ? Duration() : dice.between(plan.patience / 2, plan.patience * 3 / 2);
-    const std::int64_t rounds_max = is_quiet ? 3 : dice.percent(92) ? 6 : 16;
+    const std::int64_t rounds_max = is_quiet ? 3 : dice.percent(96) ? 6 : 16;
     const Duration length = plan.patience * dice.between(is_quiet ? 2 : 3, rounds_max);
     plan.busy = {{from, from + length}};
     if (!is_quiet) return;
@@ -81,6 +81,19 @@ void draw_phases(Dice& dice, Plan& plan) {
 }
 
 }  // namespace
+
+bool Plan::has_any(std::initializer_list<Feature> some) const {
+    return std::ranges::any_of(some, [this](Feature feature) { return has(feature); });
+}
+
+bool Plan::has_groups() const {
+    return has_any({Feature::classic_groups, Feature::consumer_groups, Feature::streams_groups});
+}
+
+bool Plan::has_cleanup() const {
+    return has_any(
+        {Feature::compaction, Feature::retention, Feature::tiers, Feature::deleted_records});
+}
 
 Duration Plan::draw_timeout(Dice& dice) const {
     return dice.magnitude(patience / 2, patience * 2);
@@ -97,13 +110,17 @@ Duration Plan::draw_moment(Dice& dice) const {
     return dice.between(phase.from, phase.to - Duration::milliseconds(1));
 }
 
+Duration Plan::draw_late_moment(Dice& dice) const {
+    return dice.between(end() - busy.back().length() / 2, end() - patience / 2);
+}
+
 Plan draw_plan(std::optional<Feature> focus, Dice& dice) {
     const Coordination coordination = draw_coordination(focus, dice);
     Plan plan;
     plan.features = draw_features(focus, coordination, dice);
     if (coordination == Coordination::zookeeper) choose_use_of_ensemble(focus, dice, plan);
     draw_phases(dice, plan);
-    const bool needs_segments = plan.has(Feature::compaction) || plan.has(Feature::tiers);
+    const bool needs_segments = plan.has_any({Feature::compaction, Feature::tiers});
     const std::int64_t batch_count =
         dice.magnitude(needs_segments ? 32 : 16, dice.percent(97) ? 64 : 512);
     const std::int64_t busy_ms = plan.busy.front().length().milliseconds() * std::ssize(plan.busy);

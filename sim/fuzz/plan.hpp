@@ -9,6 +9,7 @@
 #include "sim/fuzz/feature.hpp"
 #include "sim/search/dice.hpp"
 
+#include <initializer_list>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -34,6 +35,8 @@ struct Plan {
 
     bool has(Feature feature) const { return features.contains(feature); }
 
+    bool has_any(std::initializer_list<Feature> some) const;
+
     Duration end() const { return busy.back().to; }
 
     // Few faults last longer than this.
@@ -48,6 +51,14 @@ struct Plan {
 
     // Returns a time in one of the busy phases.
     Duration draw_moment(Dice& dice) const;
+
+    // Returns a time in the second half of the last one, when the logs have a history.
+    Duration draw_late_moment(Dice& dice) const;
+
+    bool has_groups() const;
+
+    // True if something removes records from the local logs.
+    bool has_cleanup() const;
 };
 
 // The plan has the feature `focus`, and fewer others than usual.

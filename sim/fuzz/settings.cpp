@@ -114,6 +114,9 @@ private:
 TopicSpec draw_bare_topic(const Plan& plan, Dice& dice, const Scenario& setup) {
     TopicSpec topic{.name = unused_name(setup, "t"),
                     .partitions = dice.pick({1, 1, 1, 1, 2, 2, 3})};
+    // One partition leaves nothing to assign, and a transaction nothing to keep together.
+    const bool needs_several = plan.has_groups() || plan.has(Feature::transactions);
+    if (needs_several && topic.partitions == 1 && dice.percent(60)) topic.partitions = 2;
     if (dice.percent(2)) topic.partitions = static_cast<std::int32_t>(dice.between(4, 12));
     if (!plan.has(Feature::replication)) return topic;
     const std::int32_t most = started_broker_count(setup);

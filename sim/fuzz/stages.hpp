@@ -32,6 +32,11 @@ LoadSpec draw_added_load(const Plan& plan,
                          const Scenario& setup,
                          const std::string& topic);
 
+LoadSpec draw_added_consumer(const Plan& plan,
+                             Dice& dice,
+                             const Scenario& setup,
+                             const std::string& topic);
+
 // Returns the load with other options. It still fits its topic and its group.
 LoadSpec draw_again(const Plan& plan, Dice& dice, const Scenario& setup, LoadSpec load);
 

@@ -181,6 +181,35 @@ public:
         return maybe_undone(AddLoadStep{load}, RemoveStep{RemoveStep::What::node, load.client});
     }
 
+    // The other readers keep near the end of the log, and miss what has been done to its start.
+    Episode add_consumer() {
+        return only(AddLoadStep{draw_added_consumer(plan_, dice_, setup_, any_topic().name)});
+    }
+
+    // Offsets expire after a minute at the earliest, which a jump of the calendar skips. Only those
+    // of a group without members may expire.
+    Episode age_offsets() {
+        const LoadSpec* const member = any_load(does<MemberLoad>);
+        if (member == nullptr) return {};
+        const bool do_members_leave = dice_.percent(60);
+        Episode episode;
+        for (const LoadSpec& load : setup_.loads) {
+            if (!do_members_leave || group_of_load(load) != group_of_load(*member)) continue;
+            FaultStep stop = operation_on(FaultOperation::stop, load.client);
+            stop.lasting = plan_.fault_time_max();
+            episode.push_back({Duration(), std::move(stop)});
+        }
+        const Duration jump = dice_.between(Duration::seconds(50), Duration::seconds(150));
+        for (const std::string& name : setup_.brokers) {
+            episode.push_back({plan_.patience / 2,
+                               FaultStep{.kind = &sim::kind_of(ClockSkew{}),
+                                         .nodes = {name},
+                                         .values = {jump},
+                                         .lasting = plan_.end()}});
+        }
+        return episode;
+    }
+
     Episode remove_load() {
         const LoadSpec* const load =
             any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
@@ -479,6 +508,10 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
     std::multimap<Duration, EpisodeKind> episodes;
     for (const EpisodeKind& kind : draw_episode_kinds(plan, dice))
         episodes.emplace(plan.draw_moment(dice), kind);
+    if (plan.has_cleanup() && dice.percent(50))
+        episodes.emplace(plan.draw_late_moment(dice), EpisodeKind{&Operator::add_consumer});
+    if (plan.has_groups() && dice.percent(15))
+        episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::age_offsets});
     for (const Phase& phase : plan.busy) {
         for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
              ++at) {
