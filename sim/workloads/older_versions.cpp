@@ -1,5 +1,6 @@
 #include "sim/workloads/older_versions.hpp"
 
+#include "core/base/overloaded.hpp"
 #include "core/base/random.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/protocol/api_list.hpp"
@@ -51,9 +52,35 @@ constexpr ReleasedVersions released_versions[]{
     {protocol::ConsumerGroupHeartbeatRequest::key, {0, 0, 0, 0, 0}},
 };
 
+bool chooses_zstd(const Settings& settings) {
+    return std::ranges::count(settings, "zstd", &Settings::value_type::second) > 0;
+}
+
+bool compresses_with_zstd(const LoadSpec& load) {
+    return load.tuning.compression == "zstd";
+}
+
+bool brings_zstd(const Step& step) {
+    return std::visit(
+        overloaded{[](const SetTopicStep& set) { return chooses_zstd(set.configs); },
+                   [](const SetBrokerStep& set) { return chooses_zstd(set.configs); },
+                   [](const SetLoadStep& set) { return chooses_zstd(set.options); },
+                   [](const AddTopicStep& add) { return chooses_zstd(add.topic.configs); },
+                   [](const AddLoadStep& add) { return compresses_with_zstd(add.load); },
+                   [](const auto&) { return false; }},
+        step);
+}
+
 // Steps can switch zstd on at any time, and old clients can then neither write nor read.
-bool mentions_zstd(const Scenario& setup) {
-    return print(setup).find("zstd") != std::string::npos;
+bool may_use_zstd(const Scenario& setup) {
+    const auto has_step = [](const Block& block) {
+        return std::ranges::any_of(block.steps, brings_zstd);
+    };
+    return chooses_zstd(setup.broker_configs) ||
+           std::ranges::any_of(setup.topics, chooses_zstd, &TopicSpec::configs) ||
+           std::ranges::any_of(setup.loads, compresses_with_zstd) ||
+           std::ranges::any_of(setup.blocks, has_step) ||
+           std::ranges::any_of(setup.branches, brings_zstd, &Branch::step);
 }
 
 // Returns the oldest versions that have the fields on which the load relies.
@@ -64,7 +91,7 @@ VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
     const auto need = [&](ApiKey key, std::int16_t version) {
         needed[key] = std::max(needed[key], version);
     };
-    if (mentions_zstd(setup)) {
+    if (may_use_zstd(setup)) {
         need(ProduceRequest::key, 7);
         need(FetchRequest::key, 10);
     }

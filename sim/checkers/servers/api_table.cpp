@@ -218,9 +218,11 @@ void add_group_apis(Table& t) {
     t.add(api<protocol::DeleteGroupsRequest>, of_groups, {non_empty_group, group_deletion_failed})
         .echoes(Echo::names).checks(check_delete_groups);
     t.add(api<protocol::ListGroupsRequest>, of_groups);
+    t.add(api<protocol::ConsumerGroupDescribeRequest>, of_groups)
+        .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_consumers);
+    t.add(api<protocol::ShareGroupDescribeRequest>, of_groups)
+        .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_workers);
     for (const Named& named : {api<protocol::DescribeGroupsRequest>,
-                               api<protocol::ConsumerGroupDescribeRequest>,
-                               api<protocol::ShareGroupDescribeRequest>,
                                api<protocol::StreamsGroupDescribeRequest>})
         t.add(named, of_groups).echoes(Echo::names).waits(waits_for_coordinator_log);
 }
@@ -299,7 +301,8 @@ void add_admin_apis(Table& t) {
     t.add(api<protocol::IncrementalAlterConfigsRequest>, of_controllers, of_configs)
         .echoes(Echo::names).checks(check_config_changes);
     t.add(api<protocol::AlterConfigsRequest>, of_controllers, of_configs).echoes(Echo::names);
-    t.add(api<protocol::DescribeConfigsRequest>, {}, of_configs).echoes(Echo::names);
+    t.add(api<protocol::DescribeConfigsRequest>, {}, of_configs)
+        .echoes(Echo::names).waits(never_waits).checks(check_described_configs);
     t.add(api<protocol::UpdateFeaturesRequest>, of_controllers,
           {invalid_update_version, feature_update_failed})
         .checks(check_feature_updates);
@@ -331,7 +334,8 @@ void add_cluster_apis(Table& t) {
         t.add(named, {},
               {illegal_sasl_state, unsupported_sasl_mechanism, sasl_authentication_failed});
     t.add(api<protocol::DescribeClusterRequest>, {},
-          {mismatched_endpoint_type, unsupported_endpoint_type});
+          {mismatched_endpoint_type, unsupported_endpoint_type})
+        .waits(never_waits).checks(check_described_cluster);
     t.add(api<protocol::EnvelopeRequest>, of_controllers, {principal_deserialization_failure})
         .waits(waits_for_quorum);
     t.add(api<protocol::AlterPartitionRequest>, of_controllers,

@@ -4,7 +4,9 @@
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/group/machine/group_settings.hpp"
+#include "core/protocol/messages/groups/consumer_group_describe.hpp"
 #include "core/protocol/messages/groups/delete_groups.hpp"
+#include "core/protocol/messages/share/share_group_describe.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "sim/checkers/servers/response_checks.hpp"
 #include "sim/specification/servers.hpp"
@@ -252,15 +254,20 @@ struct BeatResult {
     std::optional<Holdings> assigned = {};
 };
 
+template <typename Assignment>
+Holdings holdings_in(const Assignment& assignment) {
+    Holdings all;
+    for (const auto& topic : assignment.topic_partitions) {
+        for (const PartitionIndex index : topic.partitions)
+            all.emplace(topic.topic_id.text(), index);
+    }
+    return all;
+}
+
 template <typename Response>
 BeatResult beat_result_of(const Response& response) {
     BeatResult result{response.error_code, response.member_id.value_or(""), response.member_epoch};
-    if (!response.assignment) return result;
-    result.assigned.emplace();
-    for (const auto& topic : response.assignment->topic_partitions) {
-        for (const PartitionIndex index : topic.partitions)
-            result.assigned->emplace(topic.topic_id.text(), index);
-    }
+    if (response.assignment) result.assigned = holdings_in(*response.assignment);
     return result;
 }
 
@@ -289,6 +296,24 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
     check("the member has this epoch and assignment", [&](const Member& one) {
         return one.epoch == result.epoch && (!result.assigned || *result.assigned == one.assigned);
     });
+}
+
+// A description leaves out the partitions of a topic that has been deleted.
+template <typename Request>
+void check_described_members(const Exchange& exchange) {
+    for (const auto& shown : exchange.response_to<Request>().groups) {
+        if (shown.error_code != WireError::none) continue;
+        const auto is_shown = [&](const GroupMembers& group) {
+            const auto is_stored = [&](const auto& member) {
+                const auto own = group.members.find(member.member_id);
+                return own != group.members.end() && own->second.epoch == member.member_epoch &&
+                       std::ranges::includes(own->second.assigned, holdings_in(member.assignment));
+            };
+            return shown.members.size() == group.members.size() &&
+                   std::ranges::all_of(shown.members, is_stored);
+        };
+        check_members(exchange, shown.group_id, "the group has these members", is_shown);
+    }
 }
 
 }  // namespace
@@ -427,6 +452,14 @@ void check_consumer_heartbeat(const Exchange& exchange) {
 void check_share_heartbeat(const Exchange& exchange) {
     using Request = protocol::ShareGroupHeartbeatRequest;
     check_beat<Request>(exchange, beat_result_of(exchange.response_to<Request>()));
+}
+
+void check_described_consumers(const Exchange& exchange) {
+    check_described_members<protocol::ConsumerGroupDescribeRequest>(exchange);
+}
+
+void check_described_workers(const Exchange& exchange) {
+    check_described_members<protocol::ShareGroupDescribeRequest>(exchange);
 }
 
 void check_streams_heartbeat(const Exchange& exchange) {

@@ -2,6 +2,8 @@
 // that has changed during the request, it is unknown which one a response was made from.
 
 #include "core/broker/reactor.hpp"
+#include "core/protocol/messages/cluster/describe_cluster.hpp"
+#include "core/protocol/messages/configs/describe_configs.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
 #include "core/protocol/messages/topics/describe_topic_partitions.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
@@ -13,6 +15,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim::servers {
@@ -35,13 +38,14 @@ bool is_usable_address(const Exchange& exchange, const Shown& shown) {
     return endpoint != nullptr && endpoint->host == shown.host && endpoint->port == shown.port;
 }
 
-Complaint judge_shown_brokers(const Exchange& exchange, const MetadataResponse& response) {
+Complaint judge_shown_brokers(const Exchange& exchange,
+                              const std::vector<MetadataResponse::Broker>& brokers) {
     std::vector<NodeId> usable;
     exchange.image->brokers.for_each([&](NodeId id, const metadata::BrokerPtr&) {
         if (usable_endpoint(exchange, id) != nullptr) usable.push_back(id);
     });
     std::vector<NodeId> shown;
-    for (const MetadataResponse::Broker& broker : response.brokers) {
+    for (const MetadataResponse::Broker& broker : brokers) {
         if (!is_usable_address(exchange, broker))
             return fmt::format("broker {} cannot be used at this address", broker.node_id);
         shown.push_back(broker.node_id);
@@ -82,6 +86,10 @@ Complaint judge_shown_topic(const Exchange& exchange, const MetadataResponse::To
 }
 
 // A list of all topics lacks those that the client may not describe.
+bool may_hide_topics(const Exchange& exchange) {
+    return exchange.server.program.reactor(0).authorizer() != nullptr;
+}
+
 Complaint judge_shown_topics(const Exchange& exchange, const MetadataResponse& response) {
     std::set<std::string_view> names;
     for (const MetadataResponse::Topic& shown : response.topics) {
@@ -97,9 +105,58 @@ Complaint judge_shown_topics(const Exchange& exchange, const MetadataResponse& r
             response.topics.size() <= asked->size() && std::ranges::all_of(*asked, is_shown);
         return fits ? Complaint() : "the topics are not the requested ones";
     }
-    const bool may_hide = exchange.server.program.reactor(0).authorizer() != nullptr;
-    return may_hide || names.size() == exchange.image->topics.size() ? Complaint()
-                                                                     : "a topic is missing";
+    const bool has_all = names.size() == exchange.image->topics.size();
+    return has_all || may_hide_topics(exchange) ? Complaint() : "a topic is missing";
+}
+
+using PagePlace = std::pair<std::string, PartitionIndex>;
+
+// Returns the partitions that are left for this page and the following ones, in their order.
+std::vector<PagePlace> partitions_from_cursor(const Exchange& exchange) {
+    const auto& request = exchange.asked.as<protocol::DescribeTopicPartitionsRequest>();
+    PagePlace first;
+    if (request.cursor) first = {request.cursor->topic_name, request.cursor->partition_index};
+    std::vector<PagePlace> all;
+    exchange.image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+        const auto is_named = [&](const auto& asked) { return asked.name == name; };
+        if (!request.topics.empty() && std::ranges::none_of(request.topics, is_named)) return;
+        for (std::int32_t index = 0; index < std::ssize(topic->partitions); ++index)
+            all.emplace_back(name, PartitionIndex(index));
+    });
+    std::erase_if(all, [&](const PagePlace& place) { return place < first; });
+    std::ranges::sort(all);
+    return all;
+}
+
+// A client that follows the cursors must see each partition once (KIP-966).
+Complaint judge_page(const Exchange& exchange) {
+    using Request = protocol::DescribeTopicPartitionsRequest;
+    const auto& response = exchange.response_to<Request>();
+    const std::vector<PagePlace> due = partitions_from_cursor(exchange);
+    std::vector<PagePlace> shown;
+    for (const auto& topic : response.topics) {
+        for (const auto& partition : topic.partitions)
+            shown.emplace_back(topic.name.value_or(""), partition.partition_index);
+    }
+    const std::int32_t limit = std::max(exchange.asked.as<Request>().response_partition_limit, 1);
+    if (std::ssize(shown) > limit || shown.empty() != due.empty())
+        return "the page is empty or too long";
+    const auto& next = response.next_cursor;
+    if (next) shown.emplace_back(next->topic_name, next->partition_index);
+    const bool fits = next ? std::ranges::mismatch(shown, due).in1 == shown.end() : shown == due;
+    return fits ? Complaint() : "the page or its cursor skips or repeats a partition";
+}
+
+Complaint judge_own_settings(const metadata::ConfigValues& own,
+                             const protocol::DescribeConfigsResponse::Resource& result) {
+    for (const auto& shown : result.configs) {
+        const auto set = own.find(shown.name);
+        const bool is_shown_as_own = shown.config_source == protocol::ConfigSource::dynamic_topic;
+        if (is_shown_as_own != (set != own.end()) ||
+            (is_shown_as_own && shown.value != set->second))
+            return fmt::format("the setting {} is shown wrongly", shown.name);
+    }
+    return std::nullopt;
 }
 
 Complaint judge_coordinator(const Exchange& exchange,
@@ -133,7 +190,7 @@ void check_metadata(const Exchange& exchange) {
                topic.error_code == WireError::unknown_server_error;
     };
     if (!exchange.has_same_image() || std::ranges::any_of(response.topics, is_malformed)) return;
-    const Complaint complaint = judge_shown_brokers(exchange, response);
+    const Complaint complaint = judge_shown_brokers(exchange, response.brokers);
     exchange.report(property::metadata_matches_image,
                     complaint ? complaint : judge_shown_topics(exchange, response));
 }
@@ -153,6 +210,33 @@ void check_described_partitions(const Exchange& exchange) {
             exchange.report(property::metadata_matches_image,
                             is_right ? Complaint() : "a partition is shown wrongly");
         }
+    }
+    const auto& cursor = exchange.asked.as<protocol::DescribeTopicPartitionsRequest>().cursor;
+    const bool is_valid = !cursor || cursor->partition_index >= PartitionIndex(0);
+    if (is_valid && !may_hide_topics(exchange))
+        exchange.report(property::metadata_matches_image, judge_page(exchange));
+}
+
+void check_described_cluster(const Exchange& exchange) {
+    const auto& response = exchange.response_to<protocol::DescribeClusterRequest>();
+    constexpr std::int8_t brokers_type = 1;
+    if (!exchange.has_same_image() || response.error_code != WireError::none ||
+        response.endpoint_type != brokers_type)
+        return;
+    std::vector<MetadataResponse::Broker> unfenced;
+    for (const auto& shown : response.brokers) {
+        if (!shown.is_fenced) unfenced.push_back({shown.broker_id, shown.host, shown.port});
+    }
+    exchange.report(property::metadata_matches_image, judge_shown_brokers(exchange, unfenced));
+}
+
+void check_described_configs(const Exchange& exchange) {
+    if (!exchange.has_same_image()) return;
+    for (const auto& result : exchange.response_to<protocol::DescribeConfigsRequest>().results) {
+        if (result.resource_type != protocol::ConfigResourceType::topic || result.configs.empty())
+            continue;
+        const auto& own = exchange.image->configs_of({result.resource_type, result.resource_name});
+        exchange.report(property::metadata_matches_image, judge_own_settings(own, result));
     }
 }
 

@@ -27,6 +27,8 @@ void check_fetch(const Exchange& exchange);
 // --- metadata_responses.cpp
 void check_metadata(const Exchange& exchange);
 void check_described_partitions(const Exchange& exchange);
+void check_described_cluster(const Exchange& exchange);
+void check_described_configs(const Exchange& exchange);
 void check_find_coordinator(const Exchange& exchange);
 
 // Checks the leader that a response suggests after an error, if it suggests one (KIP-951).
@@ -65,6 +67,8 @@ void check_heartbeat(const Exchange& exchange);
 void check_consumer_heartbeat(const Exchange& exchange);
 void check_share_heartbeat(const Exchange& exchange);
 void check_streams_heartbeat(const Exchange& exchange);
+void check_described_consumers(const Exchange& exchange);
+void check_described_workers(const Exchange& exchange);
 
 // --- transaction_responses.cpp
 void check_init_producer(const Exchange& exchange);

@@ -7,6 +7,11 @@ MUTANTS = {
         "failed.topics.back().partitions.push_back({partition.partition_index, failure->error});",
         "if (failed.topics.back().partitions.empty()) failed.topics.back().partitions.push_back({partition.partition_index, failure->error});",
         "groups", "responses-well-formed"),
+    "a Produce that waits gets no response when its leader steps down": (
+        "core/replication/partition/leading.cpp",
+        "reject_produces(WireError::not_leader_or_follower);",
+        "state_.produces.clear();",
+        "replication", "responses-timely"),
     "a Produce passes on the error of a coordinator that is loading": (
         "core/broker/handlers/produce.cpp",
         "return {.error = WireError::not_enough_replicas,",

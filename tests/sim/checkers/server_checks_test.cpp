@@ -51,6 +51,7 @@ struct Forgery {
     std::function<Payload(const Bytes& body, Version)> body = {};
     bool drops_appends = false;  // those of the transaction coordinator after its first
     bool loads_other_image = false;
+    const char* further_lines = "";
     ApiKey unanswered{-1};  // a connection falls silent at the first response to this API
 };
 
@@ -131,7 +132,7 @@ class WatchedCluster {
 public:
     explicit WatchedCluster(Forgery forgery = {})
         : forgery_(std::move(forgery)),
-          scenario_(*parse_scenario(busy_cluster, "busy")),
+          scenario_(*parse_scenario(busy_cluster + std::string(forgery_.further_lines), "busy")),
           cluster_(scenario_, 1, history_, sessions_),
           checks_(
               cluster_,
@@ -276,6 +277,29 @@ TEST(ServerChecksTest, ObjectsToAWrongOffsetOrAddress) {
     for (const Forgery& forgery : {forged<protocol::MetadataRequest>(without_isr),
                                    forged<protocol::FindCoordinatorRequest>(elsewhere)})
         EXPECT_THAT(violated_by(forgery), ElementsAre("metadata-matches-image"));
+}
+
+std::set<std::string> violated_under_inspection(Forgery forgery) {
+    forgery.further_lines = "load i1 inspect every 5ms\n";
+    return violated_by(std::move(forgery));
+}
+
+TEST(ServerChecksTest, ObjectsToAWrongDescription) {
+    const auto without_cursor = [](auto& response) { response.next_cursor.reset(); };
+    const auto without_brokers = [](auto& response) { response.brokers.clear(); };
+    const auto as_own = [](auto& response) {
+        for (auto& setting : response.results.at(0).configs)
+            setting.config_source = protocol::ConfigSource::dynamic_topic;
+    };
+    const auto deserted = [](auto& response) { response.groups.at(0).members.clear(); };
+
+    EXPECT_THAT(violated_under_inspection({}), IsEmpty());
+    for (const Forgery& forgery : {forged<protocol::DescribeTopicPartitionsRequest>(without_cursor),
+                                   forged<protocol::DescribeClusterRequest>(without_brokers),
+                                   forged<protocol::DescribeConfigsRequest>(as_own)})
+        EXPECT_THAT(violated_under_inspection(forgery), ElementsAre("metadata-matches-image"));
+    EXPECT_THAT(violated_under_inspection(forged<protocol::ConsumerGroupDescribeRequest>(deserted)),
+                ElementsAre("group-answers-committed"));
 }
 
 TEST(ServerChecksTest, ObjectsToWhatACoordinatorOrControllerHasNotStored) {
