@@ -88,15 +88,7 @@ ScenarioEnsemble::ScenarioEnsemble(const Scenario& scenario, World& world, Ensem
 
 runtime::Runtime ScenarioEnsemble::observed(const runtime::Runtime& runtime) const {
     if (!observers_.wrap_transport) return runtime;
-    return {runtime.reactor,
-            runtime.reactor_count,
-            runtime.clock,
-            runtime.executor,
-            runtime.mailbox,
-            observers_.wrap_transport(runtime.transport),
-            runtime.disk,
-            runtime.random,
-            runtime.trace};
+    return runtime.with(observers_.wrap_transport(runtime.transport));
 }
 
 std::unique_ptr<Program> ScenarioEnsemble::server_program(const std::string& name,
