@@ -8,6 +8,7 @@
 #include "core/metadata/image/releases.hpp"
 #include "sim/fuzz/setting_rules.hpp"
 #include "sim/fuzz/stages.hpp"
+#include "sim/fuzz/workable.hpp"
 #include "sim/language/drawing.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/server_properties.hpp"
@@ -123,8 +124,9 @@ public:
     }
 
 private:
+    // The default can keep the end of a run waiting for half a minute.
     Duration request_timeout() {
-        return dice_.percent(90) ? plan_.draw_timeout(dice_) : ProduceLoad().request_timeout;
+        return dice_.percent(97) ? plan_.draw_timeout(dice_) : ProduceLoad().request_timeout;
     }
 
     // One reader alone can keep up with the producers.
@@ -383,6 +385,8 @@ void draw_loads(const Plan& plan, Dice& dice, Scenario& scenario) {
     LoadDrawer drawer(plan, dice, scenario);
     if (plan.has_brokers) drawer.add_kafka_loads();
     if (plan.has(Feature::zookeeper_clients)) drawer.add_zookeeper_loads();
+    for (const auto& [key, value] : corrections_for(scenario))
+        put(scenario.broker_configs, key, value);
 }
 
 LoadSpec draw_added_load(const Plan& plan,

@@ -188,7 +188,7 @@ constexpr SpecialSetting special_settings[]{
     {zoo::session_requires_sasl.key, never("the simulated clients of ZooKeeper do not log in")},
 };
 
-constexpr std::size_t usually = 96;
+constexpr std::size_t usually = 98;
 constexpr std::size_t often = 30;
 
 // A row without a feature applies to every scenario.

@@ -68,6 +68,18 @@ bool keeps_up(const LoadSpec& load) {
            member->work * (2 * member->poll_records_max) <= member->poll_interval_max;
 }
 
+// A member that writes gets its producer id, and then waits for a Fetch and works on a record. If
+// its transactional id expires meanwhile, it begins again for ever.
+std::int64_t transactional_id_lifetime_ms_min(const Scenario& setup) {
+    Duration longest;
+    for (const LoadSpec& load : setup.loads) {
+        const auto* const member = std::get_if<MemberLoad>(&load.work);
+        if (member != nullptr && !member->output.empty())
+            longest = std::max(longest, member->fetch_wait_max + member->work);
+    }
+    return longest.milliseconds() * 3 / 2;
+}
+
 }  // namespace
 
 void put(Settings& settings, const std::string& key, const std::string& value) {
@@ -89,6 +101,9 @@ Settings corrections_for(const Scenario& setup) {
         file[relation.smaller] = std::to_string(limit);
         put(corrections, relation.smaller, std::to_string(limit));
     }
+    const std::int64_t lifetime_ms = transactional_id_lifetime_ms_min(setup);
+    if (number_in_file(file, settings::transactional_id_expiration.key) < lifetime_ms)
+        put(corrections, settings::transactional_id_expiration.key, std::to_string(lifetime_ms));
     return corrections;
 }
 

@@ -259,6 +259,15 @@ TEST(WorkableTest, AHeartbeatMustFitIntoItsSessionAfterEveryStep) {
     EXPECT_FALSE(stays_workable(parsed(text + "800")));
 }
 
+TEST(WorkableTest, ATransactionalIdMustOutliveTheFetchOfAMemberThatWrites) {
+    const std::string loads =
+        "\ntopic t\ntopic out\nload m consume t group g fetch-wait 1s writes out\n";
+    const std::string cluster = "cluster brokers 1 transactional.id.expiration.ms=";
+
+    EXPECT_TRUE(stays_workable(parsed(cluster + "2000" + loads)));
+    EXPECT_FALSE(stays_workable(parsed(cluster + "900" + loads)));
+}
+
 // The runs are made up. The failure needs a short session, a compression and a `grow`.
 Trial made_up_trial(const Scenario& scenario) {
     const std::string text = print(scenario);
