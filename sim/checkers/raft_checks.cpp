@@ -71,12 +71,12 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     // Writes and truncations are still in progress: the files do not match the node's State yet.
     const bool is_behind =
         end_of(log) != state.log_end || (!log.empty() && log.back().epoch != state.last_epoch());
-    if (is_behind) {
-        if (planned_.insert(node).second)
-            world_.at(world_.now() + log_check_interval, [this, node] { look(node); });
-        return;
-    }
-    if (state.role == raft::Role::leader) look_at_leader(node, state, log);
+    if (is_behind && planned_.insert(node).second)
+        world_.at(world_.now() + log_check_interval, [this, node] { look(node); });
+    // Files that end in the node's epoch only lack its newest batches. What is committed in them
+    // must be noted, because a busy node can delete it after a snapshot before it is ever at rest.
+    if (is_behind && (log.empty() || log.back().epoch != state.epoch)) return;
+    if (!is_behind && state.role == raft::Role::leader) look_at_leader(node, state, log);
     const Offset upto = std::min(state.high_watermark, end_of(log));
     if (const auto mismatch = committed_.commit(state.epoch, log, upto))
         report_(property::log_matching, mismatch);
