@@ -119,8 +119,10 @@ void on_session_timeout(Step& step, const std::string& id) {
     const auto member = group.members.find(id);
     if (member == group.members.end()) return;
     // A member sends no heartbeats while it waits for a response, so it is not expelled for that.
+    // A new one may have gone, but it outlasts the initial delay, or no group could ever form.
     const bool waits = group.joining.contains(id) || group.syncing.contains(id);
-    if (waits && !member->second.is_new) return renew_classic_session(step, id);
+    if (waits && (!member->second.is_new || group.initial_delay))
+        return renew_classic_session(step, id);
     remove_classic_member(step, id, "its session has timed out");
     rebalance(step, "the session of a member has timed out");
 }
