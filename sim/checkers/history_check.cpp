@@ -75,6 +75,8 @@ public:
             return damage ? excuse_for(damage) : disturbed_[anomaly.key];
         std::string excuse = anomaly.kind == duplicate ? excuse_of_duplicate(anomaly)
                                                        : excuse_of_record(anomaly.value);
+        if (excuse.empty() && anomaly.kind == unseen && is_behind_open_transaction(anomaly))
+            excuse = history_.transactions().obstacle();
         if (excuse.empty() && anomaly.kind == inconsistent_offsets)
             excuse = excuse_of_record(anomaly.other);
         const bool is_about_offsets =
@@ -86,7 +88,10 @@ public:
 
     std::int64_t record_count() const { return std::ssize(places_); }
 
-    const std::string& load_of(Process process) const { return loads_.at(std::size_t(process)); }
+    // A value that was never sent has no process.
+    std::string load_of(Process process) const {
+        return process < 0 ? "nobody" : loads_.at(std::size_t(process));
+    }
 
 private:
     using What = JournalEntry::What;
@@ -169,6 +174,19 @@ private:
         if (const auto gone = history_.why_gone(producer, number)) return excuse_for(gone);
         if (history_.transactions().find(producer, number) == nullptr) return {};
         return why_not_atomic(history_, producer, number);
+    }
+
+    // True if the log has the record, but read_committed consumers do not get that far.
+    bool is_behind_open_transaction(const jepsen::Anomaly& anomaly) const {
+        const TopicPartition& partition = partitions_.at(std::size_t(anomaly.key));
+        const auto log = history_.log().find(partition);
+        if (log == history_.log().end()) return false;
+        const auto stored = std::ranges::find_if(log->second, [&](const AuditedRecord& record) {
+            return value_of(record.producer, record.number) == anomaly.value;
+        });
+        const auto visible = history_.visible_log().find(partition);
+        return stored != log->second.end() && (visible == history_.visible_log().end() ||
+                                               visible->second.back().offset < stored->offset);
     }
 
     std::string excuse_of_duplicate(const jepsen::Anomaly& anomaly) const {

@@ -127,14 +127,17 @@ bool TransactionChecks::is_leading(NodeId node, const Partition& where) const {
 
 void TransactionChecks::see_appended(Partition& where, const trace::kinds::MarkerAppended& marker) {
     const ProducerLedger& producer = producers_[marker.producer_id];
-    if (marker.result == trace::MarkerResult::abort &&
-        history_.operations().may_have_aborted(where.name, marker.producer_id)) {
+    const bool may_be_of_operator =
+        marker.result == trace::MarkerResult::abort &&
+        history_.operations().may_have_aborted(where.name, marker.producer_id);
+    if (may_be_of_operator) {
         history_.transactions().excuse(producer.transactional_id,
                                        "an operator has aborted a transaction in one partition");
     }
+    // A late request of the producer can cause a wrong decision, but no marker without one.
     note(property::decision_durable,
          where,
-         marker.producer_id,
+         may_be_of_operator ? marker.producer_id : no_producer_id,
          marker_is_decided(producer, marker));
 }
 
@@ -235,8 +238,13 @@ void TransactionChecks::see_marker(Partition& where,
                later.front().age_ms(world_.now()) < model_.producer_expiration_ms();
     };
     const auto last = where.last_markers.find(id);
-    if (last != where.last_markers.end() && is_remembered(last->second))
-        note(property::coordinator_fenced, where, id, coordinator_fenced(where.ledger, facts));
+    // The partition alone keeps this rule, so nothing that a client or an operator does excuses it.
+    if (last != where.last_markers.end() && is_remembered(last->second)) {
+        note(property::coordinator_fenced,
+             where,
+             no_producer_id,
+             coordinator_fenced(where.ledger, facts));
+    }
     where.ledger.coordinator_epochs[id] = facts.marker->coordinator_epoch;
     where.last_markers[id] = facts.base_offset;
 }

@@ -26,7 +26,9 @@ public:
         return {.offsets_retention = Duration::seconds(60)};
     }
 
-    QueueRules queue_rules(NodeId /*broker*/, const std::string& /*group*/) override { return {}; }
+    QueueRules queue_rules(NodeId /*broker*/, const std::string& /*group*/) override {
+        return {.delivery_count_min = 3, .is_read_committed = false};
+    }
 
     bool verifies_transactions() override { return true; }
 };
@@ -160,6 +162,38 @@ TEST_F(GroupChecksTest, FindsAGenerationThatGoesBack) {
     see(old_, kinds::GroupChanged{"g", "classic", "Stable", 1, 2, ""});
 
     EXPECT_THAT(broken_, ElementsAre("generation-monotonic"));
+}
+
+TEST_F(GroupChecksTest, FindsARebalanceThatKeepsItsGeneration) {
+    see(old_, kinds::GroupChanged{"g", "classic", "PreparingRebalance", 2, 2, ""});
+    EXPECT_THAT(broken_, IsEmpty());
+
+    see(old_, kinds::GroupChanged{"g", "classic", "CompletingRebalance", 2, 2, ""});
+
+    EXPECT_THAT(broken_, ElementsAre("generation-monotonic"));
+}
+
+TEST_F(GroupChecksTest, AGroupHasNotConvergedWhileOneMemberHasAllPartitions) {
+    see(old_, kinds::LogOpened{.topic = "t", .partition = PartitionIndex(1)});
+    see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-1"});
+    EXPECT_FALSE(checks_.have_converged());
+
+    see(a_, kinds::PartitionsChanged{"g", "a", "revoked", "t-1"});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-1"});
+
+    EXPECT_TRUE(checks_.have_converged());
+}
+
+TEST_F(GroupChecksTest, TheLogStartMayPassTheFirstRecordBeforeItsPollReturns) {
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+    fate().log_start = Offset(9);
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(7)});
+    EXPECT_THAT(broken_, IsEmpty());
+
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(10)});
+
+    EXPECT_THAT(broken_, ElementsAre("resume-rule"));
 }
 
 TEST_F(GroupChecksTest, FindsAnAcknowledgedCommitThatAFailOverLost) {
@@ -357,6 +391,98 @@ TEST_F(GroupChecksTest, ALateCommitMayLeaveALagButNotAnUnreadRecord) {
     EXPECT_FALSE(checks_.have_converged());
 }
 
+// A leader has loaded the state of t-0, which has ten records. The delivery limit is 3.
+class QueueChecksTest : public testing::Test {
+protected:
+    QueueChecksTest() {
+        fate().offsets.resize(10);
+        shares_.watch(brokers_, Reporter([this](const Property& one, const Evidence& evidence) {
+                          if (evidence.excuse.empty()) broken_.emplace_back(one.name);
+                      }));
+        shares_.add_queue("q", {"t", zero_});
+        load(LeaderEpoch(0));
+    }
+
+    PartitionFate& fate() { return history_.promises().edit({"t", zero_}); }
+
+    void load(LeaderEpoch epoch) {
+        shares_.see(leader_, kinds::ShareLoaded{"q", "t", zero_, epoch, Offset(0)});
+    }
+
+    // These two concern record 0.
+    void change(trace::ShareState state, std::int16_t deliveries, const std::string& member = "") {
+        const Offset at(0);
+        shares_.see(leader_,
+                    kinds::ShareChanged{"q", "t", zero_, at, at, state, deliveries, member, 0, at});
+    }
+
+    void work(trace::WorkStep what) {
+        shares_.see(NodeId(9), kinds::WorkReported{"q", "t", zero_, Offset(0), what, 1});
+    }
+
+    const std::vector<std::string>& broken() {
+        shares_.conclude();
+        return broken_;
+    }
+
+    const NodeId leader_{1};
+    const PartitionIndex zero_{0};
+    FixedBrokers brokers_;
+    History history_;
+    ShareHistory shares_{history_};
+    std::vector<std::string> broken_;
+};
+
+TEST_F(QueueChecksTest, FindsARecordThatIsArchivedBelowTheDeliveryLimit) {
+    change(trace::ShareState::archived, 2);
+
+    EXPECT_THAT(broken(), ElementsAre("no-record-passed"));
+}
+
+TEST_F(QueueChecksTest, ARecordMayBeArchivedAtTheDeliveryLimit) {
+    change(trace::ShareState::archived, 3);
+
+    EXPECT_THAT(broken(), IsEmpty());
+}
+
+TEST_F(QueueChecksTest, ARecordMayBeArchivedBelowTheLogStart) {
+    fate().log_start = Offset(1);
+
+    change(trace::ShareState::archived, 0);
+
+    EXPECT_THAT(broken(), IsEmpty());
+}
+
+TEST_F(QueueChecksTest, FindsAnAbortedRecordThatIsHiddenWithoutReadCommitted) {
+    fate().offsets[0].is_aborted = true;
+
+    change(trace::ShareState::archived, 0);
+
+    EXPECT_THAT(broken(), ElementsAre("no-record-passed"));
+}
+
+TEST_F(QueueChecksTest, FindsAnAcceptanceThatNoWorkerHasSent) {
+    change(trace::ShareState::acquired, 1, "w");
+
+    change(trace::ShareState::acknowledged, 1, "w");
+
+    EXPECT_THAT(broken(), ElementsAre("no-record-passed"));
+}
+
+TEST_F(QueueChecksTest, ANewLeaderMayForgetADeliveryOnlyUntilItsReleaseIsConfirmed) {
+    change(trace::ShareState::acquired, 1, "w");
+    load(LeaderEpoch(1));
+    change(trace::ShareState::acquired, 1, "w");
+    change(trace::ShareState::available, 1, "w");
+    work(trace::WorkStep::released);
+    EXPECT_THAT(broken(), IsEmpty());
+
+    load(LeaderEpoch(2));
+    change(trace::ShareState::acquired, 1, "w");
+
+    EXPECT_THAT(broken(), ElementsAre("delivery-limit"));
+}
+
 TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
     const auto error_of = [](const std::string& options) {
         const auto parsed =
@@ -370,7 +496,7 @@ TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
     EXPECT_THAT(error_of("static protocol consumer"), HasSubstr("directly after"));
     EXPECT_THAT(error_of("heartbeat 0ms"), HasSubstr("from 10ms"));
     EXPECT_EQ(error_of("protocol streams process p batch 2"), "");
-    EXPECT_THAT(error_of("protocol streams static"), HasSubstr("process"));
+    EXPECT_EQ(error_of("protocol streams static"), "");
 }
 
 // The states that the leader gives to records, if a worker starts after this fault of the disk.
