@@ -215,17 +215,17 @@ def named_property(scratch, mutant, options):
     return [mutant.kind, mutant.room, seed or NOT_FOUND], [probe] if seed else []
 
 
-def named_detector(scratch, mutant, options):
-    """The first run of the mutant's search that violates the mutant's property. Other failures do not count."""
+def detector_probe(scratch, mutant, name, options):
+    """The first run of the mutant's search that violates the property. Other failures do not count."""
     def failing_seeds(seeds):
         if not mutant.room.endswith(".scenario"):
-            failed = verdicts(scratch, ["direct", mutant.room, "--watch", mutant.kind], seeds)
-            return [seed for seed, verdict in failed.items() if mutant.kind in verdict]
+            failed = verdicts(scratch, ["direct", mutant.room, "--watch", name], seeds)
+            return [seed for seed, verdict in failed.items() if name in verdict]
         scratch.build("glasslog")
         done = scratch.run(GLASSLOG, "sim", "run", f"{SEARCHES}/{mutant.room}", "--json",
                            "--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", str(scratch.jobs))
         return [report["seed"] for report in map(json.loads, done.stdout.splitlines())
-                if "properties" in report and report["properties"][mutant.kind]["standing"] == "violated"]
+                if "properties" in report and report["properties"][name]["standing"] == "violated"]
 
     def run():
         size = SEEDS_PER_ROUND if mutant.room.endswith(".scenario") else DIRECT_SEEDS_PER_ROUND
@@ -233,9 +233,14 @@ def named_detector(scratch, mutant, options):
             if failed := failing_seeds(range(first, first + size)):
                 return str(min(failed))
         return None
-    probe = Probe(f"{mutant.kind} in {mutant.room}", run)
-    seed = probe.run()
-    return [mutant.kind, mutant.room, seed or NOT_FOUND], [probe] if seed else []
+    return Probe(f"{name} in {mutant.room}", run)
+
+
+def named_detector(scratch, mutant, options):
+    """Each property of the mutant must find it."""
+    probes = [detector_probe(scratch, mutant, name, options) for name in mutant.kind.split()]
+    seeds = [probe.run() for probe in probes]
+    return [mutant.kind, mutant.room, " ".join(seed or NOT_FOUND for seed in seeds)], probes if all(seeds) else []
 
 
 def search_probe(scratch, search, seed_count):

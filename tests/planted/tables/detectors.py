@@ -1,4 +1,4 @@
-"""Mistakes for the properties that no rule of sim/mistakes breaks. Each names a search, and the property that must
+"""Mistakes for the properties that no rule of sim/mistakes breaks. Each names a search, and the properties that must
 find it there. A search is a model of `glasslog sim direct`, or a file in tests/planted/searches."""
 
 MUTANTS = {
@@ -57,4 +57,25 @@ MUTANTS = {
         "return ProducerId(*last + 1);",
         "return ProducerId(*last);",
         "producer-ids.scenario", "producer-ids-disjoint"),
+    "a classic group with one member returns to its first generation": (
+        "core/coordinator/group/machine/classic_rebalance.cpp",
+        "group.generation = next_epoch(group.generation);",
+        "group.generation = group.members.size() == 1 ? 1 : next_epoch(group.generation);",
+        "classic-group.scenario", "generation-monotonic"),
+    "a partition accepts the marker of a former coordinator": (
+        "core/log/producer_state.cpp",
+        "if (is_fenced) return",
+        "if (is_fenced && false) return",
+        "late-markers.scenario", "coordinator-fenced"),
+    # No broker can return a record before it is written, but a damaged value can look like one.
+    "a consumer flips a bit of each value": (
+        "core/client/consumer/fetched_batches.cpp",
+        "    result.value = share(owner, record.value);\n",
+        "    result.value = share(owner, record.value);\n"
+        "    if (record.value && record.value->size() > 3) {\n"
+        "        std::vector<std::uint8_t> flipped(record.value->begin(), record.value->end());\n"
+        "        flipped[3] ^= 1;\n"
+        "        result.value = Bytes::from(std::move(flipped));\n"
+        "    }\n",
+        "chained-transactions.scenario", "never-sent precommitted-read no-circular-read G1c G1c-process G1c-realtime"),
 }

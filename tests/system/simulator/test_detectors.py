@@ -44,6 +44,7 @@ FULL = [
      "marker-matches-decision added-before-data lost-write inconsistent-offsets unseen"),
     (f"{REGRESSIONS}/transactions-swarm", "retry-stored-twice",
      "duplicate int-nonmonotonic-poll int-nonmonotonic-send"),
+    (f"{REGRESSIONS}/transactions-swarm", "timeout-keeps-epoch", "transaction-state-follows"),
     (f"{REGRESSIONS}/compaction-swarm", "aborted-records-count", "compaction-keeps-latest"),
     (f"{REGRESSIONS}/compaction-swarm", "swap-without-sync", "synced-is-durable indexes-agree"),
     (f"{REGRESSIONS}/compaction-swarm", "producer-batch-dropped", "producer-state-kept"),
@@ -77,19 +78,15 @@ UNPROMISED = [
     (f"{REGRESSIONS}/share/queue-swarm", "always", "worked-once worked-in-order"),
     (f"{REGRESSIONS}/groups-swarm", "always no", "poll-skip nonmonotonic-poll"),
     (f"{REGRESSIONS}/transactions-swarm", "always no", "int-send-skip"),
+    (f"{SEARCHES}/interleaved-transactions", "always no", "G0 G0-process G0-realtime"),
 ]
 
 # tests/planted/planted.py searches for mutants. Each one of `servers` and `detectors` names the
 # property that must find it, and acls-respected finds those of `security`.
 BY_MUTANTS = {"acls-respected"} | {
-    mutant[-1] for table in ("servers", "detectors")
-    for mutant in runpy.run_path(ROOT / f"tests/planted/tables/{table}.py")["MUTANTS"].values()}
-
-# No search is known to break these. Remove a name when it gets its row, and add none.
-WITHOUT_MISTAKE = """
-    generation-monotonic no-circular-read coordinator-fenced
-    never-sent precommitted-read G0 G0-process G0-realtime G1c G1c-process G1c-realtime
-"""
+    name for table in ("servers", "detectors")
+    for mutant in runpy.run_path(ROOT / f"tests/planted/tables/{table}.py")["MUTANTS"].values()
+    for name in mutant[-1].split()}
 
 SEED_COUNT_MAX = 100
 DIRECT_SEED_COUNT_MAX = 10_000
@@ -117,7 +114,7 @@ def unbroken(terminal, text, names):
 
 
 @pytest.mark.quick
-def test_each_property_has_a_mistake_or_is_listed_without_one(terminal):
+def test_each_property_has_a_mistake(terminal):
     page = terminal.stdout("reference properties")
     rows = [re.split(r" ?(?<!\\)\| ?", line) for line in page.splitlines() if line.startswith("| `")]
     properties = {row[1].strip("`") for row in rows} - {row[4].strip("`") for row in rows}
@@ -126,7 +123,7 @@ def test_each_property_has_a_mistake_or_is_listed_without_one(terminal):
     found = {name for row in DIRECT + FULL + UNPROMISED for name in row[2].split()}
     found |= set(re.findall(r'"detector": "([^"]+)"', exhibits)) | BY_MUTANTS
 
-    assert properties - found == set(WITHOUT_MISTAKE.split())
+    assert properties - found == set()
 
 
 @pytest.mark.parametrize("model, mistake, name",
