@@ -51,6 +51,11 @@ constexpr SettingRelation setting_relations[]{
      1,
      settings::remote_log_metadata_topic_replication_factor.key}};
 
+// A follower that waits for several bytes delays every commit by replica.fetch.wait.max.ms. A
+// member gets the response to its heartbeat only after a commit, so two of them must fit into its
+// session.
+constexpr std::int64_t commit_delay_ms_max = 50;
+
 std::int64_t number_in_file(const broker::Properties& file, const char* key) {
     if (const auto found = file.find(key); found != file.end())
         return config::parse_integer(found->second).value_or(0);
@@ -100,6 +105,10 @@ Settings corrections_for(const Scenario& setup) {
         if (number_in_file(file, relation.smaller) <= limit) continue;
         file[relation.smaller] = std::to_string(limit);
         put(corrections, relation.smaller, std::to_string(limit));
+    }
+    if (number_in_file(file, settings::replica_fetch_min_bytes.key) > 1 &&
+        number_in_file(file, settings::replica_fetch_wait_max.key) > commit_delay_ms_max) {
+        put(corrections, settings::replica_fetch_wait_max.key, std::to_string(commit_delay_ms_max));
     }
     const std::int64_t lifetime_ms = transactional_id_lifetime_ms_min(setup);
     if (number_in_file(file, settings::transactional_id_expiration.key) < lifetime_ms)
