@@ -289,7 +289,9 @@ void ServerWatch::on_append(const replication::Replica& replica, const Bytes& ba
         if (topic == ShareLog::topic()) view_.past.progress.add(batch.view());
         if (topic == metadata::remote_log_metadata_topic) view_.past.copies.add(batch.view());
         if (coordinator == view_.coordinators.end()) continue;
-        if (const Complaint complaint = coordinator->second->add(batch))
+        // A former coordinator can have records below the log start that its successor never had.
+        const Complaint complaint = coordinator->second->add(batch);
+        if (complaint && mirror.stances().last().leads())
             view_.report(property::coordinator_matches_log, complaint, &mirror);
         unjudged_.try_emplace(replica.id(), view_.world.now() + coordinator_interval);
     }
