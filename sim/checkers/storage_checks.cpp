@@ -236,12 +236,16 @@ void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
     }
     // A delete horizon is set by the clock of one broker, and read by that of another.
     files.delete_retention_ms -= model_.clock_error_ms(no_node);
-    const auto lack = compaction_keeps_latest(files);
+    const Offset start = partition.fate.log_start;
+    const auto lack = compaction_keeps_latest(files, start);
     if (!lack && files.compacted_end == Offset(0)) return;
     const Offset clean_end = saved_offset(disk, "cleaner", partition.name);
     note(property::compaction_keeps_latest, found, lack, excuse);
     note(property::compaction_keeps_latest, found, horizons_late_enough(files), excuse);
-    note(property::compaction_keeps_latest, found, clean_keys_unique(files, clean_end), excuse);
+    note(property::compaction_keeps_latest,
+         found,
+         clean_keys_unique(files, start, clean_end),
+         excuse);
     if (has_batch([](const auto& one) { return one.facts.is_transactional; }))
         note(property::marker_outlives_data, found, marker_outlives_data(files), excuse);
 }

@@ -217,7 +217,7 @@ std::optional<std::string> epoch_cache_exact(NodeId broker,
     return fmt::format("the epoch cache of broker {} is not that of its log", broker);
 }
 
-std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files) {
+std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files, Offset log_start) {
     const std::map<std::uint64_t, FileRecord>& latest = files.log.latest();
     std::map<std::uint64_t, FileRecord> kept;  // the last record of each key in the files
     for (const CommittedBatch& batch : files.committed()) {
@@ -238,6 +238,7 @@ std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files) {
                 return fmt::format("the tombstone at {} is missing after {}",
                                    record.offset,
                                    files.now - batch.committed_at);
+            if (record.offset < log_start) continue;
             const auto older = kept.find(record.key_hash);
             if (older == kept.end() || older->second.value_hash == 0 || files.has_missed_tombstone)
                 continue;
@@ -264,7 +265,9 @@ std::optional<std::string> horizons_late_enough(const ReplicaFiles& files) {
     return std::nullopt;
 }
 
-std::optional<std::string> clean_keys_unique(const ReplicaFiles& files, Offset clean_end) {
+std::optional<std::string> clean_keys_unique(const ReplicaFiles& files,
+                                             Offset log_start,
+                                             Offset clean_end) {
     std::map<std::uint64_t, Offset> first;
     for (const CommittedBatch& batch : files.committed()) {
         const FileBatch* const stored = find_batch(files.segments, batch.facts.base_offset);
@@ -272,7 +275,7 @@ std::optional<std::string> clean_keys_unique(const ReplicaFiles& files, Offset c
         for (const FileRecord& record : stored->records) {
             if (record.offset >= clean_end) return std::nullopt;
             const auto [at, is_new] = first.try_emplace(record.key_hash, record.offset);
-            if (is_new) continue;
+            if (is_new || record.offset < log_start) continue;
             return fmt::format("the log is clean up to {}, but {} and {} have the same key",
                                clean_end,
                                at->second,

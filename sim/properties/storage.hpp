@@ -57,7 +57,9 @@ std::optional<std::string> epoch_cache_exact(NodeId broker,
 
 // --- compaction-keeps-latest
 
-std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files);
+// The first segment can have records below `log_start`. Nobody can read them, and the cleaner does
+// not collect their keys, so they may stay although they are replaced.
+std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files, Offset log_start);
 
 // delete.retention.ms counts from a pass, and no pass covers a batch before it is committed. This
 // finds an early horizon before a record is removed because of it.
@@ -65,7 +67,9 @@ std::optional<std::string> horizons_late_enough(const ReplicaFiles& files);
 
 // No later pass maps the records below the cleaner's checkpoint. An old value that is left there
 // counts again when the tombstone of its key expires.
-std::optional<std::string> clean_keys_unique(const ReplicaFiles& files, Offset clean_end);
+std::optional<std::string> clean_keys_unique(const ReplicaFiles& files,
+                                             Offset log_start,
+                                             Offset clean_end);
 
 // --- marker-outlives-data
 
