@@ -271,6 +271,16 @@ BeatResult beat_result_of(const Response& response) {
     return result;
 }
 
+// An ACL can hide whole topics of an assignment from its member.
+bool shows_holdings(const Exchange& exchange, const Holdings& shown, Holdings stored) {
+    const auto is_hidden = [&](const auto& partition) {
+        return std::ranges::count(shown, partition.first, &Holdings::value_type::first) == 0;
+    };
+    if (exchange.server.program.reactor(0).authorizer() != nullptr)
+        std::erase_if(stored, is_hidden);
+    return shown == stored;
+}
+
 // A member that has missed a response may repeat its request with its previous epoch (KIP-848).
 template <typename Request>
 void check_beat(const Exchange& exchange, const BeatResult& result) {
@@ -294,7 +304,8 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
               [&](const Member& one) { return one.epoch == sent || one.previous_epoch == sent; });
     }
     check("the member has this epoch and assignment", [&](const Member& one) {
-        return one.epoch == result.epoch && (!result.assigned || *result.assigned == one.assigned);
+        return one.epoch == result.epoch &&
+               (!result.assigned || shows_holdings(exchange, *result.assigned, one.assigned));
     });
 }
 

@@ -189,7 +189,9 @@ void leave(Step& step, const Beat& beat) {
 }
 
 // The assignment is sent whenever the member may lack it: if it has changed, if the member's epoch
-// is behind, or if the member sends all fields, as it does after an error.
+// is behind, or if the member sends all fields, as it does after an error. It is also sent to a
+// member that reports only a part of it. The broker hides a topic for as long as the member may not
+// describe it, and nobody would read its partitions once the permission is back.
 void advance_and_reply(Step& step,
                        const std::string& id,
                        const Beat& beat,
@@ -203,7 +205,9 @@ void advance_and_reply(Step& step,
     BeatResponse response{.member_id = id,
                           .member_epoch = current.epoch,
                           .heartbeat_interval_ms = int32_milliseconds(heartbeat_interval_of(step))};
-    if (is_complete || is_behind || current.assigned != before) {
+    const bool lacks_some =
+        reported && !std::ranges::includes(*reported, partitions_of(current.assigned));
+    if (is_complete || is_behind || lacks_some || current.assigned != before) {
         response.assignment = BeatResponse::Assignment{};
         to_topic_list(partitions_of(current.assigned), response.assignment->topic_partitions);
     }
