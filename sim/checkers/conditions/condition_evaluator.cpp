@@ -103,6 +103,8 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             values.log_start = e.log_start.value();
             values.local_start = 0;
             values.log_end = e.log_end.value();
+            // The broker may have been down while a former topic of this name was deleted.
+            values.high_watermark = std::min(values.high_watermark, values.log_end);
             values.synced = e.log_end.value();
             values.held_at = -1;
         },
