@@ -365,7 +365,17 @@ private:
                                                   &sim::kind_of(HoldMessage{})});
         const Duration lasting = dice_.between(plan_.patience, plan_.fault_time_max());
         const Duration time = dice_.between(phase.from, phase.to - lasting);
-        add_at(time, *kind, dice_.pick(nodes), lasting);
+        const std::string& node = dice_.pick(nodes);
+        add_at(time, *kind, node, lasting);
+        // A request that is held back can also outlive the process that has sent it.
+        const bool is_held =
+            kind == &sim::kind_of(StallConnections{}) || kind == &sim::kind_of(HoldMessage{});
+        if (!is_held || dice_.percent(50)) return;
+        const Duration delay = dice_.between(lasting / 8, lasting / 2);
+        add_at(time + delay,
+               sim::kind_of(Crash{}),
+               node,
+               dice_.magnitude(lasting / 64, lasting / 2));
     }
 
     const Plan& plan_;

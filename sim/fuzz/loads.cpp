@@ -100,7 +100,8 @@ public:
     // Keeps what the workers of a share group have in common.
     WorkerLoad worker_like(WorkerLoad load) {
         load.poll_records_max = dice_.magnitude(1, 32);
-        load.work = dice_.percent(10) ? plan_.draw_timeout(dice_) / 4 : work();
+        // A slow worker loses its locks, and acknowledges records that another one has acquired.
+        load.work = dice_.percent(25) ? dice_.between(plan_.patience / 8, plan_.patience) : work();
         load.fail_every = dice_.percent(40) ? dice_.between(2, 9) : 0;
         load.reject_every = dice_.percent(30) ? dice_.between(2, 9) : 0;
         if (dice_.percent(25)) load.renew_every = dice_.between(plan_.patience / 8, plan_.patience);
@@ -246,11 +247,21 @@ private:
             if (is_transactional) add_transactional_producers(topic.name);
             if (!is_transactional || dice_.percent(30))
                 add("p", topic.name, options_.producer(topic.name));
+            if (plan_.has_cleanup() && dice_.percent(40)) add_brief_producer(topic.name);
             if (!dice_.percent(20)) continue;
             ProduceLoad further = options_.producer(topic.name);
             further.starts_later = dice_.percent(30);
             add("p", topic.name, std::move(further));
         }
+    }
+
+    // The replicas must remember this producer when its few records have left their logs.
+    void add_brief_producer(const std::string& topic) {
+        ProduceLoad load = options_.producer(topic);
+        load.acks = "all";
+        load.is_idempotent = true;
+        load.count = dice_.between(1, 3);
+        add("p", topic, std::move(load));
     }
 
     // A second producer with the same id fences the first.
@@ -319,7 +330,7 @@ private:
                 "true");
         }
         const std::string topic = any_input();
-        const std::size_t count = 1 + dice_.below(3);
+        const std::size_t count = dice_.pick<std::size_t>({1, 2, 2, 3});
         for (std::size_t number = 0; number < count; ++number) {
             common.starts_later = number > 0 && dice_.percent(25);
             add("w", topic, options_.worker_like(common));

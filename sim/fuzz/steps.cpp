@@ -430,12 +430,21 @@ public:
 
 private:
     bool apply(const Step& step) {
-        if (setup_conflict(setup_, step)) return false;
+        if (setup_conflict(setup_, step) || names_unknown_node(step)) return false;
         Scenario after = setup_;
         change_setup(after, step);
         if (!is_workable(after) || !is_allowed_change(after, step)) return false;
         setup_ = std::move(after);
         return true;
+    }
+
+    // The step that was to add the node may have been refused.
+    bool names_unknown_node(const Step& step) const {
+        const auto* const fault = std::get_if<FaultStep>(&step);
+        const auto is_known = [this](const std::string& name) {
+            return is_name_used(setup_, name);
+        };
+        return fault != nullptr && !std::ranges::all_of(fault->nodes, is_known);
     }
 
     // The internal topics are created at their first use, so their brokers must stay.
