@@ -81,6 +81,7 @@ void ShareHistory::see_loaded(NodeId node, const trace::kinds::ShareLoaded& load
     if (queue.incarnation > 0 && brokers_->has_former_topic(node, loaded.topic)) return;
     if (is_set_by_operator(loaded))
         queue = {queue.name, queue.incarnation, true, std::move(queue.past)};
+    ++queue.load_count;
     if (queue.first == no_offset) queue.first = loaded.start;
     if (queue.latest == no_node || queue.leaders.at(queue.latest).epoch <= loaded.leader_epoch)
         queue.latest = node;
@@ -150,7 +151,9 @@ void ShareHistory::see_drop(Queue& queue,
                             const trace::kinds::ShareChanged& change,
                             const QueueRules& rules) const {
     const OffsetRange range{change.first, change.last};
-    const bool has_cause = !change.member.empty() || change.deliveries >= rules.delivery_count_min;
+    const bool is_spent = change.deliveries >= rules.delivery_count_min;
+    const bool has_cause = is_spent || !change.member.empty();
+    if (has_cause && !is_spent) queue.refused.set(range, change.deliveries);
     const Promises& promises = history_.promises();
     for (const OffsetRange& part : parts_outside(queue.past.dropped, range)) {
         report_.compared(property::no_record_passed, part.count());
@@ -226,7 +229,12 @@ void ShareHistory::see_confirmation(Queue& queue, const trace::kinds::WorkReport
     const OffsetRange record{work.offset, work.offset};
     const LeaderEpoch epoch = queue.leaders.at(queue.latest).epoch;
     if (work.what == trace::WorkStep::released) {
-        if (!queue.has_begun_again) queue.released.set(record, epoch);
+        if (queue.has_begun_again) return;
+        queue.released.set(record, epoch);
+        // After a second load, two workers can have had the record with the same count.
+        const auto refused = queue.refused.within(record);
+        if (queue.load_count == 1 && !refused.empty() && refused.front().value == work.deliveries)
+            note(property::no_record_passed, queue, work.offset, "was released, but is archived");
         return;
     }
     const auto finished = queue.finished.within(record);

@@ -116,7 +116,10 @@ private:
         Ranges<LeaderEpoch> released = {};   // like `confirmed`, for releases
         std::set<Offset> processed = {};
         std::set<Offset> accepted = {};  // those whose acceptance was confirmed
-        Ranges<bool> given_up = {};      // they need a letter; false: only if clocks are exact
+        // Records that their holder has ended below the limit, with their delivery counts.
+        Ranges<std::int16_t> refused = {};
+        std::int64_t load_count = 0;
+        Ranges<bool> given_up = {};  // they need a letter; false: only if clocks are exact
     };
 
     struct Group {
