@@ -100,8 +100,8 @@ public:
     // Keeps what the workers of a share group have in common.
     WorkerLoad worker_like(WorkerLoad load) {
         load.poll_records_max = dice_.magnitude(1, 32);
-        // A slow worker loses its locks, and acknowledges records that another one has acquired.
-        load.work = dice_.percent(25) ? dice_.between(plan_.patience / 8, plan_.patience) : work();
+        const bool is_slow = load.work >= plan_.patience / 8 || dice_.percent(8);
+        load.work = is_slow ? dice_.between(plan_.patience / 8, plan_.patience) : work();
         load.fail_every = dice_.percent(40) ? dice_.between(2, 9) : 0;
         load.reject_every = dice_.percent(30) ? dice_.between(2, 9) : 0;
         if (dice_.percent(25)) load.renew_every = dice_.between(plan_.patience / 8, plan_.patience);
@@ -322,6 +322,8 @@ private:
     void add_share_group() {
         WorkerLoad common{.group = "share-group",
                           .from = dice_.percent(85) ? "earliest" : "latest"};
+        // If all workers are slow, one acknowledges records whose locks have passed to another.
+        if (dice_.percent(20)) common.work = plan_.patience;
         if (dice_.percent(40)) common.poison = dice_.magnitude(1, 40);
         if (has_dead_letters() && dice_.percent(80)) {
             common.dead_letters = add_output_topic("dlq.jobs", 1);
