@@ -21,6 +21,15 @@ Evidence loss_of(const ProducerAudit& audit, std::int64_t acked_count) {
     return loss;
 }
 
+// A request that has no response, as with acks=0, can arrive after the audit has taken the end of
+// the log. True if the present leader has this offset beyond all that the audit has read.
+bool is_after_audit(const History& history, const TopicPartition& partition, Offset offset) {
+    const auto audited = history.log().find(partition);
+    if (audited != history.log().end() && offset <= audited->second.back().offset) return false;
+    const std::vector<LeaderTerm>& terms = history.promises().of(partition).terms;
+    return !terms.empty() && terms.back().start <= offset && offset < terms.back().end;
+}
+
 // What one consumer has received from one partition, and the final log of that partition.
 struct ConsumedLog {
     const Promises& promises;
@@ -136,8 +145,10 @@ std::optional<Evidence> consumed_is_in_log(const History& history,
     for (std::size_t i = 1; i < seen.size(); ++i)
         keep_worse(worst, both.skipped(seen[i - 1], seen[i]));
     keep_worse(worst, both.late_start());
-    for (const SeenRecord& record : seen)
-        keep_worse(worst, both.unknown(record));
+    for (const SeenRecord& record : seen) {
+        if (!is_after_audit(history, partition, record.offset))
+            keep_worse(worst, both.unknown(record));
+    }
     return worst;
 }
 

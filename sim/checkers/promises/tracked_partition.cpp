@@ -62,7 +62,9 @@ const Loss* TrackedPartition::loss_up_to(Offset end) const {
 
 void TrackedPartition::damage(TrackedReplica& replica, LossReason reason) const {
     if (replica.damage && spares_synced_data(reason)) return;
-    replica.damage = reason;
+    // A backup of a new disk has its directory id, so the disk still counts as replaced.
+    if (replica.damage != LossReason::disk_replaced || reason != LossReason::disk_restored)
+        replica.damage = reason;
     const bool is_complete = metadata::contains(guardians, replica.broker) && !replica.shortage;
     replica.guarded_end = is_complete ? committed.end() : Offset(0);
 }
@@ -93,6 +95,10 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
                             state.leader_epoch,
                             is_own_log ? former.end : Offset(INT64_MAX)};
     }
+    // A new disk can leave the partition without a leader, whatever the replica lacked before.
+    if (replica.shortage && replica.damage == LossReason::disk_replaced &&
+        !is_beyond_protection(replica.shortage->reason))
+        replica.shortage->reason = LossReason::disk_replaced;
     const bool has_new_start = log_start > replica.log_start && !replica.damage;
     recovered.leader_epoch = former.leader_epoch;
     replica.log = std::move(recovered);
