@@ -85,35 +85,35 @@ bool may_use_zstd(const Scenario& setup) {
 
 // Returns the oldest versions that have the fields on which the load relies.
 VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
-    using namespace protocol;
     // Older versions cannot forbid the creation of topics, or ask for read_committed.
-    VersionLimits needed{{MetadataRequest::key, 4}, {ListOffsetsRequest::key, 2}};
-    const auto need = [&](ApiKey key, std::int16_t version) {
+    VersionLimits needed{{protocol::MetadataRequest::key, 4},
+                         {protocol::ListOffsetsRequest::key, 2}};
+    const auto need = [&](protocol::ApiKey key, std::int16_t version) {
         needed[key] = std::max(needed[key], version);
     };
     if (may_use_zstd(setup)) {
-        need(ProduceRequest::key, 7);
-        need(FetchRequest::key, 10);
+        need(protocol::ProduceRequest::key, 7);
+        need(protocol::FetchRequest::key, 10);
     }
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (transactions_of(load) != nullptr) {  // KIP-360 and KIP-447
-        need(FindCoordinatorRequest::key, 1);
-        need(InitProducerIdRequest::key, 3);
-        need(TxnOffsetCommitRequest::key, 3);
-        need(OffsetFetchRequest::key, 7);
+        need(protocol::FindCoordinatorRequest::key, 1);
+        need(protocol::InitProducerIdRequest::key, 3);
+        need(protocol::TxnOffsetCommitRequest::key, 3);
+        need(protocol::OffsetFetchRequest::key, 7);
     }
     if (member != nullptr && member->is_static) {  // KIP-345
-        need(JoinGroupRequest::key, 5);
-        need(SyncGroupRequest::key, 3);
-        need(HeartbeatRequest::key, 3);
-        need(OffsetCommitRequest::key, 7);
+        need(protocol::JoinGroupRequest::key, 5);
+        need(protocol::SyncGroupRequest::key, 3);
+        need(protocol::HeartbeatRequest::key, 3);
+        need(protocol::OffsetCommitRequest::key, 7);
     }
     const bool has_member_epoch = member != nullptr && member->protocol != "classic";
-    if (has_member_epoch) need(OffsetCommitRequest::key, 9);
+    if (has_member_epoch) need(protocol::OffsetCommitRequest::key, 9);
     // The newer kinds of groups assign partitions by the ids of their topics (KIP-516).
     if (has_member_epoch || std::holds_alternative<WorkerLoad>(load.work))
-        need(MetadataRequest::key, 10);
-    if (load.tuning.subscribe == "pattern") need(ConsumerGroupHeartbeatRequest::key, 1);
+        need(protocol::MetadataRequest::key, 10);
+    if (load.tuning.subscribe == "pattern") need(protocol::ConsumerGroupHeartbeatRequest::key, 1);
     return needed;
 }
 

@@ -225,9 +225,11 @@ void check_end_transaction(const Exchange& exchange) {
 
 void check_markers(const Exchange& exchange) {
     using Request = protocol::WriteTxnMarkersRequest;
-    const auto check = [&](const NamedPartition& named, const auto& marker) {
+    const auto check = [&](const NamedPartition& named, WireError error, const auto& marker) {
         const ReplicaMirror* const mirror = exchange.replica(named);
-        if (mirror == nullptr || !mirror->has_only_grown_since(exchange.arrival())) return;
+        if (error != WireError::none || mirror == nullptr ||
+            !mirror->has_only_grown_since(exchange.arrival()))
+            return;
         exchange.report(property::transaction_answers_committed,
                         judge_marker(exchange, *mirror, marker),
                         mirror);
@@ -236,9 +238,8 @@ void check_markers(const Exchange& exchange) {
     const auto& results = exchange.response_to<Request>().markers;
     for (std::size_t i = 0; i < std::min(sent.size(), results.size()); ++i) {
         for (const auto& topic : results[i].topics) {
-            for (const auto& [index, error] : topic.partitions) {
-                if (error == WireError::none) check({topic.name, {}, index}, sent[i]);
-            }
+            for (const auto& [index, error] : topic.partitions)
+                check({topic.name, {}, index}, error, sent[i]);
         }
     }
 }
