@@ -144,8 +144,8 @@ MUTANTS = {
         "found->second.next_epoch < request.session_epoch", "broker", "epoch"),
     "a broker uses one producer id beyond its block": (
         "core/broker/cluster/producer_ids.cpp",
-        "left_count_ = block.producer_id_len;",
-        "left_count_ = block.producer_id_len + 1;", "broker", "boundary"),
+        "? 1 : block.producer_id_len;",
+        "? 1 : block.producer_id_len + 1;", "broker", "boundary"),
     "idle time counts as credit beyond the burst": (
         "core/broker/quotas/ledger.cpp",
         "std::min(std::max(paid_at, now) + cost,",
