@@ -42,6 +42,7 @@ std::vector<Problem> Settling::settle() {
     wait_for_servers();
     wait_for_replicas();
     const bool was_in_sync = cluster_.are_replicas_in_sync();
+    const bool had_leader = checkers_.quorum != nullptr && checkers_.quorum->has_common_leader();
     if (const Marks* const marks = context_.marks)
         context_.run_until([marks] { return marks->time_left() == Duration(); },
                            marks->time_left());
@@ -57,10 +58,12 @@ std::vector<Problem> Settling::settle() {
     wait_for_queues();
     if (!context_.is_aborted && !context_.scenario.brokers.empty()) audit();
     // Automatic commits continue, so replicas are compared between two of them. And a leader may
-    // still remove a follower from the ISR for a fault that has just been healed.
+    // still remove a follower from the ISR for a fault that has just been healed, or resign.
     wait(
         [&] {
-            return are_records_committed(true) && (!was_in_sync || cluster_.are_replicas_in_sync());
+            return are_records_committed(true) &&
+                   (!was_in_sync || cluster_.are_replicas_in_sync()) &&
+                   (!had_leader || checkers_.quorum->has_common_leader());
         },
         patience_.servers);
     return std::move(late_problems_);

@@ -88,6 +88,12 @@ void PromiseModel::see_end(NodeId node, const trace::kinds::NodeCrashed* crash) 
     if (crash != nullptr && crash->how == trace::CrashSort::power)
         damage_all(node, LossReason::power_loss);
     if (machine.broker == node) return;
+    // The copy may have led partitions whose logs the original has never opened.
+    for (auto& [name, partition] : partitions_) {
+        if (!partition.replicas.contains(node)) continue;
+        TrackedReplica& original = replica_of(partition, machine.broker);
+        if (original.generation == 0) partition.damage(original, LossReason::clone);
+    }
     // The original does not know what its copy has voted for or confirmed.
     controllers_.see_rollback(machine.broker);
     promises_.note_forgotten(machine.broker, controllers_.forgotten_end(machine.broker));
