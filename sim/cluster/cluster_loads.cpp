@@ -70,6 +70,17 @@ std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
     return std::make_unique<MemberProgram>(runtime, cluster, load, history);
 }
 
+std::unique_ptr<LoadProgram> producing_program(const runtime::Runtime& runtime,
+                                               const client::ClusterConfig& cluster,
+                                               const LoadSpec& load,
+                                               const Scenario& scenario,
+                                               History& history) {
+    if (std::get<ProduceLoad>(load.work).transaction_records > 0)
+        return std::make_unique<TransactionProgram>(runtime, cluster, load, scenario, history);
+    const bool is_on_stage = scenario.stage.has_value();
+    return std::make_unique<ProducerProgram>(runtime, cluster, load, history, is_on_stage);
+}
+
 }  // namespace
 
 runtime::Runtime ScenarioCluster::runtime_of(const LoadSpec& load, const runtime::Runtime& plain) {
@@ -134,18 +145,8 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             [&](const TopicsLoad&) -> Made {
                 return std::make_unique<TopicsProgram>(runtime, cluster, load, history_);
             },
-            [&](const ProduceLoad& work) -> Made {
-                if (work.transaction_records > 0)
-                    return std::make_unique<TransactionProgram>(runtime,
-                                                                cluster,
-                                                                load,
-                                                                scenario_,
-                                                                history_);
-                return std::make_unique<ProducerProgram>(runtime,
-                                                         cluster,
-                                                         load,
-                                                         history_,
-                                                         scenario_.stage.has_value());
+            [&](const ProduceLoad&) {
+                return producing_program(runtime, cluster, load, scenario_, history_);
             },
             [&](const ConsumeLoad&) -> Made {
                 return std::make_unique<ConsumerProgram>(runtime,

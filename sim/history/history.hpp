@@ -54,7 +54,7 @@ struct ProducerHistory {
     std::int64_t acked = 0;
     std::int64_t failed = 0;
     std::vector<std::int64_t> starts;  // the first number of each process that ran
-    Delivery delivery;                 // of its next records
+    Delivery delivery;                 // applies to its next records
 };
 
 struct SeenRecord {

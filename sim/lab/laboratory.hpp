@@ -21,7 +21,7 @@
 namespace glasslog::sim::lab {
 
 struct Effort {
-    int depth = 0;           // of the exhaustive search
+    int depth = 0;           // how far the exhaustive search goes
     std::uint64_t runs = 0;  // random ones, if that search finds nothing
     std::uint64_t seed = 1;
     std::uint64_t states_max = 5'000'000;  // The exhaustive search stops there.

@@ -29,7 +29,7 @@ struct Probe {
     std::uint64_t call_count = 0;
 
     Arena arena = Arena::partition;
-    List<Step, steps_max> steps;  // of the present run
+    List<Step, steps_max> steps;  // what the present run has done
     Cluster before;               // the last step
     Cluster after;                // for Call::property
     std::array<char, 64> property_name{};
