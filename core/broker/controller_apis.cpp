@@ -7,6 +7,7 @@
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/frame.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace glasslog::broker {
@@ -19,6 +20,14 @@ using protocol::WireError;
 // The client of a broker closes the connection for a much longer response, and all requests of the
 // broker to the controller use this connection.
 constexpr std::size_t forwarded_response_bytes_max = 128U << 20;
+
+// A node needs these to elect a leader and to catch up with it.
+constexpr std::array quorum_apis{protocol::ApiVersionsRequest::key,
+                                 protocol::VoteRequest::key,
+                                 protocol::BeginQuorumEpochRequest::key,
+                                 protocol::EndQuorumEpochRequest::key,
+                                 protocol::FetchRequest::key,
+                                 protocol::FetchSnapshotRequest::key};
 
 // Decodes a request, calls the handler of its type, and encodes the response. False if the body
 // cannot be decoded.
@@ -99,11 +108,17 @@ ControllerApis::ControllerApis(const runtime::Runtime& runtime,
     if (config.security.authorizer) authorizer_.emplace(*config.security.authorizer);
 }
 
+bool ControllerApis::can_authorize(ApiKey key, const Requester& requester) const {
+    return !authorizer_ || service_.has_caught_up() ||
+           config_.security.authorizer->super_users.contains(requester.principal) ||
+           std::ranges::find(quorum_apis, key) != quorum_apis.end();
+}
+
 const metadata::Authorizer* ControllerApis::authorizer() {
     if (!authorizer_) return nullptr;
-    const Offset committed = service_.log().state().high_watermark;
-    has_caught_up_ = has_caught_up_ || (committed != no_offset && image()->offset + 1 >= committed);
-    if (has_caught_up_) authorizer_->apply(image());
+    // Voters that have ClusterAction only by an ACL need the snapshot's ACLs for their election.
+    const bool has_snapshot = service_.log().state().snapshot && image()->offset != no_offset;
+    if (has_snapshot || service_.has_caught_up()) authorizer_->apply(image());
     return &*authorizer_;
 }
 
@@ -141,6 +156,8 @@ void ControllerApis::handle(const protocol::EnvelopeRequest& request,
     const protocol::Version version = frame->header.request_api_version;
     const std::optional<Requester> client = read_requester(request);
     if (!client && access.is_checked()) return refuse(WireError::principal_deserialization_failure);
+    // A new controller is active a moment before it publishes the image that it has started from.
+    if (access.is_checked() && !service_.has_caught_up()) return refuse(WireError::not_controller);
     const Arrival arrival{key, version, access.on_behalf_of(client.value_or(Requester()), key)};
     const protocol::ResponseTo to{key, version, frame->header.correlation_id};
     // Shared, because the response is sent below if the forwarded request is malformed.

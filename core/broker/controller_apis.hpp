@@ -45,11 +45,15 @@ public:
     // `is_forwarded`.
     bool serve_forwarded(const Arrival& arrival, const Bytes& body, Done done);
 
-    // Returns null if the node has no authorizer. Until the node has applied the metadata log up
-    // to its own high watermark, it allows only super users. Otherwise a restarted node that has
-    // replayed the creation of an ACL, but not yet its deletion, would admit a user whose right was
-    // revoked. After a start from a snapshot, that high watermark is only the snapshot's end, so
-    // later deletions take effect as they are replayed (docs/reference/limitations.md).
+    // False if the request must wait until the node has caught up with the metadata log; the caller
+    // closes the connection, and the client retries. A restarted node that has replayed the
+    // creation of an ACL, but not yet its deletion, would admit a user whose right was revoked, and
+    // a denial would be final for a user who has the right. Super users never wait, and neither do
+    // the requests without which the quorum cannot elect a leader.
+    bool can_authorize(protocol::ApiKey key, const Requester& requester) const;
+
+    // Returns null if the node has no authorizer. Until the node has caught up, the authorizer has
+    // the ACLs that were replayed from a snapshot on. Without one, it allows only super users.
     const metadata::Authorizer* authorizer();
 
     metadata::ImagePtr image() const { return service_.image(); }
@@ -99,7 +103,6 @@ private:
     const Config& config_;
     std::string cluster_id_;
     std::optional<metadata::Authorizer> authorizer_;
-    bool has_caught_up_ = false;
 };
 
 }  // namespace glasslog::broker

@@ -188,6 +188,16 @@ void Reactor::handle_as_controller(const rpc::ConnectionFacts& from, rpc::Reques
     const protocol::Version version = request.header.request_api_version;
     const protocol::ApiKey key = request.header.request_api_key;
     const Access access({apis_->authorizer(), &runtime_.trace, from.id, key}, requester(from));
+    if (!apis_->can_authorize(key, access.requester())) {
+        trace::log(runtime_.trace,
+                   trace::LogLevel::info,
+                   "authorizer",
+                   fmt::format("closing the connection from {}: until this controller has caught "
+                               "up with the metadata log, only super users may send {}",
+                               from.peer.text(),
+                               protocol::api_name(key)));
+        return request.responder.close_connection();
+    }
     if (watch_ != nullptr && key == protocol::BrokerHeartbeatRequest::key &&
         access.may(AclOperation::cluster_action, AclResource::cluster())) {
         const auto beat = protocol::decode<protocol::BrokerHeartbeatRequest>(request.body, version);

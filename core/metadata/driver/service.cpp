@@ -90,6 +90,14 @@ Answer<Response> after_upgrade(std::int16_t level, Answer<Response> done) {
     };
 }
 
+// A node starts with the end of its snapshot as its high watermark, and only a leader raises it.
+// If the leader has nothing to add, a successful fetch confirms it.
+bool is_high_watermark_confirmed(const raft::State& state) {
+    if (state.high_watermark > state.log_start) return true;
+    return state.high_watermark == state.log_end && state.has_live_leader() &&
+           !state.snapshot_fetch;
+}
+
 }  // namespace
 
 class Service::Core {
@@ -152,6 +160,11 @@ public:
     raft::ReplicatedLog& log() { return log_; }
 
     bool is_active() const { return shard_.is_active(); }
+
+    bool has_caught_up() {
+        note_catch_up_end();
+        return catch_up_end_ && published_end_ >= *catch_up_end_;
+    }
 
     void ask(Request request, Answer<Response> done) {
         if (is_active() && is_forced(runtime_, runtime::RarePath::busy_controller))
@@ -270,11 +283,19 @@ private:
         if (image.offset > publisher_.image()->offset || is_another) {
             publisher_.publish(std::move(image), snapshots_.applied_end() <= traced_end_);
         }
+        published_end_ = snapshots_.applied_end();
+        note_catch_up_end();
         if (is_another && controller_changed_) controller_changed_();
         // The replies follow the image. Otherwise a client that has just created a topic could ask
         // this node for it, and not find it. The test `PublishesTheImageBeforeTheReply` checks it.
         shard_.commit(snapshots_.applied_end());
         snapshot_if_due();
+    }
+
+    // The goal is fixed, because the image of a busy node can always be a little behind.
+    void note_catch_up_end() {
+        if (!catch_up_end_ && is_high_watermark_confirmed(log_.state()))
+            catch_up_end_ = log_.state().high_watermark;
     }
 
     raft::SnapshotTriggers snapshot_triggers() const {
@@ -350,6 +371,8 @@ private:
     Publisher publisher_;
     ImageFold fold_;  // has applied all committed records
     Offset traced_end_{0};
+    Offset published_end_{0};  // unlike the image's offset, it also passes control batches
+    std::optional<Offset> catch_up_end_;  // the first high watermark that a leader has confirmed
     raft::SnapshotSchedule snapshots_;
 
     QuorumLog quorum_log_;
@@ -399,6 +422,10 @@ void Service::subscribe(ReactorId reactor, MetadataFeed feed) {
 
 bool Service::is_active() const {
     return core_->is_active();
+}
+
+bool Service::has_caught_up() const {
+    return core_->has_caught_up();
 }
 
 raft::ReplicatedLog& Service::log() {

@@ -94,6 +94,11 @@ public:
     // True if this node is the active controller.
     bool is_active() const;
 
+    // True once image() has all records below a high watermark that this node has learned from a
+    // leader since its start, or has reached as the leader. Until then, the image can be older than
+    // one that the node had before its restart.
+    bool has_caught_up() const;
+
     raft::ReplicatedLog& log();
 
     // Decides the request, and responds when the records are committed. NOT_CONTROLLER if this node

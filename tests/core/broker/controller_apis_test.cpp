@@ -79,5 +79,76 @@ TEST_F(ControllerApisTest, DescribesTheVotersBeforeAnyControllerIsRegistered) {
     EXPECT_THAT(describe("CONTROLLER"), ElementsAre(std::pair(NodeId(1), 9093)));
 }
 
+class RestartedControllerTest : public testing::Test {
+protected:
+    // Leaves a snapshot in which ana may describe the cluster, and a log that revokes the right.
+    RestartedControllerTest() {
+        config_.security.authorizer = metadata::AuthorizerOptions{.super_users = {"User:root"}};
+        lab_.has_authorizer = true;
+        lab_.snapshot_after_bytes = 1;
+        EXPECT_TRUE(lab_.start());
+        finish_snapshot();
+        add_acl(protocol::Permission::allow);
+        finish_snapshot();
+        lab_.crash(std::nullopt);
+        lab_.snapshot_after_bytes.reset();
+        EXPECT_TRUE(lab_.start());
+        add_acl(protocol::Permission::deny);
+        lab_.crash(std::nullopt);
+        EXPECT_TRUE(lab_.begin_start());
+        apis_.emplace(lab_.runtime(), lab_.service(), config_, "cluster");
+    }
+
+    // A commit begins a snapshot only if no other is being written.
+    void finish_snapshot() {
+        lab_.lab().run_until([] { return false; }, Duration::seconds(1));
+    }
+
+    void add_acl(protocol::Permission permission) {
+        using Response = protocol::CreateAclsResponse;
+        protocol::CreateAclsRequest request;
+        auto& acl = request.creations.emplace_back();
+        acl.resource_type = static_cast<std::int8_t>(ResourceType::cluster);
+        acl.resource_name = protocol::cluster_resource;
+        acl.resource_pattern_type = static_cast<std::int8_t>(protocol::PatternType::literal);
+        acl.principal = "User:ana";
+        acl.host = "*";
+        acl.operation = static_cast<std::int8_t>(AclOperation::describe);
+        acl.permission_type = static_cast<std::int8_t>(permission);
+        const auto answer = lab_.await<Response>([&](auto done) {
+            lab_.service().handle<Response>(request, protocol::Version(3), std::move(done));
+        });
+        ASSERT_TRUE(answer.has_value());
+        ASSERT_EQ(answer->results.at(0).error_code, WireError::none);
+    }
+
+    bool is_ana_allowed() {
+        const Access access({.authorizer = apis_->authorizer()}, ana_);
+        return access.may(AclOperation::describe, AclResource::cluster());
+    }
+
+    metadata::test::ServiceLab lab_;
+    Config config_;
+    std::optional<ControllerApis> apis_;
+    const Requester ana_{"User:ana"};
+};
+
+TEST_F(RestartedControllerTest, JudgesNoClientByTheAclsOfItsSnapshot) {
+    const protocol::ApiKey describe = protocol::DescribeQuorumRequest::key;
+
+    lab_.lab().run_until([&] { return is_ana_allowed(); }, Duration::seconds(10));
+
+    ASSERT_TRUE(is_ana_allowed()) << "the image is that of the snapshot";
+    EXPECT_FALSE(apis_->can_authorize(describe, ana_));
+    EXPECT_TRUE(apis_->can_authorize(describe, {"User:root"}));
+    EXPECT_TRUE(apis_->can_authorize(protocol::VoteRequest::key, ana_));
+
+    lab_.lab().run_until([&] { return apis_->can_authorize(describe, ana_); },
+                         Duration::seconds(10));
+
+    EXPECT_TRUE(apis_->can_authorize(describe, ana_));
+    EXPECT_FALSE(is_ana_allowed());
+}
+
 }  // namespace
 }  // namespace glasslog::broker

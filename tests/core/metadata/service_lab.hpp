@@ -79,6 +79,7 @@ public:
         if (has_static_voters) chosen.quorum.configured = static_voters(chosen.quorum.configured);
         chosen.batch = batch;
         chosen.on_step = on_step;
+        chosen.controller.has_authorizer = has_authorizer;
         chosen.controller.records_per_request_max = batch.records_max;
         if (snapshot_after_bytes) chosen.snapshot_after_bytes = *snapshot_after_bytes;
         service_ = std::make_unique<Service>(*runtime_, *directory_, std::move(chosen));
@@ -94,6 +95,9 @@ public:
 
     // For services that are opened later: the voters are in the configuration file.
     bool has_static_voters = false;
+
+    // For services that are opened later: ACLs can be created.
+    bool has_authorizer = false;
 
     static raft::VotersAt static_voters(const raft::VotersAt& voters) {
         std::vector<raft::Voter> all(voters.voters.all().begin(), voters.voters.all().end());
