@@ -183,6 +183,8 @@ bool ConditionEvaluator::see_tiers(NodeId node, const trace::AnyKind& kind) {
             ++partition.starts_from_store;
             partition.replicas[node].log_start = e.log_start.value();
             partition.replicas[node].local_start = e.local_start.value();
+            // The store has only committed records, and no HighWatermarkMoved follows.
+            partition.replicas[node].high_watermark = e.local_start.value();
         },
         [&](const kinds::RemoteRead& e) { ++partitions_[partition_text(e)].remote_reads; },
         [](const kinds::RemoteSegmentDeleted&) {});
