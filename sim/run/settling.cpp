@@ -27,6 +27,20 @@ constexpr std::int64_t reading_rounds_max = 5;
 
 constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
 
+// A deposed leader stays in the ISR, and keeps its uncommitted records until its first fetch.
+bool have_followers_truncated(const ConditionEvaluator& conditions) {
+    return std::ranges::all_of(conditions.partitions(), [](const auto& entry) {
+        const ReplicatedPartition& partition = entry.second;
+        const auto leader = partition.replicas.find(partition.leader);
+        if (leader == partition.replicas.end()) return true;
+        return std::ranges::none_of(partition.isr, [&](NodeId node) {
+            const auto follower = partition.replicas.find(node);
+            return follower != partition.replicas.end() &&
+                   follower->second.log_end > leader->second.log_end;
+        });
+    });
+}
+
 }  // namespace
 
 Settling::Settling(Context context)
@@ -61,7 +75,7 @@ std::vector<Problem> Settling::settle() {
     // still remove a follower from the ISR for a fault that has just been healed, or resign.
     wait(
         [&] {
-            return are_records_committed(true) &&
+            return are_records_committed(true) && have_followers_truncated(context_.conditions) &&
                    (!was_in_sync || cluster_.are_replicas_in_sync()) &&
                    (!had_leader || checkers_.quorum->has_common_leader());
         },
