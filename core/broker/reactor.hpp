@@ -9,6 +9,7 @@
 #include "core/broker/config/config.hpp"
 #include "core/broker/controller_apis.hpp"
 #include "core/broker/handlers/fetch/follower_sessions.hpp"
+#include "core/broker/handlers/topic_creations.hpp"
 #include "core/broker/parked.hpp"
 #include "core/broker/security/logins.hpp"
 #include "core/metadata/configs/configs.hpp"
@@ -164,6 +165,8 @@ public:
 
     FollowerSessions& follower_sessions() { return follower_sessions_; }
 
+    TopicCreations& topic_creations() { return topic_creations_; }
+
     // Only reactor 0 may call these: control() after the metadata log is open, and producer_ids()
     // after the broker has registered.
     ControllerChannel& control() const { return *channel_; }
@@ -241,6 +244,7 @@ private:
     std::map<std::string, std::int64_t> connection_counts_;  // by host
     std::map<std::string, std::int64_t> unsent_counts_;  // changes, while the outbox is not empty
     FollowerSessions follower_sessions_;
+    TopicCreations topic_creations_;
     metadata::ImagePtr image_;
     std::optional<metadata::Authorizer> authorizer_;
     std::string cluster_id_;

@@ -19,23 +19,20 @@ bool has_streams_groups(const Reactor& reactor) {
            reactor.image().features.contains(std::string(metadata::streams_version));
 }
 
-// The first status is that of the missing topics.
-void explain_missing(StreamsResponse& response, std::string_view topic, std::string_view why) {
-    response.status->front().status_detail +=
-        fmt::format(" Cannot create {}: {:.500}.", topic, why);
+std::string cannot_create(std::string_view topic, std::string_view why) {
+    return fmt::format(" Cannot create {}: {:.500}.", topic, why);
 }
 
-CreateTopicsRequest creation_of(const StreamsCall& call,
-                                coordinator::StreamsHeartbeatResult& result) {
+// The error is the text for the status of the heartbeat.
+Expected<CreateTopicsRequest, std::string> creation_of(
+    const StreamsCall& call, const coordinator::StreamsHeartbeatResult& result) {
     CreateTopicsRequest request;
     const bool may_create_all = call.access.may(AclOperation::create, AclResource::cluster());
     for (const auto& [name, partitions, replication_factor, configs] : result.missing) {
         if (!may_create_all &&
             !call.access.require(AclOperation::create, AclResource::topic(name))) {
-            explain_missing(result.response,
-                            name,
-                            "the ACLs deny Create on the topic and on the cluster");
-            return {};
+            return Unexpected{
+                cannot_create(name, "the ACLs deny Create on the topic and on the cluster")};
         }
         request.topics.push_back(
             {name, partitions, replication_factor == 0 ? std::int16_t{-1} : replication_factor});
@@ -45,37 +42,52 @@ CreateTopicsRequest creation_of(const StreamsCall& call,
     return request;
 }
 
-// The response waits for the controller, so that it can name the cause of a failure.
+// Returns an empty text if all topics exist.
+std::string first_creation_failure(const CreateTopicsResponse& created) {
+    const auto failed = std::ranges::find_if(created.topics, [](const auto& topic) {
+        return topic.error_code != WireError::none &&
+               topic.error_code != WireError::topic_already_exists;
+    });
+    if (failed == created.topics.end()) return {};
+    return cannot_create(failed->name,
+                         failed->error_message.value_or(std::string(name(failed->error_code))));
+}
+
 void create_internal_topics(Reactor& reactor,
-                            StreamsCall call,
-                            coordinator::StreamsHeartbeatResult result) {
-    CreateTopicsRequest request = creation_of(call, result);
-    if (request.topics.empty()) return call.answer(result.response);
-    auto create = [request = std::move(request), requester = call.access.requester()](
-                      Reactor& there,
-                      AnswerDone<CreateTopicsResponse> reply) mutable {
+                            const std::string& group,
+                            CreateTopicsRequest request,
+                            const Requester& requester) {
+    if (!reactor.topic_creations().begin(group)) return;
+    auto create = [request = std::move(request),
+                   requester](Reactor& there, AnswerDone<CreateTopicsResponse> reply) mutable {
         there.control().forward(std::move(request),
                                 protocol::Version(CreateTopicsRequest::versions.last),
                                 requester,
                                 std::move(reply));
     };
-    const bool is_asked = reactor.ask<CreateTopicsResponse>(
-        ReactorId(0),
-        std::move(create),
-        [call = std::move(call),
-         response = std::move(result.response)](const CreateTopicsResponse& created) mutable {
-            const auto failed = std::ranges::find_if(created.topics, [](const auto& topic) {
-                return topic.error_code != WireError::none &&
-                       topic.error_code != WireError::topic_already_exists;
-            });
-            if (failed != created.topics.end())
-                explain_missing(
-                    response,
-                    failed->name,
-                    failed->error_message.value_or(std::string(name(failed->error_code))));
-            call.answer(response);
-        });
-    ignore(is_asked, "the connection closes");
+    auto created = [&reactor, group](const CreateTopicsResponse& response) {
+        reactor.topic_creations().end(group, first_creation_failure(response));
+    };
+    if (!reactor.ask<CreateTopicsResponse>(ReactorId(0), std::move(create), std::move(created)))
+        reactor.topic_creations().end(group, " The broker is too busy to create them.");
+}
+
+// The response does not wait for the controller. A member sends no heartbeat while one is open, so
+// its session would end if the controller were slow. The property `responses-timely` checks it.
+void answer_streams_heartbeat(Reactor& reactor,
+                              const std::string& group,
+                              StreamsCall call,
+                              coordinator::StreamsHeartbeatResult result) {
+    if (result.missing.empty()) return call.answer(result.response);
+    // The first status is that of the missing topics.
+    std::string& detail = result.response.status->front().status_detail;
+    if (auto request = creation_of(call, result)) {
+        create_internal_topics(reactor, group, std::move(*request), call.access.requester());
+        detail += reactor.topic_creations().last_failure(group);
+    } else {
+        detail += request.error();
+    }
+    call.answer(result.response);
 }
 
 void handle_streams_heartbeat(Reactor& reactor, StreamsCall call) {
@@ -87,15 +99,14 @@ void handle_streams_heartbeat(Reactor& reactor, StreamsCall call) {
             "group.coordinator.rebalance.protocols.";
         return call.answer(failed);
     }
-    coordinator::Request request{call.body.group_id, client_of(call), std::exchange(call.body, {})};
-    ask_group(
-        reactor,
-        std::move(request),
-        [&reactor, failed, call = std::move(call)](GroupResponse response) mutable {
-            if (auto* const result = std::get_if<coordinator::StreamsHeartbeatResult>(&response))
-                return create_internal_topics(reactor, std::move(call), std::move(*result));
-            call.answer(failure_in(response, failed));
-        });
+    const std::string group = call.body.group_id;
+    coordinator::Request request{group, client_of(call), std::exchange(call.body, {})};
+    auto respond = [&reactor, group, failed, call = std::move(call)](GroupResponse got) mutable {
+        if (auto* const result = std::get_if<coordinator::StreamsHeartbeatResult>(&got))
+            return answer_streams_heartbeat(reactor, group, std::move(call), std::move(*result));
+        call.answer(failure_in(got, failed));
+    };
+    ask_group(reactor, std::move(request), std::move(respond));
 }
 
 void handle_streams_describe(Reactor& reactor, Call<protocol::StreamsGroupDescribeRequest> call) {

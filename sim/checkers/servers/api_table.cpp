@@ -195,12 +195,11 @@ void add_group_apis(Table& t) {
           {unknown_member_id, fenced_member_epoch, fenced_instance_id, unreleased_instance_id,
            unsupported_assignor, invalid_regular_expression, group_max_size_reached})
         .waits(waits_for_coordinator_log).checks(check_consumer_heartbeat);
-    // It may wait for the controller to create internal topics.
     t.add(api<protocol::StreamsGroupHeartbeatRequest>, of_groups,
           {unknown_member_id, fenced_member_epoch, fenced_instance_id, unreleased_instance_id,
            group_max_size_reached, streams_invalid_topology, streams_invalid_topology_epoch,
            streams_topology_fenced})
-        .checks(check_streams_heartbeat);
+        .waits(waits_for_coordinator_log).checks(check_streams_heartbeat);
     t.add(api<protocol::StreamsGroupTopologyDescriptionUpdateRequest>, of_groups,
           {unknown_member_id, streams_topology_description_update_failed});
     t.add(api<protocol::OffsetCommitRequest>, of_groups,
