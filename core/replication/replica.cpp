@@ -625,6 +625,12 @@ EndOfEpochReply Replica::end_of_epoch(const EpochRequest& request) {
 
 void Replica::list_offset(ListOffset event, Answer<ListOffsetReply> done) {
     if (!partition_) return done({.error = WireError::kafka_storage_error});
+    // Retention reports the new log start only after the disk has done its work, but reads below it
+    // fail at once. Suppose that it moves from 13 to 23. A consumer whose Fetch at 22 is out of
+    // range would be sent back to 13. The property `consumed-in-order` checks it.
+    const Offset log_start = std::min(log_.log_start(), state()->high_watermark);
+    if (state()->role == Role::leader && log_start > state()->log_start)
+        run({LogStartMoved{log_start}});
     event.token = RequestToken(++last_token_);
     const Effects effects = step(event);
     if (!effects.reply_by_time) return done(std::get<ListOffsetReply>(effects.reply.at(0).reply));
