@@ -11,6 +11,18 @@ namespace glasslog::client {
 
 using protocol::WireError;
 
+namespace {
+
+// True for a static leader that has restarted while its group stays stable (KIP-814). Before
+// version 9, the response names its former id as the leader, which differs only in the UUID.
+bool is_returning_leader(const protocol::JoinGroupResponse& response, const GroupConfig& config) {
+    if (response.leader == response.member_id) return response.skip_assignment;
+    return config.instance_id && response.leader.size() == response.member_id.size() &&
+           response.leader.starts_with(*config.instance_id + "-");
+}
+
+}  // namespace
+
 ClassicProtocol::ClassicProtocol(Membership& membership)
     : group_(membership),
       state_(membership.state),
@@ -129,6 +141,7 @@ void ClassicProtocol::joined(const Expected<protocol::JoinGroupResponse, ClientE
     state_.generation = response->generation_id;
     const auto assignor = assignor_named(response->protocol_name.value_or(""));
     if (!assignor) return finish(group_.link.check(WireError::inconsistent_group_protocol));
+    if (is_returning_leader(*response, group_.config)) return resume_leading(*assignor);
     if (response->leader == state_.member_id) return lead(*response, *assignor);
     sync(*assignor, {});
 }
@@ -145,14 +158,51 @@ void ClassicProtocol::lead(const protocol::JoinGroupResponse& response, Assignor
             if (counts_.try_emplace(topic).second) group_.cluster.watch(topic);
         }
     }
-    group_.refresh(
-        gate_.wrap([this, assignor, skips = response.skip_assignment, all = std::move(members)](
-                       const Expected<void, ClientError>& result) {
+    group_.refresh(gate_.wrap(
+        [this, assignor, all = std::move(members)](const Expected<void, ClientError>& result) {
             if (!result) return finish(result);
             for (auto& [topic, count] : counts_)
                 count = partition_count(topic);
-            skips ? sync(assignor, {}) : assign(assignor, all);
+            assign(assignor, all);
         }));
+}
+
+// The group keeps the assignment of the former process. Suppose that a topic has grown, and that
+// process ended before it noticed. If this one compared later metadata with the present counts, the
+// new partitions would stay without an owner. So it asks which ones are assigned. The property
+// `groups-converge` checks it.
+void ClassicProtocol::resume_leading(Assignor assignor) {
+    using Described = Expected<protocol::DescribeGroupsResponse, ClientError>;
+    auto described = [this, assignor](const Described& response) {
+        if (!response) return finish(Unexpected{response.error()});
+        for (const auto& group : response->groups) {
+            const auto result = group_.link.check(group.error_code, group.error_message);
+            if (!result) return finish(result);
+            adopt_counts(group, assignor);
+        }
+        group_.refresh(gate_.wrap([this, assignor](const Expected<void, ClientError>& result) {
+            result ? sync(assignor, {}) : finish(result);
+        }));
+    };
+    // From version 6 on, a group that has just ended is an error. SyncGroup deals with that case.
+    group_.link.send(protocol::DescribeGroupsRequest{.groups = {group_.config.group_id}},
+                     {.timeout = group_.request_timeout, .version_max = protocol::Version(5)},
+                     gate_.wrap(described));
+}
+
+void ClassicProtocol::adopt_counts(const protocol::DescribeGroupsResponse::Group& group,
+                                   Assignor assignor) {
+    for (const auto& member : group.members) {
+        const auto subscriber = decode_subscription(assignor, member.member_metadata);
+        const auto partitions = decode_assignment(member.member_assignment);
+        if (!subscriber || !partitions) continue;
+        for (const std::string& topic : subscriber->topics)
+            counts_.try_emplace(topic);
+        for (const TopicPartition& partition : *partitions)
+            ++counts_[partition.topic];
+    }
+    for (const auto& [topic, count] : counts_)
+        group_.cluster.watch(topic);
 }
 
 void ClassicProtocol::assign(Assignor assignor, const std::vector<Subscriber>& members) {

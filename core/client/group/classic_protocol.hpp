@@ -5,6 +5,7 @@
 
 #include "core/client/group/assignors.hpp"
 #include "core/client/group/membership.hpp"
+#include "core/protocol/messages/groups/describe_groups.hpp"
 #include "core/protocol/messages/groups/join_group.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
 
@@ -32,6 +33,8 @@ private:
     void join();
     void joined(const Expected<protocol::JoinGroupResponse, ClientError>& response);
     void lead(const protocol::JoinGroupResponse& response, Assignor assignor);
+    void resume_leading(Assignor assignor);
+    void adopt_counts(const protocol::DescribeGroupsResponse::Group& group, Assignor assignor);
     void assign(Assignor assignor, const std::vector<Subscriber>& members);
     void sync(Assignor assignor, const GroupAssignment& assignment);
     void synced(const Expected<protocol::SyncGroupResponse, ClientError>& response);
