@@ -274,6 +274,13 @@ Outcome Coordinator::roll_back(const Context& context) {
         if (step.group.classic.state == ClassicState::stable)
             rebalance(step, "the group could not be stored");
     }
+    // A classic group can go through generations of which the log accepts none. It ends with its
+    // last member, and the next group with its id starts at generation 0.
+    if (step.group.is_blank() && step.group.classic.generation > 0) {
+        step.is_deleted = true;
+        step.reason = "the group could not be stored";
+        step.report_state();
+    }
     // If the refused step has created the group, finish_step() drops it again.
     step.is_new = true;
     step.group.timers.cancel({TimerKind::deleted_topics});
