@@ -48,6 +48,21 @@ bool is_first_from(Offset start, Offset first, const GroupInput& input) {
            !input.promises.first_due(input.partition, start, first, input.is_read_committed);
 }
 
+// True if the coordinator has lost the offset at which `owner` should have started, so that it may
+// have gone to the end of the log (auto.offset.reset).
+bool has_lost_start(const GroupRecord& group,
+                    const ApplicationView& owner,
+                    const std::string& name,
+                    const Promises& promises) {
+    const GroupPartition& partition = group.partitions.at(name);
+    const Ownership& ownership = owner.owned.at(name);
+    const bool keeps_position = ownership.next != no_offset && !owner.writes;
+    if (!owner.has_started_at_latest || keeps_position) return false;
+    const Instant committed_at = partition.commits[ownership.first_commit].at;
+    return group.position(name) < promises.log_start(partition.name) &&
+           promises.loss_since(group.offsets_partition, committed_at).has_value();
+}
+
 std::int64_t partition_count_of(const GroupRecord& group, const std::string& internal_topic) {
     return std::ranges::count(group.internal_partitions, internal_topic, &TopicPartition::topic);
 }
@@ -293,6 +308,7 @@ std::optional<std::string> partition_converges(const GroupRecord& group,
         return std::nullopt;
     if (reached >= ownership.next && may_be_at_latest(owner, partition, ownership, promises))
         return std::nullopt;
+    if (has_lost_start(group, owner, name, promises)) return std::nullopt;
     return fmt::format("{} has reached offset {} of {} in {}", owner.name, reached, log_end, name);
 }
 
