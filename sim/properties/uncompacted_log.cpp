@@ -79,12 +79,9 @@ void UncompactedLog::end_transaction(const log::BatchFacts& marker) {
         if (!batch.is_open() || batch.facts.producer_id != marker.producer_id) continue;
         batch.marker = marker.base_offset;
         batch.is_aborted = marker.marker->kind == log::EndMarker::Kind::abort;
-        if (!batch.is_aborted) {
-            count_keys(batch);
-            continue;
-        }
+        if (!batch.is_aborted) count_keys(batch);
         for (const FileRecord& record : batch.records)
-            facts_at(record.offset).is_aborted = true;
+            facts_at(record.offset).is_aborted = batch.is_aborted;
     }
 }
 

@@ -10,6 +10,7 @@
 #include "core/trace/kinds/zookeeper.hpp"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -89,6 +90,44 @@ void note_missed_deletes(const TrackedPartition& partition,
         if (has_records_of(log, partition.records, batch)) follower.missed.marker = true;
         if (std::ranges::count(batch.records, 0U, &FileRecord::value_hash) > 0)
             follower.missed.tombstone = true;
+    }
+}
+
+// Returns the first marker of each producer among the batches from `start` on.
+std::map<ProducerId, log::EndMarker> first_markers_from(const DiskImage& disk,
+                                                        const std::string& partition,
+                                                        Offset start) {
+    std::map<ProducerId, log::EndMarker> markers;
+    const std::string folder = folder_of(disk, partition);
+    const std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
+    for (std::size_t i = 0; i < bases.size(); ++i) {
+        if (i + 1 < bases.size() && bases[i + 1] <= start) continue;
+        FileSegment segment{folder, bases[i], ""};
+        read_batches(disk, segment);
+        for (const FileBatch& batch : segment.batches) {
+            if (batch.facts.marker && batch.facts.base_offset >= start)
+                markers.try_emplace(batch.facts.producer_id, *batch.facts.marker);
+        }
+    }
+    return markers;
+}
+
+// After a restart, a transaction has ended for a replica if its log has the marker, even above the
+// high watermark (`last-stable-offset-exact` allows this). So a new leader can hide aborted records
+// before their marker is committed.
+void note_uncommitted_aborts(TrackedPartition& partition, const DiskImage& leaders_disk) {
+    const auto batches = partition.records.batches();
+    if (std::ranges::none_of(batches, &CommittedBatch::is_open)) return;
+    const auto markers = first_markers_from(leaders_disk, partition.text, partition.records.end());
+    for (const CommittedBatch& batch : batches) {
+        const auto marker = markers.find(batch.facts.producer_id);
+        if (!batch.is_open() || marker == markers.end()) continue;
+        if (marker->second.kind != log::EndMarker::Kind::abort) continue;
+        for (Offset at = batch.facts.base_offset; at <= batch.facts.last_offset; at = at + 1) {
+            const auto index = static_cast<std::size_t>(at.value());
+            if (index < partition.fate.offsets.size())
+                partition.fate.offsets[index].is_aborted = true;
+        }
     }
 }
 
@@ -284,6 +323,8 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
     if (machine_of(replica.machine).is_superseded) partition.fate.corruption = LossReason::clone;
     partition.take_over(replica, cluster_.world().now());
     commit(partition, replica);
+    if (replica.log.end > partition.records.end())
+        note_uncommitted_aborts(partition, cluster_.world().disk(replica.machine));
     if (partition.name.topic != metadata::remote_log_metadata_topic ||
         partition.losses().size() == loss_count)
         return;
