@@ -53,7 +53,7 @@ std::optional<Offset> missing_in_store(World& world,
                                        std::span<const CommittedBatch> batches,
                                        Offset end) {
     auto next = batches.begin();
-    const auto is_done = [&] { return next == batches.end() || next->facts.base_offset >= end; };
+    const auto is_done = [&] { return next == batches.end() || next->facts.last_offset >= end; };
     for (ByteView rest : stored_segments(world, partition)) {
         while (!is_done()) {
             const auto batch = protocol::BatchView::read(rest);

@@ -19,7 +19,7 @@ std::int64_t store_bytes(World& world, const std::string& partition);
 // The base offset of the first segment on this disk; 0 without one.
 Offset first_local_offset(const DiskImage& disk, const std::string& partition);
 
-// The first of the batches below `end` that no object has byte for byte.
+// The first of the batches wholly below `end` that no object has byte for byte.
 std::optional<Offset> missing_in_store(World& world,
                                        const std::string& partition,
                                        std::span<const CommittedBatch> batches,

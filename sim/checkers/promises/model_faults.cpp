@@ -51,6 +51,13 @@ std::int64_t PromiseModel::clock_error_ms(NodeId node) const {
     return sum;
 }
 
+std::int64_t PromiseModel::timestamp_lead_ms() const {
+    Duration lead;
+    for (const LoadSpec& load : cluster_.setup().loads)
+        lead = std::max(lead, load.tuning.time_shift + load.tuning.time_jitter);
+    return lead.milliseconds();
+}
+
 VoterMemory& PromiseModel::quorum_of(NodeId node) {
     return cluster_.ensemble().has_server(node) ? ensemble_ : controllers_;
 }

@@ -51,6 +51,9 @@ public:
     // against each other with no_node.
     std::int64_t clock_error_ms(NodeId node) const;
 
+    // How far ahead of its clock a load may set the timestamp of a record.
+    std::int64_t timestamp_lead_ms() const;
+
     // The shortest time after which any broker may have forgotten a producer.
     std::int64_t producer_expiration_ms() const {
         return producer_expiration_ms_ - clock_error_ms(no_node);

@@ -91,7 +91,7 @@ void RetentionChecks::see_log_start(PromiseModel::Found found) {
                                   replica->generation,
                                   surely_young->facts.last_offset + 1,
                                   limits.retention_bytes,
-                                  now_ms});
+                                  now_ms + model_.timestamp_lead_ms()});
     }
     if (limits.retention_bytes < INT64_MAX) return;
     const std::string rule = limits.retention_ms == INT64_MAX
@@ -171,7 +171,8 @@ void RetentionChecks::check_store(const TrackedPartition& partition, Offset star
     const Offset end = std::max(leader->second.local_start,
                                 first_local_offset(world_.disk(partition.leader), partition.text));
     const auto batches = partition.records.from(std::max(start, partition.untiered_end));
-    if (batches.empty() || batches.front().facts.base_offset >= end) return;
+    // DeleteRecords can move the local start into a batch, which then stays on the disk.
+    if (batches.empty() || batches.front().facts.last_offset >= end) return;
     const auto missing = missing_in_store(world_, partition.text, batches, end);
     if (!missing) return report_.compared(property::tiers_complete);
     // An object of the lost records can hide the one that replaces it.

@@ -37,7 +37,7 @@ private:
         std::int64_t generation = 0;
         Offset from;  // after the last young record that was deleted
         std::int64_t bytes = 0;
-        std::int64_t wall_ms = 0;
+        std::int64_t wall_ms = 0;  // the latest timestamp that a producer could have written
     };
 
     void see_log_start(PromiseModel::Found found);
