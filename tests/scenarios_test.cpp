@@ -174,8 +174,10 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
     if (is_exercise(GetParam())) return;
     const Scenario scenario = load(GetParam());
     const bool is_twin = !scenario.twin_of.empty();
-    // Lessons have few records, so that each one can be seen.
-    const std::int64_t load_min = GetParam().starts_with("lessons/") ? 5 : 100;
+    // Lessons have few records, so that each one can be seen. A shrunk run may need none.
+    const bool is_shrunk = GetParam().starts_with("regressions/found/") ||
+                           GetParam().starts_with("regressions/allowed/");
+    const std::int64_t load_min = is_shrunk ? -1 : GetParam().starts_with("lessons/") ? 5 : 100;
 
     for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
         const RunReport report = run_scenario(scenario, seed);

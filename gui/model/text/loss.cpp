@@ -173,10 +173,6 @@ std::vector<BatchCopy> RecordHistory::lost_copies() const {
 Bilingual RecordHistory::explain() const {
     const std::vector<BatchCopy> copies = lost_copies();
     if (copies.empty()) return {};
-    if (std::ranges::count(copies, Removal::deletion, &BatchCopy::removal) == std::ssize(copies)) {
-        return tr_both("All replicas of %1 were deleted, and the records with them.",
-                       record_.partition.text());
-    }
     const BatchCopy& first = copies.front();
     const bool is_truncated =
         std::ranges::count(copies, Removal::truncation, &BatchCopy::removal) > 0;

@@ -64,7 +64,8 @@ TEST(VerdictTest, TellsHeldFromNeverExercisedAndNotApplicable) {
 }
 
 TEST(VerdictTest, ANamedPropertyThatIsNeverExercisedIsInconclusive) {
-    const RunReport report = run(one_producer + "always consumed-in-order");
+    const RunReport report =
+        run(one_producer + "topic idle\nload c1 consume idle\nalways consumed-in-order");
 
     EXPECT_EQ(report.code, RunCode::false_green);
     EXPECT_THAT(report.verdict, HasSubstr("consumed-in-order was never exercised"));

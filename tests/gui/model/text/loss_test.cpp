@@ -100,10 +100,5 @@ TEST_F(LossTest, NamesALeaderThatWasNotInSync) {
               "log replaced those of the other replicas.");
 }
 
-TEST_F(LossTest, NamesADeletedTopic) {
-    EXPECT_EQ(reason_for("", write_ + "  recreate orders"),
-              "All replicas of orders-0 were deleted, and the records with them.");
-}
-
 }  // namespace
 }  // namespace glasslog::gui
