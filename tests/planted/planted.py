@@ -18,8 +18,20 @@ sys.dont_write_bytecode = True
 import finders  # noqa: E402 (no byte code in the sources)
 from scratch import ROOT, Error, Scratch  # noqa: E402
 
-from tables import (Mutant, basic, detectors, partitions, raft, rooms, security, servers, simulator,  # noqa: E402
-                    storage, transactions, zookeeper)
+from tables import (  # noqa: E402
+    Mutant,
+    basic,
+    detectors,
+    partitions,
+    raft,
+    rooms,
+    security,
+    servers,
+    simulator,
+    storage,
+    transactions,
+    zookeeper,
+)
 
 Table = collections.namedtuple("Table", "mutants find columns")
 PROPERTY_COLUMNS = ["first seed", "found in", "property", "commands left"]

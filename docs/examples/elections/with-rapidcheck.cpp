@@ -4,6 +4,7 @@
 #include "sim/lab/experiment.hpp"
 
 #include <rapidcheck.h>
+
 #include <vector>
 
 using namespace glasslog::sim::lab;

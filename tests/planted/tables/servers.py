@@ -5,7 +5,8 @@ MUTANTS = {
     "a refused commit is answered only for its first partition": (
         "core/broker/handlers/groups.cpp",
         "failed.topics.back().partitions.push_back({partition.partition_index, failure->error});",
-        "if (failed.topics.back().partitions.empty()) failed.topics.back().partitions.push_back({partition.partition_index, failure->error});",
+        "if (failed.topics.back().partitions.empty()) "
+        "failed.topics.back().partitions.push_back({partition.partition_index, failure->error});",
         "groups", "responses-well-formed"),
     "a Produce that waits gets no response when its leader steps down": (
         "core/replication/partition/leading.cpp",
