@@ -170,14 +170,32 @@ TEST(RecordedHashTest, ExercisesAndExhibitsHaveTheirs) {
 
 class ScenarioFile : public testing::TestWithParam<std::string> {};
 
+// These are failures of the fuzzer in their smallest form: faults of the broker, and false alarms.
+bool is_shrunk(const std::string& file) {
+    return file.starts_with("regressions/found/") || file.starts_with("regressions/allowed/");
+}
+
+// Only its own seed is sure to reach the situation. With another one, a fault may have no effect.
+TEST_P(ScenarioFile, AShrunkFailureHoldsWithItsOwnSeed) {
+    if (!is_shrunk(GetParam())) return;
+    const Scenario scenario = load(GetParam());
+
+    const RunReport own = run_scenario(scenario, scenario.seed);
+
+    EXPECT_EQ(own.code, RunCode::holds) << report_text(own);
+    for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
+        const RunReport report = run_scenario(scenario, seed);
+        ASSERT_NE(report.code, RunCode::violated) << report_text(report);
+        if (seed == 1) expect_recorded_hash(GetParam(), report);
+    }
+}
+
 TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
-    if (is_exercise(GetParam())) return;
+    if (is_exercise(GetParam()) || is_shrunk(GetParam())) return;
     const Scenario scenario = load(GetParam());
     const bool is_twin = !scenario.twin_of.empty();
-    // Lessons have few records, so that each one can be seen. A shrunk run may need none.
-    const bool is_shrunk = GetParam().starts_with("regressions/found/") ||
-                           GetParam().starts_with("regressions/allowed/");
-    const std::int64_t load_min = is_shrunk ? -1 : GetParam().starts_with("lessons/") ? 5 : 100;
+    // Lessons have few records, so that each one can be seen.
+    const std::int64_t load_min = GetParam().starts_with("lessons/") ? 5 : 100;
 
     for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
         const RunReport report = run_scenario(scenario, seed);
