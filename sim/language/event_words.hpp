@@ -23,6 +23,6 @@ const EventWord* find_event_word(std::string_view word);
 
 // The trace has no such event, but `sometimes` and `unless` can name it: Marks finds it in the
 // metadata.
-inline constexpr std::string_view unclean_election = "unclean-election";
+inline constexpr std::string_view unclean_election_word = "unclean-election";
 
 }  // namespace glasslog::sim

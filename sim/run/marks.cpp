@@ -19,7 +19,7 @@ Marks::Marks(Context context)
     : context_(context), is_open_(context.scenario.eventually.size(), true) {
     const auto watch = [this](const std::string& word) {
         if (const EventWord* const event = find_event_word(word)) watched_.push_back(event);
-        awaits_unclean_election_ |= word == unclean_election;
+        awaits_unclean_election_ |= word == unclean_election_word;
     };
     for (const Always& always : context_.scenario.always)
         watch(always.unless);
@@ -62,7 +62,7 @@ void Marks::evaluate() {
     is_poke_planned_ = false;
     if (awaits_unclean_election_ && has_unclean_leader()) {
         awaits_unclean_election_ = false;
-        note(unclean_election, no_node);
+        note(unclean_election_word, no_node);
     }
     for (std::size_t at = 0; at < marks_.size(); ++at) {
         const Condition& condition = context_.scenario.sometimes[at].condition;

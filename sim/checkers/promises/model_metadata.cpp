@@ -51,11 +51,11 @@ void PromiseModel::read_limits(TrackedPartition& partition, TrackedReplica& repl
 
 void PromiseModel::adopt(metadata::ImagePtr image, const metadata::Image* ancestor) {
     const metadata::ImagePtr before = std::exchange(image_, std::move(image));
-    using Change = const metadata::TopicPtr*;
+    using TopicChange = const metadata::TopicPtr*;
     decltype(before->topics)::for_each_change(
         before->topics,
         image_->topics,
-        [&](const std::string& /*name*/, Change former, Change present) {
+        [&](const std::string& /*name*/, TopicChange former, TopicChange present) {
             if (former != nullptr && (present == nullptr || (*present)->id != (*former)->id))
                 end_topic(**former);
             if (present != nullptr) change_topic(*before, ancestor, **present);

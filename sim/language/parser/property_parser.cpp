@@ -65,7 +65,7 @@ std::vector<std::string> names_after_always(bool has_no) {
 
 std::vector<std::string> marked_events() {
     std::vector<std::string> events = event_words();
-    events.emplace_back(unclean_election);
+    events.emplace_back(unclean_election_word);
     return events;
 }
 
@@ -159,7 +159,7 @@ Read<Sometimes> take_sometimes(TokenReader& line, const Vocabulary& words) {
         return mark;
     }
     mark.event = TRY(line.take_one_of(marked_events()));
-    if (mark.event == unclean_election || !line.skip("on")) return mark;
+    if (mark.event == unclean_election_word || !line.skip("on")) return mark;
     if (line.is_at_call())
         return Unexpected{line.error("a node, or a name defined by a let above")};
     mark.node = TRY(take_node(line, words));
