@@ -145,6 +145,7 @@ void Stepper::answer_duplicate(const Produce& event, const log::Duplicate& dupli
           .append_time = duplicate.timestamp,
           .acks = event.acks,
           .timeout = event.timeout});
+    start_deadlines();  // the stored batch may be written already, and no other write need follow
     answer_produces();
 }
 
