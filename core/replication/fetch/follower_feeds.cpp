@@ -5,6 +5,7 @@
 #include "core/replication/partition/isr.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace glasslog::replication {
@@ -17,6 +18,17 @@ constexpr Duration rejoin_interval = Duration::seconds(1);
 
 bool is_news(const ReadResult& result) {
     return result.error != WireError::none || result.diverging || !result.records.empty();
+}
+
+// Returns a result without records, unless the replica does not lead in the follower's epoch.
+std::optional<ReadResult> present_offsets(const Replica* replica, LeaderEpoch epoch) {
+    const State* const state = replica == nullptr ? nullptr : replica->state();
+    if (state == nullptr || state->role != Role::leader || state->leader_epoch != epoch)
+        return std::nullopt;
+    return ReadResult{.high_watermark = state->high_watermark,
+                      .last_stable_offset = state->last_stable_offset(),
+                      .log_start = state->log_start,
+                      .leader_epoch = state->leader_epoch};
 }
 
 }  // namespace
@@ -302,6 +314,12 @@ void FollowerFeeds::keep(Feed& feed, const PartitionId& id, ReadResult result) {
         return;
     }
     feed.quiet.erase(id);
+    // The read itself may have raised the high watermark. Without records, the follower keeps its
+    // position and causes no further read, so it would not learn of that until the next append.
+    if (!is_news(result)) {
+        if (auto present = present_offsets(find_(id), entry.read.current_leader_epoch))
+            result = *std::move(present);
+    }
     if (!result.records.empty() && is_slowed(feed, id))
         throttle_.add(runtime_.clock.now(), result.records.size());
     entry.high_watermark = result.high_watermark;
@@ -311,25 +329,18 @@ void FollowerFeeds::keep(Feed& feed, const PartitionId& id, ReadResult result) {
 
 void FollowerFeeds::answer(Feed& feed) {
     for (const PartitionId& id : std::exchange(feed.quiet, {})) {
-        const Replica* const replica = find_(id);
-        if (replica == nullptr || replica->state() == nullptr) continue;
-        const State& state = *replica->state();
         Entry& entry = feed.entries.at(id);
-        const bool is_same =
-            state.high_watermark == entry.high_watermark && state.log_start == entry.log_start;
         // A follower gets a high watermark only after its log was compared in this epoch. If it has
         // offset 9 from a deposed leader, a high watermark of 10 would commit the wrong record
         // there. The property `committed-records-same` checks it.
-        const bool is_prefix =
-            entry.is_compared && entry.read.current_leader_epoch == state.leader_epoch;
-        if (state.role != Role::leader || is_same || !is_prefix) continue;
-        entry.high_watermark = state.high_watermark;
-        entry.log_start = state.log_start;
-        feed.results.push_back({id,
-                                {.high_watermark = state.high_watermark,
-                                 .last_stable_offset = state.last_stable_offset(),
-                                 .log_start = state.log_start,
-                                 .leader_epoch = state.leader_epoch}});
+        auto present = present_offsets(find_(id), entry.read.current_leader_epoch);
+        if (!present || !entry.is_compared) continue;
+        const bool is_same = present->high_watermark == entry.high_watermark &&
+                             present->log_start == entry.log_start;
+        if (is_same) continue;
+        entry.high_watermark = present->high_watermark;
+        entry.log_start = present->log_start;
+        feed.results.push_back({id, *std::move(present)});
     }
     feed.deadline.cancel();
     feed.quiet_timer.cancel();
