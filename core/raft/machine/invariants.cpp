@@ -72,6 +72,12 @@ Broken check_voters(const State& state) {
     return std::nullopt;
 }
 
+// The saved vote of a static quorum has no directory. A repeated request of the candidate adds it.
+bool keeps_vote(const Mark& before, const State& after) {
+    return after.voted.id == before.voted.id &&
+           (before.voted.directory.is_zero() || after.voted.directory == before.voted.directory);
+}
+
 }  // namespace
 
 Mark mark(const State& state) {
@@ -97,7 +103,7 @@ std::optional<std::string> check_step(const Mark& before, const State& after) {
     if (after.high_watermark < before.high_watermark) return "the high watermark has decreased";
     if (after.log_start < before.log_start) return "the log start has decreased";
     const bool is_same_epoch = after.epoch == before.epoch;
-    if (is_same_epoch && before.voted.id != no_node && after.voted != before.voted) {
+    if (is_same_epoch && before.voted.id != no_node && !keeps_vote(before, after)) {
         return "a second vote in one epoch";
     }
     if (is_same_epoch && before.role == Role::leader && after.role == Role::leader &&
