@@ -232,7 +232,8 @@ void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
         // The cleaner keeps the last batch of a producer only until the producer expires.
         const std::int64_t expiration_ms = model_.producer_expiration_ms();
         note(property::producer_state_kept, found, last_batches_kept(files, expiration_ms), excuse);
-        note(property::producer_state_kept, found, snapshot_is_a_fold(files, disk), excuse);
+        const auto difference = snapshot_is_a_fold(files, disk, expiration_ms);
+        note(property::producer_state_kept, found, difference, excuse);
     }
     // A delete horizon is set by the clock of one broker, and read by that of another.
     files.delete_retention_ms -= model_.clock_error_ms(no_node);

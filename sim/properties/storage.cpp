@@ -102,6 +102,24 @@ log::ProducerState producers_at(const UncompactedLog& log, Offset end) {
     return state;
 }
 
+// True if the producer can have expired after its last records below `end`, and a marker has then
+// made it known again, without batches. It cannot expire during a transaction (KIP-854).
+bool may_be_known_by_marker(const ReplicaFiles& files,
+                            ProducerId id,
+                            Offset end,
+                            std::int64_t expiration_ms) {
+    bool may_have_expired = false;
+    bool is_known_by_marker = false;
+    for (const CommittedBatch& batch : files.log.batches()) {
+        const log::BatchFacts& facts = batch.facts;
+        if (facts.producer_id != id || facts.last_offset >= end) continue;
+        is_known_by_marker = facts.is_control && (is_known_by_marker || may_have_expired);
+        may_have_expired = (facts.is_control || !facts.is_transactional) &&
+                           batch.age_ms(files.now) >= expiration_ms;
+    }
+    return is_known_by_marker;
+}
+
 }  // namespace
 
 std::optional<std::string> checkpoints_complete(const DiskImage& disk) {
@@ -166,7 +184,9 @@ std::optional<std::string> last_batches_kept(const ReplicaFiles& files,
     return std::nullopt;
 }
 
-std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files, const DiskImage& disk) {
+std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files,
+                                              const DiskImage& disk,
+                                              std::int64_t producer_expiration_ms) {
     const std::string& directory = files.segments.front().directory;
     const std::vector<Offset> all = bases_in(disk, directory, storage::SegmentFile::snapshot);
     const auto above = std::ranges::upper_bound(all, files.end);
@@ -186,10 +206,14 @@ std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files, const D
         if (right->batches().empty() ||
             find_batch(files.segments, right->batches().back().base_offset()) == nullptr)
             continue;
+        const log::ProducerState::Batch& last = right->batches().back();
+        const bool has_right_batch =
+            producer.batches().empty()
+                ? may_be_known_by_marker(files, id, at, producer_expiration_ms)
+                : producer.batches().back().last_offset == last.last_offset &&
+                      producer.batches().back().last_sequence == last.last_sequence;
         const bool is_same =
-            producer.epoch == right->epoch && !producer.batches().empty() &&
-            producer.batches().back().last_offset == right->batches().back().last_offset &&
-            producer.batches().back().last_sequence == right->batches().back().last_sequence &&
+            producer.epoch == right->epoch && has_right_batch &&
             (producer.transaction_start == no_offset) == (right->transaction_start == no_offset);
         if (!is_same) return fmt::format("producer {} in snapshot {} differs from the log", id, at);
     }

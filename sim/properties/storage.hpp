@@ -41,7 +41,9 @@ std::optional<std::string> last_batches_kept(const ReplicaFiles& files,
                                              std::int64_t producer_expiration_ms);
 
 // A follower that has copied a compacted log can lack earlier batches of a producer.
-std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files, const DiskImage& disk);
+std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files,
+                                              const DiskImage& disk,
+                                              std::int64_t producer_expiration_ms);
 
 // Replicas with the same log must detect the same duplicates.
 // from_log: the state after all batches in the log of `broker`.
