@@ -26,9 +26,9 @@ void Cluster::watch(const std::string& topic) {
 rpc::Client& Cluster::connection_at(const runtime::Endpoint& endpoint) {
     const auto found = connections_.find(endpoint);
     if (found != connections_.end()) return *found->second;
-    auto client = std::make_unique<rpc::Client>(runtime_,
-                                                endpoint,
-                                                rpc::ClientConfig{.client_id = config_.client_id});
+    const rpc::ClientConfig config{.client_id = config_.client_id,
+                                   .in_flight_count_max = config_.in_flight_count_max};
+    auto client = std::make_unique<rpc::Client>(runtime_, endpoint, config);
     return *connections_.emplace(endpoint, std::move(client)).first->second;
 }
 

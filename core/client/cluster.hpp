@@ -26,6 +26,7 @@ struct ClusterConfig {
     Duration retry_backoff = Duration::milliseconds(100);
     Duration metadata_age_max = Duration::seconds(300);  // metadata.max.age.ms
     bool allow_topic_creation = false;                   // by a Metadata request
+    std::size_t in_flight_count_max = 5;                 // requests of one connection
 };
 
 template <typename T>

@@ -36,8 +36,8 @@ struct ProducerConfig {
     std::size_t request_bytes_max = 1024 * 1024;      // max.request.size
     Duration delivery_timeout = Duration::seconds(120);
 
-    // Batches of one partition, from 1 to 5; empty: 5 with idempotence, and otherwise 1. Without
-    // idempotence, a retry can change the order of several batches.
+    // Batches of one partition; empty: 5 with idempotence, which allows no higher number, and
+    // otherwise 1. Without idempotence, a retry can change the order of several batches.
     std::optional<std::size_t> in_flight_count_max;
 
     // With an id, all records belong to transactions; it implies idempotence and Acks::all.

@@ -12,8 +12,8 @@
 namespace glasslog::client {
 namespace {
 
-constexpr std::size_t in_flight_of_partition_max =
-    5;                                             // the broker keeps the sequences of five batches
+// The broker keeps the sequences of five batches.
+constexpr std::size_t idempotent_in_flight_max = 5;
 constexpr std::size_t record_overhead_bytes = 64;  // memory besides key, value and headers
 constexpr std::size_t request_overhead_bytes = 256;
 
@@ -24,15 +24,22 @@ Duration metadata_age(const runtime::Runtime& runtime, const ClusterConfig& conf
 }
 
 AccumulatorConfig batching_of(const ProducerConfig& config, bool is_idempotent) {
-    const std::size_t in_flight =
-        config.in_flight_count_max.value_or(is_idempotent ? in_flight_of_partition_max : 1);
-    return {
-        .batch_bytes = config.batch_bytes,
-        .linger = config.linger,
-        .delivery_timeout = config.delivery_timeout,
-        .compression = config.compression,
-        .in_flight_count_max = std::clamp<std::size_t>(in_flight, 1, in_flight_of_partition_max),
-        .is_transactional = config.transactional_id.has_value()};
+    std::size_t in_flight =
+        config.in_flight_count_max.value_or(is_idempotent ? idempotent_in_flight_max : 1);
+    if (is_idempotent) in_flight = std::min(in_flight, idempotent_in_flight_max);
+    return {.batch_bytes = config.batch_bytes,
+            .linger = config.linger,
+            .delivery_timeout = config.delivery_timeout,
+            .compression = config.compression,
+            .in_flight_count_max = std::max<std::size_t>(in_flight, 1),
+            .is_transactional = config.transactional_id.has_value()};
+}
+
+// Each batch of a partition travels in a request of its own.
+ClusterConfig with_room_for_batches(ClusterConfig cluster, const ProducerConfig& config) {
+    cluster.in_flight_count_max =
+        std::max(cluster.in_flight_count_max, config.in_flight_count_max.value_or(1));
+    return cluster;
 }
 
 std::size_t bytes_of(const NewRecord& record) {
@@ -54,7 +61,9 @@ bool has_leader(const TopicView& topic, PartitionIndex index) {
 Producer::Sender::Sender(const runtime::Runtime& runtime,
                          const ClusterConfig& cluster,
                          const ProducerConfig& config)
-    : runtime_(runtime), config_(config), cluster_(runtime, cluster) {
+    : runtime_(runtime),
+      config_(config),
+      cluster_(runtime, with_room_for_batches(cluster, config)) {
     if (config.transactional_id.has_value()) {
         config_.acks = Acks::all;
         config_.idempotence = Idempotence::on;

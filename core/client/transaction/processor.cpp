@@ -76,6 +76,11 @@ Expected<void, ClientError> Processor::produce(NewRecord record, ClientDone<Reco
     return accepted;
 }
 
+void Processor::seek(const TopicPartition& partition, Offset offset) {
+    consumer_.seek(partition, offset);
+    committed_.erase(partition);
+}
+
 void Processor::commit(ClientDone<void> done) {
     GroupOffsets positions = consumer_.positions();
     GroupOffsets moved = positions;

@@ -37,6 +37,10 @@ public:
     // Like Producer::produce; `done` may be empty. After an error the poll cannot be committed.
     Expected<void, ClientError> produce(NewRecord record, ClientDone<RecordPlace> done = {});
 
+    // Moves the position in an assigned partition. Call it directly before commit(), which stores
+    // the new position together with the results.
+    void seek(const TopicPartition& partition, Offset offset);
+
     // Commits the results and the positions. Call it also after an empty poll, which can have moved
     // a position past markers. After an error, poll again: that finds out what was committed.
     void commit(ClientDone<void> done);
