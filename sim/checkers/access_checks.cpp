@@ -104,7 +104,7 @@ bool AccessChecks::may_complete(const LoadSpec& load) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr) return true;
     if (!may(read, ResourceType::group, member->group)) return false;
-    if (!member->output.empty()) return may(write, ResourceType::topic, member->output);
+    if (!member->output.empty() && !may(write, ResourceType::topic, member->output)) return false;
     return member->protocol != "streams" ||
            (may(all, ResourceType::topic, repartition_topic(member->group)) &&
             may(all, ResourceType::topic, changelog_topic(member->group)));

@@ -39,21 +39,23 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
     add(*owned_.emplace_back(make_basic_log_checks(report)));
     if (has_controllers) quorum = make<QuorumChecks>(cluster, history, report);
     if (has_brokers) replicas = make<ReplicaChecks>(cluster, *promises, report);
-    if (history.has_transactions())
-        transactions =
+    if (has_brokers) {
+        transaction_checks_ =
             make<TransactionChecks>(cluster.world(), history, conditions, *promises, report);
+    }
     if (has_brokers && expectations.checks_any(storage_subject)) {
         make<StorageChecks>(cluster, history, *promises, report);
         make<RetentionChecks>(cluster.world(), history, *promises, report);
     }
     if (expectations.checks_any(server_subject)) make<ServerChecks>(cluster, report);
-    watch_groups();
+    watch_loads();
     if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
     add(*owned_.emplace_back(make_basic_client_checks(history, report)));
 }
 
-void Checkers::watch_groups() {
+void Checkers::watch_loads() {
+    if (context_.history.has_transactions()) transactions = transaction_checks_;
     if (groups != nullptr || context_.conditions.group_history().groups().empty()) return;
     groups = make<GroupChecks>(context_.conditions, context_.expectations.reporter());
 }

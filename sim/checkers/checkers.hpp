@@ -32,8 +32,9 @@ public:
     // Starts the checks that look at the cluster periodically. Called once, before the first event.
     void start_timers();
 
-    // Begins to check the groups, if there are any. Called again when a step adds a member.
-    void watch_groups();
+    // Begins to check the groups and the transactions, if there are any. Called again when a step
+    // adds a load.
+    void watch_loads();
 
     // Adds the checker of an extension, which must exist until the end of the run.
     void add(Checker& checker) { all_.push_back(&checker); }
@@ -61,6 +62,7 @@ private:
     Checks* make(Arguments&&... arguments);
 
     Context context_;
+    TransactionChecks* transaction_checks_ = nullptr;  // it follows the replicas from the start
     std::vector<std::unique_ptr<Checker>> owned_;
     std::vector<Checker*> all_;
 };

@@ -23,8 +23,8 @@ namespace glasslog::sim {
 class RaftChecks {
 public:
     struct Quorum {
-        std::vector<std::string> voters;
-        std::string folder;                                        // has the log on each disk
+        const std::vector<std::string>& voters;  // they can become fewer during a run
+        std::string folder;                      // has the log on each disk
         UniqueFunction<const raft::State*(NodeId node)> state_of;  // nullptr: not running
         UniqueFunction<void(NodeId node)> on_look;  // after the log of a running node was checked
     };

@@ -59,10 +59,13 @@ GroupExcuses TransactionChecks::excuses_of(const std::string& id,
                                            const TopicPartition& name) const {
     const GroupRecord& group = conditions_.group_history().groups().at(id);
     const GroupPartition& partition = group.partitions.at(name.text());
-    const auto writes = [](const auto& entry) { return entry.second.writes; };
+    const auto has_results = [](const auto& entry) { return entry.second.has_results; };
+    const bool commits_apart = group.has(&ApplicationView::has_committed_apart);
     std::string both;
     if (partition.is_moved) both = "an operator has set the offset of the group";
-    if (!std::ranges::all_of(group.applications, writes))
+    if (!std::ranges::all_of(group.applications, has_results))
+        both = "a member of the group writes no results";
+    if (commits_apart && group.has(&ApplicationView::writes))
         both = "a member of the group commits outside transactions";
     const Promises& promises = history_.promises();
     const std::string again = why_read_again(group, partition, promises);
@@ -71,8 +74,14 @@ GroupExcuses TransactionChecks::excuses_of(const std::string& id,
     const auto loss = promises.damage(name);
     if (both.empty())
         excuses.for_none = excuse_for(loss ? loss : promises.damage(group.offsets_partition));
+    if (commits_apart && group.has(&ApplicationView::has_committed_later))
+        excuses.for_two = "a member commits its results before its offsets";
+    if (group.has(&ApplicationView::has_committed_before))
+        excuses.for_none = "a member commits its offsets before its results";
     excuses.starts_at_latest = group.has(&ApplicationView::has_started_at_latest);
-    const bool may_have_reset = !again.empty() || promises.log_start(name) > Offset(0);
+    // Results that are committed apart from the offsets do not prove that there is an offset.
+    const bool may_have_reset =
+        commits_apart || !again.empty() || promises.log_start(name) > Offset(0);
     if (excuses.starts_at_latest && may_have_reset)
         excuses.for_none = "a member without a usable offset starts at the end of the log";
     return excuses;
@@ -144,6 +153,7 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
 void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset to) {
     if (where.name.topic == "__cluster_metadata") return;
     where.replicas[node].high_watermark = to;
+    if (!history_.has_transactions()) return;  // a step may add the first
     const auto found = model_.find(node, where.name.topic, where.name.partition);
     if (!found) return;
     for (const CommittedBatch& batch : found.partition->records.from(where.read_end)) {
@@ -303,7 +313,7 @@ void TransactionChecks::check_hanging(const std::string& obstacle) {
 }
 
 void TransactionChecks::conclude() {
-    if (!history_.is_audited()) return;
+    if (!history_.is_audited() || !history_.has_transactions()) return;
     GroupPositions committed;
     for (const auto& [id, group] : conditions_.group_history().groups()) {
         for (const auto& [name, one] : group.partitions)

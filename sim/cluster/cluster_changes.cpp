@@ -40,7 +40,7 @@ void ScenarioCluster::change(const Step& step) {
             remove_load(*world_.find_node(name));
     }
     change_setup(scenario_, step);
-    if (is_workshop_) update_bootstrap();
+    if (is_workshop_ && !scenario_.brokers.empty()) update_bootstrap();
     if (const auto* const added = std::get_if<AddLoadStep>(&step)) add_load(added->load);
     if (!std::holds_alternative<SeekStep>(step)) changed_(step);
     const std::string text = print(step);
@@ -96,17 +96,29 @@ void ScenarioCluster::update_bootstrap() {
     client_config_.bootstrap.push_back({any_broker_host, broker_port});
     client_config_.metadata_age_max = workshop_metadata_age;
     world_.set_alias(any_broker_host, nodes);
-    for (const NodeId gone : retired_)
-        world_.set_alias(world_.name_of(gone), nodes);
+    for (const NodeId gone : retired_) {
+        // A voter that has missed the removal of another would send its requests to itself.
+        const std::string& name = world_.name_of(gone);
+        if (std::ranges::count(first_.controllers, name) == 0) world_.set_alias(name, nodes);
+    }
+}
+
+std::vector<Machines::Broker> ScenarioCluster::servers_at(const std::vector<std::string>& names,
+                                                          std::uint16_t port) {
+    std::vector<Broker> all;
+    for (const std::string& name : names) {
+        const NodeId node = *world_.find_node(name);
+        all.push_back({node, {name, port}, world_.is_running(node) && !is_stopping(node)});
+    }
+    return all;
 }
 
 std::vector<Machines::Broker> ScenarioCluster::brokers() {
-    std::vector<Broker> all;
-    for (const std::string& name : scenario_.brokers) {
-        const NodeId node = *world_.find_node(name);
-        all.push_back({node, {name, broker_port}, world_.is_running(node) && !is_stopping(node)});
-    }
-    return all;
+    return servers_at(scenario_.brokers, broker_port);
+}
+
+std::vector<Machines::Broker> ScenarioCluster::staying_controllers() {
+    return servers_at(scenario_.controllers, controller_port);
 }
 
 // --- adding -------------------------------------------------------------------------------------
@@ -178,6 +190,12 @@ void ScenarioCluster::remove(const RemoveStep& step) {
     restarting_.erase(node);
     std::erase(restarts_, node);
     if (std::ranges::any_of(scenario_.loads, is_member)) create_offsets_topic();
+    const bool is_controller = std::ranges::count(controllers_, step.name) > 0;
+    for (const LoadSpec& load : scenario_.loads) {
+        // The present process of such a load would add the voter again.
+        if (is_controller && std::holds_alternative<VotersLoad>(load.work) && running_load(load))
+            restart_cleanly(*world_.find_node(load.client));
+    }
     const auto remaining_count = static_cast<std::int32_t>(scenario_.brokers.size());
     queue().push(text, changes::Retire{node, remaining_count, scenario_.is_zookeeper_mode});
 }
@@ -191,6 +209,18 @@ void ScenarioCluster::remove_load(NodeId node) {
     leaving_.insert(node);
     stop_soon(node);
     world_.at(world_.now() + leave_patience, [this, node] { world_.stop(node); });
+}
+
+bool ScenarioCluster::is_voter(NodeId server) {
+    if (std::ranges::count(controllers_, world_.name_of(server)) == 0) return false;
+    bool is_removal_committed = false;
+    for (const std::string& name : controllers_) {
+        const raft::State* const state = quorum_state(*world_.find_node(name));
+        if (state == nullptr) continue;
+        if (state->voters().find(server) != nullptr) return true;
+        if (state->voter_history.back().offset < state->high_watermark) is_removal_committed = true;
+    }
+    return !is_removal_committed;
 }
 
 void ScenarioCluster::wake(NodeId broker) {
@@ -239,6 +269,7 @@ void ScenarioCluster::see_end(NodeId node, bool has_stopped) {
     world_.emit(node, trace::kinds::NodeRemoved{});
     if (!configs_.contains(world_.name_of(node))) return;
     retired_.insert(node);
+    std::erase(controllers_, world_.name_of(node));
     update_bootstrap();
 }
 
@@ -349,12 +380,12 @@ Machines::Seeker ScenarioCluster::seek(const SeekStep& step,
         const auto* const work = std::get_if<MemberLoad>(&load.work);
         if (work == nullptr || work->group != step.group) continue;
         if (running_load(load) == nullptr) continue;
-        auto* const member = dynamic_cast<MemberProgram*>(running_load(load));
-        const bool can_seek = member != nullptr && load.topic == step.topic;
+        const bool can_seek = load.topic == step.topic;
         if (seeker != Seeker::member) seeker = can_seek ? Seeker::member : Seeker::nobody;
         if (!can_seek) continue;
         const bool is_paused = world_.is_paused(*world_.find_node(load.client));
-        if (!is_paused && member->seek(step, id, done)) changed_(step);
+        if (!is_paused)
+            running_load(load)->seek({step, id, [this, step] { changed_(step); }, done});
     }
     if (seeker == Seeker::admin) changed_(step);
     return seeker;

@@ -60,14 +60,49 @@ const TopicSpec& streams_source(const LoadSpec& load, const Scenario& first, con
     return topic == first.topics.end() ? now : *topic;
 }
 
+struct MemberSetup {
+    const Scenario& scenario;
+    const TopicSpec& source;  // for the topology of a streams member
+    History& history;
+};
+
 std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
                                             const client::ClusterConfig& cluster,
                                             const LoadSpec& load,
-                                            const Scenario& scenario,
-                                            History& history) {
-    if (!std::get<MemberLoad>(load.work).output.empty())
+                                            const MemberSetup& setup) {
+    const auto& work = std::get<MemberLoad>(load.work);
+    const auto& [scenario, source, history] = setup;
+    const bool is_streams = work.protocol == "streams";
+    if (work.commits_in_transactions() && !is_streams)
         return std::make_unique<ProcessorProgram>(runtime, cluster, load, scenario, history);
-    return std::make_unique<MemberProgram>(runtime, cluster, load, history);
+    std::unique_ptr<ResultWriter> writer;
+    if (!work.output.empty())
+        writer = std::make_unique<ResultWriter>(runtime, cluster, load, scenario, history);
+    if (is_streams)
+        return std::make_unique<StreamsProgram>(runtime, cluster, load, source, std::move(writer));
+    return std::make_unique<MemberProgram>(runtime, cluster, load, history, std::move(writer));
+}
+
+// A source reads its positions, whose topic a step may have removed.
+std::int32_t input_partition_count(const LoadSpec& load, const Scenario& setup) {
+    if (std::holds_alternative<RegistryLoad>(load.work)) return 1;
+    const auto* const source = std::get_if<SourceLoad>(&load.work);
+    const TopicSpec* const topic =
+        find_topic(setup, source != nullptr ? source->positions : load.topic);
+    return topic == nullptr ? 1 : topic->partitions;
+}
+
+std::unique_ptr<LoadProgram> model_program(const runtime::Runtime& runtime,
+                                           const client::ClusterConfig& cluster,
+                                           const LoadSpec& load,
+                                           const Scenario& scenario,
+                                           History& history) {
+    const std::int32_t count = input_partition_count(load, scenario);
+    if (std::holds_alternative<SourceLoad>(load.work))
+        return std::make_unique<SourceProgram>(runtime, cluster, load, count, history);
+    if (std::holds_alternative<JobLoad>(load.work))
+        return std::make_unique<JobProgram>(runtime, cluster, load, count, history);
+    return std::make_unique<RegistryProgram>(runtime, cluster, load, count, history);
 }
 
 std::unique_ptr<LoadProgram> producing_program(const runtime::Runtime& runtime,
@@ -140,6 +175,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
     const auto topic = std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
     const PlantedRules rules = rules_with(scenario_.mistake);
     using Made = std::unique_ptr<LoadProgram>;
+    const auto model = [&] { return model_program(runtime, cluster, load, scenario_, history_); };
     return std::visit(
         overloaded{
             [&](const TopicsLoad&) -> Made {
@@ -155,11 +191,9 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                          topic->partitions,
                                                          history_);
             },
-            [&](const MemberLoad& work) -> Made {
-                if (work.protocol != "streams")
-                    return member_program(runtime, cluster, load, scenario_, history_);
+            [&](const MemberLoad&) {
                 const TopicSpec& source = streams_source(load, first_, *topic);
-                return std::make_unique<StreamsProgram>(runtime, cluster, load, source);
+                return member_program(runtime, cluster, load, {scenario_, source, history_});
             },
             [&](const WorkerLoad&) -> Made {
                 return std::make_unique<WorkerProgram>(runtime, cluster, load);
@@ -170,15 +204,9 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             [&](const InspectLoad&) -> Made {
                 return std::make_unique<InspectProgram>(runtime, cluster, load, scenario_);
             },
-            [&](const SourceLoad&) -> Made {
-                return std::make_unique<SourceProgram>(runtime, cluster, load, history_);
-            },
-            [&](const JobLoad&) -> Made {
-                return std::make_unique<JobProgram>(runtime, cluster, load, history_);
-            },
-            [&](const RegistryLoad&) -> Made {
-                return std::make_unique<RegistryProgram>(runtime, cluster, load, history_);
-            },
+            [&](const SourceLoad&) { return model(); },
+            [&](const JobLoad&) { return model(); },
+            [&](const RegistryLoad&) { return model(); },
             [&](const SessionLoad&) { return ensemble_.load_program(load, runtime, rules); },
             [&](const ResourceLoad&) { return ensemble_.load_program(load, runtime, rules); },
             [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },

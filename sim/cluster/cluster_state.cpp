@@ -14,7 +14,7 @@ zookeeper::kafka::Coordination* ScenarioCluster::zookeeper_mode(NodeId node) {
 }
 
 const std::vector<std::string>& ScenarioCluster::candidates() const {
-    return scenario_.is_zookeeper_mode ? scenario_.brokers : scenario_.controllers;
+    return scenario_.is_zookeeper_mode ? scenario_.brokers : controllers_;
 }
 
 metadata::Service* ScenarioCluster::metadata(NodeId node) {
@@ -64,7 +64,7 @@ std::optional<NodeId> ScenarioCluster::follower() {
 metadata::ImagePtr ScenarioCluster::latest_image() {
     if (scenario_.is_zookeeper_mode) return ensemble_.stored_image();
     metadata::ImagePtr latest;
-    for (const std::string& name : scenario_.controllers) {
+    for (const std::string& name : controllers_) {
         metadata::Service* const service = metadata(*world_.find_node(name));
         if (service == nullptr) continue;
         const metadata::ImagePtr image = service->image();

@@ -155,7 +155,8 @@ void ScenarioCluster::add_broker_node(const std::string& name,
         std::vector<runtime::Runtime> observed;
         for (runtime::Runtime& reactor : reactors) {
             if (has_store(scenario_)) reactor.store = &world_.store().attach(reactor);
-            observed.push_back(tap.tapped(security_.secured(name, ensemble_.observed(reactor))));
+            observed.push_back(
+                tap.tapped(security_.secured_server(name, ensemble_.observed(reactor))));
         }
         auto program =
             std::make_unique<BrokerProgram>(std::move(observed), configs_.at(name), rules, ended);
@@ -515,6 +516,11 @@ void ScenarioCluster::start_brokers() {
         release.clear();
     for (const std::string& name : all_server_names(scenario_))
         world_.restart(*world_.find_node(name));
+    // The quorum may need a removed controller until that has left it.
+    for (const std::string& name : controllers_) {
+        const NodeId node = *world_.find_node(name);
+        if (is_removed(node)) wake(node);
+    }
 }
 
 bool ScenarioCluster::are_brokers_ready() {

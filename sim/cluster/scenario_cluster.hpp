@@ -78,7 +78,8 @@ public:
     // The names of brokers, controllers and clients.
     const std::vector<std::string>& names() const { return names_; }
 
-    const std::vector<std::string>& controllers() const { return scenario_.controllers; }
+    // A controller that a step has removed is among these until it is gone.
+    const std::vector<std::string>& controllers() const { return controllers_; }
 
     // The active controller: of several nodes that consider themselves active, the one of the
     // highest epoch. Empty when no node is active.
@@ -265,6 +266,9 @@ private:
 
     // These are in cluster_changes.cpp.
     std::vector<Broker> brokers() override;
+    std::vector<Broker> staying_controllers() override;
+    std::vector<Broker> servers_at(const std::vector<std::string>& names, std::uint16_t port);
+    bool is_voter(NodeId server) override;
     const TopicSpec* wanted_topic(const std::string& name) override;
     void wake(NodeId broker) override;
     bool retire(NodeId broker) override;
@@ -289,6 +293,7 @@ private:
 
     const Scenario first_;  // as the run began; the numbers of its nodes follow from it
     Scenario scenario_;
+    std::vector<std::string> controllers_ = first_.controllers;
     History& history_;
     client::ClusterConfig client_config_;
     std::string cluster_id_;  // set when the cluster is formatted

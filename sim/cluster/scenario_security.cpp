@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -17,6 +18,11 @@ constexpr std::string_view cluster_subject_end = ",O=cluster";
 // Extracts the user from a subject such as "CN=alice" or "CN=b1,O=cluster".
 std::optional<std::string> user_in_subject(const std::string& subject) {
     return subject.ends_with(cluster_subject_end) ? cluster_user : subject.substr(3);
+}
+
+bool is_port_of_kafka(std::uint16_t port) {
+    return port == broker_port || port == controller_port || port == plaintext_port ||
+           port == replication_port;
 }
 
 }  // namespace
@@ -63,7 +69,8 @@ std::string ScenarioSecurity::password_of(const std::string& user) const {
 // Returns the login with its password. Controllers could not check SCRAM before they have a quorum.
 std::optional<LoginSpec> ScenarioSecurity::login_of(const std::string& name) const {
     if (spec_.plaintext.contains(name)) return std::nullopt;
-    const auto given = spec_.logins.find(name);
+    auto given = spec_.logins.find(name);
+    if (given == spec_.logins.end() && is_load(name)) given = spec_.logins.find(other_loads_word);
     if (given == spec_.logins.end() && is_load(name)) return std::nullopt;
     LoginSpec login = given == spec_.logins.end() ? LoginSpec{cluster_user} : given->second;
     if (login.user == cluster_user) login.is_plain = true;
@@ -98,25 +105,44 @@ runtime::Runtime ScenarioSecurity::secured(const std::string& name,
         credentials = {login->is_plain ? "PLAIN" : "SCRAM-SHA-256",
                        login->user,
                        Secret(login->password)};
+    return layered(name, runtime, std::move(credentials));
+}
+
+// In ZooKeeper mode, brokers do not log in to each other.
+runtime::Runtime ScenarioSecurity::secured_server(const std::string& name,
+                                                  const runtime::Runtime& runtime) {
+    const bool is_anonymous = spec_.is_given && scenario_.is_zookeeper_mode;
+    return is_anonymous ? layered(name, runtime, std::nullopt) : secured(name, runtime);
+}
+
+runtime::Runtime ScenarioSecurity::layered(const std::string& name,
+                                           const runtime::Runtime& runtime,
+                                           std::optional<runtime::Credentials> credentials) {
     const auto layers = [this, name, runtime](ConnectionPtr inner) {
         return wrap(name, runtime, std::move(inner));
     };
-    return runtime.with(transports_.emplace_back(runtime.transport, layers, credentials));
+    return runtime.with(
+        transports_.emplace_back(runtime.transport, layers, std::move(credentials)));
 }
 
 // From the network up: the attackers, TLS, the observer. With SASL, only listeners have
-// certificates.
+// certificates. The connections to ZooKeeper, to a registry and to a resource have no layers.
 ConnectionPtr ScenarioSecurity::wrap(const std::string& name,
                                      const runtime::Runtime& runtime,
                                      ConnectionPtr inner) {
     const auto id = static_cast<std::int64_t>(inner->id());
     const std::string listener = inner->listener();
+    const std::uint16_t port = inner->peer().port;
+    if (listener.empty() ? !is_port_of_kafka(port) : is_load(name)) return inner;
+    const bool is_replication =
+        listener.empty() ? port == replication_port : listener == replication_listener;
     inner = std::make_unique<LayeredConnection>(
         std::move(inner),
         [this, id, &trace = runtime.trace](Bytes& message, const runtime::MessageTag&) {
             attack(trace, id, message);
         });
-    if (spec_.has_tls && listener != "PLAINTEXT" && !spec_.plaintext.contains(name)) {
+    if (spec_.has_tls && !is_replication && listener != "PLAINTEXT" &&
+        !spec_.plaintext.contains(name)) {
         const bool has_none = listener.empty() && spec_.has_sasl;
         inner =
             with_tls(std::move(inner), runtime, has_none ? Certificate() : certificate_of(name));
@@ -148,7 +174,9 @@ void ScenarioSecurity::attack(runtime::Trace& trace, std::int64_t connection, By
     };
     if (is_attacked(FaultSort::eavesdropper, connection)) report(overhear(message));
     if (!is_attacked(FaultSort::meddler, connection)) return;
-    if (spec_.has_tls || is_load(world_.name_of(ends(connection).client))) report(meddle(message));
+    const bool have_servers_tls = spec_.has_tls && !scenario_.is_zookeeper_mode;
+    if (have_servers_tls || is_load(world_.name_of(ends(connection).client)))
+        report(meddle(message));
 }
 
 FaultId ScenarioSecurity::inject(const FaultKind& kind, const std::vector<NodeId>& nodes) {

@@ -58,6 +58,7 @@ public:
 
     // Called for each reactor at each start of a node.
     runtime::Runtime secured(const std::string& name, const runtime::Runtime& runtime);
+    runtime::Runtime secured_server(const std::string& name, const runtime::Runtime& runtime);
 
     // --- faults
 
@@ -105,6 +106,9 @@ private:
     std::optional<LoginSpec> login_of(const std::string& name) const;
     std::string password_of(const std::string& user) const;
     Certificate certificate_of(const std::string& name) const;
+    runtime::Runtime layered(const std::string& name,
+                             const runtime::Runtime& runtime,
+                             std::optional<runtime::Credentials> credentials);
     ConnectionPtr wrap(const std::string& name,
                        const runtime::Runtime& runtime,
                        ConnectionPtr inner);

@@ -101,6 +101,11 @@ std::vector<protocol::Acl> open_acls() {
     return acls;
 }
 
+// ZooKeeper mode has no SCRAM.
+bool draw_plain(const Scenario& scenario, std::size_t percent, Dice& dice) {
+    return scenario.security.has_sasl && (scenario.is_zookeeper_mode || dice.percent(percent));
+}
+
 // Adds a consumer that must never get a record, because of its password or of an ACL.
 void add_intruder(Dice& dice, Scenario& scenario) {
     SecuritySpec& spec = scenario.security;
@@ -110,7 +115,7 @@ void add_intruder(Dice& dice, Scenario& scenario) {
     scenario.loads.push_back({.client = "intruder", .topic = topic, .work = ConsumeLoad{}});
     spec.passwords["eve"] = "eve-secret";
     spec.logins["intruder"] = {"eve",
-                               spec.has_sasl && dice.percent(50),
+                               draw_plain(scenario, 50, dice),
                                has_wrong_password ? "guess" : ""};
     if (has_wrong_password) return;
     const bool is_prefix = dice.percent(50);
@@ -147,20 +152,25 @@ void draw_security(const Plan& plan, Dice& dice, Scenario& scenario) {
     spec.is_given = true;
     spec.has_sasl = dice.percent(75);
     spec.has_tls = !spec.has_sasl || dice.percent(40);
-    spec.has_acls = dice.percent(75);
+    spec.has_acls = !scenario.is_zookeeper_mode && dice.percent(75);
     spec.allows_without_acl = spec.has_acls && dice.percent(20);
     if (spec.has_sasl && dice.percent(40)) spec.session_max = plan.draw_timeout(dice) * 2;
     if (spec.has_acls && !spec.allows_without_acl) spec.acls = open_acls();
     spec.passwords = {{"ana", "ana-secret"}, {"bia", "bia-secret"}};
+    // SCRAM is slow on purpose, so most loads log in with PLAIN.
+    const auto draw_login = [&] {
+        LoginSpec login{dice.pick({"ana", "bia"})};
+        login.is_plain = draw_plain(scenario, 80, dice);
+        return login;
+    };
     for (const LoadSpec& load : scenario.loads) {
         if (dice.percent(8)) {
             spec.plaintext.insert(load.client);
         } else {
-            // SCRAM is slow on purpose, so most loads log in with PLAIN.
-            spec.logins[load.client] = {dice.pick({"ana", "bia"}),
-                                        spec.has_sasl && dice.percent(80)};
+            spec.logins[load.client] = draw_login();
         }
     }
+    spec.logins[other_loads_word] = draw_login();
     if (dice.percent(50)) add_intruder(dice, scenario);
 }
 

@@ -83,7 +83,6 @@ constexpr FeatureKind feature_table[]{
      .name = "security",
      .about = "a node has logged in",
      .percent = 10,
-     .needs = Coordination::kraft,
      .since = "3.5-IV2"},
     {.feature = Feature::voters,
      .name = "voters",

@@ -26,6 +26,12 @@ constexpr Duration option_time_min = Duration::milliseconds(10);
 // Consumers and workers always let a Fetch wait for half of this.
 constexpr Duration reader_timeout_min = Duration::seconds(1);
 
+void make_idempotent(ProduceLoad& load) {
+    load.acks = "all";
+    load.is_idempotent = true;
+    load.in_flight_count = std::min(load.in_flight_count, idempotent_in_flight_limit);
+}
+
 // Draws the options of one load.
 class OptionDrawer {
 public:
@@ -42,7 +48,9 @@ public:
         load.linger =
             dice_.percent(20) ? Duration() : dice_.magnitude(one_millisecond, plan_.patience / 2);
         load.request_timeout = request_timeout();
-        if (dice_.percent(25)) load.in_flight_count = dice_.between(1, 5);
+        if (dice_.percent(25))
+            load.in_flight_count =
+                dice_.between(1, load.is_idempotent ? idempotent_in_flight_limit : 12);
         if (dice_.percent(20))
             load.delivery_timeout = load.linger + load.request_timeout * dice_.between(1, 4);
         if (dice_.percent(12)) load.count = dice_.magnitude(1, 100);
@@ -53,8 +61,7 @@ public:
     // Some transactions take longer than they may, so that the coordinator aborts them.
     ProduceLoad transactional_producer(const std::string& topic) {
         ProduceLoad load = producer(topic);
-        load.acks = "all";
-        load.is_idempotent = true;
+        make_idempotent(load);
         load.delivery_timeout = ProduceLoad().delivery_timeout;
         load.transaction_records = dice_.between(1, dice_.percent(85) ? 3 : 8);
         load.every = *load.every + plan_.gap;
@@ -189,6 +196,7 @@ public:
         if (plan_.has(Feature::share_groups)) add_share_group();
         add_administrators();
         if (dice_.percent(1)) add_models();
+        if (dice_.percent(3)) add_users_of_schemas();
     }
 
     void add_zookeeper_loads() {
@@ -258,8 +266,7 @@ private:
     // The replicas must remember this producer when its few records have left their logs.
     void add_brief_producer(const std::string& topic) {
         ProduceLoad load = options_.producer(topic);
-        load.acks = "all";
-        load.is_idempotent = true;
+        make_idempotent(load);
         load.count = dice_.between(1, 3);
         add("p", topic, std::move(load));
     }
@@ -284,6 +291,8 @@ private:
         MemberLoad common{.group = protocol + "-group", .protocol = protocol};
         const std::string topic = any_input();
         if (dice_.percent(12)) common.from = "latest";
+        if (plan_.has(Feature::transactions) && dice_.percent(protocol == "streams" ? 35 : 60))
+            add_results(common);
         if (protocol != "streams") draw_habits(common);
         const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(50);
         const std::size_t count = dice_.pick<std::size_t>({1, 2, 2, 3, 3});
@@ -302,11 +311,11 @@ private:
     void draw_habits(MemberLoad& member) {
         const std::vector<std::string> assignors = assignors_of(member);
         if (dice_.percent(75)) member.assignor = dice_.pick(assignors);
-        if (!plan_.has(Feature::transactions) || dice_.percent(40)) {
-            member.commit =
-                dice_.percent(65) ? "after" : dice_.pick({"auto", "auto", "before", "never"});
-            return;
-        }
+        if (dice_.percent(member.output.empty() ? 35 : 20))
+            member.commit = dice_.pick({"auto", "auto", "before", "never"});
+    }
+
+    void add_results(MemberLoad& member) {
         member.output = add_output_topic(member.protocol + "-results", dice_.pick({1, 2}));
         if (dice_.percent(50)) add("r", member.output, options_.consumer());
     }
@@ -353,10 +362,9 @@ private:
 
     // These models only produce and consume, so they are rare.
     void add_models() {
-        const std::string rows = add_output_topic("rows", 1);
-        const std::string positions = add_output_topic("positions", 1);
-        const std::string totals = add_output_topic("totals", 1);
-        const std::string schemas = add_output_topic("schemas", 1);
+        const std::string rows = add_output_topic("rows", dice_.pick({1, 3}));
+        const std::string positions = add_output_topic("positions", dice_.pick({1, 2}));
+        const std::string totals = add_output_topic("totals", dice_.pick({1, 2}));
         add("s",
             rows,
             SourceLoad{positions,
@@ -364,7 +372,32 @@ private:
                        rounds_of(4, 16),
                        dice_.between(1, 3)});
         add("j", rows, JobLoad{totals, dice_.between(1, 3), dice_.percent(50)});
-        add("s", schemas, RegistryLoad{dice_.pick({"backward", "forward", "full", "none"})});
+    }
+
+    // A reader that needs a field which is not written ends at its first record.
+    void add_users_of_schemas() {
+        std::string registry;
+        if (dice_.percent(60)) {
+            registry = unused_name(scenario_, "s");
+            const std::string schemas = add_output_topic("schemas", 1);
+            add("s", schemas, RegistryLoad{dice_.pick({"backward", "forward", "full", "none"})});
+        }
+        const std::string topic = add_output_topic("prices", dice_.pick({1, 2}));
+        const auto add_user = [&](std::string_view prefix, auto work, Schema fields) {
+            work.schema = {std::move(fields), registry};
+            add(prefix, topic, std::move(work));
+        };
+        const auto needed = [&] { return Schema{dice_.percent(85) ? "price" : "tax"}; };
+        add_user("p", options_.producer(topic), {"id", "price"});
+        const ConsumeLoad consumer = options_.consumer();
+        add_user("r", consumer, needed());
+        if (plan_.has(Feature::classic_groups)) {
+            const MemberLoad member = options_.member_like({.group = "price-group"});
+            add_user("m", member, needed());
+        }
+        if (!plan_.has(Feature::share_groups)) return;
+        const WorkerLoad worker = options_.worker_like({.group = "price-queue"});
+        add_user("w", worker, needed());
     }
 
     void add_session(const std::string& name, decltype(SessionLoad::work) work) {

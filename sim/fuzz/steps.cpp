@@ -113,6 +113,11 @@ public:
         return only(RemoveStep{RemoveStep::What::node, dice_.pick(setup_.brokers)});
     }
 
+    Episode remove_controller() {
+        if (setup_.controllers.empty()) return {};
+        return only(RemoveStep{RemoveStep::What::node, dice_.pick(setup_.controllers)});
+    }
+
     Episode upgrade() {
         const std::vector<std::string> servers = dice_.some(server_names(setup_), SIZE_MAX);
         const Duration gap_max = plan_.busy.front().length() / (2 * std::ssize(servers));
@@ -181,6 +186,15 @@ public:
         return maybe_undone(AddLoadStep{load}, RemoveStep{RemoveStep::What::node, load.client});
     }
 
+    // The new client competes with one that does the same work.
+    Episode add_session() {
+        const LoadSpec* const peer = any_load(does<SessionLoad>);
+        if (peer == nullptr) return {};
+        LoadSpec load = *peer;
+        load.client = unused_name(setup_, "n");
+        return maybe_undone(AddLoadStep{load}, RemoveStep{RemoveStep::What::node, load.client});
+    }
+
     // The other readers keep near the end of the log, and miss what has been done to its start.
     Episode add_consumer() {
         return only(AddLoadStep{draw_added_consumer(plan_, dice_, setup_, any_topic().name)});
@@ -223,15 +237,13 @@ public:
     }
 
     Episode send() {
-        const LoadSpec* const load =
-            any_load([](const LoadSpec& one) { return does<ProduceLoad>(one) && is_plain(one); });
+        const LoadSpec* const load = any_load(does<ProduceLoad>);
         if (load == nullptr) return {};
         return Episode(1 + dice_.below(4), Branch{Duration(), SendStep{load->client}});
     }
 
     Episode seek() {
-        const LoadSpec* const load =
-            any_load([](const LoadSpec& one) { return does<MemberLoad>(one) && is_plain(one); });
+        const LoadSpec* const load = any_load(does<MemberLoad>);
         if (load == nullptr) return {};
         const std::int64_t partition =
             dice_.between(0, find_topic(setup_, load->topic)->partitions - 1);
@@ -349,11 +361,13 @@ constexpr EpisodeKind episode_table[]{{&Operator::recreate, Feature::topic_chang
                                       {&Operator::spread, Feature::reassignment},
                                       {&Operator::add_broker, Feature::broker_changes},
                                       {&Operator::remove_broker, Feature::broker_changes},
+                                      {&Operator::remove_controller, Feature::voters},
                                       {&Operator::set_topic, Feature::setting_changes},
                                       {&Operator::set_broker, Feature::setting_changes},
                                       {&Operator::set_group, Feature::setting_changes},
                                       {&Operator::deny, Feature::security},
                                       {&Operator::change_znodes, Feature::zookeeper_clients},
+                                      {&Operator::add_session, Feature::zookeeper_clients},
                                       {&Operator::set_load},
                                       {&Operator::add_load},
                                       {&Operator::remove_load},
@@ -386,13 +400,17 @@ std::optional<Feature> feature_of(const AdminKind& kind) {
 
 // Returns one entry for each episode of the scenario. Each feature gets some of its own.
 std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
-    if (!plan.has_brokers) return {3, EpisodeKind{&Operator::change_znodes}};
+    std::vector<EpisodeKind> kinds;
+    if (!plan.has_brokers) {
+        kinds.assign(3, EpisodeKind{&Operator::change_znodes});
+        if (dice.percent(40)) kinds.push_back({&Operator::add_session});
+        return kinds;
+    }
     std::map<std::optional<Feature>, std::vector<EpisodeKind>> by_feature;
     for (const EpisodeKind& kind : episode_table)
         by_feature[kind.feature].push_back(kind);
     for (const AdminKind& kind : admin_kinds())
         by_feature[feature_of(kind)].push_back({.admin = &kind});
-    std::vector<EpisodeKind> kinds;
     for (const auto& [feature, own] : by_feature) {
         if (feature ? !plan.has(*feature) : dice.percent(45)) continue;
         const std::vector<EpisodeKind> swarm = dice.some(own, 1 + dice.below(own.size()));

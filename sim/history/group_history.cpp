@@ -44,10 +44,11 @@ void GroupHistory::add_application(NodeId node,
     added.assignor = work.assignor.empty() ? "range" : work.assignor;
     added.is_static |= work.is_static;
     added.commits = work.commit != "never";
-    added.writes = !work.output.empty();
+    added.has_results = !work.output.empty();
+    (work.commits_in_transactions() ? added.writes : added.has_committed_apart) = true;
     added.has_started_at_latest |= work.from == "latest";
-    // The client library reads only committed input for an application that writes.
-    added.has_read_committed |= work.is_read_committed || added.writes;
+    // An application that writes reads only committed input.
+    added.has_read_committed |= work.is_read_committed || added.has_results;
     (work.commit == "before" ? added.has_committed_before : added.has_committed_later) = true;
     incarnations_.try_emplace(load.topic, promises().of_topic(load.topic).incarnation);
     if (work.protocol == "streams") {

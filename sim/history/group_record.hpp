@@ -83,7 +83,9 @@ struct ApplicationView {
     std::string assignor;
     bool is_static = false;
     bool commits = true;
-    bool writes = false;  // it commits in transactions
+    bool has_results = false;
+    bool writes = false;               // it commits in transactions
+    bool has_committed_apart = false;  // outside transactions
     bool has_started_at_latest = false;
     bool has_read_committed = false;
     bool has_committed_before = false;  // before it processes the records

@@ -82,8 +82,9 @@ struct ConsumerHistory {
 
 // What a source or a job has stored for its next start.
 struct Checkpoint {
-    std::int64_t position = 0;                   // the next row or offset
-    std::map<std::string, std::int64_t> counts;  // a job's counts, by key
+    std::int64_t position = 0;                      // the next row, or the sum of `offsets`
+    std::map<PartitionIndex, Offset> offsets = {};  // where a job continues
+    std::map<std::string, std::int64_t> counts;     // a job's counts, by key
 };
 
 // A record that was in the log at the end.

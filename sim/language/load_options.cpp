@@ -63,11 +63,15 @@ void add_transaction_options(TransactionOptions& transactions, std::vector<LoadO
 
 // Transactions determine the acknowledgements, the idempotence and the delivery timeout.
 std::vector<LoadOption> options_with_transactions(ProduceLoad& work) {
-    std::vector<LoadOption> options{{"rate", RateField{&work}},
-                                    {"every", EveryField{&work}},
-                                    {"linger", TimeField{&work.linger}},
-                                    {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
-                                    {"request-timeout", timeout_field(work.request_timeout)}};
+    std::vector<LoadOption> options{
+        {"rate", RateField{&work}},
+        {"every", EveryField{&work}},
+        {"linger", TimeField{&work.linger}},
+        {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
+        {"request-timeout", timeout_field(work.request_timeout)},
+        {"in-flight", CountField{&work.in_flight_count, 0, in_flight_limit}},
+        {"keys", &work.keys},
+        {"values", &work.values}};
     add_transaction_options(work.transactions, options);
     return options;
 }
@@ -79,7 +83,7 @@ std::vector<LoadOption> options_in(ProduceLoad& work) {
             {"every", EveryField{&work}},
             {"idempotent", &work.is_idempotent},
             {"linger", TimeField{&work.linger}},
-            {"in-flight", CountField{&work.in_flight_count, 0, 5}},
+            {"in-flight", CountField{&work.in_flight_count, 0, in_flight_limit}},
             {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
             {"request-timeout", timeout_field(work.request_timeout)},
             {"delivery-timeout", timeout_field(work.delivery_timeout)},
@@ -105,7 +109,7 @@ std::vector<LoadOption> options_in(MemberLoad& work) {
     };
     if (work.protocol == "streams") erase({"commit", "assignor"});
     if (!work.output.empty()) {
-        erase({"commit", "read-committed"});
+        erase({"read-committed"});
         add_transaction_options(work.transactions, options);
     }
     if (work.protocol != "classic") return options;
@@ -213,14 +217,16 @@ std::vector<std::string> assignors_of(const MemberLoad& member) {
 }
 
 bool is_plain(const LoadSpec& load) {
-    return std::visit(
-        overloaded{[](const ProduceLoad& p) {
-                       return p.transaction_records == 0 && p.schema.fields.empty();
-                   },
-                   [](const ConsumeLoad& c) { return c.schema.fields.empty(); },
-                   [](const MemberLoad& m) { return m.output.empty() && m.protocol != "streams"; },
-                   [](const auto&) { return false; }},
-        load.work);
+    return std::visit(overloaded{[](const ProduceLoad& p) {
+                                     return p.transaction_records == 0 && p.schema.fields.empty();
+                                 },
+                                 [](const ConsumeLoad& c) { return c.schema.fields.empty(); },
+                                 [](const MemberLoad& m) {
+                                     return m.output.empty() && m.protocol != "streams" &&
+                                            m.schema.fields.empty();
+                                 },
+                                 [](const auto&) { return false; }},
+                      load.work);
 }
 
 Settings options_of(const LoadSpec& load) {
@@ -251,6 +257,36 @@ std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key
         if (std::holds_alternative<bool*>(option.field)) return {"true", "false"};
     }
     return {};
+}
+
+std::string reason_against(const LoadSpec& load, std::string_view key) {
+    const auto* const producer = std::get_if<ProduceLoad>(&load.work);
+    if (producer != nullptr && producer->transaction_records > 0) {
+        if (key == "acks" || key == "idempotent")
+            return "transactions need acks=all and idempotence";
+        if (key == "delivery-timeout") return "the timeout of the transaction takes its place";
+    }
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr) return {};
+    const bool is_streams = member->protocol == "streams";
+    if (is_streams && key == "assignor") return "the broker assigns the tasks of a streams group";
+    if (is_streams && key == "commit") return "Kafka Streams decides itself when it commits";
+    if (is_streams && key == "subscribe") return "the broker refuses a topology with a pattern";
+    if (!is_streams && key == "process") return "only a streams group knows processes";
+    if (member->protocol != "classic" && (key == "session" || key == "heartbeat"))
+        return "with this protocol the broker sets the timeouts, so put them on the cluster line";
+    return {};
+}
+
+std::optional<std::string> in_flight_conflict(const ProduceLoad& producer) {
+    const bool has_sequences = producer.is_idempotent || producer.transaction_records > 0;
+    if (!has_sequences || producer.in_flight_count <= idempotent_in_flight_limit)
+        return std::nullopt;
+    return fmt::format(
+        "Kafka refuses an idempotent producer with {} batches in flight, because a broker "
+        "remembers only {}",
+        producer.in_flight_count,
+        idempotent_in_flight_limit);
 }
 
 Expected<void, std::string> set_option(LoadSpec& load,

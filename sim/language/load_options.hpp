@@ -17,6 +17,10 @@ namespace glasslog::sim {
 inline constexpr std::int64_t rate_max = 100'000;
 inline constexpr std::int64_t record_bytes_max = 10'000'000;
 inline constexpr std::int64_t poll_records_limit = 10'000;
+inline constexpr std::int64_t in_flight_limit = 1'000;
+
+// A broker remembers so many batches of an idempotent producer.
+inline constexpr std::int64_t idempotent_in_flight_limit = 5;
 
 // Reads a rate from "0/s" to rate_max, such as "200/s".
 std::optional<std::int64_t> to_rate(std::string_view text);
@@ -38,6 +42,12 @@ std::vector<std::string> option_keys(const LoadSpec& load);
 
 // Returns the values that an option of the load accepts, if these are a few words.
 std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key);
+
+// Says why the load lacks an option that other loads of its kind have. It is empty for other keys.
+std::string reason_against(const LoadSpec& load, std::string_view key);
+
+// Says why Kafka refuses so many batches in flight; empty if it does not.
+std::optional<std::string> in_flight_conflict(const ProduceLoad& producer);
 
 // Changes one option. The error says what was expected, and the load then stays as it was.
 Expected<void, std::string> set_option(LoadSpec& load,

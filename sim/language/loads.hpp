@@ -98,9 +98,13 @@ struct MemberLoad {
     bool is_static = false;     // its name is its group.instance.id
     bool starts_later = false;  // by a `restart` step
     bool is_read_committed = false;
-    std::string output;  // the topic that it writes to, exactly once; may be empty
+    std::string output;  // the topic that it writes to, in transactions; may be empty
     TransactionOptions transactions;
     std::string process = {};  // streams only: its process id; empty: its name
+    SchemaUse schema = {};
+
+    // True if the offsets are a part of the transactions that have its results.
+    bool commits_in_transactions() const { return !output.empty() && commit == "after"; }
 };
 
 // Creates topics during the run: a1-0, a1-1, …, each requested once.

@@ -16,6 +16,9 @@ namespace glasslog::sim {
 // Servers and the simulator's own clients log in as this super user.
 inline constexpr const char* cluster_user = "cluster";
 
+// In a `login` line, this stands for the loads without a line of their own, also for added ones.
+inline constexpr const char* other_loads_word = "*";
+
 // The credentials with which a load logs in.
 struct LoginSpec {
     std::string user;

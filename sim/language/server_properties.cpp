@@ -31,7 +31,12 @@ void use_zookeeper(const Scenario& scenario, broker::Properties& properties) {
             : session->second);
 }
 
-void add_security_properties(const SecuritySpec& spec, broker::Properties& properties) {
+bool has_replication_listener(const Scenario& scenario) {
+    return scenario.is_zookeeper_mode && (scenario.security.has_tls || scenario.security.has_sasl);
+}
+
+void add_security_properties(const Scenario& scenario, broker::Properties& properties) {
+    const SecuritySpec& spec = scenario.security;
     if (!spec.is_given) return;
     const std::string protocol = security_protocol(spec);
     properties[settings::listener_security_protocol_map.key] =
@@ -39,6 +44,11 @@ void add_security_properties(const SecuritySpec& spec, broker::Properties& prope
                     protocol,
                     spec.plaintext.empty() ? "" : ",PLAINTEXT:PLAINTEXT");
     properties[settings::inter_broker_listener_name.key] = protocol;
+    if (has_replication_listener(scenario)) {
+        properties[settings::listener_security_protocol_map.key] +=
+            fmt::format(",{}:PLAINTEXT", replication_listener);
+        properties[settings::inter_broker_listener_name.key] = replication_listener;
+    }
     if (!spec.has_acls) return;
     properties[settings::authorizer_class_name.key] =
         "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -90,6 +100,8 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         fmt::format("{}://{}:{}", security_protocol(scenario.security), name, broker_port);
     if (!scenario.security.plaintext.empty())
         clients += fmt::format(",PLAINTEXT://{}:{}", name, plaintext_port);
+    if (has_replication_listener(scenario))
+        clients += fmt::format(",{}://{}:{}", replication_listener, name, replication_port);
     const std::string quorum = fmt::format("CONTROLLER://{}:{}", name, controller_port);
     const auto offsets_replicas = std::min<std::size_t>(3, scenario.brokers.size());
     broker::Properties properties{
@@ -121,7 +133,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         properties[settings::advertised_listeners.key] = properties[settings::listeners.key];
     }
     if (has_store(scenario)) use_store(offsets_replicas, properties);
-    add_security_properties(scenario.security, properties);
+    add_security_properties(scenario, properties);
     for (const auto& [key, value] : scenario.broker_configs)
         properties[key] = value;
     if (const auto own = scenario.own_configs.find(name); own != scenario.own_configs.end()) {

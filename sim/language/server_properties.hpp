@@ -20,6 +20,11 @@ inline constexpr std::uint16_t ensemble_port = 2181;
 // The port of the listener for the loads of `plaintext` lines.
 inline constexpr std::uint16_t plaintext_port = 9094;
 
+// In ZooKeeper mode, only clients can have TLS or SASL. Brokers then use this listener among
+// themselves.
+inline constexpr const char* replication_listener = "REPLICATION";
+inline constexpr std::uint16_t replication_port = 9095;
+
 // A host name that leads to each present broker in turn, like a DNS name with several addresses.
 inline constexpr const char* any_broker_host = "kafka.cluster";
 

@@ -103,7 +103,8 @@ Conflict files_conflict(Scenario setup, const Step& step, const std::vector<std:
 
 Conflict step_conflict(const Scenario& setup, const AddBrokerStep& step) {
     if (setup.controllers.empty() && !setup.is_zookeeper_mode)
-        return "a second broker needs controllers in the cluster line";
+        return "a second broker needs controllers in the cluster line, or it finds no listener to "
+               "register at";
     if (setup.brokers.size() >= brokers_max)
         return fmt::format("a cluster can have at most {} brokers", brokers_max);
     if (auto conflict = name_conflict(setup, step.name)) return conflict;
@@ -141,7 +142,8 @@ Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     }
     const std::string group = group_of_load(load);
     if (group.empty()) return std::nullopt;
-    if (auto conflict = removed_group(setup, group)) return conflict;
+    if (auto conflict = removed_group(setup, group))
+        return *conflict + " for good; delete-group lets members return";
     if (setup.is_zookeeper_mode && member != nullptr && member->protocol != "classic")
         return "ZooKeeper mode has only the classic protocol";
     const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
@@ -154,9 +156,14 @@ Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
 Conflict step_conflict(const Scenario& setup, const RemoveStep& step) {
     if (step.what == RemoveStep::What::group) return removed_group(setup, step.name);
     if (step.what == RemoveStep::What::topic) return missing_topic(setup, step.name);
-    if (lists_name(setup.controllers, step.name) || lists_name(setup.ensemble, step.name))
-        return step.name + " belongs to the quorum";
     if (find_load(setup, step.name) != nullptr) return std::nullopt;
+    if (lists_name(setup.ensemble, step.name))
+        return step.name + " belongs to the ensemble, which no step can reconfigure";
+    if (lists_name(setup.controllers, step.name)) {
+        if (setup.controllers.size() == 1) return step.name + " is the last controller";
+        if (setup.is_quorum_static) return step.name + " cannot leave a static quorum";
+        if (!lists_name(setup.brokers, step.name)) return std::nullopt;
+    }
     if (!lists_name(setup.brokers, step.name)) return absence_of(setup, step.name);
     return setup.brokers.size() == 1 ? Conflict(step.name + " is the last broker") : std::nullopt;
 }
@@ -177,6 +184,8 @@ Conflict step_conflict(const Scenario& setup, const SetLoadStep& step) {
         if (const auto set = set_option(load, key, value); !set)
             return fmt::format("{}={}: expected {}", key, value, set.error());
     }
+    if (const auto* const producer = std::get_if<ProduceLoad>(&load.work))
+        return in_flight_conflict(*producer);
     return session_conflict(setup, load);
 }
 
@@ -185,7 +194,8 @@ Conflict step_conflict(const Scenario& setup, const SetBrokerStep& step) {
     if (!step.broker.empty() && !lists_name(setup.brokers, step.broker))
         return absence_of(setup, step.broker);
     for (const auto& [key, value] : step.configs) {
-        if (is_fixed_setting(key)) return fmt::format("{} cannot change in a simulation", key);
+        if (is_fixed_setting(key))
+            return key + " cannot change in a simulation, whose nodes and checkers are built on it";
     }
     return files_conflict(setup, step, servers_of(setup, step));
 }
@@ -231,7 +241,7 @@ Conflict step_conflict(const Scenario& setup, const AdminStep& step) {
     const bool is_for_addresses = step.subject == all_addresses_word;
     if (step.kind->operation == AdminOperation::quota &&
         is_for_addresses != (step.word == address_quota_key))
-        return fmt::format("{} and {} go only with each other",
+        return fmt::format("{} and {} go only with each other, as in Kafka",
                            all_addresses_word,
                            address_quota_key);
     if (step.kind->parameters.front().type == AdminParameter::Type::group)
@@ -240,7 +250,8 @@ Conflict step_conflict(const Scenario& setup, const AdminStep& step) {
 }
 
 Conflict step_conflict(const Scenario& setup, const ZnodeStep& step) {
-    return removed_node(setup, {step.client});
+    if (find_load(setup, step.client) != nullptr) return std::nullopt;
+    return absence_of(setup, step.client);
 }
 
 Conflict step_conflict(const Scenario& setup, const FaultStep& step) {
@@ -268,6 +279,7 @@ void remove_from(Scenario& setup, const RemoveStep& step) {
     if (step.what == RemoveStep::What::group) return setup.removed_groups.push_back(step.name);
     setup.removed_names.push_back(step.name);
     std::erase_if(setup.topics, [&](const TopicSpec& topic) { return topic.name == step.name; });
+    std::erase(setup.controllers, step.name);
     if (std::erase(setup.brokers, step.name) == 0) return;
     for (TopicSpec& topic : setup.topics)
         topic.replicas = std::min(topic.replicas, static_cast<std::int32_t>(setup.brokers.size()));

@@ -179,7 +179,7 @@ struct AddLoadStep {
     LoadSpec load;
 };
 
-// Removes a broker or a load, a topic with its loads, or a group with its members.
+// Removes a server or a load, a topic with its loads, or a group with its members.
 struct RemoveStep {
     enum class What : std::uint8_t { node, topic, group };
 

@@ -107,6 +107,9 @@ bool fits(const TuningOption& option, const LoadSpec& load) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     const bool is_producer = std::holds_alternative<ProduceLoad>(load.work);
     const bool is_fetcher = member != nullptr || std::holds_alternative<ConsumeLoad>(load.work);
+    const bool is_model = std::holds_alternative<SourceLoad>(load.work) ||
+                          std::holds_alternative<JobLoad>(load.work) ||
+                          std::holds_alternative<RegistryLoad>(load.work);
     switch (option.audience) {
         case Audience::kafka_clients:
             return !std::holds_alternative<SessionLoad>(load.work) &&
@@ -114,9 +117,11 @@ bool fits(const TuningOption& option, const LoadSpec& load) {
         case Audience::producers:
             return is_producer;
         case Audience::writers:
-            return is_producer || (member != nullptr && !member->output.empty());
+            return is_producer || is_model ||
+                   (member != nullptr &&
+                    (!member->output.empty() || member->protocol == "streams"));
         case Audience::fetchers:
-            return is_fetcher;
+            return is_fetcher || is_model;
         case Audience::subscribers:
             return member != nullptr && member->protocol != "streams";
         case Audience::applications:

@@ -45,8 +45,8 @@ inline constexpr std::string_view random_versions = "random";
 enum class Audience : std::uint8_t {
     kafka_clients,
     producers,
-    writers,  // producers, and members that write in transactions
-    fetchers,
+    writers,       // producers, members that write, streams members, and the models
+    fetchers,      // consumers, members, and the models
     subscribers,   // members, except those of streams groups
     applications,  // producers, consumers, members and workers
 };

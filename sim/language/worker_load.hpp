@@ -3,6 +3,7 @@
 // WorkerLoad: what follows `share` in the line `load W consume TOPIC share GROUP …`.
 
 #include "core/base/time.hpp"
+#include "sim/language/ecosystem_loads.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -24,6 +25,7 @@ struct WorkerLoad {
     std::string dead_letters;  // their topic; empty: none
     Duration request_timeout = Duration::seconds(30);
     bool starts_later = false;  // by a `restart` step
+    SchemaUse schema = {};
 };
 
 }  // namespace glasslog::sim

@@ -202,7 +202,7 @@ void Run::Parts::see_change(const Step& step) {
     std::visit(overloaded{[&](const AddLoadStep& s) {
                               add_application(s.load);
                               add_partitions(s.load, 0);
-                              checkers->watch_groups();
+                              checkers->watch_loads();
                           },
                           [&](const SetLoadStep& s) {
                               add_application(*find_load(cluster.setup(), s.load));

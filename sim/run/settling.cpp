@@ -41,6 +41,14 @@ bool have_followers_truncated(const ConditionEvaluator& conditions) {
     });
 }
 
+// Returns the registry that a member or a worker asks for schemas, or an empty name.
+std::string registry_of_group_load(const LoadSpec& load) {
+    if (const auto* const member = std::get_if<MemberLoad>(&load.work))
+        return member->schema.registry;
+    const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+    return worker == nullptr ? "" : worker->schema.registry;
+}
+
 }  // namespace
 
 Settling::Settling(Context context)
@@ -179,9 +187,16 @@ void Settling::demand(bool has_settled,
 // Says why Kafka allows that clients never complete their work; empty if it does not.
 std::string Settling::obstacle() const {
     if (const auto outage = promises_.any_outage()) return excuse_for(outage);
+    const auto is_running = [this](const std::string& name) {
+        const std::optional<NodeId> node = world_.find_node(name);
+        return node && world_.is_running(*node);
+    };
     for (const LoadSpec& load : cluster_.setup().loads) {
         if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
             return load.client + " lacks a permission";
+        const std::string registry = registry_of_group_load(load);
+        if (!registry.empty() && is_running(load.client) && !is_running(registry))
+            return "the registry of " + load.client + " is down";
     }
     return {};
 }

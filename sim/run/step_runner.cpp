@@ -4,7 +4,6 @@
 #include "core/trace/log.hpp"
 #include "sim/checkers/conditions/condition_table.hpp"
 #include "sim/language/parser/step_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
@@ -261,11 +260,6 @@ std::optional<std::string> StepRunner::change_refusal(const Step& step) {
                        return "the topics of the scenario are still being created";
                    },
                    [&](const SeekStep& s) { return seek_refusal(s); },
-                   [&](const AddLoadStep& s) -> Refusal {
-                       if (!transactions_of(s.load) || conditions_.history().has_transactions())
-                           return std::nullopt;
-                       return "the first load with transactions must be in the scenario's file";
-                   },
                    [&](const AdminStep&) { return queue_refusal(); },
                    [&](const SetTopicStep&) { return queue_refusal(); },
                    [&](const SetBrokerStep&) { return queue_refusal(); },

@@ -55,6 +55,8 @@ std::vector<LoadChange> fixed_option_resets() {
             resetting(&MemberLoad::assignor),
             resetting(&MemberLoad::process),
             resetting(&MemberLoad::starts_later),
+            resetting(&MemberLoad::schema),
+            resetting(&WorkerLoad::schema),
             resetting(&WorkerLoad::poison),
             resetting(&WorkerLoad::renew_every),
             resetting(&WorkerLoad::dead_letters),

@@ -2,10 +2,12 @@
 
 // The bases of the programs that the `cluster` and `load` lines of a scenario run.
 
+#include "core/client/cluster_view.hpp"
 #include "sim/language/steps.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -19,6 +21,18 @@ public:
 
     // Shuts the server down cleanly. `done` is called once.
     virtual void stop(UniqueFunction<void()> done) = 0;
+};
+
+// Asks the member that owns a partition to continue at another offset, and to commit that.
+struct SeekOrder {
+    SeekStep step;
+    std::uint64_t id = 0;             // the operator repeats an order until it is committed
+    std::function<void()> moved;      // called when the member has moved its position
+    std::function<void()> committed;  // called if the commit succeeds
+
+    client::TopicPartition partition() const {
+        return {step.topic, PartitionIndex(step.partition)};
+    }
 };
 
 // A client that sends requests until finish() is called.
@@ -36,6 +50,9 @@ public:
 
     // Only producers accept a record.
     virtual void send_record(const SendStep& /*step*/) {}
+
+    // Only members accept it. One that does not own the partition ignores it.
+    virtual void seek(const SeekOrder& /*order*/) {}
 
     // From now on the load alternates between work and pauses, if its options ask for that.
     void begin_pauses(const runtime::Runtime& runtime, const Tuning& tuning);

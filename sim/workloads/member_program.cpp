@@ -38,7 +38,8 @@ client::GroupConfig member_config(const LoadSpec& spec) {
     config.heartbeat_interval = load.heartbeat_interval;
     config.poll_interval_max = load.poll_interval_max;
     config.fetching.fetch_wait_max = load.fetch_wait_max;
-    if (load.is_read_committed) config.fetching.isolation = client::Isolation::read_committed;
+    if (load.is_read_committed || !load.output.empty())
+        config.fetching.isolation = client::Isolation::read_committed;
     config.auto_commit_interval.reset();
     if (load.commit == "auto") config.auto_commit_interval = member_auto_commit_interval;
     if (load.from == "latest") config.fetching.out_of_range = client::OutOfRange::latest;
@@ -60,13 +61,16 @@ trace::PartitionList partition_names(const client::PartitionSet& partitions) {
 MemberProgram::MemberProgram(const runtime::Runtime& runtime,
                              const client::ClusterConfig& cluster,
                              const LoadSpec& load,
-                             History& history)
+                             History& history,
+                             std::unique_ptr<ResultWriter> writer)
     : runtime_(runtime),
       history_(history),
       name_(load.client),
       subscription_(subscription_of(load)),
       load_(std::get<MemberLoad>(load.work)),
-      consumer_(runtime, cluster, member_config(load), listener()) {}
+      consumer_(runtime, cluster, member_config(load), listener()),
+      deserializer_(runtime, load_.schema),
+      writer_(std::move(writer)) {}
 
 client::RebalanceListener MemberProgram::listener() {
     client::RebalanceListener out;
@@ -100,7 +104,15 @@ void MemberProgram::release(trace::AssignmentChange change,
 void MemberProgram::start() {
     history_.journal().add({JournalEntry::What::started, name_});
     consumer_.subscribe(subscription_);
+    if (writer_) {
+        writer_->on_failure([this](std::string reason) { fail(std::move(reason)); });
+        writer_->start();
+    }
     poll();
+}
+
+void MemberProgram::finish() {
+    if (writer_) writer_->finish();
 }
 
 bool MemberProgram::leave(UniqueFunction<void()> done) {
@@ -115,13 +127,29 @@ void MemberProgram::poll() {
         static_cast<std::size_t>(load_.poll_records_max),
         member_poll_timeout,
         gate_.wrap([this](Expected<std::vector<client::ConsumedRecord>, client::ClientError> got) {
-            if (got) return receive(*got);
+            if (got && may_write_)
+                return deserializer_.needs_fields() ? decode(*got) : receive(*got);
+            if (got) give_back(*got);
             // As in Kafka, a static member that is fenced cannot join again.
-            if (got.error().code == protocol::WireError::fenced_instance_id)
+            if (!got && got.error().code == protocol::WireError::fenced_instance_id)
                 return fail(got.error().text());
             timer_ =
                 runtime_.executor.at(runtime_.clock.now() + member_backoff, [this] { poll(); });
         }));
+}
+
+void MemberProgram::decode(const std::vector<client::ConsumedRecord>& records) {
+    is_decoding_ = true;
+    deserializer_.decode(records, [this, records](std::optional<std::string> problem) {
+        is_decoding_ = false;
+        problem ? fail(*std::move(problem)) : receive(records);
+    });
+}
+
+// An automatic commit would otherwise cover these records.
+void MemberProgram::give_back(const std::vector<client::ConsumedRecord>& records) {
+    for (auto record = records.rbegin(); record != records.rend(); ++record)
+        consumer_.seek(record->partition, record->offset);
 }
 
 void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) {
@@ -130,8 +158,10 @@ void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) 
         if (unread_.erase(record.partition) > 0)
             trace::emit(runtime_.trace,
                         trace::kinds::ReadingResumed{load_.group, topic, index, record.offset});
-        history_.polled(name_, record, load_.is_read_committed);
-        if (load_.is_read_committed) history_.received_committed(name_, record);
+        if (!writer_) {  // otherwise the record counts as an input of a transaction
+            history_.polled(name_, record, load_.is_read_committed);
+            if (load_.is_read_committed) history_.received_committed(name_, record);
+        }
         uncommitted_[record.partition] = record.offset + 1;
         unprocessed_.push_back(record);
     }
@@ -152,6 +182,7 @@ bool MemberProgram::change(const MemberLoad& load) {
 
 void MemberProgram::speed_up() {
     load_.work = Duration();
+    if (writer_) writer_->speed_up();
     if (processing_since_) plan_processing();
 }
 
@@ -161,25 +192,25 @@ void MemberProgram::hurry() {
     if (is_hurried_ && processing_since_) process_next();
 }
 
-bool MemberProgram::seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) {
-    const TopicPartition partition{step.topic, PartitionIndex(step.partition)};
-    const Offset offset(step.offset);
-    if (stopped_ || !consumer_.assignment().contains(partition) || !seeks_.insert(id).second)
-        return false;
+void MemberProgram::seek(const SeekOrder& order) {
+    const TopicPartition partition = order.partition();
+    const Offset offset(order.step.offset);
+    if (stopped_ || is_decoding_ || !consumer_.assignment().contains(partition)) return;
+    if (!seeks_.insert(order.id).second) return;
     consumer_.seek(partition, offset);
     consumer_.commit({{partition, offset}},
-                     gate_.wrap([this, partition, offset, id, done = std::move(done)](
+                     gate_.wrap([this, partition, offset, order](
                                     const Expected<void, client::ClientError>& result) {
                          report_commit(partition, offset, result);
-                         seeks_.erase(id);
-                         if (result) done();
+                         seeks_.erase(order.id);
+                         if (result) order.committed();
                      }));
     unread_.erase(partition);
     uncommitted_.erase(partition);
     const bool is_interrupted = processing_since_ && unprocessed_.front().partition == partition;
     std::erase_if(unprocessed_, [&](const auto& record) { return record.partition == partition; });
     if (is_interrupted) process_next();
-    return true;
+    order.moved();
 }
 
 void MemberProgram::process_next() {
@@ -191,6 +222,7 @@ void MemberProgram::process_next() {
         consumer_.seek(record.partition, record.offset);
     }
     if (unprocessed_.empty()) {
+        if (!unwritten_.empty()) return write_results();
         if (load_.commit != "after") return poll();
         return commit([this](bool /*is_committed*/) { poll(); });
     }
@@ -205,9 +237,29 @@ void MemberProgram::plan_processing() {
         const auto& [topic, index] = record.partition;
         trace::emit(runtime_.trace,
                     trace::kinds::RecordProcessed{load_.group, topic, index, record.offset});
+        if (writer_) unwritten_.push_back(record);
         unprocessed_.pop_front();
         process_next();
     });
+}
+
+// The member does not poll before the results are committed, so an automatic commit never passes a
+// record without a result. One that has committed before risks no second result instead.
+void MemberProgram::write_results() {
+    const auto done = [this](TransactionOutcome outcome) {
+        const bool is_written =
+            outcome == TransactionOutcome::committed ||
+            (outcome == TransactionOutcome::in_doubt && load_.commit == "before");
+        if (!is_written && !stopped_ && may_write_) {
+            timer_ = runtime_.executor.at(runtime_.clock.now() + member_backoff,
+                                          [this] { write_results(); });
+            return;
+        }
+        if (!is_written && load_.commit != "before") give_back(unwritten_);
+        unwritten_.clear();
+        poll();
+    };
+    writer_->write({unwritten_, std::nullopt, done});
 }
 
 void MemberProgram::report_commit(const TopicPartition& partition,

@@ -5,10 +5,12 @@
 #include "core/trace/kinds/group.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/workloads/member_program.hpp"
+#include "sim/workloads/tuned.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -76,13 +78,16 @@ std::optional<Bytes> result_of(const client::ConsumedRecord& input) {
 StreamsProgram::StreamsProgram(const runtime::Runtime& runtime,
                                const client::ClusterConfig& cluster,
                                const LoadSpec& load,
-                               const TopicSpec& source)
+                               const TopicSpec& source,
+                               std::unique_ptr<ResultWriter> writer)
     : runtime_(runtime),
       load_(std::get<MemberLoad>(load.work)),
       source_(source),
       consumer_(runtime, cluster, member_config(load).fetching),
-      producer_(runtime, cluster, {}),
-      link_(consumer_.cluster(), load_.group) {
+      producer_(runtime, cluster, tuned_producer(load.tuning)),
+      link_(consumer_.cluster(), load_.group),
+      deserializer_(runtime, load_.schema),
+      writer_(std::move(writer)) {
     if (load_.process.empty()) load_.process = load.client;
     if (load_.is_static) instance_id_ = load.client;
 }
@@ -91,8 +96,21 @@ void StreamsProgram::start() {
     const std::uint64_t high = runtime_.random.draw("member id", load_.group);
     const std::uint64_t low = runtime_.random.draw("member id", load_.group);
     member_id_ = Uuid::version_4(high, low).text();
+    if (writer_) {
+        writer_->on_failure([this](std::string reason) { fail(std::move(reason)); });
+        writer_->start();
+    }
     heartbeat();
     advance();
+}
+
+void StreamsProgram::finish() {
+    if (writer_) writer_->finish();
+}
+
+void StreamsProgram::speed_up() {
+    load_.work = Duration();
+    if (writer_) writer_->speed_up();
 }
 
 bool StreamsProgram::leave(UniqueFunction<void()> done) {
@@ -205,10 +223,18 @@ void StreamsProgram::poll() {
     consumer_.poll(static_cast<std::size_t>(load_.poll_records_max),
                    streams_poll_timeout,
                    gate_.wrap([this](const Polled& records) {
-                       if (!records) return advance_later();
+                       if (!records || !may_write_) return advance_later();
                        unprocessed_.assign(records->begin(), records->end());
-                       process_next();
+                       deserializer_.needs_fields() ? decode() : process_next();
                    }));
+}
+
+void StreamsProgram::decode() {
+    std::vector<client::ConsumedRecord> records(unprocessed_.begin(), unprocessed_.end());
+    std::erase_if(records, [this](const auto& one) { return one.partition.topic != source_.name; });
+    deserializer_.decode(std::move(records), [this](std::optional<std::string> problem) {
+        problem ? fail(*std::move(problem)) : process_next();
+    });
 }
 
 void StreamsProgram::process_next() {
@@ -223,6 +249,7 @@ void StreamsProgram::process_next() {
         trace::emit(runtime_.trace,
                     trace::kinds::RecordProcessed{load_.group, topic, index, record.offset});
         uncommitted_[record.partition] = {record.offset + 1, record.leader_epoch};
+        if (writer_ && topic == source_.name) inputs_.push_back(record);
         client::NewRecord result{repartition_topic(load_.group), {}, record.key, result_of(record)};
         if (topic != source_.name) {
             result.topic = changelog_topic(load_.group);
@@ -247,27 +274,73 @@ void StreamsProgram::write(const client::NewRecord& record) {
     if (!accepted) fail(accepted.error().text());
 }
 
+void StreamsProgram::seek(const SeekOrder& order) {
+    if (!seek_committed_ && held_.active.contains(order.partition())) seek_ = order;
+}
+
+void StreamsProgram::follow_seek() {
+    const SeekOrder order = *std::exchange(seek_, std::nullopt);
+    const client::TopicPartition task = order.partition();
+    if (!held_.active.contains(task) || unpositioned_.contains(task)) return;
+    const Offset offset(order.step.offset);
+    consumer_.remove(task);
+    consumer_.add({task, offset});
+    unread_.erase(task);
+    uncommitted_[task] = {offset};
+    seek_committed_ = order.committed;
+    order.moved();
+}
+
 // After a failure, the offsets are committed again after the next poll, unless they are revoked.
 void StreamsProgram::commit() {
     if (unwritten_count_ > 0) return;
+    if (seek_ && epoch_ != 0) follow_seek();
+    if (!inputs_.empty()) return epoch_ == 0 ? rewind() : commit_in_transaction();
     if (uncommitted_.empty() || epoch_ == 0) return advance();
-    auto committed = [this](const Expected<void, client::ClientError>& result) {
-        for (const auto& [task, next] : uncommitted_) {
-            trace::emit(runtime_.trace,
-                        trace::kinds::CommitAnswered{load_.group,
-                                                     task.topic,
-                                                     task.partition,
-                                                     next.offset,
-                                                     commit_error(result)});
-        }
-        if (result) uncommitted_.clear();
-        advance();
-    };
     client::commit_offsets(link_,
                            {member_id_, instance_id_, epoch_},
                            uncommitted_,
                            load_.request_timeout,
-                           gate_.wrap(committed));
+                           gate_.wrap([this](const Expected<void, client::ClientError>& result) {
+                               end_commit(result);
+                           }));
+}
+
+void StreamsProgram::commit_in_transaction() {
+    const client::GroupCommit offsets{load_.group,
+                                      {member_id_, instance_id_, epoch_},
+                                      uncommitted_};
+    const auto done = [this](TransactionOutcome outcome) {
+        outcome == TransactionOutcome::committed ? end_commit({}) : rewind();
+    };
+    writer_->write({inputs_, offsets, done});
+}
+
+void StreamsProgram::end_commit(const Expected<void, client::ClientError>& result) {
+    for (const auto& [task, next] : uncommitted_) {
+        trace::emit(runtime_.trace,
+                    trace::kinds::CommitAnswered{load_.group,
+                                                 task.topic,
+                                                 task.partition,
+                                                 next.offset,
+                                                 commit_error(result)});
+    }
+    const std::function<void()> seek_committed = std::exchange(seek_committed_, {});
+    if (result && seek_committed) seek_committed();
+    if (result) uncommitted_.clear();
+    inputs_.clear();
+    advance();
+}
+
+// Only the committed offsets tell whether a transaction without a response has taken effect.
+void StreamsProgram::rewind() {
+    for (const auto& [task, next] : std::exchange(uncommitted_, {})) {
+        consumer_.remove(task);
+        unpositioned_.insert(task);
+    }
+    seek_committed_ = {};
+    inputs_.clear();
+    advance_later();
 }
 
 void StreamsProgram::report(trace::AssignmentChange change,

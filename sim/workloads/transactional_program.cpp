@@ -1,5 +1,6 @@
 #include "sim/workloads/transactional_program.hpp"
 
+#include "core/base/check.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "sim/history/numbered_record.hpp"
@@ -76,6 +77,20 @@ bool TransactionalProgram::is_abort_due() const {
     return options_.abort_every > 0 && count % options_.abort_every == 0;
 }
 
+bool TransactionalProgram::may_commit_results() const {
+    return !is_abort_due() || (is_finished_ && options_.abort_every == 1);
+}
+
+std::pair<std::int64_t, client::NewRecord> TransactionalProgram::next_result(
+    const client::ConsumedRecord& input) {
+    const std::int64_t number = next_number();
+    client::NewRecord output{.topic = std::get<MemberLoad>(load_.work).output, .key = input.key};
+    output.value = record_value(load_.client, number, input.value ? input.value->size() : 0);
+    history_.set_key(load_.client, number, output);
+    history_.processed(load_.client, input);
+    return {number, std::move(output)};
+}
+
 void TransactionalProgram::set_outcome(TransactionOutcome outcome) {
     history_.transactions().set_outcome(load_.client, outcome);
     if (outcome != TransactionOutcome::in_doubt)
@@ -99,10 +114,33 @@ void TransactionalProgram::after(Duration delay, UniqueFunction<void()> action) 
 
 // --- producer -----------------------------------------------------------------------------------
 
+void TransactionalProducer::recover() {
+    auto next = [this](const Result& result) {
+        const bool is_fenced = producer_->transaction_state() == TransactionState::fenced;
+        if (!result && !is_fenced) return after(transaction_backoff, [this] { recover(); });
+        recovered(is_fenced);
+    };
+    const TransactionState state = producer_->transaction_state();
+    if (state == TransactionState::uninitialized || state == TransactionState::in_doubt)
+        return producer_->init_transactions(std::move(next));
+    producer_->abort_transaction(std::move(next));
+}
+
+void TransactionalProducer::commit() {
+    producer_->commit_transaction([this](const Result& result) {
+        note_commit(result, *producer_);
+        const bool is_in_doubt = producer_->transaction_state() == TransactionState::in_doubt;
+        if (is_in_doubt && is_retriable(result.error())) return commit();
+        recover();
+    });
+}
+
 void TransactionProgram::open() {
     client::ProducerConfig config = producer_config();
     const auto& work = std::get<ProduceLoad>(load_.work);
     config.linger = work.linger;
+    if (work.in_flight_count > 0)
+        config.in_flight_count_max = static_cast<std::size_t>(work.in_flight_count);
     producer_.emplace(runtime_, cluster_, config);
     serializer_.emplace(runtime_, work.schema);
     serializer_->register_schema(load_.topic, [this](std::optional<std::string> problem) {
@@ -110,20 +148,11 @@ void TransactionProgram::open() {
     });
 }
 
-// Ends whatever is open, and continues when the producer is ready.
-void TransactionProgram::recover() {
-    auto next = [this](const Result& result) {
-        const bool is_fenced = producer_->transaction_state() == TransactionState::fenced;
-        if (!result && !is_fenced) return after(transaction_backoff, [this] { recover(); });
-        record_count_ = 0;
-        if (is_fenced) return handle_fencing();
-        history_.transactions().initialized(load_.client);
-        produce_next();
-    };
-    const TransactionState state = producer_->transaction_state();
-    if (state == TransactionState::uninitialized || state == TransactionState::in_doubt)
-        return producer_->init_transactions(std::move(next));
-    producer_->abort_transaction(std::move(next));
+void TransactionProgram::recovered(bool is_fenced) {
+    record_count_ = 0;
+    if (is_fenced) return handle_fencing();
+    history_.transactions().initialized(load_.client);
+    produce_next();
 }
 
 bool TransactionProgram::is_done() const {
@@ -185,12 +214,53 @@ void TransactionProgram::produce() {
     });
 }
 
-void TransactionProgram::commit() {
-    producer_->commit_transaction([this](const Result& result) {
-        note_commit(result, *producer_);
-        const bool is_in_doubt = producer_->transaction_state() == TransactionState::in_doubt;
-        is_in_doubt&& is_retriable(result.error()) ? commit() : recover();
+// --- results of a member ------------------------------------------------------------------------
+
+void ResultWriter::open() {
+    producer_.emplace(runtime_, cluster_, producer_config());
+    recover();
+}
+
+void ResultWriter::write(Order order) {
+    CHECK(!order_ && !order.inputs.empty());
+    order_ = std::move(order);
+    begin_when_ready();
+}
+
+void ResultWriter::recovered(bool is_fenced) {
+    is_ready_ = !is_fenced;
+    is_fenced ? handle_fencing() : history_.transactions().initialized(load_.client);
+    if (is_fenced && has_rival_) return fail("another load has taken over its transactional id");
+    if (!std::exchange(has_begun_, false)) return begin_when_ready();
+    auto done = std::move(order_->done);
+    order_.reset();
+    done(history_.transactions().client(load_.client).transactions.back().outcome);
+}
+
+void ResultWriter::begin_when_ready() {
+    if (order_ && std::exchange(is_ready_, false)) after(Duration(), [this] { begin(); });
+}
+
+void ResultWriter::begin() {
+    has_begun_ = true;
+    bool is_whole = true;
+    for (const client::ConsumedRecord& input : order_->inputs) {
+        auto [number, output] = next_result(input);
+        if (producer_->produce(std::move(output), acknowledgement(number))) continue;
+        history_.failed(load_.client, number);
+        is_whole = false;
+    }
+    after(options_.hold, [this, is_whole] {
+        const bool commits = is_whole && may_commit_results();
+        if (!commits || !order_->offsets) return end(commits);
+        producer_->send_offsets(*order_->offsets,
+                                [this](const Result& sent) { end(sent.has_value()); });
     });
+}
+
+void ResultWriter::end(bool commits) {
+    set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
+    commits ? commit() : recover();
 }
 
 // --- processor ----------------------------------------------------------------------------------
@@ -256,16 +326,21 @@ void ProcessorProgram::poll() {
                          history_.transactions().initialized(load_.client);
                          unprocessed_.assign(records->begin(), records->end());
                          has_transaction_ = !records->empty();
-                         process_next();
+                         deserializer_.needs_fields() ? decode(*records) : process_next();
                      });
+}
+
+void ProcessorProgram::decode(std::vector<client::ConsumedRecord> records) {
+    deserializer_.decode(std::move(records), [this](std::optional<std::string> problem) {
+        problem ? fail(*std::move(problem)) : process_next();
+    });
 }
 
 void ProcessorProgram::process_next() {
     if (!has_transaction_) return commit();
     if (unprocessed_.empty()) {
         return after(options_.hold, [this] {
-            // A member that aborts every transaction could not catch up after the end.
-            const bool commits = !is_abort_due() || (is_finished_ && options_.abort_every == 1);
+            const bool commits = may_commit_results();
             set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
             commits ? commit() : poll();
         });
@@ -276,20 +351,35 @@ void ProcessorProgram::process_next() {
         const auto& [topic, index] = input.partition;
         trace::emit(runtime_.trace,
                     trace::kinds::RecordProcessed{member().group, topic, index, input.offset});
-        const std::int64_t number = next_number();
-        client::NewRecord output{.topic = member().output, .key = input.key};
-        output.value = record_value(load_.client, number, input.value ? input.value->size() : 0);
-        history_.set_key(load_.client, number, output);
-        history_.processed(load_.client, input);
+        auto [number, output] = next_result(input);
         if (!processor_->produce(std::move(output), acknowledgement(number)))
             history_.failed(load_.client, number);
         process_next();
     });
 }
 
+bool ProcessorProgram::owns(const TopicPartition& partition) const {
+    return processor_ && processor_->consumer().assignment().contains(partition);
+}
+
+void ProcessorProgram::seek(const SeekOrder& order) {
+    if (!seek_ && owns(order.partition())) seek_ = order;
+}
+
+// The new position becomes a part of the transaction that is about to be committed.
+void ProcessorProgram::follow_seek() {
+    if (!owns(seek_->partition())) return seek_.reset();
+    processor_->seek(seek_->partition(), Offset(seek_->step.offset));
+    seek_->moved();
+}
+
 void ProcessorProgram::commit() {
+    if (seek_) follow_seek();
+    const bool has_seek = seek_.has_value();
     const client::GroupOffsets positions = processor_->consumer().positions();
-    processor_->commit([this, positions](const Result& result) {
+    processor_->commit([this, positions, has_seek](const Result& result) {
+        if (has_seek && result) seek_->committed();
+        if (has_seek) seek_.reset();
         if (!has_transaction_) return poll();
         note_commit(result, processor_->producer());
         for (const auto& [partition, offset] : positions) {

@@ -8,11 +8,12 @@
 
 #include <deque>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
 
-// What both applications do: start a producer, replace it after it was fenced, and end a
+// What all these applications do: start a producer, replace it after it was fenced, and end a
 // transaction.
 class TransactionalProgram : public LoadProgram {
 public:
@@ -43,6 +44,12 @@ protected:
     // True if the scenario wants the open transaction to be aborted.
     bool is_abort_due() const;
 
+    // Like !is_abort_due(), but a member that aborts every transaction can catch up after the end.
+    bool may_commit_results() const;
+
+    // Adds the input to the open transaction of a member, and returns its result with its number.
+    std::pair<std::int64_t, client::NewRecord> next_result(const client::ConsumedRecord& input);
+
     void set_outcome(TransactionOutcome outcome);
     void note_commit(const Result& result, const client::Producer& producer);
 
@@ -65,10 +72,26 @@ private:
     runtime::Timer timer_;
 };
 
-// Produces transactions of a fixed number of records, one after the other.
-class TransactionProgram final : public TransactionalProgram {
+// An application that has a producer of its own.
+class TransactionalProducer : public TransactionalProgram {
 public:
     using TransactionalProgram::TransactionalProgram;
+
+protected:
+    // Each of these ends whatever is open, and then calls recovered().
+    void recover();
+    void commit();
+
+    // Unless it is fenced, the producer is ready for the next transaction.
+    virtual void recovered(bool is_fenced) = 0;
+
+    std::optional<client::Producer> producer_;
+};
+
+// Produces transactions of a fixed number of records, one after the other.
+class TransactionProgram final : public TransactionalProducer {
+public:
+    using TransactionalProducer::TransactionalProducer;
 
     void send_record(const SendStep& step) override;
     void finish() override;
@@ -77,20 +100,48 @@ public:
 
 private:
     void open() override;
-    void recover();
+    void recovered(bool is_fenced) override;
     void produce_next();
     void produce();
-    void commit();
     bool is_done() const;
 
-    std::optional<client::Producer> producer_;
     std::optional<RegistryClient> serializer_;
     std::int64_t record_count_ = 0;  // records in the open transaction
     std::deque<SendStep> sent_;      // they come before the next automatic record
     bool is_waiting_ = false;        // for the time of the next record, or for a `send` step
 };
 
-// A member of a group that writes one record for each record that it reads.
+// Writes the results of a member that reads and commits by itself, one transaction at a time. The
+// member passes on the calls of a LoadProgram.
+class ResultWriter final : public TransactionalProducer {
+public:
+    struct Order {
+        std::vector<client::ConsumedRecord> inputs;  // at least one; each gets a result
+        std::optional<client::GroupCommit> offsets;  // a part of the transaction
+        UniqueFunction<void(TransactionOutcome)> done;
+    };
+
+    using TransactionalProducer::TransactionalProducer;
+
+    // Makes one attempt, as soon as the producer is ready. The previous order must be done.
+    void write(Order order);
+
+    void speed_up() override { options_.hold = Duration(); }
+
+private:
+    void open() override;
+    void recovered(bool is_fenced) override;
+    void begin_when_ready();
+    void begin();
+    void end(bool commits);
+
+    std::optional<Order> order_;
+    bool is_ready_ = false;  // the producer waits for an order
+    bool has_begun_ = false;
+};
+
+// A member of a group that writes one record for each record that it reads, in one transaction with
+// the offsets.
 class ProcessorProgram final : public TransactionalProgram {
 public:
     using TransactionalProgram::TransactionalProgram;
@@ -101,19 +152,26 @@ public:
 
     void stop_writing() override { may_write_ = false; }
 
+    void seek(const SeekOrder& order) override;
+
     bool is_idle() const override { return !has_transaction_; }
 
 private:
     void open() override;
     void report_change(trace::AssignmentChange change, const client::PartitionSet& partitions);
     void poll();
+    void decode(std::vector<client::ConsumedRecord> records);
     void process_next();
     void commit();
+    void follow_seek();
+    bool owns(const TopicPartition& partition) const;
 
     const MemberLoad& member() const { return std::get<MemberLoad>(load_.work); }
 
     std::optional<client::Processor> processor_;
+    RegistryClient deserializer_{runtime_, member().schema};
     std::deque<client::ConsumedRecord> unprocessed_;
+    std::optional<SeekOrder> seek_;  // it waits for the next commit
     bool is_closed_ = false;
     bool has_transaction_ = false;
     bool may_write_ = true;

@@ -18,6 +18,12 @@ void tune(const Tuning& tuning, client::ConsumerConfig& config) {
         config.fetch_bytes_min = static_cast<std::int32_t>(tuning.fetch_bytes_min);
 }
 
+client::ProducerConfig tuned_producer(const Tuning& tuning) {
+    client::ProducerConfig config;
+    tune(tuning, config);
+    return config;
+}
+
 // The pattern matches only the topic of the load, which is all that the checkers expect it to read.
 client::Subscription subscription_of(const LoadSpec& load) {
     if (load.tuning.subscribe != "pattern") return {.topics = {load.topic}, .pattern = {}};

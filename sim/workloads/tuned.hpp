@@ -14,6 +14,9 @@ namespace glasslog::sim {
 void tune(const Tuning& tuning, client::ProducerConfig& config);
 void tune(const Tuning& tuning, client::ConsumerConfig& config);
 
+// Returns the defaults of a producer with these options.
+client::ProducerConfig tuned_producer(const Tuning& tuning);
+
 client::Subscription subscription_of(const LoadSpec& load);
 
 // Draws the size and the timestamp of the record with this number, if the load varies them.

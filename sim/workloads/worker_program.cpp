@@ -3,6 +3,9 @@
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/log.hpp"
 
+#include <utility>
+#include <vector>
+
 namespace glasslog::sim {
 namespace {
 
@@ -17,7 +20,8 @@ WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,
     : runtime_(runtime),
       load_(std::get<WorkerLoad>(load.work)),
       admin_(runtime, cluster),
-      consumer_(runtime, cluster, {load_.group, {load.topic}}) {}
+      consumer_(runtime, cluster, {load_.group, {load.topic}}),
+      deserializer_(runtime, load_.schema) {}
 
 // The start and the dead letters of a share group are settings of the group, not of its members.
 void WorkerProgram::start() {
@@ -61,8 +65,17 @@ void WorkerProgram::poll() {
                        for (const client::SharedRecord& shared : unfinished_)
                            report(shared, trace::WorkStep::received);
                        renew();
-                       work_on_next();
+                       deserializer_.needs_fields() ? decode() : work_on_next();
                    });
+}
+
+void WorkerProgram::decode() {
+    std::vector<client::ConsumedRecord> records;
+    for (const client::SharedRecord& shared : unfinished_)
+        records.push_back(shared.record);
+    deserializer_.decode(std::move(records), [this](std::optional<std::string> problem) {
+        problem ? fail(*std::move(problem)) : work_on_next();
+    });
 }
 
 void WorkerProgram::work_on_next() {

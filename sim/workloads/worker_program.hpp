@@ -6,6 +6,7 @@
 #include "core/client/share/share_consumer.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/workloads/ecosystem/registry_client.hpp"
 #include "sim/workloads/load_program.hpp"
 
 #include <deque>
@@ -26,6 +27,7 @@ public:
 
 private:
     void poll();
+    void decode();
     void work_on_next();
     void renew();
     void acknowledge(const client::SharedRecord& shared);
@@ -35,6 +37,7 @@ private:
     WorkerLoad load_;
     client::Admin admin_;
     client::ShareConsumer consumer_;
+    RegistryClient deserializer_;
     std::deque<client::SharedRecord> unfinished_;
     std::int64_t finished_count_ = 0;
     UniqueFunction<void()> leaving_;

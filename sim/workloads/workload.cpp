@@ -249,7 +249,7 @@ void ConsumerProgram::expect_partitions(std::int32_t count) {
 
 void ConsumerProgram::poll() {
     if (sleeps_until([this] { poll(); })) return;
-    const bool needs_fields = !std::get<ConsumeLoad>(load_.work).schema.fields.empty();
+    const bool needs_fields = deserializer_.needs_fields();
     consumer_.poll(
         needs_fields ? 1 : poll_records_max,
         poll_timeout,
@@ -266,12 +266,8 @@ void ConsumerProgram::poll() {
 }
 
 void ConsumerProgram::decode(const client::ConsumedRecord& record) {
-    deserializer_.decode(record, [this, record](const std::optional<std::string>& problem) {
-        if (!problem) return process({record});
-        fail(fmt::format("cannot process the record at {} offset {}: {}",
-                         record.partition.text(),
-                         record.offset,
-                         *problem));
+    deserializer_.decode({record}, [this, record](std::optional<std::string> problem) {
+        problem ? fail(*std::move(problem)) : process({record});
     });
 }
 

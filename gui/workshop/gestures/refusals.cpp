@@ -53,10 +53,11 @@ bool is_too_fast(const gestures::SetSetting& gesture) {
     return every && *every < Duration::milliseconds(1'000 / rate_per_second_max);
 }
 
-// A `login` line can name only the load of a `load` line.
+// Only the line `login *` covers a load that a step adds.
 Refusal check_access_of_new_client(const Inventory& cluster) {
     const sim::SecuritySpec& security = cluster.setup().security;
     if (!security.has_sasl && !security.has_acls) return std::nullopt;
+    if (security.logins.contains(sim::other_loads_word)) return std::nullopt;
     return phrase(
         "In this cluster, a client has to log in. Add it to the text of the scenario, with a load "
         "line and a login line.");

@@ -12,14 +12,9 @@ constexpr Duration look_interval = Duration::milliseconds(100);
 }  // namespace
 
 SessionsKept::SessionsKept(const Scenario& scenario, World& world, const EnsembleHistory& history)
-    : world_(world), history_(history) {
+    : scenario_(scenario), world_(world), history_(history) {
     for (const std::string& name : scenario.ensemble)
         servers_.insert(*world.find_node(name));
-    for (const LoadSpec& load : scenario.loads) {
-        const auto* const session = std::get_if<SessionLoad>(&load.work);
-        if (session != nullptr && !session->servers.empty())
-            restricted_.insert(*world.find_node(load.client));
-    }
     look();
 }
 
@@ -41,13 +36,21 @@ bool SessionsKept::disturbs(const Fault& fault, NodeId client) const {
     });
 }
 
+// True for a client that cannot use every server.
+bool SessionsKept::is_restricted(NodeId client) const {
+    return std::ranges::any_of(scenario_.loads, [&](const LoadSpec& load) {
+        const auto* const session = std::get_if<SessionLoad>(&load.work);
+        return session != nullptr && !session->servers.empty() &&
+               world_.find_node(load.client) == client;
+    });
+}
+
 std::optional<std::string> SessionsKept::see(const trace::kinds::SessionChanged& change) {
     if (change.change == trace::SessionChange::opened)
         timeouts_.emplace(change.session, Duration::milliseconds(change.timeout_ms));
     const NodeId client = history_.client_of(change.session);
     const bool is_wanted = history_.client(client).session == change.session;
-    if (change.change != trace::SessionChange::expired || !is_wanted ||
-        restricted_.contains(client))
+    if (change.change != trace::SessionChange::expired || !is_wanted || is_restricted(client))
         return std::nullopt;
     const Duration excused = timeouts_[change.session] * 2 + look_interval;
     for (const FaultReport& report : world_.faults()) {

@@ -27,10 +27,12 @@ private:
     void look();
     bool disturbs(const Fault& fault, NodeId client) const;
 
+    bool is_restricted(NodeId client) const;
+
+    const Scenario& scenario_;
     World& world_;
     const EnsembleHistory& history_;
     std::set<NodeId> servers_;
-    std::set<NodeId> restricted_;                // clients that cannot use every server
     std::map<FaultId, Instant> last_active_;     // for faults that have to be healed
     std::map<std::int64_t, Duration> timeouts_;  // by session
 };

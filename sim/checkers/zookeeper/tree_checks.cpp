@@ -123,7 +123,7 @@ void TreeChecks::see_granted(const std::string& znode, zk::Zxid at) {
 }
 
 void TreeChecks::see_write(const trace::kinds::TokenChecked& write) {
-    if (write.what != kinds::TokenChecked::write || !write.is_accepted) return;
+    if (write.what != trace::kinds::TokenChecked::write || !write.is_accepted) return;
     const SessionLoad& writer = *load_of(NodeId(write.from));
     Lock& lock = locks_[writer.path];
     const auto late = lock.exclusion.see_accepted(lock.czxids[write.token]);
@@ -167,8 +167,10 @@ std::vector<std::optional<Evidence>> TreeChecks::compare_copies() const {
         const NodeId node = *world_.find_node(load.client);
         if (watch == nullptr || !world_.is_running(node)) continue;
         const bool is_count = watch->is_of_children && history_.exists(session->path);
-        const std::int64_t stored =
-            is_count ? history_.child_count(session->path) : history_.znode(session->path).number;
+        // No transaction creates /zookeeper, so the history lacks it.
+        const std::int64_t built_in = session->path == "/" ? 1 : 0;
+        const std::int64_t stored = is_count ? history_.child_count(session->path) + built_in
+                                             : history_.znode(session->path).number;
         const std::int64_t copy = history_.client(node).copy;
         std::optional<Evidence>& stale = results.emplace_back();
         if (copy == stored) continue;

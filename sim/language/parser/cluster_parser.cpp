@@ -98,7 +98,8 @@ private:
     Taken take_late_broker() {
         const std::vector<std::string> others(scenario_.brokers.begin() + 1,
                                               scenario_.brokers.end());
-        scenario_.late_brokers.push_back(TRY(line_.take_name("a broker except the first", others)));
+        scenario_.late_brokers.push_back(TRY(
+            line_.take_name("a broker except the first, which is the clients' way in", others)));
         return {};
     }
 

@@ -1,11 +1,12 @@
 #include "sim/language/parser/ecosystem_parser.hpp"
 
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/parser/setting_parser.hpp"
+#include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <vector>
 
 namespace glasslog::sim {
@@ -39,35 +40,13 @@ Expected<std::vector<std::string>, InputError> take_list(TokenReader& line,
     return words;
 }
 
-// used: the other topic of the load, if any.
-Expected<std::string, InputError> take_model_topic(TokenReader& line,
-                                                   const Scenario& above,
-                                                   const std::string& used) {
-    std::vector<std::string> names;
-    for (const TopicSpec& topic : above.topics)
-        names.push_back(topic.name);
-    const TextPlace place = line.place();
-    const std::string name = TRY(line.take_name("a topic defined above", names));
-    if (name == used) {
-        return Unexpected{line.error_at(place,
-                                        fmt::format("the load uses '{}' twice", name),
-                                        "another topic",
-                                        "it would read its own records")};
-    }
-    if (std::ranges::find(above.topics, name, &TopicSpec::name)->partitions == 1) return name;
-    return Unexpected{line.error_at(place,
-                                    fmt::format("'{}' has several partitions", name),
-                                    "a topic with one partition",
-                                    "this load is a small model, which uses only one")};
-}
-
 }  // namespace
 
 Expected<void, InputError> take_source(TokenReader& line, const Scenario& above, LoadSpec& into) {
     SourceLoad load;
-    into.topic = TRY(take_model_topic(line, above, {}));
+    into.topic = TRY(take_topic_name(line, above));
     TRY(line.take_one_of({"positions"}));
-    load.positions = TRY(take_model_topic(line, above, into.topic));
+    load.positions = TRY(take_topic_name(line, above));
     TRY(line.take_one_of({"rows"}));
     load.rows = TRY(take_list(line, "a row"));
     while (!line.is_at_end()) {
@@ -82,9 +61,9 @@ Expected<void, InputError> take_source(TokenReader& line, const Scenario& above,
 
 Expected<void, InputError> take_job(TokenReader& line, const Scenario& above, LoadSpec& into) {
     JobLoad load;
-    into.topic = TRY(take_model_topic(line, above, {}));
+    into.topic = TRY(take_topic_name(line, above));
     TRY(line.take_one_of({"writes"}));
-    load.output = TRY(take_model_topic(line, above, {}));
+    load.output = TRY(take_topic_name(line, above));
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of({"store-every", "offset-only"}));
         if (word == "store-every") load.store_every = TRY(line.take_count(1));
@@ -96,7 +75,14 @@ Expected<void, InputError> take_job(TokenReader& line, const Scenario& above, Lo
 
 Expected<void, InputError> take_registry(TokenReader& line, const Scenario& above, LoadSpec& into) {
     RegistryLoad load;
-    into.topic = TRY(take_model_topic(line, above, {}));
+    const TextPlace place = line.place();
+    into.topic = TRY(take_topic_name(line, above));
+    if (find_topic(above, into.topic)->partitions > 1) {
+        return Unexpected{line.error_at(place,
+                                        fmt::format("'{}' has several partitions", into.topic),
+                                        "a topic with one partition",
+                                        "a registry numbers its schemas in the order of one log")};
+    }
     while (!line.is_at_end()) {
         TRY(line.take_one_of({"compatibility"}));
         load.compatibility = TRY(line.take_one_of({"backward", "forward", "full", "none"}));

@@ -2,22 +2,35 @@
 
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
+#include "sim/language/parser/ecosystem_parser.hpp"
+#include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 
 #include <fmt/format.h>
 
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
 namespace {
 
+Expected<std::string, InputError> take_member_word(TokenReader& line, const MemberLoad& load) {
+    const auto word = line.take_one_of(member_words(load));
+    if (word) return *word;
+    InputError error = word.error();
+    std::string reason = reason_against({.work = load}, line.peek().text);
+    if (!reason.empty()) error.hint = std::move(reason);
+    return Unexpected{std::move(error)};
+}
+
 Expected<void, InputError> take_member_option(TokenReader& line,
-                                              const std::vector<std::string>& topics,
+                                              const Scenario& above,
                                               MemberLoad& load) {
     if (load.output.empty()) TRY(reject_transaction_option(line, "writes TOPIC"));
-    const std::string word = TRY(line.take_one_of(member_words(load)));
+    const std::string word = TRY(take_member_word(line, load));
     if (word == "read-committed") load.is_read_committed = true;
-    if (word == "writes") load.output = TRY(line.take_name("a topic defined above", topics));
+    if (word == "writes") load.output = TRY(take_topic_name(line, above));
+    if (word == "needs") load.schema = TRY(take_schema_use(line, above));
     if (word == "assignor") load.assignor = TRY(line.take_one_of(assignors_of(load)));
     if (word == "commit") load.commit = TRY(line.take_one_of({"after", "before", "auto", "never"}));
     if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
@@ -49,11 +62,11 @@ std::vector<std::string> member_words(const MemberLoad& load) {
                                    "static",
                                    "read-committed",
                                    "writes",
+                                   "needs",
                                    "later"};
     if (load.protocol == "classic") words.insert(words.end(), {"session", "heartbeat"});
-    // Kafka Streams refuses to be given an assignor or automatic commits, too.
     if (load.protocol == "streams") {
-        for (const char* const word : {"assignor", "commit", "writes"})
+        for (const char* const word : {"assignor", "commit"})
             std::erase(words, word);
         words.emplace_back("process");
     }
@@ -62,8 +75,7 @@ std::vector<std::string> member_words(const MemberLoad& load) {
     return words;
 }
 
-Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
-                                                  const std::vector<std::string>& topics) {
+Expected<MemberLoad, InputError> take_member_load(TokenReader& line, const Scenario& above) {
     MemberLoad load;
     load.group = TRY(line.take_word("the name of a group"));
     if (line.skip("protocol"))
@@ -75,14 +87,7 @@ Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
                                             "protocol directly after the name of the group",
                                             "the other options depend on it")};
         }
-        TRY(take_member_option(line, topics, load));
-    }
-    if (!load.output.empty() && load.commit != "after") {
-        return Unexpected{
-            line.error_at(line.place(),
-                          "commit " + load.commit + " in a member that writes",
-                          "no commit option",
-                          "its offsets are committed with its results, in one transaction")};
+        TRY(take_member_option(line, above, load));
     }
     return load;
 }
@@ -106,7 +111,8 @@ std::string print_member_load(const MemberLoad& load) {
     if (load.starts_later) out += " later";
     if (load.is_read_committed) out += " read-committed";
     if (!load.output.empty()) out += " writes " + load.output;
-    return out + print_transaction_options(load.transactions);
+    out += print_transaction_options(load.transactions);
+    return out + print_schema_use("needs", load.schema);
 }
 
 }  // namespace glasslog::sim

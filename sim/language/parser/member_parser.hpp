@@ -12,9 +12,8 @@ namespace glasslog::sim {
 // The first words of the options that may follow those which the member has so far.
 std::vector<std::string> member_words(const MemberLoad& load);
 
-// topics: those that the member may write to.
-Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
-                                                  const std::vector<std::string>& topics);
+// above: the lines before this one.
+Expected<MemberLoad, InputError> take_member_load(TokenReader& line, const Scenario& above);
 
 // Prints all options, even those that have their default.
 std::string print_member_load(const MemberLoad& load);

@@ -14,7 +14,6 @@
 #include "sim/language/parser/step_parser.hpp"
 #include "sim/language/parser/token_reader.hpp"
 #include "sim/language/parser/workshop_parser.hpp"
-#include "sim/language/parser/zookeeper_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/mistakes/mistakes.hpp"
 
@@ -324,7 +323,7 @@ private:
 
     Read<void> read_topic(TokenReader& line) {
         if (scenario_.brokers.empty() && !scenario_.ensemble.empty())
-            return Unexpected{lacks(line, line.place(), "a topic", "brokers")};
+            return Unexpected{cluster_lacks(line, line.place(), "a topic", "brokers")};
         std::string name = TRY(take_new_name(line, names_));
         scenario_.topics.push_back(TRY(take_topic_options(line, std::move(name), scenario_)));
         return {};
@@ -337,8 +336,6 @@ private:
         load.place = line.place();
         load.client =
             TRY((scenario_.brokers.empty() ? take_new_name : take_node_name)(line, names_));
-        if (std::ranges::count(zookeeper_load_words(), line.peek().text) > 0)
-            return read_zookeeper_load(line, std::move(load));
         TRY(take_load(line, scenario_, load));
         if (std::holds_alternative<MemberLoad>(load.work)) TRY(check_session(line, load));
         scenario_.loads.push_back(std::move(load));
@@ -360,25 +357,6 @@ private:
                           {},
                           "or set group.min.session.timeout.ms or group.max.session.timeout.ms in "
                           "the cluster line")};
-    }
-
-    Read<void> read_zookeeper_load(TokenReader& line, LoadSpec load) {
-        if (scenario_.ensemble.empty())
-            return Unexpected{lacks(line, load.place, "a ZooKeeper client", "ensemble")};
-        const std::string verb = TRY(line.take_one_of(zookeeper_load_words()));
-        TRY(take_zookeeper_load(line, verb, scenario_, load));
-        scenario_.loads.push_back(std::move(load));
-        return {};
-    }
-
-    static InputError lacks(const TokenReader& line,
-                            TextPlace place,
-                            const std::string& what,
-                            const std::string& word) {
-        return line.error_at(place,
-                             fmt::format("{}, but the cluster has no {}", what, word),
-                             word + " in the cluster line",
-                             "for example cluster brokers b1 ensemble 3");
     }
 
     // --- what happens

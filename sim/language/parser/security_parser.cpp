@@ -48,6 +48,15 @@ std::string print_acl(const Acl& acl) {
                        acl.pattern == protocol::PatternType::prefixed ? "*" : "");
 }
 
+std::string print_login(const SecuritySpec& spec, const std::string& client) {
+    const auto found = spec.logins.find(client);
+    if (found == spec.logins.end()) return {};
+    const LoginSpec& login = found->second;
+    std::string out = fmt::format("\nlogin    {} as {}", client, login.user);
+    if (login.is_plain) out += " by plain";
+    return login.password.empty() ? out : out + " password " + login.password;
+}
+
 Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
     const TextPlace place = line.place();
     const auto refuse = [&](const char* what, const char* expected) {
@@ -55,9 +64,14 @@ Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
     };
     SecuritySpec& spec = into.security;
     if (spec.is_given) return refuse("a second security line", "one line with all its words");
-    if (into.controllers.empty())
-        return refuse("security, but the cluster has no controllers",
-                      "a line such as cluster brokers b1 controllers combined above");
+    if (into.brokers.empty())
+        return refuse("security protects brokers, but the cluster has no brokers",
+                      "a line such as cluster brokers b1 above");
+    // The first users and ACLs get into the metadata when the controllers are formatted.
+    if (into.controllers.empty() && !into.is_zookeeper_mode) {
+        into.controllers = into.brokers;
+        into.is_combined = true;
+    }
     spec.is_given = true;
     if (line.skip("none")) return {};
     do {
@@ -69,10 +83,14 @@ Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
         if (word == "acls") spec.has_acls = true;
         if (word == "allow-without-acl") spec.allows_without_acl = true;
     } while (!line.is_at_end());
+    if (spec.has_acls && into.is_zookeeper_mode)
+        return refuse("ZooKeeper mode has no ACLs", "no acls, or coordination kraft");
     if (spec.has_acls && !spec.has_tls && !spec.has_sasl)
-        return refuse("with ACLs but no logins, servers have no rights", "tls or sasl, too");
-    if (spec.session_max > Duration() && !spec.has_sasl) return refuse("no sessions", "sasl, too");
-    if (spec.allows_without_acl && !spec.has_acls) return refuse("no authorizer", "acls, too");
+        return refuse("without logins, no ACL can tell a server from a client", "tls or sasl, too");
+    if (spec.session_max > Duration() && !spec.has_sasl)
+        return refuse("only a login by SASL has a session", "sasl, too");
+    if (spec.allows_without_acl && !spec.has_acls)
+        return refuse("without an authorizer, everything is allowed anyway", "acls, too");
     return {};
 }
 
@@ -99,11 +117,17 @@ Expected<std::vector<std::string>, InputError> take_clients(TokenReader& line,
 }
 
 Expected<void, InputError> take_login(TokenReader& line, Scenario& into) {
-    const std::vector<std::string> clients = TRY(take_clients(line, into));
+    std::vector<std::string> clients{other_loads_word};
+    if (!line.skip(other_loads_word)) clients = TRY(take_clients(line, into));
     TRY(line.take_one_of({"as"}));
     LoginSpec login{TRY(line.take_name("a user", users_and(into.security, {cluster_user})))};
     if (!line.is_at_end()) TRY(require_security(line, "password", into.security));
+    const bool has_only_plain = into.is_zookeeper_mode && into.security.has_sasl;
+    const TextPlace place = line.place();
+    login.is_plain = has_only_plain;
     if (line.skip("by")) login.is_plain = TRY(line.take_one_of({"plain", "scram"})) == "plain";
+    if (has_only_plain && !login.is_plain)
+        return Unexpected{line.error_at(place, "ZooKeeper mode has no SCRAM", "by plain", {})};
     if (line.skip("password")) login.password = TRY(line.take_word("a password"));
     for (const std::string& client : clients)
         into.security.logins[client] = login;
@@ -193,12 +217,9 @@ std::string print_security(const Scenario& scenario) {
         out += fmt::format("\nuser     {} password {}", user, password);
     for (const LoadSpec& load : scenario.loads) {
         if (spec.plaintext.contains(load.client)) out += "\nplaintext " + load.client;
-        if (!spec.logins.contains(load.client)) continue;
-        const LoginSpec& login = spec.logins.at(load.client);
-        out += fmt::format("\nlogin    {} as {}", load.client, login.user);
-        if (login.is_plain) out += " by plain";
-        if (!login.password.empty()) out += " password " + login.password;
+        out += print_login(spec, load.client);
     }
+    out += print_login(spec, other_loads_word);
     for (const Acl& acl : spec.acls)
         out += "\nacl      " + print_acl(acl);
     return out + "\n";

@@ -1,5 +1,6 @@
 #include "sim/language/parser/setting_parser.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/config/advice.hpp"
 #include "core/metadata/configs/configs.hpp"
@@ -80,6 +81,8 @@ Expected<void, InputError> check_producer(const TokenReader& line, const Produce
                                         "acks=all",
                                         "Kafka rejects this combination, too")};
     }
+    if (const auto conflict = in_flight_conflict(load))
+        return Unexpected{line.error_at(line.place(), *conflict, {}, {})};
     return {};
 }
 
@@ -95,6 +98,8 @@ Expected<Step, InputError> take_load_options(TokenReader& line, LoadSpec load) {
         const std::string meant = std::ranges::count(keys, key) > 0 ? "" : nearest_word(key, keys);
         InputError error = before.error(set.error());
         if (!meant.empty()) error.hint = fmt::format("did you mean '{}'?", meant);
+        if (const std::string reason = reason_against(load, key); !reason.empty())
+            error.hint = reason;
         return Unexpected{error};
     } while (!line.is_at_end());
     return Step(std::move(step));
@@ -116,6 +121,25 @@ TokenReader extract_tuning(TokenReader& line) {
     });
 }
 
+std::string tuning_misfit(const TuningOption& option, const LoadSpec& load) {
+    if (std::string reason = reason_against(load, option.key); !reason.empty()) return reason;
+    switch (option.audience) {
+        case Audience::kafka_clients:
+            return "it sends no requests to brokers";
+        case Audience::producers:
+            return "only a producer makes up records";
+        case Audience::writers:
+            return "it does not write with a producer";
+        case Audience::fetchers:
+            return "it does not fetch with a consumer";
+        case Audience::subscribers:
+            return "only the members of a consumer group can subscribe by a pattern";
+        case Audience::applications:
+            return "only producers, consumers, members and workers pause; use the fault pause";
+    }
+    UNREACHABLE();
+}
+
 Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load) {
     while (!words.is_at_end()) {
         const TokenReader before = words;
@@ -129,7 +153,8 @@ Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load) {
         }
         if (!fits(*option, load)) {
             const std::string what = fmt::format("this kind of load has no option {}", key);
-            return Unexpected{words.error_at(before.place(), what, {}, "remove it")};
+            return Unexpected{
+                words.error_at(before.place(), what, {}, tuning_misfit(*option, load))};
         }
         if (const auto set = set_tuning(*option, value, load.tuning); !set)
             return Unexpected{before.error(set.error())};
@@ -141,16 +166,19 @@ Expected<void, InputError> take_work_on_topic(TokenReader& line,
                                               const std::string& verb,
                                               const Scenario& above,
                                               LoadSpec& load) {
-    std::vector<std::string> topics;
-    for (const TopicSpec& topic : above.topics)
-        topics.push_back(topic.name);
-    load.topic = TRY(line.take_name("a topic defined above", topics));
+    load.topic = TRY(take_topic_name(line, above));
     if (verb == "produce") {
         load.work = TRY(take_produce_load(line, above));
     } else if (verb == "consume" && line.skip("group")) {
-        load.work = TRY(take_member_load(line, topics));
-    } else if (verb == "consume" && !above.is_zookeeper_mode && line.skip("share")) {
-        load.work = TRY(take_worker_load(line));
+        load.work = TRY(take_member_load(line, above));
+    } else if (verb == "consume" && line.skip("share")) {
+        if (above.is_zookeeper_mode) {
+            return Unexpected{line.error_at(load.place,
+                                            "a share group in ZooKeeper mode",
+                                            "group",
+                                            "only KRaft has share groups")};
+        }
+        load.work = TRY(take_worker_load(line, above));
     } else if (verb == "consume") {
         load.work = TRY(take_consume_load(line, above));
     } else if (verb == "pipeline") {
@@ -175,10 +203,10 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
     if (above.brokers.empty() && !above.ensemble.empty()) verbs.clear();
     const auto& of_zookeeper = zookeeper_load_words();
     if (std::ranges::count(of_zookeeper, line.peek().text) > 0) {
-        return Unexpected{line.error_at(line.place(),
-                                        "a step cannot add a ZooKeeper client",
-                                        "a load line",
-                                        "it can start later")};
+        if (above.ensemble.empty())
+            return Unexpected{cluster_lacks(line, load.place, "a ZooKeeper client", "ensemble")};
+        const std::string verb = TRY(line.take_one_of(of_zookeeper));
+        return take_zookeeper_load(line, verb, above, load);
     }
     if (!above.ensemble.empty())
         verbs.insert(verbs.end(), of_zookeeper.begin(), of_zookeeper.end());
@@ -262,9 +290,30 @@ Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into)
     return Unexpected{line.error_at(place, *complaint, {}, hint)};
 }
 
+InputError cluster_lacks(const TokenReader& line,
+                         TextPlace place,
+                         const std::string& what,
+                         const std::string& part) {
+    return line.error_at(place,
+                         fmt::format("{}, but the cluster has no {}", what, part),
+                         part + " in the cluster line",
+                         "for example cluster brokers b1 ensemble 3");
+}
+
+Expected<std::string, InputError> take_topic_name(TokenReader& line, const Scenario& above) {
+    std::vector<std::string> names;
+    for (const TopicSpec& topic : above.topics)
+        names.push_back(topic.name);
+    return line.take_name("a topic defined above", names);
+}
+
 Expected<std::int32_t, InputError> take_replica_count(TokenReader& line, const Scenario& above) {
     const std::int64_t high = std::max<std::int64_t>(std::ssize(above.brokers), 1);
-    return static_cast<std::int32_t>(TRY(line.take_count(1, high)));
+    const auto count = line.take_count(1, high);
+    if (count) return static_cast<std::int32_t>(*count);
+    InputError error = count.error();
+    error.hint = "each replica needs a broker of its own";
+    return Unexpected{std::move(error)};
 }
 
 Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
@@ -330,7 +379,7 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
         if (word == "keyed" || word == "key" || word == "keys") TRY(take_keys(line, word, load));
         if (word == "values") load.values = TRY(take_list(line));
         if (word == "delete-every") load.delete_every = TRY(line.take_count(1));
-        if (word == "in-flight") load.in_flight_count = TRY(line.take_count(1, 5));
+        if (word == "in-flight") load.in_flight_count = TRY(line.take_count(1, in_flight_limit));
         if (word == "later") load.starts_later = true;
         if (word == "fields") load.schema = TRY(take_schema_use(line, above));
         if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());

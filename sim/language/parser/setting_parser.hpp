@@ -21,6 +21,9 @@ Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into)
 // A hint with the most similar key of the resource; empty if no key is similar.
 std::string similar_setting(config::Resource resource, const std::string& key);
 
+// Takes the name of a topic of the set-up.
+Expected<std::string, InputError> take_topic_name(TokenReader& line, const Scenario& above);
+
 // Takes a number of replicas that the brokers of the set-up can hold.
 Expected<std::int32_t, InputError> take_replica_count(TokenReader& line, const Scenario& above);
 
@@ -38,7 +41,13 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
 Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above);
 Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line);
 
-// Takes all that follows the name of a load, unless it is a client of ZooKeeper.
+// The error for a line that needs a part of the cluster, such as "ensemble", which is missing.
+InputError cluster_lacks(const TokenReader& line,
+                         TextPlace place,
+                         const std::string& what,
+                         const std::string& part);
+
+// Takes all that follows the name of a load.
 Expected<void, InputError> take_load(TokenReader& line, const Scenario& above, LoadSpec& load);
 
 // Takes "every 2s", which says how often a load acts. Without it, the result is `every`.

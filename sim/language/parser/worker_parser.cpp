@@ -1,6 +1,7 @@
 #include "sim/language/parser/worker_parser.hpp"
 
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <fmt/format.h>
@@ -17,10 +18,11 @@ std::vector<std::string> worker_words() {
             "renew-every",
             "dead-letters",
             "request-timeout",
+            "needs",
             "later"};
 }
 
-Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
+Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line, const Scenario& above) {
     WorkerLoad load;
     load.group = TRY(line.take_word("the name of a share group"));
     while (!line.is_at_end()) {
@@ -34,6 +36,7 @@ Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
         if (word == "renew-every") load.renew_every = TRY(line.take_timeout());
         if (word == "dead-letters") load.dead_letters = TRY(line.take_word("the name of a topic"));
         if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+        if (word == "needs") load.schema = TRY(take_schema_use(line, above));
         if (word == "later") load.starts_later = true;
     }
     return load;
@@ -51,6 +54,7 @@ std::string print_worker_load(const WorkerLoad& load) {
     if (load.renew_every) out += " renew-every " + duration_text(*load.renew_every);
     if (!load.dead_letters.empty()) out += " dead-letters " + load.dead_letters;
     out += " request-timeout " + duration_text(load.request_timeout);
+    out += print_schema_use("needs", load.schema);
     return load.starts_later ? out + " later" : out;
 }
 

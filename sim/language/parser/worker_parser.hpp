@@ -13,7 +13,8 @@ namespace glasslog::sim {
 // The first words of the options.
 std::vector<std::string> worker_words();
 
-Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line);
+// above: the lines before this one.
+Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line, const Scenario& above);
 std::string print_worker_load(const WorkerLoad& load);
 
 }  // namespace glasslog::sim

@@ -2,7 +2,6 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/metadata/controller/topic_name.hpp"
-#include "sim/language/load_options.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/setup.hpp"
 
@@ -65,11 +64,11 @@ Expected<Step, InputError> take_remove(TokenReader& line, const Vocabulary& word
         return Step(RemoveStep{topic, TRY(line.take_name("a topic", words.topics))});
     if (line.skip("group"))
         return Step(RemoveStep{group, TRY(line.take_name("a group", words.groups))});
-    std::vector<std::string> names = words.setup->brokers;
+    std::vector<std::string> names = all_server_names(*words.setup);
     for (const LoadSpec& load : words.setup->loads)
         names.push_back(load.client);
     return Step(
-        RemoveStep{node, TRY(line.take_name("topic, group, or a broker or a load", names))});
+        RemoveStep{node, TRY(line.take_name("topic, group, or a server or a load", names))});
 }
 
 Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words) {
@@ -90,22 +89,26 @@ Expected<Step, InputError> take_spread(TokenReader& line, const Vocabulary& word
     return Step(std::move(step));
 }
 
-// The members of other groups do more than read, so they cannot simply continue elsewhere.
 Expected<Step, InputError> take_seek(TokenReader& line, const Vocabulary& words) {
+    if (std::ranges::count(words.queues, line.peek().text) > 0) {
+        return Unexpected{line.error_at(line.place(),
+                                        "the workers of a share group have no position",
+                                        "a consumer group or a streams group",
+                                        "use reset-offsets while the workers are stopped")};
+    }
     SeekStep step;
     step.group = TRY(line.take_name("a group", words.groups));
     std::vector<std::string> partitions;
     for (const TopicSpec& topic : words.setup->topics) {
         const bool is_read = std::ranges::any_of(words.setup->loads, [&](const LoadSpec& load) {
             const auto* const member = std::get_if<MemberLoad>(&load.work);
-            return member != nullptr && member->group == step.group && load.topic == topic.name &&
-                   is_plain(load);
+            return member != nullptr && member->group == step.group && load.topic == topic.name;
         });
         for (std::int32_t i = 0; is_read && i < topic.partitions; ++i)
             partitions.push_back(fmt::format("{}-{}", topic.name, i));
     }
-    const std::string partition = TRY(
-        line.take_name("a partition that the group reads, without writes or streams", partitions));
+    const std::string partition =
+        TRY(line.take_name("a partition that the group reads", partitions));
     const std::size_t dash = partition.rfind('-');
     step.topic = partition.substr(0, dash);
     step.partition = *parse_number<std::int32_t>(partition.substr(dash + 1));

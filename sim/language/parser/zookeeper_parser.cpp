@@ -155,7 +155,10 @@ Taken take_zookeeper_load(TokenReader& line,
     if (verb == "present") load.work = PresenceWork{};
     if (verb == "random") load.work = RandomWork{};
     if (verb != "client") {
-        if (line.peek().text == "/") return Unexpected{line.error("a znode below the root")};
+        if (verb != "watch" && line.peek().text == "/") {
+            return Unexpected{line.error(
+                "a znode below the root, because the load takes all its children as its own")};
+        }
         load.path = TRY(take_znode_path(line));
     }
     const Words options = options_of(verb);
@@ -175,6 +178,10 @@ Expected<Step, InputError> take_znode_step(TokenReader& line, const Vocabulary& 
     step.operations.push_back(TRY(take_operation(line, all)));
     while (std::ranges::count(writes, step.operations.front().verb) > 0 && line.skip("and"))
         step.operations.push_back(TRY(take_operation(line, writes)));
+    if (line.peek().text == "and") {
+        return Unexpected{line.error(
+            "the end of the line, because a multi of a step has only writes and checks")};
+    }
     return Step(std::move(step));
 }
 

@@ -364,7 +364,44 @@ bool ChangeQueue::drain(const client::TopicView& topic, const changes::Retire& c
     return true;
 }
 
+// A quorum that does not respond may need the vote of the server that is to leave it.
+ChangeQueue::Turn ChangeQueue::leave_quorum(NodeId voter) {
+    if (!clients_->quorum) {
+        const client::ClusterConfig& config = clients_->admin.cluster().config();
+        clients_->quorum.emplace(runtime_, config, client::BootstrapKind::brokers);
+    }
+    clients_->quorum->describe(
+        gate_.wrap([this, voter](const Expected<client::QuorumView, client::ClientError>& quorum) {
+            auto answered = response<void>(Success::shows_in_metadata);
+            if (quorum) return change_voters(voter, *quorum, std::move(answered));
+            machines_.wake(voter);
+            answered(Unexpected{quorum.error()});
+        }));
+    return Turn::has_sent;
+}
+
+// Other steps may have removed all other voters, and the last one needs a successor.
+void ChangeQueue::change_voters(NodeId leaving,
+                                const client::QuorumView& quorum,
+                                client::ClientDone<void> done) {
+    const client::QuorumReplica* const voter = quorum.find_voter(leaving);
+    if (voter == nullptr) return done({});
+    if (quorum.voters.size() > 1)
+        return clients_->quorum->remove_voter(leaving, voter->directory_id, std::move(done));
+    for (const Machines::Broker& other : machines_.staying_controllers()) {
+        const client::QuorumReplica* const observer = quorum.find_observer(other.node);
+        if (!other.is_running || observer == nullptr) continue;
+        const protocol::VoterEndpoint listener{"CONTROLLER",
+                                               other.endpoint.host,
+                                               other.endpoint.port};
+        return clients_->quorum->add_voter({other.node, observer->directory_id, {listener}},
+                                           std::move(done));
+    }
+    done({});
+}
+
 ChangeQueue::Turn ChangeQueue::take_turn(const changes::Retire& change) {
+    if (machines_.is_voter(change.broker)) return leave_quorum(change.broker);
     if (!machines_.are_topics_created() || !reassignments_) return Turn::waits;
     bool has_replicas = false;
     for (const auto& [name, topic] : view().topics())

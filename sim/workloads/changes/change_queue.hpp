@@ -9,6 +9,7 @@
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/group_admin.hpp"
+#include "core/client/admin/quorum.hpp"
 #include "core/client/admin/replicas.hpp"
 #include "core/runtime/gate.hpp"
 #include "sim/language/steps.hpp"
@@ -59,7 +60,7 @@ struct DeleteGroup {
     std::string group;
 };
 
-// Moves all replicas away from a broker, shuts it down and unregisters it.
+// Takes a server out of the quorum, moves all its replicas away, shuts it down and unregisters it.
 struct Retire {
     NodeId broker;
     std::int32_t replicas_max = 0;  // the number of brokers that remain
@@ -88,6 +89,12 @@ public:
     // Returns the brokers that are meant to stay.
     virtual std::vector<Broker> brokers() = 0;
 
+    // Returns the controllers that are meant to stay, with their listeners for the quorum.
+    virtual std::vector<Broker> staying_controllers() = 0;
+
+    // True for a controller until its removal from the quorum is committed.
+    virtual bool is_voter(NodeId server) = 0;
+
     // False while the admin client is still trying to create the topics of the scenario.
     virtual bool are_topics_created() = 0;
 
@@ -104,8 +111,8 @@ public:
     // Shuts down a broker that is being removed. Returns true once it is gone.
     virtual bool retire(NodeId broker) = 0;
 
-    // Passes the seek to the member that owns the partition, unless that has this `id` already.
-    // `done` is called if it commits the offset.
+    // Passes the seek to the member that owns the partition. `done` is called if it commits the
+    // offset.
     virtual Seeker seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) = 0;
 };
 
@@ -142,6 +149,7 @@ private:
         client::ReplicaAdmin replicas;
         client::Retries retries;
         std::optional<client::GroupAdmin> group;
+        std::optional<client::QuorumAdmin> quorum;
     };
 
     enum class Turn : std::uint8_t { waits, has_sent, is_done };
@@ -166,6 +174,10 @@ private:
     Turn take_turn(const changes::DeleteGroup& change);
     Turn take_turn(const SeekStep& change);
     Turn take_turn(const changes::Retire& change);
+    Turn leave_quorum(NodeId voter);
+    void change_voters(NodeId leaving,
+                       const client::QuorumView& quorum,
+                       client::ClientDone<void> done);
     bool drain(const client::TopicView& topic, const changes::Retire& change);
     Machines::Seeker pass_on(const SeekStep& change, std::uint64_t id);
 

@@ -6,14 +6,16 @@ namespace glasslog::sim {
 
 void JobProgram::start() {
     state_ = history_.stored(load_.client);
-    read(load_.topic, Offset(state_.position));
+    read(load_.topic, Offset(0), state_.offsets);
 }
 
 void JobProgram::see(const TextRecord& record, Offset offset) {
     if (is_finished_) return;
     const std::string key = record.key.empty() ? "all" : record.key;
     const std::int64_t count = ++state_.counts[key];
-    state_.position = offset.value() + 1;
+    Offset& next = state_.offsets.try_emplace(*record.partition, 0).first->second;
+    state_.position += offset.value() + 1 - next.value();
+    next = offset + 1;
     // A checkpoint before the acknowledgement could cover a result that is never written.
     write(work().output, {key, std::to_string(count)}, [this] {
         if (++unstored_count_ == work().store_every) take_checkpoint();

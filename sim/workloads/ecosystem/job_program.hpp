@@ -1,7 +1,7 @@
 #pragma once
 
 // JobProgram: the model of a Flink job with state. A checkpoint has the counts together with the
-// offset up to which they are complete. After a restart the job writes the results since its last
+// offsets up to which they are complete. After a restart the job writes the results since its last
 // checkpoint again, like a Flink sink with at-least-once delivery.
 
 #include "sim/workloads/ecosystem/model_program.hpp"
@@ -14,6 +14,8 @@ public:
     using ModelProgram::ModelProgram;
 
     void start() override;
+
+    void expect_partitions(std::int32_t count) override { read_partitions(count); }
 
     // The job stops, so that it does not write while the logs are audited.
     void finish() override { is_finished_ = true; }

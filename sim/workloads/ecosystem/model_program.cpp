@@ -2,6 +2,7 @@
 
 #include "sim/history/numbered_record.hpp"
 #include "sim/history/values.hpp"
+#include "sim/workloads/tuned.hpp"
 
 #include <fmt/format.h>
 
@@ -17,17 +18,25 @@ std::string text_or_empty(const std::optional<Bytes>& bytes) {
     return bytes ? std::string(as_text(bytes->view())) : std::string();
 }
 
+client::ConsumerConfig model_consumer(const Tuning& tuning) {
+    client::ConsumerConfig config{.fetch_wait_max = model_wait};
+    tune(tuning, config);
+    return config;
+}
+
 }  // namespace
 
 ModelProgram::ModelProgram(const runtime::Runtime& runtime,
                            const client::ClusterConfig& cluster,
                            const LoadSpec& load,
+                           std::int32_t partition_count,
                            History& history)
     : runtime_(runtime),
       load_(load),
       history_(history),
-      consumer_(runtime, cluster, {.fetch_wait_max = model_wait}),
-      producer_(runtime, cluster, {}) {
+      consumer_(runtime, cluster, model_consumer(load.tuning)),
+      producer_(runtime, cluster, tuned_producer(load.tuning)),
+      partition_count_(partition_count) {
     ProducerHistory& mine = history_.producer(load_.client);
     mine.starts.push_back(std::ssize(mine.records));
     mine.delivery.is_idempotent = true;
@@ -38,7 +47,7 @@ void ModelProgram::write(const std::string& topic,
                          UniqueFunction<void()> done) {
     const std::int64_t number = history_.produced(load_.client);
     client::NewRecord record{.topic = topic,
-                             .partition = PartitionIndex(0),
+                             .partition = text.partition,
                              .key = Bytes::copy_of(as_bytes(text.key)),
                              .value = Bytes::copy_of(as_bytes(text.value)),
                              .headers = {name_header(load_, number)}};
@@ -61,10 +70,34 @@ void ModelProgram::write(const std::string& topic,
     if (!taken) give_up(taken.error());
 }
 
-void ModelProgram::read(const std::string& topic, client::StartAt start) {
-    input_ = {topic, PartitionIndex(0)};
-    consumer_.assign({{input_, start}});
+void ModelProgram::read(const std::string& topic,
+                        client::StartAt start,
+                        const std::map<PartitionIndex, Offset>& positions) {
+    input_ = topic;
+    std::vector<client::Assignment> assignments;
+    for (std::int32_t i = 0; i < partition_count_; ++i) {
+        assignments.push_back({{topic, PartitionIndex(i)}, start});
+        if (const auto own = positions.find(PartitionIndex(i)); own != positions.end())
+            assignments.back() = {{topic, own->first}, own->second};
+    }
+    consumer_.assign(std::move(assignments));
     read_next();
+}
+
+void ModelProgram::read_partitions(std::int32_t count) {
+    for (; partition_count_ < count; ++partition_count_) {
+        if (!input_.empty())
+            consumer_.add({{input_, PartitionIndex(partition_count_)}, client::Earliest{}});
+    }
+}
+
+bool ModelProgram::is_at_end() const {
+    for (std::int32_t i = 0; i < partition_count_; ++i) {
+        const std::optional<Offset> position = consumer_.position({input_, PartitionIndex(i)});
+        const std::optional<Offset> end = consumer_.high_watermark({input_, PartitionIndex(i)});
+        if (!position || !end || *position < *end) return false;
+    }
+    return true;
 }
 
 void ModelProgram::read_next() {
@@ -77,12 +110,11 @@ void ModelProgram::read_next() {
             }
             if (!got->empty()) {
                 const client::ConsumedRecord& record = got->front();
-                return see({text_or_empty(record.key), text_or_empty(record.value)}, record.offset);
+                const PartitionIndex partition = record.partition.partition;
+                return see({text_or_empty(record.key), text_or_empty(record.value), partition},
+                           record.offset);
             }
-            const std::optional<Offset> position = consumer_.position(input_);
-            const std::optional<Offset> end = consumer_.high_watermark(input_);
-            if (position && end && *position >= *end) return caught_up();
-            read_next();
+            is_at_end() ? caught_up() : read_next();
         };
     consumer_.poll(1, model_wait, gate_.wrap(polled));
 }

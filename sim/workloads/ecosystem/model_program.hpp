@@ -1,10 +1,12 @@
 #pragma once
 
 // ModelProgram: what the models of a connector, a job and a registry share. They use the real
-// client, one record at a time, and only the first partition of a topic.
+// client, one record at a time.
 
 #include "sim/workloads/workload.hpp"
 
+#include <map>
+#include <optional>
 #include <string>
 
 namespace glasslog::sim {
@@ -13,13 +15,16 @@ namespace glasslog::sim {
 struct TextRecord {
     std::string key;
     std::string value;
+    std::optional<PartitionIndex> partition = {};  // empty: the key decides
 };
 
 class ModelProgram : public LoadProgram {
 public:
+    // partition_count: of the topic that the load reads.
     ModelProgram(const runtime::Runtime& runtime,
                  const client::ClusterConfig& cluster,
                  const LoadSpec& load,
+                 std::int32_t partition_count,
                  History& history);
 
     bool is_idle() const override { return !is_writing_; }
@@ -29,7 +34,13 @@ protected:
     void write(const std::string& topic, const TextRecord& text, UniqueFunction<void()> done);
 
     // Calls see() for the records of the topic from `start` on, and caught_up() at its end.
-    void read(const std::string& topic, client::StartAt start);
+    // `positions` has the partitions that begin elsewhere.
+    void read(const std::string& topic,
+              client::StartAt start,
+              const std::map<PartitionIndex, Offset>& positions = {});
+
+    // Reads the topic's further partitions, too, up to this number.
+    void read_partitions(std::int32_t count);
 
     // Continues after see() or caught_up().
     void read_next();
@@ -43,8 +54,11 @@ protected:
     client::Consumer consumer_;
 
 private:
+    bool is_at_end() const;
+
     client::Producer producer_;
-    TopicPartition input_;
+    std::string input_;  // empty before read()
+    std::int32_t partition_count_;
     bool is_writing_ = false;
     runtime::Timer retry_;
     runtime::Gate gate_;

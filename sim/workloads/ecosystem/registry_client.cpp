@@ -8,6 +8,16 @@
 #include <utility>
 
 namespace glasslog::sim {
+namespace {
+
+std::string cannot_process(const client::ConsumedRecord& record, const std::string& problem) {
+    return fmt::format("cannot process the record at {} offset {}: {}",
+                       record.partition.text(),
+                       record.offset,
+                       problem);
+}
+
+}  // namespace
 
 void RegistryClient::register_schema(const std::string& topic, Done done) {
     if (use_.registry.empty()) return done(std::nullopt);
@@ -23,23 +33,43 @@ Bytes RegistryClient::encode(std::int64_t number) const {
     return encode_fields(use_.fields, id_, number);
 }
 
-void RegistryClient::decode(const client::ConsumedRecord& record, Done done) {
-    if (!record.value) return done(std::nullopt);  // a tombstone has no fields
-    const ByteView value = record.value->view();
-    const std::optional<std::int32_t> id = schema_id_of(value);
-    if (id && use_.registry.empty()) return done("it has a schema id, but there is no registry");
-    if (use_.registry.empty()) return done(problem_with(named_fields(value)));
-    if (!id) return done("it has no schema id");
-    if (cache_.contains(*id)) return done(problem_with(cache_.at(*id)));
-    call(fmt::format("schema {}", *id), [this, id, done = std::move(done)](Reply reply) mutable {
-        if (!reply) return done(reply.error());
-        cache_[*id] = schema_from(*reply);
-        done(problem_with(cache_.at(*id)));
-    });
+void RegistryClient::decode(std::vector<client::ConsumedRecord> records, Done done) {
+    for (auto record = records.begin(); record != records.end(); ++record) {
+        const std::optional<std::int32_t> id = unknown_id_in(*record);
+        if (!id) {
+            const std::optional<std::string> problem = problem_with(*record);
+            if (problem) return done(cannot_process(*record, *problem));
+            continue;
+        }
+        records.erase(records.begin(), record);
+        auto replied =
+            [this, id, rest = std::move(records), done = std::move(done)](Reply reply) mutable {
+                if (!reply) return done(cannot_process(rest.front(), reply.error()));
+                cache_[*id] = schema_from(*reply);
+                decode(std::move(rest), std::move(done));
+            };
+        return call(fmt::format("schema {}", *id), std::move(replied));
+    }
+    done(std::nullopt);
 }
 
-std::optional<std::string> RegistryClient::problem_with(const Schema& written) const {
-    const std::optional<std::string> field = missing_field(written, use_.fields);
+// Returns the id of the record's schema if the registry has to be asked for it.
+std::optional<std::int32_t> RegistryClient::unknown_id_in(
+    const client::ConsumedRecord& record) const {
+    if (!record.value || use_.registry.empty()) return std::nullopt;
+    const std::optional<std::int32_t> id = schema_id_of(record.value->view());
+    return id && !cache_.contains(*id) ? id : std::nullopt;
+}
+
+std::optional<std::string> RegistryClient::problem_with(
+    const client::ConsumedRecord& record) const {
+    if (!record.value) return std::nullopt;  // a tombstone has no fields
+    const ByteView value = record.value->view();
+    const std::optional<std::int32_t> id = schema_id_of(value);
+    if (id && use_.registry.empty()) return "it has a schema id, but there is no registry";
+    if (!id && !use_.registry.empty()) return "it has no schema id";
+    const std::optional<std::string> field =
+        missing_field(id ? cache_.at(*id) : named_fields(value), use_.fields);
     if (!field) return std::nullopt;
     return fmt::format("it has no field '{}'", *field);
 }

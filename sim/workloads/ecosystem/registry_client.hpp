@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -37,15 +38,19 @@ public:
 
     Bytes encode(std::int64_t number) const;
 
-    // Decodes the record, and reports a problem unless it has all fields.
-    void decode(const client::ConsumedRecord& record, Done done);
+    bool needs_fields() const { return !use_.fields.empty(); }
+
+    // Decodes the records of a poll, and reports the first one that lacks a field. `done` is called
+    // at once unless the registry has to be asked.
+    void decode(std::vector<client::ConsumedRecord> records, Done done);
 
 private:
     using Reply = Expected<std::string, std::string>;
 
     void call(std::string request, UniqueFunction<void(Reply)> done);
     void attempt();
-    std::optional<std::string> problem_with(const Schema& written) const;
+    std::optional<std::int32_t> unknown_id_in(const client::ConsumedRecord& record) const;
+    std::optional<std::string> problem_with(const client::ConsumedRecord& record) const;
 
     runtime::Runtime runtime_;
     SchemaUse use_;

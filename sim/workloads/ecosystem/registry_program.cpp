@@ -57,7 +57,7 @@ void RegistryProgram::add(const Version& next) {
         return reply("error " + *reason);
     }
     const std::string value = fmt::format("#{} {}", versions_.size() + 1, schema_text(next.schema));
-    write(load_.topic, {next.topic, value}, [this, next] {
+    write(load_.topic, {next.topic, value, PartitionIndex(0)}, [this, next] {
         versions_.push_back(next);
         reply(fmt::format("ok {}", versions_.size()));
     });

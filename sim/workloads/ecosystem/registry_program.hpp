@@ -14,6 +14,7 @@
 namespace glasslog::sim {
 
 // Runs a RegistryLoad. A record has the topic of a schema as key, and "#1 id,price" as value.
+// All are in the first partition, whose order gives them their ids.
 class RegistryProgram final : public ModelProgram {
 public:
     using ModelProgram::ModelProgram;

@@ -2,11 +2,14 @@
 
 #include "core/base/text/parse.hpp"
 
+#include <algorithm>
+
 namespace glasslog::sim {
 
+// After a `grow` step, older and newer positions can be in different partitions.
 void SourceProgram::see(const TextRecord& record, Offset /*offset*/) {
     if (record.key == load_.client)
-        position_ = parse_digits<std::int64_t>(record.value).value_or(position_);
+        position_ = std::max(position_, parse_digits<std::int64_t>(record.value).value_or(0));
     read_next();
 }
 

@@ -192,9 +192,7 @@ TEST(GeneratorTest, DrawsEveryKindOfLoadAndVariesEachOption) {
 
 TEST(GeneratorTest, WritesEveryWordOfALoadLineOrSaysWhyNot) {
     const std::map<std::string, std::string_view> reasons{
-        {"values", "the checkers recognize a record by its numbered value"},
-        {"fields", "a schema is a matter of the clients alone"},
-        {"needs", "a schema is a matter of the clients alone"}};
+        {"values", "the checkers recognize a record by its numbered value"}};
     std::map<std::size_t, std::string> lines;  // by the kind of work
     for (const Scenario& scenario : sample()) {
         for (const LoadSpec& load : scenario.loads)

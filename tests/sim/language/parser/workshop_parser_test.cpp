@@ -76,7 +76,7 @@ TEST(WorkshopParserTest, RefusesWhatCannotRun) {
         {"at 1s remove b2\n crash b2", "x:6:2: b2 has been removed"},
         {"at 1s remove b2\n remove b1", "b1 is the last broker"},
         {"at 1s remove b2\n spread orders replicas 2", "the cluster has 1"},
-        {"at 1s remove c1", "a broker or a load"},
+        {"at 1s remove c1", "c1 is the last controller"},
         {"at 1s remove topic orders\n send shop", "shop has been removed"},
         {"at 1s remove group billing\n set clerk work=1s", "clerk has been removed"},
         {"branch at 2s add broker b3\nbranch at 1s crash b3", "x:6:20: unexpected word 'b3'"},

@@ -71,10 +71,9 @@ TEST(EcosystemParserTest, ReportsThePlaceOfAnErrorAndAHint) {
     const std::vector<Case> cases{
         {"load a sorce in", "x:5:8: unexpected word 'sorce'", "did you mean 'source'?"},
         {"load a source in rows x", "x:5:18: unexpected word 'rows'", "positions"},
-        {"load a source in positions in", "x:5:28: the load uses 'in' twice", "its own records"},
         {"load a source in positions out rows x,", "unexpected end of the line", "a row"},
         {many_rows, "the list is too long", "at most 100"},
-        {"load a count two writes out", "x:5:14: 'two' has several partitions", "small model"},
+        {"load a registry two", "x:5:17: 'two' has several partitions", "one log"},
         {"load a count in writes out store-every 0", "x:5:40: unexpected word '0'", "1"},
         {"load a registry in compatibility forwards", "x:5:34: ", "did you mean 'forward'?"},
         {"load a produce in fields a=1", "x:5:26: 'a=1' cannot be a field", "by commas"},
