@@ -6,12 +6,26 @@
 // A property that needs no checker of its own belongs into basic_checks.cpp.
 
 #include "core/base/ids.hpp"
+#include "core/base/time.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds.hpp"
 #include "sim/specification/catalogue.hpp"
 #include "sim/specification/evidence.hpp"
 
+#include <string>
+#include <vector>
+
 namespace glasslog::sim {
+
+// Work that a server owes although no client waits for it, such as deleting an old segment.
+struct Chore {
+    const Property* property = nullptr;
+
+    // Says what is left to do. The chore is done as soon as no checker lists this text.
+    std::string text;
+    Duration within;  // the settings let the server wait this long before it begins
+    std::string partition = {};
+};
 
 // The calls come in the middle of a node's code. So a checker may change the world, or read the
 // state of a node, only in an event of its own (World::at).
@@ -30,6 +44,9 @@ public:
 
     // Called after each change of the History.
     virtual void see_history() {}
+
+    // Called between two events, after all faults are healed. Adds the chores that are due.
+    virtual void list_chores(std::vector<Chore>& /*into*/) {}
 
     // Called once, after all faults are healed, the nodes are idle, and the logs are read.
     virtual void conclude() {}

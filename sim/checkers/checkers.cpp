@@ -47,7 +47,8 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         make<StorageChecks>(cluster, history, *promises, report);
         make<RetentionChecks>(cluster.world(), history, *promises, report);
     }
-    if (expectations.checks_any(server_subject)) make<ServerChecks>(cluster, report);
+    if (expectations.checks_any(server_subject) || expectations.checks_any(chore_subject))
+        make<ServerChecks>(cluster, report);
     watch_loads();
     if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
@@ -81,6 +82,13 @@ void Checkers::see_event(const trace::Event& event) {
 void Checkers::see_history() {
     for (Checker* const checker : all_)
         checker->see_history();
+}
+
+std::vector<Chore> Checkers::list_chores() {
+    std::vector<Chore> chores;
+    for (Checker* const checker : all_)
+        checker->list_chores(chores);
+    return chores;
 }
 
 void Checkers::conclude() {

@@ -43,6 +43,7 @@ public:
     void see(NodeId node, const trace::AnyKind& kind);
     void see_event(const trace::Event& event);
     void see_history();
+    std::vector<Chore> list_chores();
     void conclude();
 
     PromiseModel* promises = nullptr;  // never null

@@ -25,6 +25,13 @@ constexpr Duration settling_step = Duration::milliseconds(50);
 // A backlog can outlast any limit, so readers that make progress get their time again.
 constexpr std::int64_t reading_rounds_max = 5;
 
+// The end of a run waits only for the chores that begin this soon, so that it stays short.
+constexpr Duration chore_delay_max = Duration::seconds(3);
+constexpr Duration chore_step = Duration::milliseconds(200);
+
+// A timer may still run with the default of a setting that an operator has lowered.
+constexpr Duration former_timer_max = Duration::seconds(60);
+
 constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
 
 // A deposed leader stays in the ISR, and keeps its uncommitted records until its first fetch.
@@ -79,6 +86,7 @@ std::vector<Problem> Settling::settle() {
     }
     wait_for_queues();
     if (!context_.is_aborted && !context_.scenario.brokers.empty()) audit();
+    if (are_chores_owed()) wait_for_chores();
     // Automatic commits continue, so replicas are compared between two of them. And a leader may
     // still remove a follower from the ISR for a fault that has just been healed, or resign.
     wait(
@@ -349,6 +357,41 @@ void Settling::audit() {
     const Phrase summary = phrase("the log cannot be read");
     late_problems_.insert(late_problems_.begin(),
                           {.text = *problem, .name = summary.text(), .summary = summary});
+}
+
+// --- chores -------------------------------------------------------------------------------------
+
+// An `expect` describes the state at the end, which further chores would change. And many chores
+// need a healthy cluster, whose absence is reported elsewhere.
+bool Settling::are_chores_owed() const {
+    const Expectations& so_far = context_.expectations;
+    return context_.scenario.expects.empty() && !context_.is_aborted && late_problems_.empty() &&
+           so_far.problems().empty() && so_far.violations().empty() && !promises_.any_outage() &&
+           (context_.scenario.brokers.size() < 2 || cluster_.are_replicas_in_sync());
+}
+
+// This comes after the audit, which would otherwise find fewer records to compare. Chores that
+// become due meanwhile are left out, because time alone can keep bringing new ones.
+void Settling::wait_for_chores() {
+    const Reporter report = context_.expectations.reporter();
+    std::vector<Chore> open = checkers_.list_chores();
+    std::erase_if(open, [](const Chore& one) { return one.within > chore_delay_max; });
+    for (const Chore& chore : open)
+        report.compared(*chore.property);
+    const Duration limit = patience_.servers + former_timer_max;
+    for (const Instant end = world_.now() + limit; !open.empty() && world_.now() < end;) {
+        context_.run_until([] { return false; }, chore_step);
+        if (context_.is_aborted) return;
+        const std::vector<Chore> listed = checkers_.list_chores();
+        std::erase_if(open, [&](const Chore& one) {
+            return std::ranges::count(listed, one.text, &Chore::text) == 0;
+        });
+    }
+    for (const Chore& chore : open) {
+        report.violated(*chore.property,
+                        {.text = fmt::format("{}, {} after the end", chore.text, limit),
+                         .affected = {.partition = chore.partition}});
+    }
 }
 
 }  // namespace glasslog::sim

@@ -61,7 +61,9 @@ private:
     void wait_for_groups();
     void wait_for_queues();
     void audit();
+    void wait_for_chores();
 
+    bool are_chores_owed() const;
     bool has_caught_up(const LoadSpec& consumer) const;
     bool are_records_committed(bool of_internal_topics) const;
     std::int64_t read_count() const;

@@ -83,6 +83,7 @@ std::span<const PropertySubject* const> property_subjects() {
                                                        &queue_subject,
                                                        &transaction_subject,
                                                        &server_subject,
+                                                       &chore_subject,
                                                        &zookeeper_subject,
                                                        &zookeeper_mode_subject,
                                                        &anomaly_subject};

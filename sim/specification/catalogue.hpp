@@ -7,6 +7,7 @@
 // that follows the declarations, and report it from a checker (sim/checkers/checker.hpp).
 
 #include "sim/specification/anomalies.hpp"
+#include "sim/specification/chores.hpp"
 #include "sim/specification/clients.hpp"
 #include "sim/specification/groups.hpp"
 #include "sim/specification/quorum.hpp"

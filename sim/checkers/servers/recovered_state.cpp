@@ -160,7 +160,8 @@ Complaint judge_index_files(std::span<const FileSegment> segments, const DiskIma
     return indexes_agree({.log = unused, .segments = {segments.begin(), segments.end()}}, disk);
 }
 
-// Returns 0 if the file does not list the partition.
+}  // namespace
+
 Offset checkpointed(std::string_view kind,
                     const replication::Replica& replica,
                     const DiskImage& disk) {
@@ -171,8 +172,6 @@ Offset checkpointed(std::string_view kind,
     const auto offsets = storage::decode_offset_checkpoint(text->view());
     return offsets && offsets->contains(replica.name()) ? offsets->at(replica.name()) : Offset(0);
 }
-
-}  // namespace
 
 Complaint judge_recovery(const ReplicaMirror& mirror,
                          std::span<const FileSegment> segments,

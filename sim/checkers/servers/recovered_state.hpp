@@ -9,6 +9,7 @@
 
 #include <map>
 #include <span>
+#include <string_view>
 
 namespace glasslog::sim::servers {
 
@@ -25,6 +26,12 @@ Complaint judge_recovery(const ReplicaMirror& mirror,
                          std::span<const FileSegment> segments,
                          const PartitionPast& past,
                          const DiskImage& disk);
+
+// Returns the replica's offset in a checkpoint file of its directory, or 0 without one. `kind`
+// begins the name of the file: "log-start".
+Offset checkpointed(std::string_view kind,
+                    const replication::Replica& replica,
+                    const DiskImage& disk);
 
 // Judges the log start and the high watermark of a replica that was just opened.
 Complaint judge_checkpoints(const replication::Replica& replica,

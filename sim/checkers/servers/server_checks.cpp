@@ -1,5 +1,6 @@
 #include "sim/checkers/servers/server_checks.hpp"
 
+#include "sim/checkers/servers/chores.hpp"
 #include "sim/checkers/servers/server_watch.hpp"
 
 #include <utility>
@@ -23,9 +24,17 @@ std::unique_ptr<ServerObserver> ServerChecks::watch(NodeId node, BrokerProgram& 
     constexpr std::int64_t queued_operations_max = 50;
     const DiskConfig& disk = cluster_.setup().disk;
     const Duration operation = disk.sync.high + disk.append.high + disk.read.high;
-    return std::make_unique<servers::ServerWatch>(
+    auto made = std::make_unique<servers::ServerWatch>(
         servers::ServerView{cluster_.world(), node, program, *past_, report_},
         Duration::seconds(1) + operation * queued_operations_max);
+    views_[node] = &made->view();
+    return made;
+}
+
+void ServerChecks::list_chores(std::vector<Chore>& into) {
+    for (const auto& [node, view] : views_) {
+        if (cluster_.world().program(node) == &view->program) servers::list_chores_of(*view, into);
+    }
 }
 
 }  // namespace glasslog::sim

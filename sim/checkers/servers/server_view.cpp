@@ -80,6 +80,13 @@ bool ServerView::was_slowed_since(Instant since) const {
     });
 }
 
+bool ServerView::has_had_fault(FaultPart part) const {
+    return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
+        return kind_of(report.fault).part == part &&
+               std::ranges::count(nodes_of(report.fault), node) > 0;
+    });
+}
+
 LeaderEpoch ServerView::controller_epoch() const {
     metadata::Service* const service = program.metadata();
     return service != nullptr && service->is_active() ? service->log().state().epoch

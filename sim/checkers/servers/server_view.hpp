@@ -6,6 +6,7 @@
 #include "sim/checkers/servers/coordinator_logs.hpp"
 #include "sim/checkers/servers/metadata_history.hpp"
 #include "sim/checkers/servers/recovered_state.hpp"
+#include "sim/faults/fault_kind.hpp"
 #include "sim/specification/evidence.hpp"
 #include "sim/workloads/workload.hpp"
 
@@ -68,6 +69,9 @@ struct ServerView {
     // True if a fault is delaying the tasks, the disk or the timers of this node, or has begun to
     // since that time.
     bool was_slowed_since(Instant since) const;
+
+    // True if a fault of this part has ever struck the node, also in an earlier process.
+    bool has_had_fault(FaultPart part) const;
 
     // Returns the epoch in which this node is the active controller, or no_leader_epoch.
     LeaderEpoch controller_epoch() const;

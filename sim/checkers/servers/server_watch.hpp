@@ -18,6 +18,8 @@ public:
     ServerWatch(ServerView view, Duration response_delay_max)
         : view_(std::move(view)), response_delay_max_(response_delay_max) {}
 
+    const ServerView& view() const { return view_; }
+
     void on_request(const ServerLine& line, const Bytes& frame) override;
     void on_response(const ServerLine& line, const Bytes& frame) override;
     void on_closed(const ServerLine& line) override;

@@ -78,4 +78,19 @@ MUTANTS = {
         "        result.value = Bytes::from(std::move(flipped));\n"
         "    }\n",
         "chained-transactions.scenario", "never-sent precommitted-read no-circular-read G1c G1c-process G1c-realtime"),
+    "retention plans no next check": (
+        "core/replication/maintenance/log_maintenance.cpp",
+        "        }));\n    }\n    arm_retention();\n",
+        "        }));\n    }\n",
+        "chores.scenario", "retention-runs"),
+    "a log rests for ever after its first compaction": (
+        "core/replication/maintenance/log_cleaner.cpp",
+        "if (need && is_enabled && !resting_.contains(id))",
+        "if (need && is_enabled && replica->log().clean_end() == Offset(0))",
+        "chores.scenario", "compaction-runs"),
+    "a change of a replica does not outdate the checkpoints": (
+        "core/replication/maintenance/log_maintenance.cpp",
+        "    is_outdated_.fill(true);\n",
+        "",
+        "chores.scenario", "logs-saved"),
 }

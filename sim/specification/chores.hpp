@@ -1,0 +1,55 @@
+#pragma once
+
+// The work that servers owe although no client waits for it.
+
+#include "sim/specification/property.hpp"
+
+namespace glasslog::sim {
+
+namespace property {
+
+inline constexpr Property chores_done{
+    .name = "chores-done",
+    .statement = "After the end, each server does the work in the background that is due."};
+
+inline constexpr Property retention_runs{
+    .name = "retention-runs",
+    .part_of = &chores_done,
+    .needs = Need::brokers,
+    .statement =
+        "Each replica deletes its oldest segment if that is too old, exceeds `retention.bytes` or "
+        "lies below the log start. Then it removes the files. It also forgets expired producers.",
+    .violated = tr_later("old data is never deleted")};
+
+inline constexpr Property compaction_runs{
+    .name = "compaction-runs",
+    .part_of = &chores_done,
+    .needs = Need::brokers,
+    .statement =
+        "Each replica compacts committed segments that exceed `min.cleanable.dirty.ratio` or "
+        "`max.compaction.lag.ms`, up to the first transaction whose marker it cannot read yet.",
+    .violated = tr_later("a log is never compacted"),
+    .source = "KIP-354"};
+
+inline constexpr Property logs_saved{
+    .name = "logs-saved",
+    .part_of = &chores_done,
+    .needs = Need::brokers,
+    .statement =
+        "Each replica syncs its sealed segments and the records that are older than `flush.ms`. "
+        "Its log start and its high watermark reach their checkpoints.",
+    .violated = tr_later("a change of a log is never saved")};
+
+inline constexpr const Property* chore_list[]{
+    &chores_done, &retention_runs, &compaction_runs, &logs_saved};
+
+}  // namespace property
+
+inline constexpr PropertySubject chore_subject{
+    .title = "Work in the background",
+    .introduction =
+        "No client notices if this work stops. So the [end of a run](settling.md) waits for what "
+        "the settings make due within three seconds.",
+    .properties = property::chore_list};
+
+}  // namespace glasslog::sim
