@@ -1,5 +1,6 @@
 #include "sim/run/settling.hpp"
 
+#include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/faults/fault_kind.hpp"
 #include "sim/language/setup.hpp"
@@ -375,7 +376,13 @@ bool Settling::are_chores_owed() const {
 void Settling::wait_for_chores() {
     const Reporter report = context_.expectations.reporter();
     std::vector<Chore> open = checkers_.list_chores();
-    std::erase_if(open, [](const Chore& one) { return one.within > chore_delay_max; });
+    // No broker removes an object whose record is lost.
+    const bool is_store_known =
+        !promises_.topic_damage(std::string(metadata::remote_log_metadata_topic));
+    std::erase_if(open, [&](const Chore& one) {
+        return one.within > chore_delay_max ||
+               (one.property == &property::tiers_advance && !is_store_known);
+    });
     for (const Chore& chore : open)
         report.compared(*chore.property);
     const Duration limit = patience_.servers + former_timer_max;

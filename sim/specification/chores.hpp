@@ -40,8 +40,18 @@ inline constexpr Property logs_saved{
         "Its log start and its high watermark reach their checkpoints.",
     .violated = tr_later("a change of a log is never saved")};
 
+inline constexpr Property tiers_advance{
+    .name = "tiers-advance",
+    .part_of = &chores_done,
+    .needs = Need::tiers,
+    .statement =
+        "A leader copies its sealed segments to the store, and removes those that are too old. "
+        "Each replica applies the local retention to what the store has.",
+    .violated = tr_later("a segment never enters or leaves the store"),
+    .source = "KIP-405"};
+
 inline constexpr const Property* chore_list[]{
-    &chores_done, &retention_runs, &compaction_runs, &logs_saved};
+    &chores_done, &retention_runs, &compaction_runs, &logs_saved, &tiers_advance};
 
 }  // namespace property
 

@@ -32,6 +32,7 @@ void list_replica_chores(const ServerView& server,
     if (kept.segments.empty()) return;
     if (!server.has_had_fault(FaultPart::clock)) kept.now = owner.runtime().clock.wall();
     list_log_chores(kept, into);
+    list_tier_chores(kept, into);
 }
 
 }  // namespace

@@ -53,4 +53,7 @@ struct KeptReplica {
 // --- log_chores.cpp
 void list_log_chores(const KeptReplica& kept, std::vector<Chore>& into);
 
+// --- tier_chores.cpp
+void list_tier_chores(const KeptReplica& kept, std::vector<Chore>& into);
+
 }  // namespace glasslog::sim::servers

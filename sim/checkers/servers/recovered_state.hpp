@@ -47,6 +47,8 @@ public:
 
     Complaint judge(const replication::RemoteSpan& span, const ReplicaMirror& mirror) const;
 
+    const std::map<Uuid, replication::RemoteSegment>& segments() const { return segments_; }
+
 private:
     std::map<Uuid, replication::RemoteSegment> segments_;
 };

@@ -49,6 +49,7 @@ struct ServerView {
 
     Ticks ticks = {};
     std::map<replication::PartitionId, ReplicaMirror> replicas = {};
+    std::map<replication::PartitionId, replication::Chain> chains = {};  // the last of each replica
 
     // A fold begins when its replica becomes the leader, and ends with the next truncation.
     std::map<replication::PartitionId, std::unique_ptr<CoordinatorLog>> coordinators = {};

@@ -317,6 +317,7 @@ void ServerWatch::judge_coordinators() {
 void ServerWatch::on_copies(const replication::Replica& replica, const replication::Chain& chain) {
     const ReplicaMirror* const mirror = find_mirror(replica);
     if (mirror == nullptr) return;
+    view_.chains[replica.id()] = chain;
     for (const replication::RemoteSpan& span : chain.spans)
         view_.report(property::copies_match_log, view_.past.copies.judge(span, *mirror), mirror);
 }
@@ -324,6 +325,7 @@ void ServerWatch::on_copies(const replication::Replica& replica, const replicati
 void ServerWatch::on_gone(const replication::Replica& replica) {
     if (find_mirror(replica) == nullptr) return;
     view_.replicas.erase(replica.id());
+    view_.chains.erase(replica.id());
     forget_coordinator(replica.id());
 }
 

@@ -93,4 +93,9 @@ MUTANTS = {
         "    is_outdated_.fill(true);\n",
         "",
         "chores.scenario", "logs-saved"),
+    "a copy below the log start stays in the store": (
+        "core/replication/tiered/remote_tasks.cpp",
+        "RemoteState::copied || segment.end() <= state.log_start ||",
+        "RemoteState::copied ||",
+        "tiers.scenario", "tiers-advance"),
 }
