@@ -50,8 +50,34 @@ inline constexpr Property tiers_advance{
     .violated = tr_later("a segment never enters or leaves the store"),
     .source = "KIP-405"};
 
-inline constexpr const Property* chore_list[]{
-    &chores_done, &retention_runs, &compaction_runs, &logs_saved, &tiers_advance};
+inline constexpr Property metadata_applied{
+    .name = "metadata-applied",
+    .part_of = &chores_done,
+    .needs = Need::brokers,
+    .statement =
+        "A broker keeps only the folders of its replicas. Each replica gets the settings and the "
+        "directory that the metadata names, and the log start and high watermark of its leader.",
+    .violated = tr_later("a replica never follows a change"),
+    .source = "KIP-858"};
+
+inline constexpr Property metadata_tended{
+    .name = "metadata-tended",
+    .part_of = &chores_done,
+    .needs = Need::brokers,
+    .statement =
+        "Each node writes a snapshot of the metadata when its log is long enough. A partition "
+        "whose replicas are all in sync ends its recovery and its reassignment, and returns to "
+        "its preferred leader.",
+    .violated = tr_later("the metadata is never brought up to date"),
+    .source = "KIP-455, KIP-630, KIP-704"};
+
+inline constexpr const Property* chore_list[]{&chores_done,
+                                              &retention_runs,
+                                              &compaction_runs,
+                                              &logs_saved,
+                                              &tiers_advance,
+                                              &metadata_applied,
+                                              &metadata_tended};
 
 }  // namespace property
 

@@ -33,6 +33,7 @@ void list_replica_chores(const ServerView& server,
     if (!server.has_had_fault(FaultPart::clock)) kept.now = owner.runtime().clock.wall();
     list_log_chores(kept, into);
     list_tier_chores(kept, into);
+    list_assignment_chores(kept, into);
 }
 
 }  // namespace
@@ -41,10 +42,18 @@ void list_chores_of(const ServerView& server, std::vector<Chore>& into) {
     if (!server.program.is_ready() || server.is_stopping()) return;
     for (const auto& [id, mirror] : server.replicas)
         list_replica_chores(server, mirror, into);
+    list_metadata_chores(server, into);
 }
 
 Duration chore_delay(std::int64_t ms) {
     return Duration::milliseconds(std::clamp<std::int64_t>(ms, 0, INT32_MAX));
+}
+
+Chore server_chore(const ServerView& server,
+                   const Property& property,
+                   Duration within,
+                   const std::string& what) {
+    return {&property, fmt::format("{}: {}", server.world.name_of(server.node), what), within};
 }
 
 bool KeptReplica::is_older(WallTime time, std::int64_t age_ms) const {

@@ -20,6 +20,11 @@ void list_chores_of(const ServerView& server, std::vector<Chore>& into);
 // Converts a setting in milliseconds, for which INT64_MAX means never.
 Duration chore_delay(std::int64_t ms);
 
+Chore server_chore(const ServerView& server,
+                   const Property& property,
+                   Duration within,
+                   const std::string& what);
+
 // An open replica that the metadata assigns to its broker.
 struct KeptReplica {
     const ServerView& server;
@@ -55,5 +60,9 @@ void list_log_chores(const KeptReplica& kept, std::vector<Chore>& into);
 
 // --- tier_chores.cpp
 void list_tier_chores(const KeptReplica& kept, std::vector<Chore>& into);
+
+// --- metadata_chores.cpp
+void list_assignment_chores(const KeptReplica& kept, std::vector<Chore>& into);
+void list_metadata_chores(const ServerView& server, std::vector<Chore>& into);
 
 }  // namespace glasslog::sim::servers

@@ -40,6 +40,12 @@ private:
     std::map<std::uint32_t, std::int32_t> older_;
 };
 
+// The batches of metadata that a process has applied since its log began at this offset.
+struct ReplayedLog {
+    Offset log_start = no_offset;
+    std::int64_t bytes = 0;
+};
+
 struct ServerView {
     World& world;
     NodeId node;
@@ -55,6 +61,7 @@ struct ServerView {
     std::map<replication::PartitionId, std::unique_ptr<CoordinatorLog>> coordinators = {};
 
     Recent<metadata::ImagePtr> images = {};  // the committed ones; null before the first
+    ReplayedLog replayed = {};
     ArrivedBatches arrived = {};
 
     // Counts a comparison, and reports the complaint if there is one.

@@ -1,5 +1,6 @@
 #include "sim/checkers/servers/server_watch.hpp"
 
+#include "core/metadata/driver/service.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/protocol/messages/cluster/envelope.hpp"
 #include "core/protocol/messages/security/sasl_handshake.hpp"
@@ -203,6 +204,11 @@ void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBat
                          std::make_shared<const metadata::Image>(image),
                          view_.ticks);
     if (batch == nullptr) return judge_snapshot(image);
+    if (metadata::Service* const service = view_.program.metadata()) {
+        const Offset log_start = service->log().state().log_start;
+        if (view_.replayed.log_start != log_start) view_.replayed = {log_start};
+        view_.replayed.bytes += std::ssize(batch->bytes);
+    }
     const bool is_first = view_.past.metadata.add(*batch, view_.images.last());
     if (is_first && has_changed && image.topics.size() <= round_trip_topics_max)
         view_.report(property::snapshot_restores_state, judge_round_trip(image));

@@ -98,4 +98,14 @@ MUTANTS = {
         "RemoteState::copied || segment.end() <= state.log_start ||",
         "RemoteState::copied ||",
         "tiers.scenario", "tiers-advance"),
+    "a replica ignores new settings of its topic": (
+        "core/replication/replica_set.cpp",
+        "            if (topic != nullptr) configure_topic(*topic);\n",
+        "            if (topic != nullptr && !has_started_) configure_topic(*topic);\n",
+        "metadata.scenario", "metadata-applied"),
+    "no snapshot follows the first": (
+        "core/raft/driver/snapshot_schedule.cpp",
+        "is_writing_ = false;",
+        "is_writing_ = true;",
+        "metadata.scenario", "metadata-tended"),
 }
