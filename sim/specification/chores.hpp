@@ -71,13 +71,22 @@ inline constexpr Property metadata_tended{
     .violated = tr_later("the metadata is never brought up to date"),
     .source = "KIP-455, KIP-630, KIP-704"};
 
+inline constexpr Property state_expires{
+    .name = "state-expires",
+    .part_of = &chores_done,
+    .statement =
+        "A broker forgets unused transactional ids and the offsets of deleted topics, and frees "
+        "the memory of its reads. An ensemble deletes emptied containers and expired TTL znodes.",
+    .violated = tr_later("a server keeps for ever what should expire")};
+
 inline constexpr const Property* chore_list[]{&chores_done,
                                               &retention_runs,
                                               &compaction_runs,
                                               &logs_saved,
                                               &tiers_advance,
                                               &metadata_applied,
-                                              &metadata_tended};
+                                              &metadata_tended,
+                                              &state_expires};
 
 }  // namespace property
 

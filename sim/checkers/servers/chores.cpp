@@ -34,6 +34,7 @@ void list_replica_chores(const ServerView& server,
     list_log_chores(kept, into);
     list_tier_chores(kept, into);
     list_assignment_chores(kept, into);
+    list_coordinator_chores(kept, into);
 }
 
 }  // namespace
@@ -43,6 +44,7 @@ void list_chores_of(const ServerView& server, std::vector<Chore>& into) {
     for (const auto& [id, mirror] : server.replicas)
         list_replica_chores(server, mirror, into);
     list_metadata_chores(server, into);
+    list_reserved_memory(server, into);
 }
 
 Duration chore_delay(std::int64_t ms) {

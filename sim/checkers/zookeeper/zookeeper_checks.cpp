@@ -1,8 +1,12 @@
 #include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 
 #include "core/base/check.hpp"
+#include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/properties/controller.hpp"
+#include "sim/properties/uncompacted_log.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -59,6 +63,28 @@ void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
     const auto* const mode =
         kind.is<trace::kinds::TokenChecked>() ? cluster_.zookeeper_mode(node) : nullptr;
     if (mode != nullptr) trees_.mode().see_broker_epoch(node, mode->epoch());
+}
+
+// The leader's clock decides when a TTL is over, and a fault may have set it back.
+void ZooKeeperChecks::list_chores(std::vector<Chore>& into) {
+    const std::optional<NodeId> leader = cluster_.ensemble().leader();
+    if (!leader) return;
+    const zookeeper::Member& member = cluster_.ensemble().server(*leader)->member();
+    const bool is_clock_exact = std::ranges::none_of(
+        cluster_.world().faults(),
+        [](const FaultReport& report) { return kind_of(report.fault).part == FaultPart::clock; });
+    const std::int64_t now_ms = wall_ms(cluster_.world().now());
+    const auto list = [&](std::string_view path, const zookeeper::Znode& znode) {
+        const bool is_emptied =
+            znode.kind == zookeeper::ZnodeKind::container && znode.created_count > 0;
+        const bool is_old =
+            is_clock_exact && znode.ttl_ms > 0 && now_ms - znode.mtime > znode.ttl_ms;
+        if (znode.child_count > 0 || (!is_emptied && !is_old)) return;
+        into.push_back({&property::state_expires,
+                        fmt::format("the ensemble does not delete {}", path),
+                        member.options().unused_check_interval});
+    };
+    member.tree().state().znodes.for_each_below("/", list);
 }
 
 void ZooKeeperChecks::conclude() {

@@ -26,6 +26,8 @@ public:
     // True when all servers follow one leader, and every reader has the newest value.
     bool has_settled() { return raft_.has_common_leader() && !trees_.has_stale_copy(); }
 
+    void list_chores(std::vector<Chore>& into) override;
+
     void conclude() override;
 
     bool watches_ensemble() const override { return true; }

@@ -108,4 +108,10 @@ MUTANTS = {
         "is_writing_ = false;",
         "is_writing_ = true;",
         "metadata.scenario", "metadata-tended"),
+    "a transactional id expires only before its first transaction": (
+        "core/coordinator/transaction/machine/coordinator.cpp",
+        "deadline(stored.updated, options_.id_expiration, context));",
+        "stored.phase == Phase::empty ? deadline(stored.updated, options_.id_expiration, context)"
+        " : context.now + Duration::seconds(86'400));",
+        "metadata.scenario", "state-expires"),
 }

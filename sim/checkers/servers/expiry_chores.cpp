@@ -1,0 +1,75 @@
+// The chores that keep the memory of a broker from growing for ever.
+
+#include "core/broker/reactor.hpp"
+#include "core/coordinator/group/driver/service.hpp"
+#include "core/coordinator/transaction/driver/transaction_service.hpp"
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+#include "sim/checkers/servers/chores.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::sim::servers {
+namespace {
+
+// The offset stays while a transaction has sent another one for its partition.
+void list_orphaned_offsets(const KeptReplica& kept,
+                           const coordinator::State& state,
+                           std::vector<Chore>& into) {
+    for (const auto& [id, group] : state.groups) {
+        for (const auto& [partition, offset] : group.stored.offsets) {
+            const metadata::Topic* const topic = kept.layers.image.find_topic(partition.topic);
+            const bool has_topic =
+                topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
+            if (has_topic || group.stored.pending.contains(partition)) continue;
+            into.push_back(
+                kept.chore(property::state_expires,
+                           kept.config.groups.offsets.retention_check_interval,
+                           fmt::format("group {} keeps an offset of the deleted topic {}",
+                                       id,
+                                       partition.topic)));
+        }
+    }
+}
+
+// The text has the time of the last change, so an id that is used again has done its chore.
+void list_idle_transactional_ids(const KeptReplica& kept,
+                                 const coordinator::transaction::State& state,
+                                 std::vector<Chore>& into) {
+    using coordinator::transaction::Phase;
+    for (const auto& [id, entry] : state.entries) {
+        if (entry.stored.phase == Phase::ongoing || is_prepared(entry.stored.phase)) continue;
+        into.push_back(kept.chore(property::state_expires,
+                                  kept.config.transactions.id_expiration,
+                                  fmt::format("the transactional id {} of time {} does not expire",
+                                              id,
+                                              entry.stored.updated.milliseconds())));
+    }
+}
+
+}  // namespace
+
+void list_coordinator_chores(const KeptReplica& kept, std::vector<Chore>& into) {
+    const auto& [topic, index] = kept.mirror.replica().name();
+    broker::Reactor& owner = kept.server.owner_of(kept.mirror.replica().id());
+    if (topic == GroupLog::topic()) {
+        if (const auto* const state = owner.groups().state(index))
+            list_orphaned_offsets(kept, *state, into);
+    } else if (topic == TransactionLog::topic()) {
+        if (const auto* const state = owner.transactions().state(index))
+            list_idle_transactional_ids(kept, *state, into);
+    }
+}
+
+// A read reserves memory only while it runs. Each reservation that leaks shortens later responses.
+void list_reserved_memory(const ServerView& server, std::vector<Chore>& into) {
+    const auto count = static_cast<std::size_t>(server.program.reactor(0).runtime().reactor_count);
+    for (std::size_t i = 0; i < count; ++i) {
+        if (server.program.reactor(i).fetch_bytes_reserved() == 0) continue;
+        into.push_back(server_chore(server,
+                                    property::state_expires,
+                                    {},
+                                    fmt::format("reactor {} keeps memory for reads reserved", i)));
+    }
+}
+
+}  // namespace glasslog::sim::servers
