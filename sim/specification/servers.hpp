@@ -156,6 +156,15 @@ inline constexpr Property copies_match_log{
     .violated = tr_later("a replica relies on a wrong segment in the store"),
     .source = "KIP-405"};
 
+inline constexpr Property timeouts_respected{
+    .name = "timeouts-respected",
+    .needs = Need::brokers,
+    .statement =
+        "A leader keeps a follower in the ISR for `replica.lag.time.max.ms` after it has caught "
+        "up. A controller fences a running broker only after a whole session without a heartbeat.",
+    .violated = tr_later("a server has given up on another too early"),
+    .source = "KIP-631, KAFKA-4485"};
+
 inline constexpr const Property* server_list[]{&responses_sound,
                                                &responses_well_formed,
                                                &responses_timely,
@@ -172,7 +181,8 @@ inline constexpr const Property* server_list[]{&responses_sound,
                                                &recovery_matches_files,
                                                &coordinator_matches_log,
                                                &snapshot_restores_state,
-                                               &copies_match_log};
+                                               &copies_match_log,
+                                               &timeouts_respected};
 
 }  // namespace property
 

@@ -352,7 +352,7 @@ void add_cluster_apis(Table& t) {
     t.add(api<protocol::BrokerRegistrationRequest>, of_controllers, of_nodes)
         .waits(waits_for_quorum).checks(check_broker_registration);
     t.add(api<protocol::BrokerHeartbeatRequest>, of_controllers, of_nodes)
-        .waits(waits_for_quorum).checks(check_broker_heartbeat);
+        .waits(waits_for_quorum).checks(check_broker_heartbeat, note_broker_heartbeat);
     t.add(api<protocol::AllocateProducerIdsRequest>, of_controllers, of_nodes)
         .waits(waits_for_quorum).checks(check_producer_id_block);
     for (const Named& named : {api<protocol::UnregisterBrokerRequest>,

@@ -165,11 +165,22 @@ void check_broker_registration(const Exchange& exchange) {
     });
 }
 
+void note_broker_heartbeat(ServerView& server, Asked& asked) {
+    const auto& request = asked.as<protocol::BrokerHeartbeatRequest>();
+    if (!request.want_fence && !request.want_shut_down) return;
+    BrokerEpoch& leaving = server.heartbeats[request.broker_id].leaving_epoch;
+    leaving = std::max(leaving, request.broker_epoch);
+}
+
 void check_broker_heartbeat(const Exchange& exchange) {
     const auto& request = exchange.asked.as<protocol::BrokerHeartbeatRequest>();
     const auto& response = exchange.response_to<protocol::BrokerHeartbeatRequest>();
     check_broker_epoch(exchange, request.broker_id, request.broker_epoch, response.error_code);
     if (response.error_code != WireError::none) return;
+    if (!response.is_fenced) {
+        Instant& renewed_at = exchange.server.heartbeats[request.broker_id].renewed_at;
+        renewed_at = std::max(renewed_at, exchange.asked.arrived_at);
+    }
     const char* const claim = response.is_fenced ? "the broker is fenced" : "the broker may serve";
     check_in_image(exchange, claim, [&](const Image& image) {
         const metadata::Broker* const broker = image.find_broker(request.broker_id);

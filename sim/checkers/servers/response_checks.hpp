@@ -40,6 +40,7 @@ void check_leader_hint(const Exchange& exchange,
 // --- controller_responses.cpp
 void check_alter_partition(const Exchange& exchange);
 void check_broker_registration(const Exchange& exchange);
+void note_broker_heartbeat(ServerView& server, Asked& asked);
 void check_broker_heartbeat(const Exchange& exchange);
 void check_producer_id_block(const Exchange& exchange);
 void check_create_topics(const Exchange& exchange);

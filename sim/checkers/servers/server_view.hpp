@@ -18,6 +18,12 @@
 
 namespace glasslog::sim::servers {
 
+// What a controller has heard from one broker.
+struct BrokerBeats {
+    Instant renewed_at = {};        // the arrival of the last heartbeat that it has accepted
+    BrokerEpoch leaving_epoch{-1};  // the last process that has asked to be fenced or to stop
+};
+
 // What outlasts processes.
 struct ClusterPast {
     std::map<replication::PartitionId, PartitionPast> partitions;
@@ -63,6 +69,7 @@ struct ServerView {
     Recent<metadata::ImagePtr> images = {};  // the committed ones; null before the first
     ReplayedLog replayed = {};
     ArrivedBatches arrived = {};
+    std::map<NodeId, BrokerBeats> heartbeats = {};
 
     // Counts a comparison, and reports the complaint if there is one.
     void report(const Property& property,

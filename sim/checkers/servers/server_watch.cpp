@@ -198,6 +198,7 @@ void ServerWatch::judge_wait(Conversation& conversation) {
 
 void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBatch* batch) {
     const metadata::ImagePtr& before = view_.images.last();
+    if (batch != nullptr) timeouts_.see_batch(view_, batch->epoch, before.get(), image);
     const bool has_changed = before == nullptr || first_difference(*before, image);
     if (has_changed)
         view_.images.set(view_.ticks.next(),
@@ -271,6 +272,7 @@ void ServerWatch::on_step(const replication::Replica& replica) {
     const Stance before = mirror.stances().last();
     mirror.look();
     mirror.trim();
+    timeouts_.see_step(view_, mirror);
     const Stance& stance = mirror.stances().last();
     PartitionPast& past = view_.past.partitions[replica.id()];
     past.high_watermark = std::max(past.high_watermark, stance.high_watermark);
@@ -333,6 +335,7 @@ void ServerWatch::on_gone(const replication::Replica& replica) {
     view_.replicas.erase(replica.id());
     view_.chains.erase(replica.id());
     forget_coordinator(replica.id());
+    timeouts_.forget(replica.id());
 }
 
 }  // namespace glasslog::sim::servers

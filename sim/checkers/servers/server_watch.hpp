@@ -5,6 +5,7 @@
 
 #include "core/runtime/gate.hpp"
 #include "sim/checkers/servers/exchange.hpp"
+#include "sim/checkers/servers/timeout_watch.hpp"
 
 #include <deque>
 #include <map>
@@ -58,6 +59,7 @@ private:
     void judge_snapshot(const metadata::Image& loaded);
 
     ServerView view_;
+    TimeoutWatch timeouts_;
     Duration response_delay_max_;
     bool is_look_planned_ = false;
     bool has_had_quotas_ = false;  // a connection can stay muted after its quota is gone

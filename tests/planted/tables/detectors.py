@@ -114,4 +114,9 @@ MUTANTS = {
         "stored.phase == Phase::empty ? deadline(stored.updated, options_.id_expiration, context)"
         " : context.now + Duration::seconds(86'400));",
         "metadata.scenario", "state-expires"),
+    "a Fetch at the end of the log does not count as catching up": (
+        "core/replication/partition/followers.cpp",
+        "        follower->caught_up_at = now_;\n",
+        "",
+        "timeouts.scenario", "timeouts-respected"),
 }
