@@ -156,7 +156,7 @@ void add_partition_apis(Table& t) {
            broker_id_not_registered, inconsistent_cluster_id, broker_not_available})
         .waits(fetch_waits).checks(check_fetch);
     t.add(api<protocol::ListOffsetsRequest>, of_logs, {offset_not_available, leader_not_available})
-        .echoes(Echo::partitions).checks(check_list_offsets);
+        .echoes(Echo::partitions).waits(list_offsets_waits).checks(check_list_offsets);
     t.add(api<protocol::OffsetForLeaderEpochRequest>, of_logs)
         .echoes(Echo::partitions).waits(never_waits).checks(check_epoch_ends);
     t.add(api<protocol::DeleteRecordsRequest>, of_logs,
@@ -166,8 +166,8 @@ void add_partition_apis(Table& t) {
         .echoes(Echo::partitions).waits(never_waits).checks(check_described_producers);
     t.add(api<protocol::AlterReplicaLogDirsRequest>, of_logs,
           {log_dir_not_found, replica_not_available, invalid_topic_exception})
-        .echoes(Echo::partitions);
-    t.add(api<protocol::DescribeLogDirsRequest>, {}, {kafka_storage_error});
+        .echoes(Echo::partitions).waits(never_waits);
+    t.add(api<protocol::DescribeLogDirsRequest>, {}, {kafka_storage_error}).waits(never_waits);
     const Errors of_topics{unknown_topic_or_partition, unknown_topic_id, invalid_topic_exception,
                            leader_not_available, listener_not_found};
     t.add(api<protocol::MetadataRequest>, {}, of_topics).waits(never_waits).checks(check_metadata);
@@ -217,7 +217,7 @@ void add_group_apis(Table& t) {
         .echoes(Echo::partitions).waits(waits_for_coordinator_log).checks(check_offset_delete);
     t.add(api<protocol::DeleteGroupsRequest>, of_groups, {non_empty_group, group_deletion_failed})
         .echoes(Echo::names).checks(check_delete_groups);
-    t.add(api<protocol::ListGroupsRequest>, of_groups);
+    t.add(api<protocol::ListGroupsRequest>, of_groups).waits(waits_for_coordinator_log);
     t.add(api<protocol::ConsumerGroupDescribeRequest>, of_groups)
         .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_consumers);
     t.add(api<protocol::ShareGroupDescribeRequest>, of_groups)
@@ -234,7 +234,8 @@ void add_share_apis(Table& t) {
     const Errors of_sessions{share_session_not_found, invalid_share_session_epoch,
                              share_session_limit_reached, invalid_record_state, corrupt_message,
                              coordinator_not_available};
-    t.add(api<protocol::ShareFetchRequest>, of_logs, of_sessions).checks(check_share_fetch);
+    t.add(api<protocol::ShareFetchRequest>, of_logs, of_sessions)
+        .waits(share_fetch_waits).checks(check_share_fetch);
     t.add(api<protocol::ShareAcknowledgeRequest>, of_logs, of_sessions)
         .checks(check_share_acknowledge);
     t.add(api<protocol::ReadShareGroupStateRequest>, of_share_states)
@@ -270,10 +271,11 @@ void add_transaction_apis(Table& t) {
     t.add(api<protocol::WriteTxnMarkersRequest>, of_logs,
           {not_enough_replicas, not_enough_replicas_after_append, invalid_producer_epoch,
            transaction_coordinator_fenced, invalid_topic_exception})
-        .echoes(Echo::partitions).checks(check_markers);
+        .echoes(Echo::partitions).waits(markers_wait).checks(check_markers);
     t.add(api<protocol::DescribeTransactionsRequest>, of_transactions, {transactional_id_not_found})
         .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_transactions);
-    t.add(api<protocol::ListTransactionsRequest>, of_transactions, {invalid_regular_expression});
+    t.add(api<protocol::ListTransactionsRequest>, of_transactions, {invalid_regular_expression})
+        .waits(waits_for_coordinator_log);
 }
 
 void add_admin_apis(Table& t) {
@@ -345,7 +347,7 @@ void add_cluster_apis(Table& t) {
     t.add(api<protocol::AssignReplicasToDirsRequest>, of_controllers,
           {stale_broker_epoch, unknown_topic_id, unknown_topic_or_partition,
            not_leader_or_follower})
-        .echoes(Echo::partitions);
+        .echoes(Echo::partitions).waits(waits_for_quorum);
     const Errors of_nodes{stale_broker_epoch, broker_id_not_registered, invalid_registration,
                           duplicate_broker_registration, inconsistent_cluster_id,
                           controller_id_not_registered};
@@ -365,7 +367,7 @@ void add_cluster_apis(Table& t) {
                                api<protocol::EndQuorumEpochRequest>,
                                api<protocol::FetchSnapshotRequest>})
         t.add(named, of_quorum, {snapshot_not_found, position_out_of_range})
-            .echoes(Echo::partitions);
+            .echoes(Echo::partitions).waits(never_waits);
     for (const Named& named : {api<protocol::DescribeQuorumRequest>,
                                api<protocol::AddRaftVoterRequest>,
                                api<protocol::RemoveRaftVoterRequest>,

@@ -4,6 +4,8 @@
 #include "core/protocol/messages/groups/sync_group.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
+#include "core/protocol/messages/share/share_fetch.hpp"
+#include "core/protocol/messages/transactions/write_txn_markers.hpp"
 
 #include <algorithm>
 #include <map>
@@ -60,6 +62,13 @@ bool has_news_for(const Unanswered& request,
            !may_be_throttled(request, mirror, reader);
 }
 
+// A read from the store has a timeout of its own, and a session can hide which partitions it reads.
+bool may_read_store(const Unanswered& request) {
+    return std::ranges::any_of(request.server.replicas, [](const auto& entry) {
+        return entry.second.replica().has_remote_part();
+    });
+}
+
 }  // namespace
 
 bool never_waits(const Unanswered& /*request*/) {
@@ -105,12 +114,39 @@ bool delete_records_waits(const Unanswered& request) {
     return request.waited <= Duration::milliseconds(deletion.timeout_ms);
 }
 
-// A read from the store has a timeout of its own, and a session can hide which partitions it reads.
-bool fetch_waits(const Unanswered& request) {
+bool list_offsets_waits(const Unanswered& request) {
     const auto is_tiered = [](const auto& entry) {
-        return entry.second.replica().has_remote_part();
+        return entry.second.replica().settings().is_tiered;
     };
-    if (std::ranges::any_of(request.server.replicas, is_tiered)) return true;
+    return std::ranges::any_of(request.server.replicas, is_tiered);
+}
+
+bool markers_wait(const Unanswered& request) {
+    for (const auto& marker : request.asked.as<protocol::WriteTxnMarkersRequest>().markers) {
+        for (const auto& topic : marker.topics) {
+            const auto waits = [&](PartitionIndex index) {
+                return leads_uncommitted_records(present_replica(request, {topic.name, {}, index}));
+            };
+            if (std::ranges::any_of(topic.partition_indexes, waits)) return true;
+        }
+    }
+    return false;
+}
+
+// Acknowledgements wait for the share coordinator, which can be on another broker.
+bool share_fetch_waits(const Unanswered& request) {
+    const auto& fetch = request.asked.as<protocol::ShareFetchRequest>();
+    for (const auto& topic : fetch.topics) {
+        for (const auto& partition : topic.partitions) {
+            if (!partition.acknowledgement_batches.empty()) return true;
+        }
+    }
+    return request.waited <= Duration::milliseconds(fetch.max_wait_ms) || may_read_store(request);
+}
+
+// A follower never gets records from the store.
+bool fetch_waits(const Unanswered& request) {
+    if (fetcher_of(request.asked) == no_node && may_read_store(request)) return true;
     const auto& fetch = request.asked.as<FetchRequest>();
     if (request.waited > Duration::milliseconds(fetch.max_wait_ms)) return false;
     FetchSession session = request.session;

@@ -25,6 +25,12 @@ bool waits_for_coordinator_log(const Unanswered& request);
 // A controller waits for its quorum, for as long as it is the active one.
 bool waits_for_quorum(const Unanswered& request);
 
+// A search in a tiered log waits for the store and its metadata.
+bool list_offsets_waits(const Unanswered& request);
+
+// A marker waits until it is committed.
+bool markers_wait(const Unanswered& request);
+
 // These wait for the other members, for as long as the broker coordinates the group.
 bool join_waits(const Unanswered& request);
 bool sync_waits(const Unanswered& request);
@@ -33,5 +39,6 @@ bool sync_waits(const Unanswered& request);
 bool produce_waits(const Unanswered& request);
 bool delete_records_waits(const Unanswered& request);
 bool fetch_waits(const Unanswered& request);
+bool share_fetch_waits(const Unanswered& request);
 
 }  // namespace glasslog::sim::servers
