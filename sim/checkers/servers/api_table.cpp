@@ -190,7 +190,7 @@ void add_group_apis(Table& t) {
           {unknown_member_id, fenced_instance_id, illegal_generation, rebalance_in_progress})
         .waits(waits_for_coordinator_log).checks(check_heartbeat, note_heartbeat);
     t.add(api<protocol::LeaveGroupRequest>, of_groups, {unknown_member_id, fenced_instance_id})
-        .echoes(Echo::names).waits(waits_for_coordinator_log);
+        .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_leave_group);
     t.add(api<protocol::ConsumerGroupHeartbeatRequest>, of_groups,
           {unknown_member_id, fenced_member_epoch, fenced_instance_id, unreleased_instance_id,
            unsupported_assignor, invalid_regular_expression, group_max_size_reached})
@@ -222,9 +222,10 @@ void add_group_apis(Table& t) {
         .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_consumers);
     t.add(api<protocol::ShareGroupDescribeRequest>, of_groups)
         .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_workers);
-    for (const Named& named : {api<protocol::DescribeGroupsRequest>,
-                               api<protocol::StreamsGroupDescribeRequest>})
-        t.add(named, of_groups).echoes(Echo::names).waits(waits_for_coordinator_log);
+    t.add(api<protocol::DescribeGroupsRequest>, of_groups)
+        .echoes(Echo::names).waits(waits_for_coordinator_log).checks(check_described_groups);
+    t.add(api<protocol::StreamsGroupDescribeRequest>, of_groups)
+        .echoes(Echo::names).waits(waits_for_coordinator_log);
 }
 
 void add_share_apis(Table& t) {
@@ -308,8 +309,9 @@ void add_admin_apis(Table& t) {
     t.add(api<protocol::UpdateFeaturesRequest>, of_controllers,
           {invalid_update_version, feature_update_failed})
         .checks(check_feature_updates);
-    for (const Named& named : {api<protocol::ListPartitionReassignmentsRequest>,
-                               api<protocol::ListConfigResourcesRequest>,
+    t.add(api<protocol::ListPartitionReassignmentsRequest>, of_controllers)
+        .checks(check_listed_reassignments);
+    for (const Named& named : {api<protocol::ListConfigResourcesRequest>,
                                api<protocol::DescribeClientQuotasRequest>,
                                api<protocol::AlterClientQuotasRequest>})
         t.add(named, of_controllers);

@@ -286,6 +286,33 @@ void check_reassignments(const Exchange& exchange) {
     }
 }
 
+// A tool takes a reassignment that is not listed for complete, and may then switch off a broker.
+void check_listed_reassignments(const Exchange& exchange) {
+    using Request = protocol::ListPartitionReassignmentsRequest;
+    const auto& response = exchange.response_to<Request>();
+    if (response.error_code != WireError::none || exchange.asked.as<Request>().topics) return;
+    std::map<NamedPartition, Request::Response::Partition> listed;
+    for (const auto& topic : response.topics) {
+        for (const auto& partition : topic.partitions)
+            listed[{topic.name, {}, partition.partition_index}] = partition;
+    }
+    check_in_image(exchange, "these reassignments are in progress", [&](const Image& image) {
+        std::map<NamedPartition, Request::Response::Partition> ongoing;
+        image.topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+            for (std::int32_t i = 0; i < std::ssize(topic->partitions); ++i) {
+                const PartitionIndex index(i);
+                const metadata::PartitionState& state = *topic->find(index);
+                if (state.adding_replicas.empty() && state.removing_replicas.empty()) continue;
+                ongoing[{name, {}, index}] = {index,
+                                              state.replicas,
+                                              state.adding_replicas,
+                                              state.removing_replicas};
+            }
+        });
+        return ongoing == listed;
+    });
+}
+
 void check_elections(const Exchange& exchange) {
     using Request = protocol::ElectLeadersRequest;
     const bool wants_preferred =

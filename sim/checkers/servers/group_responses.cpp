@@ -6,6 +6,8 @@
 #include "core/coordinator/group/machine/group_settings.hpp"
 #include "core/protocol/messages/groups/consumer_group_describe.hpp"
 #include "core/protocol/messages/groups/delete_groups.hpp"
+#include "core/protocol/messages/groups/describe_groups.hpp"
+#include "core/protocol/messages/groups/leave_group.hpp"
 #include "core/protocol/messages/share/share_group_describe.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "sim/checkers/servers/response_checks.hpp"
@@ -453,6 +455,46 @@ void check_heartbeat(const Exchange& exchange) {
     const auto& request = exchange.asked.as<Request>();
     if (error == WireError::none || error == WireError::rebalance_in_progress)
         check_session(exchange, request.group_id, request.member_id);
+}
+
+// A member that stays is expelled at the end of its session, which only looks like a slow group. A
+// member of a classic group leaves in memory, so only the coordinator of that moment knows of it.
+void check_leave_group(const Exchange& exchange) {
+    using Request = protocol::LeaveGroupRequest;
+    const std::string& id = exchange.asked.as<Request>().group_id;
+    const auto& response = exchange.response_to<Request>();
+    const ReplicaMirror* const home =
+        find_home(exchange.server, *exchange.image, GroupLog::topic(), id);
+    if (response.error_code != WireError::none || home == nullptr) return;
+    const auto is_same_leadership = [home](const Stance& stance) {
+        return stance.leads() && stance.epoch == home->stances().last().epoch;
+    };
+    const coordinator::Group* const group = live_group(exchange.server, *home, id);
+    if (group == nullptr || !home->stances().always(exchange.arrival(), is_same_leadership)) return;
+    for (const auto& left : response.members) {
+        if (left.error_code != WireError::none || left.member_id.empty()) continue;
+        const bool has_stayed = group->classic.members.contains(left.member_id);
+        exchange.report(property::group_answers_committed,
+                        has_stayed ? Complaint("the member is still in the group") : Complaint());
+    }
+}
+
+// A classic group is stored when it becomes stable.
+void check_described_groups(const Exchange& exchange) {
+    for (const auto& shown : exchange.response_to<protocol::DescribeGroupsRequest>().groups) {
+        if (shown.error_code != WireError::none || shown.group_state != "Stable") continue;
+        const auto is_shown = [&](const protocol::GroupMetadataValue::Member& stored) {
+            return std::ranges::any_of(shown.members, [&](const auto& member) {
+                return member.member_id == stored.member_id &&
+                       member.member_assignment == stored.assignment;
+            });
+        };
+        const auto is_stored = [&](const GroupMembers& group) {
+            return group.classic && group.classic->members.size() == shown.members.size() &&
+                   std::ranges::all_of(group.classic->members, is_shown);
+        };
+        check_members(exchange, shown.group_id, "the group has these assignments", is_stored);
+    }
 }
 
 void check_consumer_heartbeat(const Exchange& exchange) {
