@@ -201,8 +201,10 @@ public:
 
     void add_zookeeper_loads() {
         const std::size_t kinds = 1 + dice_.below(15);  // a bit for each, and at least one
-        for (std::size_t left = (kinds & 1) != 0 ? 1 + dice_.below(2) : 0; left > 0; --left)
-            add_session("random", RandomWork{std::max(rounds_of(16, 80), option_time_min)});
+        for (std::size_t left = (kinds & 1) != 0 ? 1 + dice_.below(2) : 0; left > 0; --left) {
+            const Duration every = std::max(rounds_of(16, 80), option_time_min);
+            add_session("random", RandomWork{every, dice_.percent(75)});
+        }
         if ((kinds & 2) != 0) add_lock_holders();
         if ((kinds & 4) != 0) {
             add_session("present", PresenceWork{dice_.percent(20)});

@@ -179,6 +179,7 @@ constexpr SpecialSetting special_settings[]{
     {zoo::min_session_timeout.key, in_range(10, 200)},
     {zoo::max_session_timeout.key, {Scale::timeout}},
     {zoo::container_check_interval.key, {Scale::period}},
+    {zoo::extended_types_enabled.key, among({"true", "true", "true", "false"})},
     {zoo::snap_count.key, in_range(2, 64)},
     {zoo::sync_limit.key, in_range(4, 12)},
     {zoo::init_limit.key, in_range(8, 24)},
@@ -246,7 +247,8 @@ constexpr UsualSetting usual_settings[]{
     {settings::log_cleaner_io_buffer_size.key, Feature::compaction, often},
     {settings::group_share_partition_max_record_locks.key, Feature::share_groups, often},
     {settings::controller_quorum_fetch_snapshot_max_bytes.key, Feature::snapshots, often},
-    {zoo::container_check_interval.key, Feature::zookeeper_clients, often}};
+    {zoo::container_check_interval.key, Feature::zookeeper_clients},
+    {zoo::extended_types_enabled.key, Feature::zookeeper_clients}};
 
 constexpr std::string_view ensemble_section = "zoo.cfg";
 

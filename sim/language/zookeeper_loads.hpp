@@ -43,6 +43,7 @@ struct PresenceWork {
 // Sends random requests for a few znodes below the path.
 struct RandomWork {
     Duration every = Duration::milliseconds(50);
+    bool is_varied = false;  // also uses ACLs, containers, TTLs, lasting watches and long multis
 };
 
 // A client with a session. After an expiry it opens a new one.

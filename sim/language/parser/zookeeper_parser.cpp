@@ -20,7 +20,7 @@ Words options_of(const std::string& verb) {
     if (verb == "lock") words = {"herd", "queue", "hold", "rest", "count", "writes", "every"};
     if (verb == "watch") words = {"children", "always", "once", "never"};
     if (verb == "present") words = {"ephemeral", "persistent"};
-    if (verb == "random") words = {"every"};
+    if (verb == "random") words = {"every", "varied"};
     words.insert(words.end(), {"session", "servers", "later"});
     return words;
 }
@@ -64,7 +64,10 @@ Taken take_session_option(TokenReader& line,
         if (word == "never") watch->watching = Watching::never;
     }
     if (word == "ephemeral" || word == "persistent") load.work = PresenceWork{word == "persistent"};
-    if (word == "every") load.work = RandomWork{TRY(line.take_timeout())};
+    if (auto* const random = std::get_if<RandomWork>(&load.work)) {
+        if (word == "every") random->every = TRY(line.take_timeout());
+        if (word == "varied") random->is_varied = true;
+    }
     return {};
 }
 
@@ -206,7 +209,8 @@ std::string print(const SessionLoad& load) {
                        return "present " + path + (presence.is_persistent ? " persistent" : "");
                    },
                    [&](const RandomWork& random) {
-                       return "random " + path + " every " + duration_text(random.every);
+                       return "random " + path + " every " + duration_text(random.every) +
+                              (random.is_varied ? " varied" : "");
                    }},
         load.work);
     out += " session " + duration_text(load.session_timeout);

@@ -158,7 +158,12 @@ Transaction transaction_of(const zookeeper::Command& command,
                            const zookeeper::Stamp& stamp,
                            const zookeeper::TreeState& tree) {
     using zookeeper::CommandKind;
-    Transaction transaction{tree.zxid, stamp.time, command.session, {}};
+    Transaction transaction{tree.zxid,
+                            stamp.time,
+                            command.session,
+                            {},
+                            command.policy.allows_ttl,
+                            command.policy.skips_acl};
     if (command.kind == CommandKind::request) {
         auto request = zookeeper::decode_request(command.payload.view());
         if (request) transaction.request = std::move(*request);

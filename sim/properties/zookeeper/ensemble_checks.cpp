@@ -67,7 +67,9 @@ void EnsembleChecks::see_connected(Link link, const zookeeper::ConnectResponse& 
 void EnsembleChecks::see_request(Link link, const Request& request) {
     const auto found = connections_.find(link);
     const bool authenticates = request.op == OpCode::auth || request.op == OpCode::sasl;
-    if (found == connections_.end() || request.op == OpCode::ping || authenticates) return;
+    if (found == connections_.end()) return;
+    if (request.op == OpCode::auth) model_.log_in(found->second.session, request.data.value_or(""));
+    if (request.op == OpCode::ping || authenticates) return;
     found->second.sent.push_back({request, model_.newest()});
 }
 

@@ -78,7 +78,9 @@ Reply TreeModel::write(const Transaction& transaction, const Request& request) {
         op == OpCode::create_ttl) {
         reply.error = create(transaction, request, reply);
     } else if (op == OpCode::remove) {
-        reply.error = remove(request.path, request.version);
+        reply.error = is_denied(transaction, parent_of(request.path))
+                          ? Error::no_auth
+                          : remove(request.path, request.version);
     } else if (op == OpCode::set_data || op == OpCode::set_acl || op == OpCode::check) {
         reply.error = update(transaction, request, reply);
     }
@@ -105,9 +107,12 @@ Reply TreeModel::write_all(const Transaction& transaction) {
 }
 
 Error TreeModel::create(const Transaction& transaction, const Request& request, Reply& reply) {
+    if ((request.mode == 5 || request.mode == 6) && !transaction.allows_ttl)
+        return Error::unimplemented;
     if (!has_valid_mode(request) || !request.path.starts_with('/')) return Error::bad_arguments;
     const Znode* const parent = find(parent_of(request.path), newest_);
     if (parent == nullptr) return Error::no_node;
+    if (is_denied(transaction, parent_of(request.path))) return Error::no_auth;
     const auto mode = static_cast<CreateMode>(request.mode);
     std::string path = request.path;
     if (mode == CreateMode::persistent_sequential || mode == CreateMode::ephemeral_sequential ||
@@ -122,6 +127,7 @@ Error TreeModel::create(const Transaction& transaction, const Request& request, 
     znode.stat.czxid = znode.stat.mzxid = znode.stat.pzxid = newest_;
     znode.stat.ctime = znode.stat.mtime = transaction.time_ms;
     znode.stat.data_length = length_of(request.data);
+    znode.writer = writer_in(transaction, request);
     znode.is_container = request.op == OpCode::create_container;
     if (request.op == OpCode::create_ttl) znode.ttl_ms = request.ttl_ms;
     if (mode == CreateMode::ephemeral || mode == CreateMode::ephemeral_sequential) {
@@ -149,12 +155,14 @@ Error TreeModel::remove(const std::string& path, std::int32_t version) {
 Error TreeModel::update(const Transaction& transaction, const Request& request, Reply& reply) {
     const Znode* const found = find(request.path, newest_);
     if (found == nullptr) return Error::no_node;
+    if (request.op != OpCode::check && is_denied(transaction, request.path)) return Error::no_auth;
     Znode znode = *found;
     std::int32_t& version =
         request.op == OpCode::set_acl ? znode.stat.aversion : znode.stat.version;
     if (!version_matches(request.version, version)) return Error::bad_version;
     if (request.op == OpCode::check) return Error::ok;
     ++version;
+    if (request.op == OpCode::set_acl) znode.writer = writer_in(transaction, request);
     if (request.op == OpCode::set_data) {
         znode.data = request.data;
         znode.stat.data_length = length_of(request.data);
@@ -165,6 +173,23 @@ Error TreeModel::update(const Transaction& transaction, const Request& request, 
     reply.stat = znode.stat;
     store(request.path, std::move(znode));
     return Error::ok;
+}
+
+std::string TreeModel::user_of(SessionId session) const {
+    return users_.contains(session) ? users_.at(session) : "";
+}
+
+// The scheme "auth" stands for the user who sends the ACL.
+std::string TreeModel::writer_in(const Transaction& transaction, const Request& request) const {
+    const auto is_own = [](const zookeeper::Acl& one) { return one.identity.scheme == "auth"; };
+    return request.acl && std::ranges::any_of(*request.acl, is_own) ? user_of(transaction.session)
+                                                                    : "";
+}
+
+bool TreeModel::is_denied(const Transaction& transaction, const std::string& path) const {
+    const Znode* const znode = find(path, newest_);
+    return znode != nullptr && !znode->writer.empty() && !transaction.skips_acl &&
+           znode->writer != user_of(transaction.session);
 }
 
 void TreeModel::close(SessionId session) {

@@ -2,8 +2,9 @@
 
 // TreeModel: a simple reference implementation of ZooKeeper's tree, which shares no logic with
 // core/zookeeper. It executes the committed history and keeps every version of every znode, so it
-// can answer a read as of any zxid. It stores ACLs but does not enforce them, and it does not cover
-// quotas, reconfiguration, and the rules for characters in paths.
+// can answer a read as of any zxid. It knows two ACLs: the open one, and one that lets all read and
+// only its author write. It does not cover quotas, reconfiguration, and the rules for characters in
+// paths.
 
 #include "core/zookeeper/wire/messages.hpp"
 
@@ -11,6 +12,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim::zk {
@@ -32,6 +34,8 @@ struct Transaction {
     std::int64_t time_ms = 0;
     SessionId session;
     Request request;
+    bool allows_ttl = true;  // these two are settings of the server that has received it
+    bool skips_acl = false;
 };
 
 // The owner of each ephemeral znode, by path.
@@ -47,9 +51,13 @@ public:
         std::int32_t created_count = 0;  // children ever created: the next sequence number
         bool is_container = false;
         std::int64_t ttl_ms = 0;
+        std::string writer;  // the only user who may change it or its children; empty: everybody
     };
 
     TreeModel();
+
+    // The user stays the same for all connections of the session.
+    void log_in(SessionId session, std::string user) { users_[session] = std::move(user); }
 
     // Zxids must increase. Returns the reply that the client must receive.
     Reply apply(const Transaction& transaction);
@@ -85,6 +93,9 @@ private:
     Error create(const Transaction& transaction, const Request& request, Reply& reply);
     Error remove(const std::string& path, std::int32_t version);
     Error update(const Transaction& transaction, const Request& request, Reply& reply);
+    std::string user_of(SessionId session) const;
+    std::string writer_in(const Transaction& transaction, const Request& request) const;
+    bool is_denied(const Transaction& transaction, const std::string& path) const;
     void close(SessionId session);
     void reap(const Transaction& transaction);
     void store(const std::string& path, std::optional<Znode> znode);
@@ -94,6 +105,7 @@ private:
     std::map<std::string, History> znodes_;
     std::set<std::string> ephemeral_paths_;  // all that have ever existed
     std::map<SessionId, Lifetime> sessions_;
+    std::map<SessionId, std::string> users_;
     std::vector<WatchEvent> changes_;
     std::vector<std::string> stored_;  // by the current transaction, to undo a multi
     Zxid newest_;

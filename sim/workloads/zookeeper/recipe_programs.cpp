@@ -92,6 +92,8 @@ void RandomProgram::tick() {
 }
 
 void RandomProgram::send_one() {
+    if (work_.is_varied && draw(3) != 0)
+        return send(draw_varied_request(), [](const zookeeper::Reply&) {});
     static constexpr std::array
         verbs{"create", "create", "set", "set", "delete", "get", "get", "exists", "ls", "sync"};
     ZnodeStep step;
@@ -117,6 +119,92 @@ ZnodeOperation RandomProgram::draw_operation(const char* verb) {
     operation.has_bad_ttl = draw(100) == 0;
     operation.sets_watch = draw(3) != 0;
     return operation;
+}
+
+// Only `box` and `brief` vanish by themselves, so a reader of the others can settle.
+zookeeper::Request RandomProgram::draw_varied_request() {
+    using enum zookeeper::CreateMode;
+    const std::string& root = setup_.load.path;
+    zookeeper::Request request{.path = draw_path()};
+    switch (draw(12)) {
+        case 0:
+            return zookeeper::multi({zookeeper::create(root + "/box", "", container),
+                                     zookeeper::create(root + "/box/x", "", ephemeral)});
+        case 1:
+            return zookeeper::remove(root + "/box/x");
+        case 2:
+            request = zookeeper::create(root + "/brief", std::nullopt, persistent_with_ttl);
+            request.ttl_ms = 1 + draw(1'000);
+            return request;
+        case 3:
+            request.op = zookeeper::OpCode::set_acl;
+            request.acl = draw_acl();
+            request.version = draw(3) - 1;
+            return request;
+        case 4:
+        case 5:
+            request = zookeeper::multi({});
+            for (std::int32_t left = 2 + draw(3); left > 0; --left)
+                request.parts.push_back(draw_write());
+            return request;
+        case 6:
+        case 7:
+            return draw_write();
+        default:
+            return draw_read();
+    }
+}
+
+// Returns a request that may also be a part of a multi.
+zookeeper::Request RandomProgram::draw_write() {
+    using enum zookeeper::CreateMode;
+    const std::string path = draw_path();
+    const std::string data = std::to_string(draw(1'000));
+    const std::int32_t chance = draw(4);
+    if (chance == 0) return zookeeper::set_data(path, data);
+    if (chance == 1) return zookeeper::remove(path);
+    zookeeper::Request request =
+        zookeeper::create(path, data, draw(3) == 0 ? ephemeral : persistent);
+    request.op = zookeeper::OpCode::create2;
+    request.acl = draw_acl();
+    return request;
+}
+
+zookeeper::Request RandomProgram::draw_read() {
+    using enum zookeeper::OpCode;
+    constexpr std::int32_t watch_selector_count = 5;
+    const std::string path = draw(3) == 0 ? setup_.load.path : draw_path();
+    const auto watch = static_cast<zookeeper::Watch>(draw(2) == 0);
+    switch (draw(8)) {
+        case 0:
+            return zookeeper::add_watch(path, zookeeper::WatchType::persistent);
+        case 1:
+            return zookeeper::add_watch(path, zookeeper::WatchType::recursive);
+        case 2:
+        case 3:
+            return {.op = remove_watches, .path = path, .mode = 1 + draw(watch_selector_count)};
+        case 4:
+            return {.op = get_ephemerals, .data = path};
+        case 5:
+            return {.op = get_all_children_number, .path = path};
+        default: {
+            zookeeper::Request children = zookeeper::get_children(path, watch);
+            children.op = get_children;
+            return {.op = multi_read, .parts = {zookeeper::get_data(draw_path(), watch), children}};
+        }
+    }
+}
+
+std::string RandomProgram::draw_path() {
+    static constexpr std::array names{"/a", "/a", "/b", "/a/x", "/box/x"};
+    return setup_.load.path + names.at(std::size_t(draw(int{names.size()})));
+}
+
+// Everybody may always read, so that no watch event is withheld.
+std::vector<zookeeper::Acl> RandomProgram::draw_acl() {
+    if (draw(2) == 0) return zookeeper::open_acl();
+    return {{zookeeper::all_permissions, {"auth", ""}},
+            {static_cast<std::int32_t>(zookeeper::Permission::read), {"world", "anyone"}}};
 }
 
 std::int32_t RandomProgram::draw(std::int32_t bound) {

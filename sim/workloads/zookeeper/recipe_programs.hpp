@@ -6,6 +6,7 @@
 #include "sim/workloads/zookeeper/session_program.hpp"
 
 #include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -46,13 +47,20 @@ private:
 class RandomProgram final : public SessionProgram {
 public:
     RandomProgram(SessionSetup setup, RandomWork work)
-        : SessionProgram(std::move(setup)), work_(work) {}
+        : SessionProgram(std::move(setup)), work_(work) {
+        if (work.is_varied) credentials_ = {setup_.name + ":secret"};
+    }
 
 private:
     void proceed() override;
     void tick();
     void send_one();
     ZnodeOperation draw_operation(const char* verb);
+    zookeeper::Request draw_varied_request();
+    zookeeper::Request draw_write();
+    zookeeper::Request draw_read();
+    std::string draw_path();
+    std::vector<zookeeper::Acl> draw_acl();
     std::int32_t draw(std::int32_t bound);
 
     RandomWork work_;

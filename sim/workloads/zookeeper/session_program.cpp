@@ -52,6 +52,7 @@ void SessionProgram::open() {
     zookeeper::ClientOptions options;
     options.ensemble = setup_.ensemble;
     options.session_timeout = setup_.load.session_timeout;
+    options.digest_credentials = credentials_;
     zookeeper::ClientListener listener;
     listener.on_state = [this](zookeeper::SessionState state) { see_state(state); };
     listener.on_event = [this](const zookeeper::WatchEvent& event) {

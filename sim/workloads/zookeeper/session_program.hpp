@@ -12,6 +12,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -68,6 +69,7 @@ protected:
     SessionSetup setup_;
     std::int64_t outstanding_ = 0;
     bool is_finished_ = false;
+    std::vector<std::string> credentials_;  // each "user:password", for every session
 
 private:
     void open();

@@ -119,4 +119,9 @@ MUTANTS = {
         "        follower->caught_up_at = now_;\n",
         "",
         "timeouts.scenario", "timeouts-respected"),
+    "a setACL needs only the permission to read": (
+        "core/zookeeper/tree/transaction.cpp",
+        "access(request.path, Permission::admin)",
+        "access(request.path, Permission::read)",
+        "znodes.scenario", "replies-match-model"),
 }
