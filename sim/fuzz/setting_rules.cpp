@@ -235,6 +235,12 @@ constexpr UsualSetting usual_settings[]{
     {zoo::snap_count.key, Feature::snapshots},
     // These decide whether something expires, or is done in several pieces.
     {settings::producer_id_expiration.key, {}, often},
+    {settings::log_retention_check_interval.key, {}, often},  // which also expires producers
+    {settings::log_flush_start_offset_checkpoint_interval.key, Feature::deleted_records},
+    {settings::log_flush_start_offset_checkpoint_interval.key, {}, often},
+    {settings::file_delete_delay_ms.synonyms[0], {}, often},
+    {settings::share_coordinator_prune_interval.key, Feature::share_groups, often},
+    {settings::max_compaction_lag_ms.synonyms[0], Feature::compaction, often},
     {settings::glasslog_fast_fence.key, {}, often},
     {settings::max_incremental_fetch_session_cache_slots.key, {}, often},
     {settings::glasslog_fetch_session_eviction.key, {}, often},
