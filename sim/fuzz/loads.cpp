@@ -296,11 +296,11 @@ private:
         if (plan_.has(Feature::transactions) && dice_.percent(protocol == "streams" ? 35 : 60))
             add_results(common);
         if (protocol != "streams") draw_habits(common);
-        const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(50);
-        const std::size_t count = dice_.pick<std::size_t>({1, 2, 2, 3, 3});
+        const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(75);
+        const std::size_t count = dice_.pick<std::size_t>({is_mixed ? 2U : 1U, 2, 2, 3, 3});
         for (std::size_t number = 0; number < count; ++number) {
             MemberLoad own = common;
-            if (is_mixed && dice_.percent(50)) {
+            if (is_mixed && (number < 2 ? number == 0 : dice_.percent(50))) {
                 own.protocol = "classic";
                 own.assignor.clear();
             }

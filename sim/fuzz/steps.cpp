@@ -224,6 +224,26 @@ public:
         return episode;
     }
 
+    // A group whose last member of the consumer protocol leaves becomes a classic one (KIP-848).
+    Episode roll_back_protocol() {
+        const auto member_of = [](const LoadSpec& load, std::string_view protocol) {
+            const auto* const member = std::get_if<MemberLoad>(&load.work);
+            return member != nullptr && member->protocol == protocol ? member : nullptr;
+        };
+        Episode episode;
+        for (const LoadSpec& load : setup_.loads) {
+            const MemberLoad* const member = member_of(load, "consumer");
+            const auto is_classic_peer = [&](const LoadSpec& other) {
+                return member_of(other, "classic") && group_of_load(other) == member->group;
+            };
+            if (member == nullptr || std::ranges::none_of(setup_.loads, is_classic_peer)) continue;
+            FaultStep stop = operation_on(FaultOperation::stop, load.client);
+            stop.lasting = dice_.between(plan_.patience / 2, plan_.fault_time_max());
+            episode.push_back({Duration(), std::move(stop)});
+        }
+        return episode;
+    }
+
     Episode remove_load() {
         const LoadSpec* const load =
             any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
@@ -539,6 +559,8 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
         episodes.emplace(plan.draw_late_moment(dice), EpisodeKind{&Operator::add_consumer});
     if (plan.has_groups() && dice.percent(15))
         episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::age_offsets});
+    if (plan.has(Feature::consumer_groups) && dice.percent(60))
+        episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::roll_back_protocol});
     for (const Phase& phase : plan.busy) {
         for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
              ++at) {
