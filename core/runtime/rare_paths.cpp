@@ -25,6 +25,10 @@ constexpr RarePathKind rare_path_table[]{
      "A log keeps only one index of its older segments in memory."},
     {RarePath::short_disk_read, "short-disk-read", "storage", 1,
      "A read of a segment asks for so few bytes that it ends inside a batch."},
+    {RarePath::slow_lookup, "slow-lookup", "storage", 2,
+     "A read or search pauses before it opens an older segment, which may be deleted meanwhile."},
+    {RarePath::full_offset_map, "full-offset-map", "storage", 2,
+     "A compaction has room for at most three keys, so it ends inside a segment or a batch."},
 
     {RarePath::early_snapshot, "early-snapshot", "quorum", 2,
      "A controller, broker or ZooKeeper server takes a snapshot at once, and deletes the log "
@@ -84,6 +88,9 @@ constexpr RarePathKind rare_path_table[]{
 
     {RarePath::lost_response, "lost-response", "connections", 20,
      "A client or broker loses its connection instead of receiving a response."},
+    {RarePath::late_request_copy, "late-request-copy", "connections", 1,
+     "A broker gets a request of another broker again, as if an attempt that had timed out "
+     "arrived after its retry."},
     {RarePath::dropped_idle_connection, "dropped-idle-connection", "connections", 20,
      "A server closes a connection on which no request is waiting."},
     {RarePath::short_socket_read, "short-socket-read", "connections", 1,

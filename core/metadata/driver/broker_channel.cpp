@@ -1,6 +1,7 @@
 #include "core/metadata/driver/broker_channel.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <utility>
 
@@ -16,6 +17,23 @@ BrokerChannel::~BrokerChannel() {
 void BrokerChannel::disconnect(NodeId broker) {
     if (const auto client = clients_.find(broker); client != clients_.end())
         client->second->disconnect();
+}
+
+std::optional<Instant> BrokerChannel::time_of_forced_copy() {
+    if (copy_timer_.is_armed()) return std::nullopt;
+    const Duration pause = forced_pause(runtime_, runtime::RarePath::late_request_copy);
+    if (pause == Duration()) return std::nullopt;
+    return runtime_.clock.now() + pause;
+}
+
+void BrokerChannel::plan_copy(Instant time,
+                              NodeId broker,
+                              UniqueFunction<void(rpc::Client&)> send_copy) {
+    auto send_now = [this, broker, send_copy = std::move(send_copy)]() mutable {
+        send_copy(*clients_.at(broker));
+        copy_timer_.cancel();
+    };
+    copy_timer_ = runtime_.executor.at(time, gate_.wrap(std::move(send_now)));
 }
 
 // The client of a former address is destroyed after it has reported the failure of its requests.

@@ -11,6 +11,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace glasslog::metadata {
@@ -35,6 +36,11 @@ public:
               rpc::Client::Done<typename Request::Response> done) {
         rpc::Client* const client = find_client(image, broker);
         if (client != nullptr) {
+            if (const std::optional<Instant> time = time_of_forced_copy()) {
+                plan_copy(*time, broker, [request, options](rpc::Client& to) {
+                    to.send<typename Request::Response>(request, options, [](const auto&) {});
+                });
+            }
             return client->send<typename Request::Response>(std::move(request),
                                                             options,
                                                             std::move(done));
@@ -50,9 +56,14 @@ public:
 private:
     rpc::Client* find_client(const Image& image, NodeId broker);
 
+    // The rare path late-request-copy sends a request again, one at a time.
+    std::optional<Instant> time_of_forced_copy();
+    void plan_copy(Instant time, NodeId broker, UniqueFunction<void(rpc::Client&)> send_copy);
+
     runtime::Runtime runtime_;
     Options options_;
     std::map<NodeId, std::unique_ptr<rpc::Client>> clients_;
+    runtime::Timer copy_timer_;
     runtime::Gate gate_;
 };
 

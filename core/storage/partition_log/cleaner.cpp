@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/log/elapsed.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/storage/compaction/swap.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/trace/kinds/partition.hpp"
@@ -128,6 +129,9 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
     plan.indexes = log_.config_.indexes;
     for (std::uint64_t& word : plan.secret)
         word = log_.runtime_.random.draw("compaction.secret", log_.directory_);
+    // An entry has 24 bytes, and one stays empty.
+    if (is_forced(log_.runtime_, runtime::RarePath::full_offset_map))
+        plan.request.limits.map_bytes_max = static_cast<std::size_t>(24 * (2 + plan.secret[0] % 3));
     plan.rule = log_.rules_.compaction;
     return plan;
 }

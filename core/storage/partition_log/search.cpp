@@ -425,6 +425,23 @@ void PartitionLog::Search::keep_index(Offset base,
 void PartitionLog::Search::locate(Offset base,
                                   const Target& target,
                                   runtime::IoDone<Located> then) {
+    const runtime::Runtime& runtime = log_.runtime_;
+    const bool may_pause = !pause_.is_armed() && base != log_.segments_.back().base;
+    const Duration pause =
+        may_pause ? forced_pause(runtime, runtime::RarePath::slow_lookup) : Duration();
+    if (pause == Duration()) return locate_now(base, target, std::move(then));
+    auto go_on = [this, base, target, then = std::move(then)]() mutable {
+        pause_.cancel();
+        locate_now(base, target, std::move(then));
+    };
+    // One request can need several lookups, so each pause is short.
+    pause_ =
+        runtime.executor.at(runtime.clock.now() + pause / 2, log_.gate_.wrap(std::move(go_on)));
+}
+
+void PartitionLog::Search::locate_now(Offset base,
+                                      const Target& target,
+                                      runtime::IoDone<Located> then) {
     auto look_up = [this, base, target](runtime::IoDone<Located> done) {
         const Segment* segment = log_.find_segment(base);
         if (segment == nullptr || segment->file == nullptr)

@@ -77,6 +77,7 @@ private:
     void load_index(Offset base, runtime::IoDone<void> then);
     void index_loaded(Offset base);
     void locate(Offset base, const Target& target, runtime::IoDone<Located> then);
+    void locate_now(Offset base, const Target& target, runtime::IoDone<Located> then);
     void search_time(std::size_t segment, WallTime timestamp, RecordDone done);
     const Segment& segment_of_max_timestamp(std::size_t first) const;
     void search_max(Offset base, TimestampOffset largest, RecordDone done);
@@ -91,6 +92,7 @@ private:
     std::size_t next_hint_ = 0;
     std::deque<Offset> cached_indexes_;  // least recently used first
     std::map<Offset, std::unique_ptr<IndexLoad>> index_loads_;
+    runtime::Timer pause_;  // is armed while a rare path delays a lookup
 };
 
 }  // namespace glasslog::storage
