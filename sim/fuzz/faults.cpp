@@ -3,6 +3,7 @@
 
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "sim/fuzz/stages.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/parser/fault_parser.hpp"
@@ -12,6 +13,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -22,6 +24,18 @@ using FaultKinds = std::vector<const FaultKind*>;
 
 // A fault that is over at once still needs a duration.
 constexpr Duration instant_fault_time = Duration::milliseconds(1);
+
+// Much code of these features runs only on these paths, which would seldom be drawn with them.
+constexpr std::pair<Feature, runtime::RarePath> feature_paths[]{
+    {Feature::transactions, runtime::RarePath::late_request_copy},
+    {Feature::compaction, runtime::RarePath::full_offset_map},
+    {Feature::compaction, runtime::RarePath::evicted_tail},
+    {Feature::retention, runtime::RarePath::evicted_tail},
+    {Feature::retention, runtime::RarePath::slow_lookup},
+    {Feature::tiers, runtime::RarePath::evicted_tail},
+    {Feature::tiers, runtime::RarePath::slow_lookup},
+    {Feature::deleted_records, runtime::RarePath::evicted_tail},
+    {Feature::deleted_records, runtime::RarePath::slow_lookup}};
 
 // How often a fault of this part is chosen, among those that fit.
 std::size_t weight_of(FaultPart part) {
@@ -109,6 +123,24 @@ public:
                            .values = drawn_values(kind, dice_.next()),
                            .lasting = phase.to - from};
             scenario_.timed_faults.push_back({from, std::move(step)});
+        }
+    }
+
+    // The paths of one feature are switched on together, because one can lead to the next.
+    void add_paths_of_features() {
+        std::set<runtime::RarePath> paths;
+        for (const Feature feature : plan_.features) {
+            if (!dice_.percent(65)) continue;
+            for (const auto& [owner, path] : feature_paths) {
+                if (owner == feature) paths.insert(path);
+            }
+        }
+        for (const runtime::RarePath path : paths) {
+            const std::int64_t word = ForceRarePath::first_named + static_cast<std::int64_t>(path);
+            scenario_.timed_faults.push_back({Duration(),
+                                              FaultStep{.kind = &sim::kind_of(ForceRarePath{}),
+                                                        .values = {word, dice_.between(1, 2)},
+                                                        .lasting = plan_.end()}});
         }
     }
 
@@ -394,6 +426,7 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     }
     if (dice.percent(25)) drawer.add_late_restarts();
     if (plan.has_cleanup() && dice.percent(35)) drawer.add_rebuilt_replica();
+    drawer.add_paths_of_features();
     drawer.add_backups();
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
 }
