@@ -37,6 +37,17 @@ constexpr std::pair<Feature, runtime::RarePath> feature_paths[]{
     {Feature::deleted_records, runtime::RarePath::evicted_tail},
     {Feature::deleted_records, runtime::RarePath::slow_lookup}};
 
+// With these features, these events begin work that leaves files half changed if it is interrupted.
+constexpr std::pair<Feature, std::string_view> file_work_events[]{
+    {Feature::replication, "leader-changed"},
+    {Feature::replication, "node-started"},
+    {Feature::compaction, "compaction"},
+    {Feature::retention, "segment-rolled"},
+    {Feature::retention, "segment-deleted"},
+    {Feature::tiers, "segment-deleted"},
+    {Feature::deleted_records, "segment-deleted"},
+    {Feature::snapshots, "quorum-snapshot"}};
+
 // How often a fault of this part is chosen, among those that fit.
 std::size_t weight_of(FaultPart part) {
     switch (part) {
@@ -123,6 +134,25 @@ public:
                            .values = drawn_values(kind, dice_.next()),
                            .lasting = phase.to - from};
             scenario_.timed_faults.push_back({from, std::move(step)});
+        }
+    }
+
+    // Such work takes milliseconds, so a fault at a random time hardly ever interrupts it. The
+    // server returns soon, so that one run can try several steps.
+    void add_interruptions(const Phase& phase) {
+        for (const auto& [feature, event] : file_work_events) {
+            const bool is_basic = kind_of(feature).percent > 30;
+            if (!plan_.has(feature) || !dice_.percent(is_basic ? 10 : 35)) continue;
+            const bool loses_power = may_lose_data_ && dice_.percent(60);
+            Chaos line{.from = phase.from, .to = phase.to};
+            line.event = event;
+            line.is_varied = true;
+            line.percent = dice_.between(30, 100);
+            line.kinds = {
+                {.fault = loses_power ? &sim::kind_of(PowerLossAt{}) : &sim::kind_of(CrashAt{}),
+                 .lasting_max = dice_.between(plan_.patience / 6, plan_.patience / 2)}};
+            line.at_most = dice_.between(1, 3);
+            add(std::move(line));
         }
     }
 
@@ -423,6 +453,7 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     for (const Phase& phase : plan.busy) {
         if (plan.has(Feature::rare_paths)) drawer.add_rare_paths(phase);
         drawer.add_faults(phase);
+        drawer.add_interruptions(phase);
     }
     if (dice.percent(25)) drawer.add_late_restarts();
     if (plan.has_cleanup() && dice.percent(35)) drawer.add_rebuilt_replica();

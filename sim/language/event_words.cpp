@@ -52,16 +52,20 @@ bool is_won_role(const trace::Event& event) {
 }
 
 constexpr std::array named_events{
+    EventWord{"node-started", has_kind<kinds::NodeStarted>, 40},
     EventWord{"vote-granted", is_granted_vote},
     EventWord{"quorum-leader-elected", is_new_quorum_leader},
     EventWord{"quorum-committed", has_kind<kinds::QuorumCommitted>},
+    EventWord{"quorum-snapshot", has_kind<kinds::QuorumSnapshot>, 12},
     EventWord{"leader-elected", is_new_leader},
+    EventWord{"leader-changed", has_kind<kinds::LeaderChanged>, 16},
     EventWord{"isr-changed", has_kind<kinds::IsrChanged>},
     EventWord{"batch-appended", has_kind<kinds::BatchAppended>},
     EventWord{"high-watermark-moved", has_kind<kinds::HighWatermarkMoved>},
     EventWord{"truncation", has_kind<kinds::LogTruncated>},
-    EventWord{"segment-rolled", has_kind<kinds::SegmentRolled>},
-    EventWord{"compaction", has_kind<kinds::SegmentsCompacted>},
+    EventWord{"segment-rolled", has_kind<kinds::SegmentRolled>, 16},
+    EventWord{"segment-deleted", has_kind<kinds::SegmentDeleted>, 12},
+    EventWord{"compaction", has_kind<kinds::SegmentsCompacted>, 24},
     EventWord{"segment-copied", has_kind<kinds::SegmentCopied>},
     EventWord{"remote-segment-deleted", has_kind<kinds::RemoteSegmentDeleted>},
     EventWord{"remote-read", has_kind<kinds::RemoteRead>},

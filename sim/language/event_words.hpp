@@ -4,6 +4,7 @@
 
 #include "core/trace/event.hpp"
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,10 @@ namespace glasslog::sim {
 struct EventWord {
     std::string_view word;
     bool (*matches)(const trace::Event& event);
+
+    // The event begins work on files, which takes about this many changes of the disk. With 0, it
+    // begins no such work.
+    std::uint64_t disk_change_count = 0;
 };
 
 const std::vector<std::string>& event_words();

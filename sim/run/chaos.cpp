@@ -183,6 +183,12 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     FaultStep step = random_fault(*kind.fault, node, lasting);
     if (line.chaos.is_varied || kind.fault->is_always_varied())
         step.values = drawn_values(*kind.fault, draw(line, "values", kind, UINT64_MAX));
+    // Each step of the work that the event has begun is equally likely to be interrupted.
+    const std::uint64_t change_count = line.event == nullptr ? 0 : line.event->disk_change_count;
+    if (line.chaos.is_varied && change_count > 0 && kind.fault->ends_by == FaultEnding::disarming) {
+        step.values.at(0) = static_cast<std::int64_t>(CountedStep::disk_change);
+        step.values.at(1) = std::int64_t(1 + draw(line, "change", kind, change_count));
+    }
     if (kind.fault->has_two_nodes() && other < line.peers.size() && line.peers[other] != node)
         step.nodes.back() = line.peers[other];
     inject(name_of(line.chaos), std::move(step));
