@@ -356,6 +356,8 @@ private:
         if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 12)});
         if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 20)});
         if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(16, 64)});
+        if (dice_.percent(plan_.has(Feature::tiers) ? 85 : (plan_.has_cleanup() ? 40 : 15)))
+            add("a", "", InspectLoad{rounds_of(32, 80), true});
         if (dice_.percent(plan_.has(Feature::snapshots) || plan_.has(Feature::voters) ? 35 : 8))
             add("a",
                 "",

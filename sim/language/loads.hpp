@@ -127,6 +127,7 @@ struct PipelineLoad {
 // Sends random requests that change nothing, such as those that describe and list.
 struct InspectLoad {
     Duration every = Duration::milliseconds(100);
+    bool is_of_records = false;  // it only looks up offsets, and reads what is there
 };
 
 // Gives partitions of a topic other replicas, cancels such changes, and elects preferred leaders.

@@ -112,7 +112,11 @@ std::string print_work(const LoadSpec& load) {
             [&](const PipelineLoad& p) {
                 return fmt::format("pipeline {} every {}", load.topic, duration_text(p.every));
             },
-            [](const InspectLoad& i) { return "inspect every " + duration_text(i.every); },
+            [](const InspectLoad& i) {
+                return fmt::format("inspect {}every {}",
+                                   i.is_of_records ? "records " : "",
+                                   duration_text(i.every));
+            },
             [&](const SourceLoad& s) { return fmt::format("source {} {}", load.topic, print(s)); },
             [&](const JobLoad& j) { return fmt::format("count {} {}", load.topic, print(j)); },
             [&](const RegistryLoad& r) {

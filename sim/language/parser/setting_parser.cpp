@@ -225,7 +225,8 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
     } else if (verb == "voters") {
         load.work = VotersLoad{TRY(take_every(line))};
     } else if (verb == "inspect") {
-        load.work = InspectLoad{TRY(take_every(line, InspectLoad().every))};
+        const bool is_of_records = line.skip("records");
+        load.work = InspectLoad{TRY(take_every(line, InspectLoad().every)), is_of_records};
     } else {
         return take_work_on_topic(line, verb, above, load);
     }

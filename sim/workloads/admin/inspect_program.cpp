@@ -3,6 +3,7 @@
 #include "core/base/random.hpp"
 #include "core/client/admin/quorum.hpp"
 #include "core/config/settings/topics.hpp"
+#include "core/metadata/image/image.hpp"
 #include "core/protocol/api_list.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
@@ -30,6 +31,7 @@ InspectProgram::InspectProgram(const runtime::Runtime& runtime,
     : runtime_(runtime),
       name_(load.client),
       every_(std::get<InspectLoad>(load.work).every),
+      is_of_records_(std::get<InspectLoad>(load.work).is_of_records),
       cluster_(runtime, cluster) {
     for (const LoadSpec& other : setup.loads) {
         if (!group_of_load(other).empty()) groups_.push_back(group_of_load(other));
@@ -66,6 +68,7 @@ void InspectProgram::begin_round() {
                                                      &InspectProgram::ask_about_transactions,
                                                      &InspectProgram::validate_change};
     choose_target();
+    if (is_of_records_) return list_offsets();
     (this->*questions[draw(std::ssize(questions))])();
 }
 
@@ -82,14 +85,19 @@ void InspectProgram::choose_target() {
     const client::ClusterView& view = cluster_.view();
     target_ = {.partition = {unknown_name, PartitionIndex(0)},
                .broker = any_of(view.brokers()).first};
-    if (view.topics().empty() || draw(16) == 0) return;
-    const client::TopicView& topic = any_of(view.topics()).second;
+    std::vector<const client::TopicView*> topics;
+    for (const auto& [name, topic] : view.topics()) {
+        if (!is_of_records_ || !metadata::is_internal_topic(name)) topics.push_back(&topic);
+    }
+    if (topics.empty() || draw(16) == 0) return;
+    const client::TopicView& topic = *any_of(topics);
     if (topic.partitions.empty()) return;
     const auto& [index, partition] = any_of(topic.partitions);
     target_.partition = {topic.name, index};
     target_.topic_id = topic.id;
     target_.epoch = partition.leader_epoch;
-    if (draw(4) != 0) target_.broker = view.leader_of(target_.partition).value_or(target_.broker);
+    if (is_of_records_ || draw(4) != 0)
+        target_.broker = view.leader_of(target_.partition).value_or(target_.broker);
 }
 
 std::int32_t InspectProgram::draw(std::int64_t limit) {
@@ -104,7 +112,7 @@ std::string InspectProgram::draw_name(const std::vector<std::string>& names) {
 
 // Returns the epoch with which a request lets the broker check whether both know the same leader.
 LeaderEpoch InspectProgram::draw_epoch() {
-    const std::int32_t chance = draw(8);
+    const std::int32_t chance = draw(is_of_records_ ? 6 : 8);
     if (chance < 3 || target_.epoch == no_leader_epoch) return no_leader_epoch;
     return chance < 6 ? target_.epoch : LeaderEpoch(target_.epoch.value() + (chance == 6 ? -1 : 1));
 }
@@ -154,14 +162,30 @@ void InspectProgram::list_offsets() {
             const Expected<rpc::Answered<protocol::ListOffsetsResponse>, rpc::RpcError>& answer) {
             if (!answer) return end_round(false);
             Landmarks& landmarks = landmarks_[target_.partition];
+            Offset offset = no_offset;
+            bool is_refused = false;
             for (const auto& topic : answer->response.topics) {
                 for (const auto& found : topic.partitions) {
+                    offset = found.offset;
+                    is_refused = found.error_code != protocol::WireError::none;
                     landmarks.end = std::max(landmarks.end, found.offset);
                     if (found.timestamp > 0) landmarks.timestamp = found.timestamp;
                 }
             }
-            end_round(true);
+            if (!is_of_records_) return end_round(true);
+            offset == no_offset ? end_round(!is_refused) : read_near(offset);
         });
+}
+
+void InspectProgram::read_near(Offset offset) {
+    protocol::FetchRequest request{.session_id = 0, .session_epoch = -1};
+    request.max_wait_ms = 0;
+    if (flip()) request.isolation_level = protocol::IsolationLevel::read_committed;
+    protocol::FetchRequest::Partition wanted{.partition = target_.partition.partition};
+    wanted.fetch_offset = std::max(flip() ? offset : offset + (draw(7) - 3), Offset(0));
+    wanted.partition_max_bytes = 1 + draw(2'000);
+    request.topics.push_back({target_.partition.topic, target_.topic_id, {wanted}});
+    ask(std::move(request));
 }
 
 // Opens the broker's session, adds the target to it, moves its offset or removes it. Now and then

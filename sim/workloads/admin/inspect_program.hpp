@@ -3,6 +3,9 @@
 // InspectProgram: a monitoring tool that asks random brokers random questions, one after the other.
 // It covers the requests, versions and fields that the other loads never send, and changes nothing.
 // Like a real tool it often has the wrong broker, an outdated epoch or an unknown name.
+//
+// With InspectLoad::is_of_records, it only looks up offsets in the topics of applications, and reads
+// there. So it works at the edges of a log and its tiers, which consumers have long left behind.
 
 #include "core/client/cluster.hpp"
 #include "sim/language/scenario.hpp"
@@ -58,6 +61,7 @@ private:
     void choose_target();
 
     void list_offsets();
+    void read_near(Offset offset);
     void fetch();
     void ask_about_partition();
     void ask_about_topics();
@@ -84,6 +88,7 @@ private:
     runtime::Runtime runtime_;
     std::string name_;
     Duration every_;
+    bool is_of_records_;
     std::vector<std::string> groups_;
     std::vector<std::string> transactional_ids_;
     client::Cluster cluster_;
