@@ -126,12 +126,23 @@ public:
         }
         // The records of a burst share few batches, so the budget allows more of them.
         auto* const producer = std::get_if<ProduceLoad>(&load.work);
-        if (producer == nullptr || load.tuning.burst_count == 0) return;
+        if (producer == nullptr) return;
+        shape_batches(load.tuning);
+        if (load.tuning.burst_count == 0) return;
         const Duration gap = *producer->every / std::min<std::int64_t>(load.tuning.burst_count, 4);
         producer->every = dice_.magnitude(gap, gap * 2);
     }
 
 private:
+    // If each batch has one record and all timestamps rise, a log start, a search or a compaction
+    // never ends inside a batch, and the first, last and newest record are the same.
+    void shape_batches(Tuning& tuning) {
+        if (tuning.burst_count == 0 && dice_.percent(plan_.has_cleanup() ? 65 : 30))
+            tuning.burst_count = dice_.between(2, 4);
+        if (tuning.time_jitter == Duration() && dice_.percent(20))
+            tuning.time_jitter = dice_.magnitude(one_millisecond, plan_.patience / 4);
+    }
+
     // The default can keep the end of a run waiting for half a minute.
     Duration request_timeout() {
         return dice_.percent(97) ? plan_.draw_timeout(dice_) : ProduceLoad().request_timeout;

@@ -76,7 +76,7 @@ public:
 
     void compact() {
         set(settings::cleanup_policy.key, "compact");
-        draw(settings::segment_ms.key);
+        roll();
         draw(settings::min_cleanable_dirty_ratio.key);
         if (dice_.percent(60)) draw(settings::delete_retention_ms.key);
     }
@@ -84,7 +84,7 @@ public:
     void limit() {
         set(settings::cleanup_policy.key,
             has_compaction(topic_.configs) ? "compact,delete" : "delete");
-        draw(settings::segment_ms.key);
+        roll();
         draw(dice_.percent(65) ? settings::retention_ms.key : settings::retention_bytes.key);
     }
 
@@ -99,12 +99,20 @@ public:
                                           settings::remote_copy_lag_bytes.key})
                 put(topic_.configs, key, "-1");
         }
-        draw(settings::segment_ms.key);
+        roll();
         draw(dice_.percent(75) ? settings::local_retention_ms.key
                                : settings::local_retention_bytes.key);
     }
 
 private:
+    // Some logs have a few long segments, which have room for whole transactions and index entries.
+    void roll() {
+        if (dice_.percent(60)) return draw(settings::segment_ms.key);
+        const Duration length = plan_.busy.front().length();
+        set(settings::segment_ms.key,
+            std::to_string(dice_.between(length / 6, length / 3).milliseconds()));
+    }
+
     const Plan& plan_;
     Dice& dice_;
     const Scenario& setup_;
