@@ -205,6 +205,27 @@ public:
                plan_.patience);
     }
 
+    // A broker is away while an operator changes something, and must then make sense of the result.
+    void add_absentee() {
+        std::vector<Duration> times;
+        for (const Branch& branch : scenario_.branches) {
+            const bool is_of_operator = !std::holds_alternative<FaultStep>(branch.step) &&
+                                        !std::holds_alternative<AddLoadStep>(branch.step) &&
+                                        !std::holds_alternative<SetLoadStep>(branch.step) &&
+                                        !std::holds_alternative<SendStep>(branch.step);
+            if (is_of_operator && branch.time > plan_.patience) times.push_back(branch.time);
+        }
+        if (times.empty()) return;
+        const Duration time = dice_.pick(times);
+        const Duration before =
+            dice_.between(plan_.patience / 2, std::min(time, plan_.patience * 2));
+        const Duration after = dice_.between(plan_.patience / 8, plan_.patience / 2);
+        const FaultKind& kind =
+            dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
+        const std::string& broker = dice_.pick(scenario_.brokers);
+        add_at(time - before, kind, broker, before + after);
+    }
+
     // A `restore` is skipped until its server has a backup.
     void add_backups() {
         const auto restores = [](const Chaos& line) {
@@ -457,6 +478,9 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     }
     if (dice.percent(25)) drawer.add_late_restarts();
     if (plan.has_cleanup() && dice.percent(35)) drawer.add_rebuilt_replica();
+    const bool has_replicas = plan.has(Feature::replication);
+    if (has_replicas && dice.percent(plan.has(Feature::deleted_records) ? 60 : 25))
+        drawer.add_absentee();
     drawer.add_paths_of_features();
     drawer.add_backups();
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);

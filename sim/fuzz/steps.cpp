@@ -70,6 +70,19 @@ public:
         return only(RemoveStep{RemoveStep::What::topic, any_topic().name});
     }
 
+    // The step counts from the end of each log, so it fits whatever has been written.
+    Episode trim_topic() {
+        const TopicSpec& topic = any_topic();
+        Episode episode;
+        for (std::int32_t index = 0; index < std::min(topic.partitions, 3); ++index)
+            episode.push_back({Duration(),
+                               AdminStep{.kind = &sim::kind_of(AdminOperation::delete_records),
+                                         .topic = topic.name,
+                                         .partition = index,
+                                         .number = -dice_.magnitude(1, 8)}});
+        return episode;
+    }
+
     // --- replicas and brokers
 
     Episode reassign() {
@@ -555,6 +568,8 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
     std::multimap<Duration, EpisodeKind> episodes;
     for (const EpisodeKind& kind : draw_episode_kinds(plan, dice))
         episodes.emplace(plan.draw_moment(dice), kind);
+    if (plan.has(Feature::deleted_records) && dice.percent(75))
+        episodes.emplace(plan.draw_late_moment(dice), EpisodeKind{&Operator::trim_topic});
     if (plan.has_cleanup() && dice.percent(50))
         episodes.emplace(plan.draw_late_moment(dice), EpisodeKind{&Operator::add_consumer});
     if (plan.has_groups() && dice.percent(15))
