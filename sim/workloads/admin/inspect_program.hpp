@@ -4,8 +4,9 @@
 // It covers the requests, versions and fields that the other loads never send, and changes nothing.
 // Like a real tool it often has the wrong broker, an outdated epoch or an unknown name.
 //
-// With InspectLoad::is_of_records, it only looks up offsets in the topics of applications, and reads
-// there. So it works at the edges of a log and its tiers, which consumers have long left behind.
+// With InspectLoad::is_of_records, it only looks up offsets in the topics of applications, and
+// reads there. So it works at the edges of a log and its tiers, which consumers have long left
+// behind.
 
 #include "core/client/cluster.hpp"
 #include "sim/language/scenario.hpp"
