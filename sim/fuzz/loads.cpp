@@ -67,7 +67,13 @@ public:
         load.every = *load.every + plan_.gap;
         const Duration length =
             dice_.percent(85) ? *load.every * load.transaction_records : Duration();
-        load.transactions = transactions(length + load.linger);
+        // An abort discards the records that are not sent yet, so it usually waits for them.
+        const bool sends_all = dice_.percent(80);
+        const Duration sending = dice_.between(plan_.patience / 32, plan_.patience / 16);
+        if (sends_all) load.linger = std::min(load.linger, sending);
+        const Duration hold_min = sends_all ? load.linger + sending : Duration();
+        load.transactions = transactions(length + load.linger + hold_min);
+        load.transactions.hold = std::max(load.transactions.hold, hold_min);
         if (dice_.percent(5)) load.transactions.abort_every = 1;
         if (dice_.percent(8))
             load.transactions.hold = load.transactions.timeout + plan_.draw_period(dice_);
