@@ -3,6 +3,7 @@
 #include "sim/properties/quorum.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace glasslog::sim {
@@ -11,6 +12,8 @@ namespace {
 namespace kinds = trace::kinds;
 
 constexpr Duration log_check_interval = Duration::milliseconds(1);  // while the log is written
+
+constexpr std::size_t voter_sets_max = 256;
 
 Offset end_of(std::span<const LoggedBatch> log) {
     return log.empty() ? Offset(0) : log.back().end;
@@ -53,6 +56,8 @@ void RaftChecks::look(NodeId node) {
     const raft::State* const state = quorum_.state_of(node);
     if (state == nullptr) return;
     look_at_log(node, *state);
+    look_at_voters(node, *state);
+    look_at_snapshot(node, *state);
     if (quorum_.on_look) quorum_.on_look(node);
 }
 
@@ -112,6 +117,40 @@ void RaftChecks::look_at_leader(NodeId node,
     }
     report_(property::quorum_backed,
             quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));
+}
+
+// All nodes must have the same voters at a committed offset, whether they have copied the record,
+// read it at their start, or got a snapshot. Wrong voters seldom do harm in a short run.
+void RaftChecks::look_at_voters(NodeId node, const raft::State& state) {
+    const std::vector<raft::VotersAt>& history = state.voter_history;
+    if (history.empty()) return;
+    const Offset upto = std::min(state.high_watermark, state.log_end);
+    for (const raft::VotersAt& own : history) {
+        if (own.offset != no_offset && own.offset < upto && own.kraft_version > 0)
+            voters_.try_emplace(own.offset, own.voters);
+    }
+    while (voters_.size() > voter_sets_max)
+        voters_.erase(voters_.begin());
+    for (auto known = voters_.lower_bound(history.front().offset);
+         known != voters_.end() && known->first < upto;
+         ++known) {
+        const auto next =
+            std::ranges::upper_bound(history, known->first, {}, &raft::VotersAt::offset);
+        if (std::prev(next)->voters == known->second) continue;
+        return report_(
+            property::log_matching,
+            fmt::format("node {} has other voters at offset {} than its peers", node, known->first));
+    }
+}
+
+// A node whose log is empty votes and fetches with the epoch of its snapshot.
+void RaftChecks::look_at_snapshot(NodeId node, const raft::State& state) {
+    const auto* const last = state.snapshot ? committed_.ending_at(state.snapshot->end) : nullptr;
+    if (last == nullptr || last->batch.epoch == state.snapshot->epoch) return;
+    report_(property::log_matching,
+            fmt::format("the snapshot of node {} at {} has another epoch than its last record",
+                        node,
+                        state.snapshot->end));
 }
 
 Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& voters) {

@@ -54,6 +54,8 @@ private:
     void look(NodeId node);
     void look_at_log(NodeId node, const raft::State& state);
     void look_at_leader(NodeId node, const raft::State& state, std::span<const LoggedBatch> log);
+    void look_at_voters(NodeId node, const raft::State& state);
+    void look_at_snapshot(NodeId node, const raft::State& state);
     Backing backing_of(const LoggedBatch& last, const raft::VoterSet& voters);
     LogOnDisk& files_of(NodeId node);
 
@@ -73,6 +75,7 @@ private:
     VoteOnce votes_;
     LogMatching logs_;
     CommittedPrefix committed_;
+    std::map<Offset, raft::VoterSet> voters_;  // as the first node had them at a committed offset
 };
 
 }  // namespace glasslog::sim
