@@ -165,6 +165,15 @@ inline constexpr Property timeouts_respected{
     .violated = tr_later("a server has given up on another too early"),
     .source = "KIP-631, KAFKA-4485"};
 
+inline constexpr Property candidates_current{
+    .name = "candidates-current",
+    .needs = Need::brokers,
+    .statement =
+        "A fenced or restarted broker does not go on leading, and stays in an ISR only as its "
+        "last member. A partition that can commit records has no eligible leader replicas.",
+    .violated = tr_later("the controller trusts a replica that may lack records"),
+    .source = "KIP-380, KIP-631, KIP-966"};
+
 inline constexpr const Property* server_list[]{&responses_sound,
                                                &responses_well_formed,
                                                &responses_timely,
@@ -182,7 +191,8 @@ inline constexpr const Property* server_list[]{&responses_sound,
                                                &coordinator_matches_log,
                                                &snapshot_restores_state,
                                                &copies_match_log,
-                                               &timeouts_respected};
+                                               &timeouts_respected,
+&candidates_current};
 
 }  // namespace property
 

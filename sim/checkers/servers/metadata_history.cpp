@@ -3,6 +3,7 @@
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/image_records.hpp"
 #include "core/raft/driver/replicated_log.hpp"
+#include "sim/checkers/promises/guardians.hpp"
 
 #include <fmt/format.h>
 
@@ -40,6 +41,23 @@ bool has_levels_of(const metadata::Image& one, const metadata::Image& other) {
     return std::ranges::all_of(other.features, [&one](const auto& feature) {
         return level_in(one, feature.first) == feature.second;
     });
+}
+
+Complaint judge_candidates_of(const metadata::Image& image,
+                              const std::string& topic,
+                              const metadata::PartitionState& state) {
+    if (state.leader == no_node) return std::nullopt;
+    for (const NodeId node : state.isr) {
+        const metadata::Broker* const broker = image.find_broker(node);
+        if (broker == nullptr || broker->is_fenced)
+            return fmt::format("has the fenced broker {} in its ISR", node);
+    }
+    if (state.eligible_leader_replicas.empty() ||
+        level_in(image, std::string(metadata::elr_version)) == 0 ||
+        std::ssize(state.isr) < min_isr_in(image, topic, state))
+        return std::nullopt;
+    return fmt::format("can commit records while broker {} stays eligible",
+                       state.eligible_leader_replicas.front());
 }
 
 }  // namespace
@@ -85,6 +103,17 @@ Complaint judge_round_trip(const metadata::Image& image) {
     const Complaint part = loaded ? first_difference(image, *loaded) : loaded.error().text();
     if (!part) return std::nullopt;
     return fmt::format("a snapshot at {} would restore other {}", image.offset + 1, *part);
+}
+
+Complaint judge_candidates(const metadata::Image& image) {
+    Complaint complaint;
+    image.topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+        for (std::size_t at = 0; at < topic->partitions.size() && !complaint; ++at) {
+            if (const Complaint own = judge_candidates_of(image, name, topic->partitions[at]))
+                complaint = fmt::format("at {}, {}-{} {}", image.offset, name, at, *own);
+        }
+    });
+    return complaint;
 }
 
 bool MetadataHistory::add(const raft::CommittedBatch& batch, const metadata::ImagePtr& image) {

@@ -27,6 +27,10 @@ Complaint first_difference(const metadata::Image& one, const metadata::Image& ot
 // run, and not only if a node happens to start from a snapshot of that moment.
 Complaint judge_round_trip(const metadata::Image& image);
 
+// Judges each ISR and ELR by the brokers and settings of the same image. The controller checks a
+// partition only when it changes it, and so misses one that it should have changed.
+Complaint judge_candidates(const metadata::Image& image);
+
 class MetadataHistory {
 public:
     // `image` is the result of the batch. Returns true if no node has applied it before.

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -14,6 +17,17 @@ std::int64_t field_of(const std::string& json, const char* key) {
     if (at == std::string::npos) return -1;
     const std::size_t begin = json.find_first_not_of("\" ", at + label.size());
     return number_in(json.substr(begin, json.find_first_of("\",}", begin) - begin));
+}
+
+constexpr std::string_view registrations_path = "/brokers/ids/";
+constexpr std::string_view states_path = "/brokers/topics/";
+
+// True if the state of a partition has a leader, and the broker in its ISR.
+bool trusts_broker(const std::string& state, NodeId broker) {
+    const std::size_t begin = state.find('[');
+    if (begin == std::string::npos || field_of(state, "leader") < 0) return false;
+    const std::string isr = "," + state.substr(begin + 1, state.find(']') - begin - 1) + ",";
+    return isr.find(fmt::format(",{},", broker)) != std::string::npos;
 }
 
 }  // namespace
@@ -51,6 +65,7 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
 void ModeChecks::see_broker_epoch(NodeId broker, BrokerEpoch epoch) {
     if (epoch.value() < 0) return;
     const zk::Zxid zxid(epoch.value());
+    judge_registration(broker, zxid);
     const auto* const znode = model_.find(fmt::format("/brokers/ids/{}", broker), zxid);
     if (znode != nullptr && znode->stat.czxid == zxid &&
         brokers_[broker].sessions.contains(znode->stat.ephemeral_owner.value()))
@@ -59,6 +74,38 @@ void ModeChecks::see_broker_epoch(NodeId broker, BrokerEpoch epoch) {
             fmt::format("broker {} has epoch {}, but its process did not register at this zxid",
                         broker,
                         hex(zxid)));
+}
+
+void ModeChecks::see_registration(NodeId broker, zk::Zxid zxid) {
+    std::erase_if(states_, [&](const auto& path) { return model_.find(path, zxid) == nullptr; });
+    Registration& registration = registrations_[broker] = {zxid, {}};
+    for (const std::string& path : states_) {
+        if (trusts_broker(model_.find(path, zxid)->data.value_or(""), broker))
+            registration.outdated.insert(path);
+    }
+}
+
+void ModeChecks::see_candidates(const std::string& path, const std::string& state, bool is_new) {
+    states_.insert(path);
+    for (auto& [broker, registration] : registrations_) {
+        if (is_new || !trusts_broker(state, broker)) registration.outdated.erase(path);
+    }
+}
+
+// A broker that registers again may have lost records. So the controller must have taken it out of
+// each ISR before it sends it a command, except in topics that are being deleted.
+void ModeChecks::judge_registration(NodeId broker, zk::Zxid zxid) {
+    const auto found = registrations_.find(broker);
+    if (found == registrations_.end() || found->second.zxid != zxid) return;
+    std::optional<std::string> complaint;
+    for (const std::string& path : std::exchange(found->second.outdated, {})) {
+        const std::size_t begin = states_path.size();
+        const std::string topic = path.substr(begin, path.find('/', begin) - begin);
+        if (model_.find(path, model_.newest()) != nullptr &&
+            model_.find("/admin/delete_topics/" + topic, model_.newest()) == nullptr)
+            complaint = fmt::format("broker {} has registered again, but stays in {}", broker, path);
+    }
+    report_(property::candidates_current, complaint);
 }
 
 void ModeChecks::see_transaction(const zk::Transaction& transaction) {
@@ -75,8 +122,14 @@ void ModeChecks::see_write(const zk::Transaction& transaction, const zk::Request
     const std::string before = old == nullptr ? "" : old->data.value_or("");
     const NodeId writer = history_.client_of(transaction.session.value());
     if (write.path == "/controller_epoch" && old != nullptr) controller_ = writer;
-    if (write.path.starts_with("/brokers/topics/") && write.path.ends_with("/state"))
+    if (write.path.starts_with(registrations_path) && old == nullptr) {
+        const std::int64_t id = number_in(write.path.substr(registrations_path.size()));
+        see_registration(NodeId(static_cast<std::int32_t>(id)), transaction.zxid);
+    }
+    if (write.path.starts_with(states_path) && write.path.ends_with("/state")) {
         see_state(write, writer, before);
+        see_candidates(write.path, *write.data, old == nullptr);
+    }
     const std::int64_t start = field_of(*write.data, "block_start");
     const std::int64_t end = field_of(before, "block_end");
     if (write.path != "/latest_producer_id_block" || end < 0) return;

@@ -36,6 +36,15 @@ private:
         std::set<std::int64_t> sessions;
     };
 
+    // A registration, and the states of partitions that still trust the broker's former one.
+    struct Registration {
+        zk::Zxid zxid;
+        std::set<std::string> outdated;
+    };
+
+    void see_registration(NodeId broker, zk::Zxid zxid);
+    void see_candidates(const std::string& path, const std::string& state, bool is_new);
+    void judge_registration(NodeId broker, zk::Zxid zxid);
     void see_write(const zk::Transaction& transaction, const zk::Request& write);
     void see_state(const zk::Request& write, NodeId writer, const std::string& before);
 
@@ -43,6 +52,8 @@ private:
     const EnsembleHistory& history_;
     Reporter report_;
     std::map<NodeId, Broker> brokers_;
+    std::map<NodeId, Registration> registrations_;
+    std::set<std::string> states_;  // the paths of the partitions' states
     std::map<std::int64_t, NodeId> winners_;  // by controller epoch
     NodeId controller_ = no_node;             // the last broker to change /controller_epoch
 };

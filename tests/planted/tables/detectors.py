@@ -124,4 +124,9 @@ MUTANTS = {
         "access(request.path, Permission::admin)",
         "access(request.path, Permission::read)",
         "znodes.scenario", "replies-match-model"),
+    "a lower min.insync.replicas keeps the ELR": (
+        "core/metadata/controller/alter_configs.cpp",
+        "if (std::none_of(first, records.end(), is_min_isr)) return;",
+        "if (std::none_of(first, first, is_min_isr)) return;",
+        "outage.scenario", "candidates-current"),
 }
