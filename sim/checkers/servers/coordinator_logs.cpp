@@ -53,6 +53,13 @@ GroupMembers members_of(const coordinator::StoredGroup& stored) {
                 member.assigned.emplace(tasks.subtopology_id, index);
         }
     }
+    const auto add_instances = [&group](const auto& members) {
+        for (const auto& [id, member] : members) {
+            if (member.instance_id) group.instances[id] = *member.instance_id;
+        }
+    };
+    add_instances(stored.members);
+    add_instances(stored.streams.members);
     return group;
 }
 

@@ -118,6 +118,7 @@ struct GroupMembers {
 
     std::optional<protocol::GroupMetadataValue> classic;
     std::map<std::string, Member> members;
+    std::map<std::string, std::string> instances;  // of the static ones, by member id
 };
 
 class GroupLog final : public CoordinatorLog {

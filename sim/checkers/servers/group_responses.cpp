@@ -283,6 +283,27 @@ bool shows_holdings(const Exchange& exchange, const Holdings& shown, Holdings st
     return shown == stored;
 }
 
+// A member survives most refusals by joining again, so a wrong one only looks like a slow group.
+template <typename Request>
+void check_refused_identity(const Exchange& exchange, WireError error) {
+    const auto& request = exchange.asked.as<Request>();
+    std::string instance;
+    if constexpr (requires { request.instance_id; }) instance = request.instance_id.value_or("");
+    const auto is_unknown = [&](const GroupMembers& group) {
+        return !group.members.contains(request.member_id) ||
+               coordinator::row_or_empty(group.instances, request.member_id) != instance;
+    };
+    const auto has_rival = [&](const GroupMembers& group) {
+        return std::ranges::any_of(group.instances, [&](const auto& entry) {
+            return entry.first != request.member_id && entry.second == instance;
+        });
+    };
+    if (error == WireError::unknown_member_id)
+        check_members(exchange, request.group_id, "the group lacks this member", is_unknown);
+    if (error == WireError::unreleased_instance_id || error == WireError::fenced_instance_id)
+        check_members(exchange, request.group_id, "another member has this instance id", has_rival);
+}
+
 // A member that has missed a response may repeat its request with its previous epoch (KIP-848).
 template <typename Request>
 void check_beat(const Exchange& exchange, const BeatResult& result) {
@@ -297,6 +318,7 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
     const std::int32_t sent = request.member_epoch;
     if (result.error == WireError::fenced_member_epoch)
         check("the member has another epoch", [&](const Member& one) { return one.epoch != sent; });
+    check_refused_identity<Request>(exchange, result.error);
     if (result.error != WireError::none) return;
     if (sent < 0)
         return check("the member has left", [](const Member& one) { return one.epoch <= 0; });
