@@ -104,11 +104,15 @@ constexpr RarePathKind rare_path_table[]{
      "A server drops a client whose request it has just accepted."},
     {RarePath::zookeeper_reconnect, "zookeeper-reconnect", "ZooKeeper", 2,
      "A client leaves a healthy server for the next one."},
+    {RarePath::late_broker_list, "late-broker-list", "ZooKeeper", 0,
+     "The controller pauses before it reads the list of brokers, so it can skip a state."},
 
     {RarePath::early_metadata_refresh, "early-metadata-refresh", "clients", 0,
      "A producer refreshes its metadata early."},
     {RarePath::forgotten_coordinator, "forgotten-coordinator", "clients", 4,
      "A client looks for its coordinator again before a request."},
+    {RarePath::lost_first_response, "lost-first-response", "clients", 1,
+     "A client loses the first successful response of each API from its coordinator."},
 };
 // clang-format on
 

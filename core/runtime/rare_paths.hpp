@@ -59,8 +59,10 @@ enum class RarePath : std::uint8_t {
     one_command_envelope,
     dropped_zookeeper_client,
     zookeeper_reconnect,
+    late_broker_list,
     early_metadata_refresh,
     forgotten_coordinator,
+    lost_first_response,
 };
 
 // One row of the catalogue.

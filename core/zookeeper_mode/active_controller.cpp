@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/metadata/image/node_sets.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -91,7 +92,7 @@ void ActiveController::configs_changed(const std::vector<metadata::Record>& reco
 void ActiveController::work() {
     if (std::exchange(is_busy_, true)) return;
     if (!decider_) return load();
-    if (fired_.erase(paths::brokers) > 0) return read(paths::brokers);
+    if (fired_.erase(paths::brokers) > 0) return read_broker_list();
     if (!fired_.empty()) return read(fired_.extract(fired_.begin()).value());
     if (std::exchange(may_complete_deletions_, false) && complete_deletions()) return;
     if (links_.is_idle()) release_responses();
@@ -108,6 +109,14 @@ void ActiveController::work() {
     if (auto* const request = std::get_if<metadata::Request>(&current_->request))
         return decide(*request);
     shut_down(std::get<protocol::ControlledShutdownRequest>(current_->request));
+}
+
+void ActiveController::read_broker_list() {
+    const runtime::Runtime& runtime = context_.runtime;
+    const Duration pause = forced_pause(runtime, runtime::RarePath::late_broker_list);
+    if (pause == Duration()) return read(paths::brokers);
+    pause_timer_ = runtime.executor.at(runtime.clock.now() + pause,
+                                       gate_.wrap([this] { read(paths::brokers); }));
 }
 
 void ActiveController::finish() {

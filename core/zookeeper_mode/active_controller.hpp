@@ -82,6 +82,7 @@ private:
     void settle_all(
         Plan plan, const std::function<bool(const metadata::PartitionRef&, NodeId)>& has_restarted);
     void read(const std::string& path);
+    void read_broker_list();
     void take_brokers(const LiveBrokers& live);
     std::set<NodeId> replay_brokers(const LiveBrokers& live);
     void take_topic_list(const Reply& listed);
@@ -119,6 +120,7 @@ private:
     runtime::Timer first_balance_timer_;
     runtime::Timer response_timer_;
     runtime::Timer reload_timer_;
+    runtime::Timer pause_timer_;
     runtime::Gate gate_;
 };
 

@@ -52,6 +52,13 @@ void CoordinatorLink::cancel_requests() {
     clear_in_order(connections_);
 }
 
+// The first request of an API usually changes the most, so its repetition is the hardest to get
+// right.
+bool CoordinatorLink::loses_response(protocol::ApiKey api, protocol::WireError code) {
+    return code == protocol::WireError::none && answered_.insert(api).second &&
+           is_forced(cluster_.runtime(), runtime::RarePath::lost_first_response);
+}
+
 void CoordinatorLink::disconnect() {
     cluster_.runtime().executor.post(gate_.wrap([this, endpoint = coordinator_->endpoint] {
         const auto found = connections_.find(endpoint);

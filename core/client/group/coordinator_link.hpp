@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -47,6 +48,10 @@ public:
                 options,
                 [this, finish = std::move(reply)](
                     Expected<rpc::Answered<Response>, rpc::RpcError> answer) mutable {
+                    if constexpr (requires { answer->response.error_code; }) {
+                        if (answer && loses_response(Request::key, answer->response.error_code))
+                            answer = Unexpected{rpc::RpcError{.detail = "a response was lost"}};
+                    }
                     if (answer) return finish(std::move(answer->response));
                     discard_coordinator();
                     finish(Unexpected{from_rpc(answer.error())});
@@ -109,6 +114,7 @@ private:
     void find_coordinator();
     ClientError marked(ClientError error) const;
     void finish_search(const Expected<CoordinatorAddress, ClientError>& found);
+    bool loses_response(protocol::ApiKey api, protocol::WireError code);
     void disconnect();
     void discard_coordinator();
 
@@ -121,6 +127,7 @@ private:
     std::size_t refusal_count_ = 0;                  // responses with NOT_COORDINATOR
     std::vector<ClientDone<rpc::Client*>> waiting_;  // for the response to FindCoordinator
     std::map<runtime::Endpoint, std::unique_ptr<rpc::Client>> connections_;
+    std::set<protocol::ApiKey> answered_;  // the APIs that have had a successful response
     runtime::Gate gate_;
 };
 
