@@ -222,6 +222,8 @@ public:
             const Duration every = std::max(rounds_of(16, 80), option_time_min);
             add_session("random", RandomWork{every, dice_.percent(75)});
         }
+        if ((kinds & 3) != 0 && scenario_.ensemble.size() > 1 && dice_.percent(70))
+            add_znode_readers();
         if ((kinds & 2) != 0) add_lock_holders();
         if ((kinds & 4) != 0) {
             add_session("present", PresenceWork{dice_.percent(20)});
@@ -426,6 +428,15 @@ private:
         if (!name.empty()) load.path = std::string(load_znode_prefix) + name;
         if (dice_.percent(25)) load.servers = dice_.some(scenario_.ensemble, 1 + dice_.below(2));
         add("k", "", std::move(load));
+    }
+
+    // Each server keeps a client, also when it lags or has been deposed.
+    void add_znode_readers() {
+        for (const std::string& server : scenario_.ensemble) {
+            const Duration every = std::max(rounds_of(24, 60), option_time_min);
+            add_session("random", RandomWork{.every = every, .only_reads = true});
+            std::get<SessionLoad>(scenario_.loads.back().work).servers = {server};
+        }
     }
 
     void add_lock_holders() {

@@ -44,6 +44,7 @@ struct PresenceWork {
 struct RandomWork {
     Duration every = Duration::milliseconds(50);
     bool is_varied = false;  // also uses ACLs, containers, TTLs, lasting watches and long multis
+    bool only_reads = false;
 };
 
 // A client with a session. After an expiry it opens a new one.

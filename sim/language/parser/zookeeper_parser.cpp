@@ -20,7 +20,7 @@ Words options_of(const std::string& verb) {
     if (verb == "lock") words = {"herd", "queue", "hold", "rest", "count", "writes", "every"};
     if (verb == "watch") words = {"children", "always", "once", "never"};
     if (verb == "present") words = {"ephemeral", "persistent"};
-    if (verb == "random") words = {"every", "varied"};
+    if (verb == "random") words = {"every", "varied", "reading"};
     words.insert(words.end(), {"session", "servers", "later"});
     return words;
 }
@@ -67,6 +67,7 @@ Taken take_session_option(TokenReader& line,
     if (auto* const random = std::get_if<RandomWork>(&load.work)) {
         if (word == "every") random->every = TRY(line.take_timeout());
         if (word == "varied") random->is_varied = true;
+        if (word == "reading") random->only_reads = true;
     }
     return {};
 }
@@ -210,7 +211,7 @@ std::string print(const SessionLoad& load) {
                    },
                    [&](const RandomWork& random) {
                        return "random " + path + " every " + duration_text(random.every) +
-                              (random.is_varied ? " varied" : "");
+                              (random.is_varied ? " varied" : "") + (random.only_reads ? " reading" : "");
                    }},
         load.work);
     out += " session " + duration_text(load.session_timeout);

@@ -92,6 +92,12 @@ void RandomProgram::tick() {
 }
 
 void RandomProgram::send_one() {
+    if (work_.only_reads) {
+        const char* const verb = draw(2) == 0 ? "sync" : draw(2) == 0 ? "get" : "ls";
+        ZnodeStep step;
+        step.operations.push_back(draw_operation(verb));
+        return send(request_of(step), [](const zookeeper::Reply&) {});
+    }
     if (work_.is_varied && draw(3) != 0)
         return send(draw_varied_request(), [](const zookeeper::Reply&) {});
     static constexpr std::array
