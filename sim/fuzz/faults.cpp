@@ -35,7 +35,15 @@ constexpr std::pair<Feature, runtime::RarePath> feature_paths[]{
     {Feature::tiers, runtime::RarePath::evicted_tail},
     {Feature::tiers, runtime::RarePath::slow_lookup},
     {Feature::deleted_records, runtime::RarePath::evicted_tail},
-    {Feature::deleted_records, runtime::RarePath::slow_lookup}};
+    {Feature::deleted_records, runtime::RarePath::slow_lookup},
+    {Feature::classic_groups, runtime::RarePath::lost_first_response},
+    {Feature::consumer_groups, runtime::RarePath::lost_first_response},
+    {Feature::streams_groups, runtime::RarePath::lost_first_response},
+    {Feature::share_groups, runtime::RarePath::lost_first_response},
+    {Feature::transactions, runtime::RarePath::lost_first_response},
+    {Feature::voters, runtime::RarePath::early_snapshot},
+    {Feature::zookeeper_mode, runtime::RarePath::late_broker_list},
+    {Feature::zookeeper_clients, runtime::RarePath::slow_apply}};
 
 // With these features, these events begin work that leaves files half changed if it is interrupted.
 constexpr std::pair<Feature, std::string_view> file_work_events[]{
@@ -121,6 +129,8 @@ public:
         for (int left = dice_.pick({0, 0, 1, 1, 2}); left > 0; --left)
             add_failover(phase);
         if (dice_.percent(40)) add_zombie(phase, server_roles());
+        if (dice_.percent(plan_.has_brokers ? 15 : 60)) add_deposed_leader(phase);
+        if (dice_.percent(scenario_.is_zookeeper_mode ? 50 : 10)) add_quick_return(phase);
         for (int left = dice_.pick({0, 1, 1, 2}); left > 0; --left)
             add_zombie(phase, fenced_loads());
     }
@@ -160,7 +170,8 @@ public:
     void add_paths_of_features() {
         std::set<runtime::RarePath> paths;
         for (const Feature feature : plan_.features) {
-            if (!dice_.percent(65)) continue;
+            // A feature that few scenarios have needs its paths more often.
+            if (!dice_.percent(kind_of(feature).percent > 15 ? 35 : 55)) continue;
             for (const auto& [owner, path] : feature_paths) {
                 if (owner == feature) paths.insert(path);
             }
@@ -172,6 +183,17 @@ public:
                                                         .values = {word, dice_.between(1, 2)},
                                                         .lasting = plan_.end()}});
         }
+    }
+
+    // A member of the quorum, or a broker, misses so much that it needs a snapshot.
+    void add_long_absence() {
+        const std::vector<std::string>& voters =
+            scenario_.ensemble.empty() ? scenario_.controllers : scenario_.ensemble;
+        std::vector<std::string> names = voters.size() > 2 ? voters : std::vector<std::string>();
+        if (scenario_.brokers.size() > 1) names.push_back(scenario_.brokers.front());
+        const Duration from = plan_.busy.back().from;
+        const Duration back = plan_.draw_late_moment(dice_);
+        if (!names.empty()) add_at(from, sim::kind_of(Crash{}), dice_.pick(names), back - from);
     }
 
     // What a server forgets to store, or loads wrongly, shows only after a restart.
@@ -436,6 +458,25 @@ private:
         }
     }
 
+    // The server loses the quorum, but keeps its clients, while its successor already works.
+    void add_deposed_leader(const Phase& phase) {
+        const Duration lasting = dice_.between(plan_.patience, plan_.fault_time_max());
+        const Duration time = dice_.between(phase.from, phase.to - plan_.patience);
+        const std::vector<std::string> roles = server_roles();
+        if (roles.empty() || (scenario_.controllers.empty() && scenario_.ensemble.empty())) return;
+        scenario_.timed_faults.push_back(
+            {time, random_fault(sim::kind_of(CutOff{}), dice_.pick(roles), lasting)});
+    }
+
+    // The broker is back before its session has ended, so that it may never seem to be gone.
+    void add_quick_return(const Phase& phase) {
+        if (!plan_.has_brokers) return;
+        const FaultKind& kind =
+            dice_.percent(50) ? sim::kind_of(Crash{}) : sim::kind_of(PowerLoss{});
+        const Duration time = dice_.between(phase.from, phase.to - plan_.patience);
+        add_at(time, kind, dice_.pick(scenario_.brokers), plan_.patience / 32);
+    }
+
     // The node, or one of its requests, comes back when the others have gone on without it.
     void add_zombie(const Phase& phase, const std::vector<std::string>& nodes) {
         if (nodes.empty()) return;
@@ -476,6 +517,8 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
         drawer.add_faults(phase);
         drawer.add_interruptions(phase);
     }
+    if (plan.has_any({Feature::snapshots, Feature::voters}) && dice.percent(30))
+        drawer.add_long_absence();
     if (dice.percent(25)) drawer.add_late_restarts();
     if (plan.has_cleanup() && dice.percent(35)) drawer.add_rebuilt_replica();
     const bool has_replicas = plan.has(Feature::replication);

@@ -3,6 +3,7 @@
 
 #include "core/config/catalogue.hpp"
 #include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/topics.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/fuzz/settings.hpp"
 #include "sim/fuzz/stages.hpp"
@@ -20,6 +21,8 @@
 
 namespace glasslog::sim::fuzz {
 namespace {
+
+constexpr std::string_view other_nodes = "others";
 
 // Steps that belong together, such as a change and its undoing. Their times count from 0.
 using Episode = std::vector<Branch>;
@@ -168,6 +171,33 @@ public:
         return maybe_undone(step, back);
     }
 
+    // An operator keeps a topic writable with the replicas that are left.
+    Episode relax_topic() {
+        const TopicSpec& topic = any_topic();
+        const auto set_minimum = [&](std::int64_t count) {
+            return SetTopicStep{topic.name,
+                                {{settings::min_insync_replicas.key, std::to_string(count)}}};
+        };
+        return amid_outage(
+            maybe_undone(set_minimum(1), set_minimum(dice_.between(1, topic.replicas))));
+    }
+
+    // Delays the episode until some brokers have stopped. Much of the controller's code is for
+    // partitions that lack replicas, which steps at random times seldom meet.
+    Episode amid_outage(Episode episode) {
+        if (episode.empty() || setup_.brokers.size() < 2) return episode;
+        const Duration delay = dice_.between(plan_.patience / 4, plan_.patience);
+        for (Branch& branch : episode)
+            branch.time = branch.time + delay;
+        const std::size_t count = dice_.percent(60) ? setup_.brokers.size() - 1 : 1;
+        for (const std::string& name : dice_.some(setup_.brokers, count)) {
+            FaultStep stop = operation_on(FaultOperation::stop, name);
+            stop.lasting = delay + dice_.between(plan_.patience / 4, plan_.patience);
+            episode.push_back({Duration(), std::move(stop)});
+        }
+        return episode;
+    }
+
     Episode set_broker() { return only(draw_broker_change(plan_, dice_, setup_)); }
 
     Episode set_group() {
@@ -253,6 +283,33 @@ public:
             FaultStep stop = operation_on(FaultOperation::stop, load.client);
             stop.lasting = dice_.between(plan_.patience / 2, plan_.fault_time_max());
             episode.push_back({Duration(), std::move(stop)});
+        }
+        return episode;
+    }
+
+    // One member comes and goes while the others are slow to respond, so that a rebalance begins
+    // before the last one has ended.
+    Episode flap_member() {
+        const LoadSpec* const member =
+            any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
+        if (member == nullptr) return {};
+        Episode episode;
+        Duration time;
+        for (std::int64_t left = dice_.between(2, 4); left > 0; --left) {
+            FaultStep stop = operation_on(FaultOperation::stop, member->client);
+            stop.lasting = dice_.between(plan_.patience / 4, plan_.patience);
+            const Duration back = time + *stop.lasting;
+            episode.push_back({time, std::move(stop)});
+            time = back + dice_.between(plan_.patience / 8, plan_.patience / 2);
+        }
+        for (const LoadSpec& peer : setup_.loads) {
+            if (&peer == member || group_of_load(peer) != group_of_load(*member)) continue;
+            episode.push_back(
+                {Duration(),
+                 FaultStep{.kind = &sim::kind_of(SlowLink{}),
+                           .nodes = {peer.client, std::string(other_nodes)},
+                           .values = {dice_.between(plan_.patience / 16, plan_.patience / 6)},
+                           .lasting = time}});
         }
         return episode;
     }
@@ -493,7 +550,7 @@ private:
     bool names_unknown_node(const Step& step) const {
         const auto* const fault = std::get_if<FaultStep>(&step);
         const auto is_known = [this](const std::string& name) {
-            return is_name_used(setup_, name);
+            return name == other_nodes || is_name_used(setup_, name);
         };
         return fault != nullptr && !std::ranges::all_of(fault->nodes, is_known);
     }
@@ -576,13 +633,22 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
         episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::age_offsets});
     if (plan.has(Feature::consumer_groups) && dice.percent(60))
         episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::roll_back_protocol});
+    if ((plan.has_groups() || plan.has(Feature::share_groups)) && dice.percent(50)) {
+        const Phase& phase = dice.pick(plan.busy);
+        episodes.emplace(dice.between(phase.from, phase.from + phase.length() / 3),
+                         EpisodeKind{&Operator::flap_member});
+    }
+    if (plan.has(Feature::replication) && dice.percent(15))
+        episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::relax_topic});
     for (const Phase& phase : plan.busy) {
         for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
              ++at) {
             const auto& [begin, kind] = *at;
             agenda.advance_to(begin);
-            agenda.plan(begin,
-                        kind.admin != nullptr ? drawer.admin(*kind.admin) : (drawer.*kind.draw)());
+            Episode episode =
+                kind.admin != nullptr ? drawer.admin(*kind.admin) : (drawer.*kind.draw)();
+            if (kind.feature && dice.percent(10)) episode = drawer.amid_outage(std::move(episode));
+            agenda.plan(begin, std::move(episode));
         }
         agenda.advance_to(phase.to);
         if (&phase != &plan.busy.back()) plan_quiet_phase(plan, dice, agenda);
