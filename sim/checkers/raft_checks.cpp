@@ -137,9 +137,10 @@ void RaftChecks::look_at_voters(NodeId node, const raft::State& state) {
         const auto next =
             std::ranges::upper_bound(history, known->first, {}, &raft::VotersAt::offset);
         if (std::prev(next)->voters == known->second) continue;
-        return report_(
-            property::log_matching,
-            fmt::format("node {} has other voters at offset {} than its peers", node, known->first));
+        return report_(property::log_matching,
+                       fmt::format("node {} has other voters at offset {} than its peers",
+                                   node,
+                                   known->first));
     }
 }
 

@@ -192,7 +192,7 @@ inline constexpr const Property* server_list[]{&responses_sound,
                                                &snapshot_restores_state,
                                                &copies_match_log,
                                                &timeouts_respected,
-&candidates_current};
+                                               &candidates_current};
 
 }  // namespace property
 

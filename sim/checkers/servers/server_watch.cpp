@@ -213,7 +213,8 @@ void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBat
     const bool is_first = view_.past.metadata.add(*batch, view_.images.last());
     if (!is_first || !has_changed || image.topics.size() > round_trip_topics_max) return;
     view_.report(property::snapshot_restores_state, judge_round_trip(image));
-    if (image.topics.size() > 0) view_.report(property::candidates_current, judge_candidates(image));
+    if (image.topics.size() > 0)
+        view_.report(property::candidates_current, judge_candidates(image));
 }
 
 void ServerWatch::judge_snapshot(const metadata::Image& loaded) {

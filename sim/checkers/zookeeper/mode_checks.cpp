@@ -103,7 +103,8 @@ void ModeChecks::judge_registration(NodeId broker, zk::Zxid zxid) {
         const std::string topic = path.substr(begin, path.find('/', begin) - begin);
         if (model_.find(path, model_.newest()) != nullptr &&
             model_.find("/admin/delete_topics/" + topic, model_.newest()) == nullptr)
-            complaint = fmt::format("broker {} has registered again, but stays in {}", broker, path);
+            complaint =
+                fmt::format("broker {} has registered again, but stays in {}", broker, path);
     }
     report_(property::candidates_current, complaint);
 }

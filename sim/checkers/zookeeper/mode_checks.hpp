@@ -53,7 +53,7 @@ private:
     Reporter report_;
     std::map<NodeId, Broker> brokers_;
     std::map<NodeId, Registration> registrations_;
-    std::set<std::string> states_;  // the paths of the partitions' states
+    std::set<std::string> states_;            // the paths of the partitions' states
     std::map<std::int64_t, NodeId> winners_;  // by controller epoch
     NodeId controller_ = no_node;             // the last broker to change /controller_epoch
 };

@@ -211,7 +211,8 @@ std::string print(const SessionLoad& load) {
                    },
                    [&](const RandomWork& random) {
                        return "random " + path + " every " + duration_text(random.every) +
-                              (random.is_varied ? " varied" : "") + (random.only_reads ? " reading" : "");
+                              (random.is_varied ? " varied" : "") +
+                              (random.only_reads ? " reading" : "");
                    }},
         load.work);
     out += " session " + duration_text(load.session_timeout);
