@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 namespace glasslog::metadata {
 
@@ -55,6 +56,14 @@ public:
         }
     }
 
+    // Returns the first of the values that add() would add, or nullptr.
+    const std::string* find(std::string_view key) const {
+        if (const std::string* value = find_value(own_, key)) return value;
+        if (const std::string* value = find_value(cluster_, key)) return value;
+        const auto at = file_.find(std::string(key));
+        return at == file_.end() ? nullptr : &at->second;
+    }
+
     std::set<std::string> dynamic_keys() const {
         std::set<std::string> keys;
         for (const ConfigValues* values : {&own_, &cluster_}) {
@@ -93,6 +102,19 @@ ConfigEntry finished(const config::Definition& definition, ConfigEntry entry) {
     return entry;
 }
 
+// Returns the value of a setting in the first layer that has it, or nothing if the default applies.
+std::optional<std::string> first_configured(std::string_view key,
+                                            std::span<const config::Text> synonyms,
+                                            const BrokerLayers& broker,
+                                            const ConfigValues& values) {
+    if (const std::string* value = find_value(values, key)) return *value;
+    for (const char* const synonym : synonyms) {
+        const std::string* const value = synonym == nullptr ? nullptr : broker.find(synonym);
+        if (value != nullptr) return in_unit_of(key, synonym, *value);
+    }
+    return std::nullopt;
+}
+
 // A setting whose default can come from broker settings. values: those of the topic or group, which
 // are reported with `source`.
 ConfigEntry describe_key(const config::Definition& definition,
@@ -114,10 +136,9 @@ ConfigEntry describe_key(const config::Definition& definition,
         entry.synonyms.push_back(
             {std::string(definition.key), entry.value, ConfigSource::default_value});
     }
-    if (!entry.synonyms.empty() && entry.synonyms.front().source != ConfigSource::default_value) {
-        const ConfigSynonym& holds = entry.synonyms.front();
-        entry.value = in_unit_of(definition.key, holds.name, *holds.value);
-        entry.source = holds.source;
+    if (auto value = first_configured(definition.key, definition.synonyms, broker, values)) {
+        entry.value = std::move(value);
+        entry.source = entry.synonyms.front().source;
     }
     return finished(definition, std::move(entry));
 }
@@ -151,13 +172,14 @@ ConfigEntry describe_dynamic_key(const std::string& name, std::vector<ConfigSyno
     return entry;
 }
 
-// Returns the value of a topic setting from the result of describe_topic().
-template <typename T>
-config::Value<T> value_among(const std::vector<ConfigEntry>& entries,
-                             const settings::TopicSetting<T>& setting) {
-    const auto& text =
-        std::ranges::lower_bound(entries, setting.key, {}, &ConfigEntry::name)->value;
-    return config::value_of(setting, text ? &*text : nullptr);
+// Returns the text that describe_topic() has for a setting, unless that is the default.
+std::optional<std::string> topic_text(std::string_view key,
+                                      std::span<const config::Text> synonyms,
+                                      const BrokerLayers& broker,
+                                      const ConfigValues& values) {
+    const std::optional<std::string> text = first_configured(key, synonyms, broker, values);
+    if (!text) return std::nullopt;
+    return config::normal_form(*config::find(ConfigResourceType::topic, key), *text);
 }
 
 std::int64_t group_number(const ConfigLayers& layers,
@@ -310,10 +332,7 @@ std::optional<std::string> configured_for_topic(const ConfigLayers& layers,
                                                 std::string_view key) {
     const config::Definition& definition = *config::find(ConfigResourceType::topic, key);
     const auto& values = layers.image.configs_of({ConfigResourceType::topic, std::string(topic)});
-    ConfigEntry entry =
-        describe_key(definition, BrokerLayers(layers), values, ConfigSource::dynamic_topic);
-    if (entry.source == ConfigSource::default_value) return std::nullopt;
-    return std::move(entry.value);
+    return topic_text(key, definition.synonyms, BrokerLayers(layers), values);
 }
 
 std::optional<std::string> configured_for_broker(const ConfigLayers& layers, std::string_view key) {
@@ -326,15 +345,18 @@ std::optional<std::string> configured_for_broker(const ConfigLayers& layers, std
         const auto found = layers.file.find(std::string(key));
         return found == layers.file.end() ? std::nullopt : std::optional(found->second);
     }
-    std::vector<ConfigSynonym> values;
-    BrokerLayers(layers).add(key, values);
-    return values.empty() ? std::nullopt : std::move(values.front().value);
+    const std::string* const value = BrokerLayers(layers).find(key);
+    return value == nullptr ? std::nullopt : std::optional(*value);
 }
 
 namespace {
 
-TopicSettings settings_from(const std::vector<ConfigEntry>& entries) {
-    const auto value = [&](const auto& setting) { return value_among(entries, setting); };
+TopicSettings settings_from(const ConfigLayers& layers, const ConfigValues& values) {
+    const BrokerLayers broker(layers);
+    const auto value = [&](const auto& setting) {
+        const auto text = topic_text(setting.key, setting.synonyms, broker, values);
+        return config::value_of(setting, text ? &*text : nullptr);
+    };
     const std::string policy = value(settings::cleanup_policy);
     const std::vector<std::string_view> policies = config::words_of(policy);
     const auto has_policy = [&](std::string_view word) {
@@ -395,7 +417,9 @@ std::optional<std::string> local_retention_complaint(const RetentionPair& pair,
 }  // namespace
 
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
-    TopicSettings settings = settings_from(describe_topic(layers, topic));
+    TopicSettings settings =
+        settings_from(layers,
+                      layers.image.configs_of({ConfigResourceType::topic, std::string(topic)}));
     // tiering_complaint() refuses a compacted topic, but the brokers' default policy can become
     // `compact` later. Suppose that a record is in the store, and its tombstone is still local.
     // Compaction would drop the tombstone and never reach the record, so the deleted key would
@@ -431,7 +455,7 @@ std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
     }
     if (is_internal_topic(change.topic) || change.topic == remote_log_metadata_topic)
         return "remote.storage.enable: an internal topic cannot be tiered";
-    const TopicSettings settings = settings_from(describe_topic(layers, change.after));
+    const TopicSettings settings = settings_from(layers, change.after);
     if (settings.is_compacting)
         return "remote.storage.enable: a compacted topic cannot be tiered; use "
                "cleanup.policy=delete";
