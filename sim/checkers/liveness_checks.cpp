@@ -133,7 +133,8 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
     const metadata::ImagePtr image = cluster_.metadata(controller)->image();
     const metadata::ConfigLayers layers{*image, config_.properties, no_node};
     image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
-        const std::int64_t min_isr = metadata::topic_settings(layers, name).min_insync_replicas;
+        const std::int64_t min_isr =
+            metadata::topic_value(layers, name, settings::min_insync_replicas);
         report_.compared(property::partitions_available, std::ssize(topic->partitions));
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
             const metadata::PartitionState& state = topic->partitions[index];
