@@ -12,16 +12,14 @@ namespace {
 
 constexpr InodeId root{1};
 
-std::vector<std::string_view> split(std::string_view path) {
-    std::vector<std::string_view> parts;
-    std::size_t begin = 0;
-    while (begin < path.size()) {
-        const std::size_t end = std::min(path.find('/', begin), path.size());
-        const std::string_view part = path.substr(begin, end - begin);
-        if (!part.empty() && part != ".") parts.push_back(part);
-        begin = end + 1;
+// Removes the first name from the path, and returns it. The result is empty at the end of the path.
+std::string_view take_path_name(std::string_view& path) {
+    while (!path.empty()) {
+        const std::string_view name = path.substr(0, path.find('/'));
+        path.remove_prefix(std::min(name.size() + 1, path.size()));
+        if (!name.empty() && name != ".") return name;
     }
-    return parts;
+    return {};
 }
 
 Unexpected<IoError> error(IoCode code, const std::string& path, std::string detail = {}) {
@@ -49,20 +47,19 @@ const DiskImage::File& DiskImage::file(InodeId id) const {
 // --- names --------------------------------------------------------------------------------------
 
 Expected<DiskImage::Place, IoError> DiskImage::locate(const std::string& path) const {
-    const std::vector<std::string_view> parts = split(path);
-    InodeId at = root;
-    if (parts.empty()) return Place{nothing, "", root};
-    for (std::size_t i = 0; i + 1 < parts.size(); ++i) {
+    std::string_view rest = path;
+    std::string_view name = take_path_name(rest);
+    if (name.empty()) return Place{nothing, "", root};
+    for (InodeId at = root;;) {
         const Entries& entries = directories_.at(at).cached;
-        const auto found = entries.find(parts[i]);
-        if (found == entries.end() || !is_directory(found->second)) {
-            return error(IoCode::not_found, path);
-        }
-        at = found->second;
+        const auto found = entries.find(name);
+        const InodeId inode = found == entries.end() ? nothing : found->second;
+        const std::string_view next = take_path_name(rest);
+        if (next.empty()) return Place{at, std::string(name), inode};
+        if (!is_directory(inode)) return error(IoCode::not_found, path);
+        at = inode;
+        name = next;
     }
-    const Entries& entries = directories_.at(at).cached;
-    const auto found = entries.find(parts.back());
-    return Place{at, std::string(parts.back()), found == entries.end() ? nothing : found->second};
 }
 
 Expected<InodeId, IoError> DiskImage::directory_at(const std::string& path) const {
@@ -126,9 +123,10 @@ Expected<void, IoError> DiskImage::remove(const std::string& path) {
 
 Expected<void, IoError> DiskImage::make_directory(const std::string& path) {
     std::string so_far;
-    for (const std::string_view part : split(path)) {
+    std::string_view rest = path;
+    for (auto name = take_path_name(rest); !name.empty(); name = take_path_name(rest)) {
         so_far += '/';
-        so_far += part;
+        so_far += name;
         const Place place = TRY(locate(so_far));
         if (is_directory(place.inode)) continue;
         if (place.inode != nothing) return error(IoCode::exists, so_far, "is a file");
@@ -165,8 +163,10 @@ Expected<void, IoError> DiskImage::sync_directory(const std::string& path) {
 Expected<std::vector<runtime::DirectoryEntry>, IoError> DiskImage::list(
     const std::string& path) const {
     const InodeId id = TRY(directory_at(path));
+    const Entries& entries = directories_.at(id).cached;
     std::vector<runtime::DirectoryEntry> out;
-    for (const auto& [name, inode] : directories_.at(id).cached) {
+    out.reserve(entries.size());
+    for (const auto& [name, inode] : entries) {
         const bool directory = is_directory(inode);
         out.push_back({name, directory, directory ? 0 : file(inode).bytes.size()});
     }
