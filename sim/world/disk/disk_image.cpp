@@ -22,6 +22,10 @@ std::string_view take_path_name(std::string_view& path) {
     return {};
 }
 
+std::size_t inode_index(InodeId id) {
+    return static_cast<std::size_t>(id.value());
+}
+
 Unexpected<IoError> error(IoCode code, const std::string& path, std::string detail = {}) {
     return Unexpected{IoError{code, path, 0, std::move(detail)}};
 }
@@ -368,15 +372,15 @@ void DiskImage::walk(InodeId directory,
 
 // Deletes the files and directories that no name, no unsynced change and no handle refers to.
 void DiskImage::collect_garbage() {
-    std::set<InodeId> reached;
+    std::vector<bool> reached(static_cast<std::size_t>(last_inode_) + 1);
     reach(root, reached);
     for (const NameChange& change : unsynced_names_) {
         for (const Edit& edit : change) {
-            reached.insert(edit.directory);
-            if (edit.inode != nothing) reached.insert(edit.inode);
+            reached[inode_index(edit.directory)] = true;
+            reached[inode_index(edit.inode)] = true;
         }
     }
-    const auto is_reached = [&](InodeId id) { return reached.contains(id); };
+    const auto is_reached = [&](InodeId id) -> bool { return reached[inode_index(id)]; };
     used_bytes_ = 0;
     std::erase_if(files_, [&](const auto& entry) {
         const bool keep = entry.second.pins > 0 || is_reached(entry.first);
@@ -386,8 +390,9 @@ void DiskImage::collect_garbage() {
     std::erase_if(directories_, [&](const auto& entry) { return !is_reached(entry.first); });
 }
 
-void DiskImage::reach(InodeId id, std::set<InodeId>& reached) const {
-    if (!reached.insert(id).second) return;
+void DiskImage::reach(InodeId id, std::vector<bool>& reached) const {
+    if (reached[inode_index(id)]) return;
+    reached[inode_index(id)] = true;
     const auto found = directories_.find(id);
     if (found == directories_.end()) return;
     for (const auto& [name, inode] : found->second.cached)

@@ -170,7 +170,7 @@ private:
 
     void apply(NameChange change);
     void collect_garbage();
-    void reach(InodeId id, std::set<InodeId>& reached) const;
+    void reach(InodeId id, std::vector<bool>& reached) const;
     std::map<InodeId, std::string> paths() const;
     void walk(InodeId directory,
               const std::string& prefix,
