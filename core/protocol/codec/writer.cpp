@@ -5,7 +5,7 @@
 namespace glasslog::protocol {
 namespace {
 
-// Enough for most trace events, which would otherwise grow their buffer five times.
+// Enough for most trace events and requests, which would otherwise grow their buffer five times.
 constexpr std::size_t usual_bytes = 64;
 
 template <typename T>
@@ -30,6 +30,10 @@ ByteView first_of_text(ByteView text) {
 }
 
 }  // namespace
+
+Writer::Writer(Version version, bool is_flexible) : version_(version), is_flexible_(is_flexible) {
+    buffer_.reserve(usual_bytes);
+}
 
 void Writer::put(std::string_view, const Uuid& value, const Spec&) {
     append_be(buffer_, value.high);
@@ -80,7 +84,6 @@ void Writer::put_tag_size(std::size_t body_begin) {
 }
 
 void Writer::structure(const FieldTable& table, const void* value) {
-    buffer_.reserve(usual_bytes);
     for (const Field& field : table.fields) {
         if (field.spec.is_tagged() || !field.spec.exists_in(version_)) continue;
         put(*field.type, field.name, at(value, field.at), field.spec);

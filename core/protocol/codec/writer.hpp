@@ -14,7 +14,7 @@ namespace glasslog::protocol {
 
 class Writer {
 public:
-    Writer(Version version, bool is_flexible) : version_(version), is_flexible_(is_flexible) {}
+    Writer(Version version, bool is_flexible);
 
     // Writes a struct: its fields, and in flexible versions its tagged fields.
     template <Walkable T>
