@@ -20,8 +20,13 @@ Bytes Bytes::from(std::vector<std::uint8_t> data) {
     return Bytes(std::move(owner), view);
 }
 
+// The counters and the bytes share one allocation.
 Bytes Bytes::copy_of(ByteView view) {
-    return from(std::vector<std::uint8_t>(view.begin(), view.end()));
+    if (view.empty()) return {};
+    auto owner = std::make_shared_for_overwrite<std::uint8_t[]>(view.size());
+    std::ranges::copy(view, owner.get());
+    const ByteView copy(owner.get(), view.size());
+    return Bytes(std::move(owner), copy);
 }
 
 Bytes Bytes::sharing(std::shared_ptr<const void> owner, ByteView view) {
