@@ -523,12 +523,16 @@ void ScenarioCluster::start_brokers() {
     }
 }
 
+// The end of a run asks after every event, so this builds no list of names.
 bool ScenarioCluster::are_brokers_ready() {
-    return std::ranges::all_of(all_server_names(scenario_), [this](const std::string& name) {
+    const auto is_ready = [this](const std::string& name) {
         const auto* const server =
             dynamic_cast<ServerProgram*>(world_.program(*world_.find_node(name)));
         return server != nullptr && server->is_ready();
-    });
+    };
+    return std::ranges::all_of(scenario_.brokers, is_ready) &&
+           std::ranges::all_of(scenario_.controllers, is_ready) &&
+           std::ranges::all_of(scenario_.ensemble, is_ready);
 }
 
 bool ScenarioCluster::are_topics_created() {

@@ -315,6 +315,7 @@ void World::heal(FaultId id) {
 
 std::vector<FaultReport> World::faults() const {
     std::vector<FaultReport> out;
+    out.reserve(parts_->faults.size());
     for (const ActiveFault& f : parts_->faults)
         out.push_back({f.id, f.fault, f.injected_at, f.is_healed, f.effects});
     return out;
