@@ -96,4 +96,12 @@ const EventWord* find_event_word(std::string_view word) {
     return found == named_events.end() ? nullptr : &*found;
 }
 
+std::vector<std::string> event_words_in(std::span<const trace::Event> events) {
+    std::vector<std::string> words;
+    for (const EventWord& one : named_events) {
+        if (std::ranges::any_of(events, one.matches)) words.emplace_back(one.word);
+    }
+    return words;
+}
+
 }  // namespace glasslog::sim

@@ -5,6 +5,7 @@
 #include "core/trace/event.hpp"
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,9 @@ const std::vector<std::string>& event_words();
 
 // Null if the word is not one of event_words().
 const EventWord* find_event_word(std::string_view word);
+
+// Returns the words that match at least one of the events.
+std::vector<std::string> event_words_in(std::span<const trace::Event> events);
 
 // The trace has no such event, but `sometimes` and `unless` can name it: Marks finds it in the
 // metadata.

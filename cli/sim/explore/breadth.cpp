@@ -28,9 +28,8 @@ bool is_checked_by_default(const sim::Property& property) {
 
 Counts generated_marks(const sim::RunReport& report, std::span<const trace::Event> events) {
     Counts marks;
-    for (const std::string& word : sim::event_words()) {
-        if (std::ranges::any_of(events, sim::find_event_word(word)->matches)) marks[word] = 1;
-    }
+    for (const std::string& word : sim::event_words_in(events))
+        marks[word] = 1;
     for (const sim::FaultReport& fault : report.faults) {
         const auto* const forced = std::get_if<sim::ForceRarePath>(&fault.fault);
         if (forced == nullptr || fault.effects == 0 || forced->path < forced->first_named) continue;
