@@ -55,9 +55,12 @@ std::string program_name() {
     return path.substr(path.rfind('/') + 1);
 }
 
+// The program is large, so it is read only once.
 std::string build_name() {
-    const auto program = os::read_file(os::executable_path());
-    const std::uint64_t hash = program ? StableHash().add(program->view()).value() : 0;
+    static const std::uint64_t hash = [] {
+        const auto program = os::read_file(os::executable_path());
+        return program ? StableHash().add(program->view()).value() : 0;
+    }();
     return fmt::format("{}+{:08x}", GLASSLOG_VERSION, hash >> 32);
 }
 
