@@ -9,6 +9,7 @@
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/zookeeper/keys.hpp"
 #include "sim/fuzz/setting_rules.hpp"
 #include "sim/fuzz/stages.hpp"
 #include "sim/fuzz/workable.hpp"
@@ -47,14 +48,24 @@ std::int64_t internal_replicas_max(const Scenario& setup) {
     return std::min(3, started_broker_count(setup));
 }
 
+bool has_key(const Settings& configs, std::string_view key) {
+    return std::ranges::count(configs, key, &Settings::value_type::first) > 0;
+}
+
 void draw_ensemble_settings(const Plan& plan, std::size_t share, Dice& dice, Scenario& scenario) {
+    Settings& configs = scenario.ensemble_configs;
     for (const config::Definition& setting : ensemble_settings()) {
         // On a line with brokers, a key with a dot is one of theirs.
         if (plan.has_brokers && setting.key.find('.') != setting.key.npos) continue;
         if (!can_draw(rule_of(setting), plan)) continue;
         if (dice.percent(std::max(percent_drawn(setting, plan), share)))
-            scenario.ensemble_configs.emplace_back(setting.key, draw_value(setting, plan, 1, dice));
+            configs.emplace_back(setting.key, draw_value(setting, plan, 1, dice));
     }
+    // A server refuses a longest session below the shortest, which by default is two long ticks.
+    namespace keys = zookeeper::keys;
+    if (has_key(configs, keys::max_session_timeout.key) && !has_key(configs, keys::tick_time.key) &&
+        !has_key(configs, keys::min_session_timeout.key))
+        configs.emplace_back(keys::min_session_timeout.key, "200");
 }
 
 // Draws one setting of the topic, unless the controller would refuse the value.
@@ -142,9 +153,8 @@ void draw_further_settings(const Plan& plan, Dice& dice, const Scenario& setup, 
     const std::size_t share = draw_share_of_settings(dice);
     for (const config::Definition* const setting :
          drawable_settings(config::Resource::topic, plan)) {
-        const bool is_set =
-            std::ranges::count(topic.configs, setting->key, &Settings::value_type::first) > 0;
-        if (!is_set && dice.percent(share)) TopicTuner(plan, dice, setup, topic).draw(setting->key);
+        if (!has_key(topic.configs, setting->key) && dice.percent(share))
+            TopicTuner(plan, dice, setup, topic).draw(setting->key);
     }
     if (topic.replicas == 1 && dice.percent(30))
         put(topic.configs, settings::flush_messages.key, "1");

@@ -1,7 +1,7 @@
 #pragma once
 
 // The stages of the generator, in their order. Each adds to what the earlier ones have drawn. Only
-// this folder includes this header.
+// this folder and its tests include this header.
 
 #include "sim/fuzz/plan.hpp"
 #include "sim/language/scenario.hpp"

@@ -4,6 +4,7 @@
 
 #include "core/runtime/rare_paths.hpp"
 #include "sim/fuzz/setting_rules.hpp"
+#include "sim/fuzz/stages.hpp"
 #include "sim/fuzz/workable.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/load_options.hpp"
@@ -11,6 +12,7 @@
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/parser/worker_parser.hpp"
+#include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/search/shrink.hpp"
 #include "tests/sim/search/support.hpp"
@@ -68,6 +70,20 @@ TEST(GeneratorTest, AScenarioKeepsTheRelationsOfSettingsAndSwitchesNothingOff) {
     for (const Scenario& scenario : sample()) {
         EXPECT_TRUE(stays_workable(scenario)) << scenario.seed;
         EXPECT_TRUE(scenario.always.empty() && scenario.waivers.empty()) << scenario.seed;
+    }
+}
+
+// Few seeds draw the longest session of ZooKeeper without the tick on which the shortest depends.
+TEST(GeneratorTest, AnEnsembleAcceptsItsSettingsInRareCombinations) {
+    for (std::uint64_t seed = 1; seed <= 5'000; ++seed) {
+        Dice dice(seed, "test");
+        const Plan plan = draw_plan(Feature::zookeeper_clients, dice);
+        Scenario scenario;
+        draw_cluster(plan, dice, scenario);
+        if (plan.has_brokers) continue;
+        draw_server_settings(plan, dice, scenario);
+
+        EXPECT_TRUE(ensemble_config(scenario, scenario.ensemble.front(), "").has_value()) << seed;
     }
 }
 
