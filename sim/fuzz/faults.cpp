@@ -15,6 +15,7 @@
 #include <iterator>
 #include <set>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace glasslog::sim::fuzz {
@@ -198,8 +199,7 @@ public:
 
     // What a server forgets to store, or loads wrongly, shows only after a restart.
     void add_late_restarts() {
-        const FaultKind& kind =
-            dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
+        const FaultKind& kind = stop_or_crash();
         const Duration gap_max = dice_.percent(50) ? Duration() : plan_.patience / 2;
         Duration time = plan_.draw_late_moment(dice_);
         for (const std::string& name : dice_.some(all_server_names(scenario_), SIZE_MAX)) {
@@ -242,8 +242,7 @@ public:
         const Duration before =
             dice_.between(plan_.patience / 2, std::min(time, plan_.patience * 2));
         const Duration after = dice_.between(plan_.patience / 8, plan_.patience / 2);
-        const FaultKind& kind =
-            dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
+        const FaultKind& kind = stop_or_crash();
         const std::string& broker = dice_.pick(scenario_.brokers);
         add_at(time - before, kind, broker, before + after);
     }
@@ -265,6 +264,10 @@ public:
     }
 
 private:
+    const FaultKind& stop_or_crash() {
+        return dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
+    }
+
     void add_random_lines(const Phase& phase) {
         const char* const main_targets = plan_.has_brokers ? "brokers" : "ensemble";
         if (dice_.percent(85)) add_line(phase, dice_.percent(75) ? main_targets : "servers");
@@ -460,10 +463,10 @@ private:
 
     // The server loses the quorum, but keeps its clients, while its successor already works.
     void add_deposed_leader(const Phase& phase) {
+        if (scenario_.controllers.empty() && scenario_.ensemble.empty()) return;
         const Duration lasting = dice_.between(plan_.patience, plan_.fault_time_max());
         const Duration time = dice_.between(phase.from, phase.to - plan_.patience);
         const std::vector<std::string> roles = server_roles();
-        if (roles.empty() || (scenario_.controllers.empty() && scenario_.ensemble.empty())) return;
         scenario_.timed_faults.push_back(
             {time, random_fault(sim::kind_of(CutOff{}), dice_.pick(roles), lasting)});
     }
@@ -471,8 +474,8 @@ private:
     // The broker is back before its session has ended, so that it may never seem to be gone.
     void add_quick_return(const Phase& phase) {
         if (!plan_.has_brokers) return;
-        const FaultKind& kind =
-            dice_.percent(50) ? sim::kind_of(Crash{}) : sim::kind_of(PowerLoss{});
+        const bool loses_power = may_lose_data_ && dice_.percent(80);
+        const FaultKind& kind = loses_power ? sim::kind_of(PowerLoss{}) : sim::kind_of(Crash{});
         const Duration time = dice_.between(phase.from, phase.to - plan_.patience);
         add_at(time, kind, dice_.pick(scenario_.brokers), plan_.patience / 32);
     }

@@ -217,15 +217,17 @@ public:
     }
 
     void add_zookeeper_loads() {
-        const std::size_t kinds = 1 + dice_.below(15);  // a bit for each, and at least one
-        for (std::size_t left = (kinds & 1) != 0 ? 1 + dice_.below(2) : 0; left > 0; --left) {
+        enum : std::size_t { writers = 1, locks = 2, watches = 4, plain = 8 };
+
+        const std::size_t kinds = 1 + dice_.below(2 * plain - 1);  // any but the empty set
+        for (std::size_t left = (kinds & writers) != 0 ? 1 + dice_.below(2) : 0; left > 0; --left) {
             const Duration every = std::max(rounds_of(16, 80), option_time_min);
-            add_session("random", RandomWork{every, dice_.percent(75)});
+            add_session("random", RandomWork{.every = every, .is_varied = dice_.percent(75)});
         }
-        if ((kinds & 3) != 0 && scenario_.ensemble.size() > 1 && dice_.percent(70))
+        if ((kinds & (writers | locks)) != 0 && scenario_.ensemble.size() > 1 && dice_.percent(70))
             add_znode_readers();
-        if ((kinds & 2) != 0) add_lock_holders();
-        if ((kinds & 4) != 0) {
+        if ((kinds & locks) != 0) add_lock_holders();
+        if ((kinds & watches) != 0) {
             add_session("present", PresenceWork{dice_.percent(20)});
             add_session("present", WatchWork{.is_of_children = true});
             add_session(
@@ -234,7 +236,7 @@ public:
                     .watching = dice_.pick(
                         {Watching::always, Watching::always, Watching::once, Watching::never})});
         }
-        if ((kinds & 8) != 0) add_session("", PlainWork{});
+        if ((kinds & plain) != 0) add_session("", PlainWork{});
     }
 
 private:
@@ -375,8 +377,9 @@ private:
         if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 12)});
         if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 20)});
         if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(16, 64)});
-        if (dice_.percent(plan_.has(Feature::tiers) ? 85 : (plan_.has_cleanup() ? 40 : 15)))
-            add("a", "", InspectLoad{rounds_of(32, 80), true});
+        const std::size_t local_percent = plan_.has_cleanup() ? 40 : 15;
+        if (dice_.percent(plan_.has(Feature::tiers) ? 85 : local_percent))
+            add("a", "", InspectLoad{.every = rounds_of(32, 80), .is_of_records = true});
         if (dice_.percent(plan_.has(Feature::snapshots) || plan_.has(Feature::voters) ? 35 : 8))
             add("a",
                 "",

@@ -22,8 +22,6 @@
 namespace glasslog::sim::fuzz {
 namespace {
 
-constexpr std::string_view other_nodes = "others";
-
 // Steps that belong together, such as a change and its undoing. Their times count from 0.
 using Episode = std::vector<Branch>;
 
@@ -34,9 +32,19 @@ FaultStep operation_on(FaultOperation operation, const std::string& node) {
     return step;
 }
 
+FaultStep stop_for(const std::string& node, Duration absence) {
+    FaultStep step = operation_on(FaultOperation::stop, node);
+    step.lasting = absence;
+    return step;
+}
+
 template <typename Work>
 bool does(const LoadSpec& load) {
     return std::holds_alternative<Work>(load.work);
+}
+
+bool is_in_group(const LoadSpec& load) {
+    return !group_of_load(load).empty();
 }
 
 // Draws episodes that fit the present set-up. One that has nothing to work on is empty.
@@ -191,9 +199,8 @@ public:
             branch.time = branch.time + delay;
         const std::size_t count = dice_.percent(60) ? setup_.brokers.size() - 1 : 1;
         for (const std::string& name : dice_.some(setup_.brokers, count)) {
-            FaultStep stop = operation_on(FaultOperation::stop, name);
-            stop.lasting = delay + dice_.between(plan_.patience / 4, plan_.patience);
-            episode.push_back({Duration(), std::move(stop)});
+            const Duration after = dice_.between(plan_.patience / 4, plan_.patience);
+            episode.push_back({Duration(), stop_for(name, delay + after)});
         }
         return episode;
     }
@@ -201,8 +208,7 @@ public:
     Episode set_broker() { return only(draw_broker_change(plan_, dice_, setup_)); }
 
     Episode set_group() {
-        const LoadSpec* const load =
-            any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
+        const LoadSpec* const load = any_load(is_in_group);
         if (load == nullptr || setup_.is_zookeeper_mode) return {};
         return only(AdminStep{.kind = &sim::kind_of(AdminOperation::set_group),
                               .subject = group_of_load(*load),
@@ -252,9 +258,7 @@ public:
         Episode episode;
         for (const LoadSpec& load : setup_.loads) {
             if (!do_members_leave || group_of_load(load) != group_of_load(*member)) continue;
-            FaultStep stop = operation_on(FaultOperation::stop, load.client);
-            stop.lasting = plan_.fault_time_max();
-            episode.push_back({Duration(), std::move(stop)});
+            episode.push_back({Duration(), stop_for(load.client, plan_.fault_time_max())});
         }
         const Duration jump = dice_.between(Duration::seconds(50), Duration::seconds(150));
         for (const std::string& name : setup_.brokers) {
@@ -280,9 +284,8 @@ public:
                 return member_of(other, "classic") && group_of_load(other) == member->group;
             };
             if (member == nullptr || std::ranges::none_of(setup_.loads, is_classic_peer)) continue;
-            FaultStep stop = operation_on(FaultOperation::stop, load.client);
-            stop.lasting = dice_.between(plan_.patience / 2, plan_.fault_time_max());
-            episode.push_back({Duration(), std::move(stop)});
+            const Duration absence = dice_.between(plan_.patience / 2, plan_.fault_time_max());
+            episode.push_back({Duration(), stop_for(load.client, absence)});
         }
         return episode;
     }
@@ -290,24 +293,21 @@ public:
     // One member comes and goes while the others are slow to respond, so that a rebalance begins
     // before the last one has ended.
     Episode flap_member() {
-        const LoadSpec* const member =
-            any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
+        const LoadSpec* const member = any_load(is_in_group);
         if (member == nullptr) return {};
         Episode episode;
         Duration time;
         for (std::int64_t left = dice_.between(2, 4); left > 0; --left) {
-            FaultStep stop = operation_on(FaultOperation::stop, member->client);
-            stop.lasting = dice_.between(plan_.patience / 4, plan_.patience);
-            const Duration back = time + *stop.lasting;
-            episode.push_back({time, std::move(stop)});
-            time = back + dice_.between(plan_.patience / 8, plan_.patience / 2);
+            const Duration absence = dice_.between(plan_.patience / 4, plan_.patience);
+            episode.push_back({time, stop_for(member->client, absence)});
+            time = time + absence + dice_.between(plan_.patience / 8, plan_.patience / 2);
         }
         for (const LoadSpec& peer : setup_.loads) {
             if (&peer == member || group_of_load(peer) != group_of_load(*member)) continue;
             episode.push_back(
                 {Duration(),
                  FaultStep{.kind = &sim::kind_of(SlowLink{}),
-                           .nodes = {peer.client, std::string(other_nodes)},
+                           .nodes = {peer.client, other_nodes_word},
                            .values = {dice_.between(plan_.patience / 16, plan_.patience / 6)},
                            .lasting = time}});
         }
@@ -315,8 +315,7 @@ public:
     }
 
     Episode remove_load() {
-        const LoadSpec* const load =
-            any_load([](const LoadSpec& one) { return !group_of_load(one).empty(); });
+        const LoadSpec* const load = any_load(is_in_group);
         return load == nullptr ? Episode() : only(RemoveStep{RemoveStep::What::node, load->client});
     }
 
@@ -500,7 +499,7 @@ std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
     for (const EpisodeKind& kind : episode_table)
         by_feature[kind.feature].push_back(kind);
     for (const AdminKind& kind : admin_kinds())
-        by_feature[feature_of(kind)].push_back({.admin = &kind});
+        by_feature[feature_of(kind)].push_back({.feature = feature_of(kind), .admin = &kind});
     for (const auto& [feature, own] : by_feature) {
         if (feature ? !plan.has(*feature) : dice.percent(45)) continue;
         const std::vector<EpisodeKind> swarm = dice.some(own, 1 + dice.below(own.size()));
@@ -508,6 +507,30 @@ std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
             kinds.push_back(dice.pick(swarm));
     }
     return kinds;
+}
+
+// Returns the episodes by their beginnings. Some are aimed at a state that the others seldom reach.
+std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan, Dice& dice) {
+    std::multimap<Duration, EpisodeKind> episodes;
+    for (const EpisodeKind& kind : draw_episode_kinds(plan, dice))
+        episodes.emplace(plan.draw_moment(dice), kind);
+    const auto aim = [&](Duration time, Episode (Operator::*draw)()) {
+        episodes.emplace(time, EpisodeKind{draw});
+    };
+    if (plan.has(Feature::deleted_records) && dice.percent(75))
+        aim(plan.draw_late_moment(dice), &Operator::trim_topic);
+    if (plan.has_cleanup() && dice.percent(50))
+        aim(plan.draw_late_moment(dice), &Operator::add_consumer);
+    if (plan.has_groups() && dice.percent(15)) aim(plan.draw_moment(dice), &Operator::age_offsets);
+    if (plan.has(Feature::consumer_groups) && dice.percent(60))
+        aim(plan.draw_moment(dice), &Operator::roll_back_protocol);
+    if ((plan.has_groups() || plan.has(Feature::share_groups)) && dice.percent(50)) {
+        const Phase& phase = dice.pick(plan.busy);
+        aim(dice.between(phase.from, phase.from + phase.length() / 3), &Operator::flap_member);
+    }
+    if (plan.has(Feature::replication) && dice.percent(15))
+        aim(plan.draw_moment(dice), &Operator::relax_topic);
+    return episodes;
 }
 
 // Puts steps in the order of their times, and keeps those that fit the set-up at their turn.
@@ -550,7 +573,7 @@ private:
     bool names_unknown_node(const Step& step) const {
         const auto* const fault = std::get_if<FaultStep>(&step);
         const auto is_known = [this](const std::string& name) {
-            return name == other_nodes || is_name_used(setup_, name);
+            return name == other_nodes_word || is_name_used(setup_, name);
         };
         return fault != nullptr && !std::ranges::all_of(fault->nodes, is_known);
     }
@@ -602,10 +625,9 @@ void plan_quiet_phase(const Plan& plan, Dice& dice, Agenda& agenda) {
             agenda.plan(quiet.from, SetLoadStep{load.client, {{"rate", "0/s"}}});
             agenda.plan(quiet.to,
                         SetLoadStep{load.client, {{"every", duration_text(producer->gap())}}});
-        } else if (does<ConsumeLoad>(load) || (do_groups_leave && !group_of_load(load).empty())) {
-            FaultStep stop = operation_on(FaultOperation::stop, load.client);
-            stop.lasting = quiet.length() - plan.fault_time_max();
-            agenda.plan(quiet.from + plan.fault_time_max(), std::move(stop));
+        } else if (does<ConsumeLoad>(load) || (do_groups_leave && is_in_group(load))) {
+            agenda.plan(quiet.from + plan.fault_time_max(),
+                        stop_for(load.client, quiet.length() - plan.fault_time_max()));
         }
     }
 }
@@ -622,24 +644,7 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
         const Duration begin = dice.between(first.from, first.from + first.length() / 4);
         agenda.plan(begin, drawer.upgrade());
     }
-    std::multimap<Duration, EpisodeKind> episodes;
-    for (const EpisodeKind& kind : draw_episode_kinds(plan, dice))
-        episodes.emplace(plan.draw_moment(dice), kind);
-    if (plan.has(Feature::deleted_records) && dice.percent(75))
-        episodes.emplace(plan.draw_late_moment(dice), EpisodeKind{&Operator::trim_topic});
-    if (plan.has_cleanup() && dice.percent(50))
-        episodes.emplace(plan.draw_late_moment(dice), EpisodeKind{&Operator::add_consumer});
-    if (plan.has_groups() && dice.percent(15))
-        episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::age_offsets});
-    if (plan.has(Feature::consumer_groups) && dice.percent(60))
-        episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::roll_back_protocol});
-    if ((plan.has_groups() || plan.has(Feature::share_groups)) && dice.percent(50)) {
-        const Phase& phase = dice.pick(plan.busy);
-        episodes.emplace(dice.between(phase.from, phase.from + phase.length() / 3),
-                         EpisodeKind{&Operator::flap_member});
-    }
-    if (plan.has(Feature::replication) && dice.percent(15))
-        episodes.emplace(plan.draw_moment(dice), EpisodeKind{&Operator::relax_topic});
+    const std::multimap<Duration, EpisodeKind> episodes = draw_episodes(plan, dice);
     for (const Phase& phase : plan.busy) {
         for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
              ++at) {
