@@ -49,12 +49,18 @@ bool have_followers_truncated(const ConditionEvaluator& conditions) {
     });
 }
 
-// Returns the registry that a member or a worker asks for schemas, or an empty name.
-std::string registry_of_group_load(const LoadSpec& load) {
-    if (const auto* const member = std::get_if<MemberLoad>(&load.work))
-        return member->schema.registry;
-    const auto* const worker = std::get_if<WorkerLoad>(&load.work);
-    return worker == nullptr ? "" : worker->schema.registry;
+// True if the load runs, but the registry that it asks for schemas does not.
+bool lacks_its_registry(World& world, const LoadSpec& load) {
+    const auto registry_of = [](const auto& work) {
+        if constexpr (requires { work.schema.registry; }) return work.schema.registry;
+        return std::string();
+    };
+    const auto is_running = [&world](const std::string& name) {
+        const std::optional<NodeId> node = world.find_node(name);
+        return node && world.is_running(*node);
+    };
+    const std::string registry = std::visit(registry_of, load.work);
+    return !registry.empty() && is_running(load.client) && !is_running(registry);
 }
 
 }  // namespace
@@ -196,15 +202,12 @@ void Settling::demand(bool has_settled,
 // Says why Kafka allows that clients never complete their work; empty if it does not.
 std::string Settling::obstacle() const {
     if (const auto outage = promises_.any_outage()) return excuse_for(outage);
-    const auto is_running = [this](const std::string& name) {
-        const std::optional<NodeId> node = world_.find_node(name);
-        return node && world_.is_running(*node);
-    };
     for (const LoadSpec& load : cluster_.setup().loads) {
+        // No other client waits for a consumer without a group.
+        if (std::holds_alternative<ConsumeLoad>(load.work)) continue;
         if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
             return load.client + " lacks a permission";
-        const std::string registry = registry_of_group_load(load);
-        if (!registry.empty() && is_running(load.client) && !is_running(registry))
+        if (!group_of_load(load).empty() && lacks_its_registry(world_, load))
             return "the registry of " + load.client + " is down";
     }
     return {};
@@ -307,10 +310,8 @@ void Settling::wait_for_consumers() {
     if (poll_while_reading([&] { return have_all(false); },
                            is_blocked ? help_interval : patience_.readers))
         return;
-    // A consumer with a schema waits for its registry, which may be down.
-    const bool needs_registry = !std::get<ConsumeLoad>(behind->work).schema.fields.empty();
-    if (needs_registry || !obstacle_of_readers().empty() || !late_problems_.empty() ||
-        !context_.expectations.violations().empty())
+    if (lacks_its_registry(world_, *behind) || !obstacle_of_readers().empty() ||
+        !late_problems_.empty() || !context_.expectations.violations().empty())
         return;
     const std::string name = "a consumer has not caught up";
     late_problems_.push_back(

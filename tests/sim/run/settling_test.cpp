@@ -57,6 +57,17 @@ TEST(SettlingTest, ALateGroupReadsACompactedTopic) {
                                    "resume-rule"));
 }
 
+TEST(SettlingTest, AConsumerWithoutAPermissionDoesNotExcuseAStuckQueue) {
+    const RunReport report = run_lines(
+        "mistake share-no-delivery-limit\ncluster brokers 1 controllers 1\ntopic t\n"
+        "load p produce t count 3\nload w consume t share q poison 1 work 500ms\n"
+        "load thief consume t\nsecurity sasl acls allow-without-acl\nuser eve\n"
+        "login p, w as cluster\nlogin thief as eve by plain\nacl deny eve read topic t\n"
+        "end at 2s\n");
+
+    EXPECT_THAT(report_text(report), testing::HasSubstr("queue-drains violated"));
+}
+
 TEST(SettlingTest, RecreateWaitsForABrokerThatIsDown) {
     for (const std::string mode : {"controllers 1", "ensemble 1 coordination zookeeper"}) {
         EXPECT_TRUE(holds_and_compares("cluster brokers 2 " + mode +
