@@ -218,7 +218,9 @@ bool ScenarioCluster::is_voter(NodeId server) {
         const raft::State* const state = quorum_state(*world_.find_node(name));
         if (state == nullptr) continue;
         if (state->voters().find(server) != nullptr) return true;
-        if (state->voter_history.back().offset < state->high_watermark) is_removal_committed = true;
+        // A controller with an empty disk knows no voters either, until it has found the leader.
+        if (state->has_live_leader() && state->voter_history.back().offset < state->high_watermark)
+            is_removal_committed = true;
     }
     return !is_removal_committed;
 }

@@ -1,7 +1,6 @@
 #include "sim/workloads/admin/admin_queue.hpp"
 
 #include "core/base/clear_in_order.hpp"
-#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <set>
@@ -72,10 +71,15 @@ void AdminQueue::begin_ready_ones() {
 }
 
 void AdminQueue::attempt(std::uint64_t id) {
+    Errand& errand = open_.at(id);
+    // The quorum would otherwise count on a controller that a later step is about to shut down.
+    const std::vector<Machines::Broker> staying = machines_.staying_controllers();
+    if (errand.order.step.kind->operation == AdminOperation::add_voter &&
+        std::ranges::count(staying, errand.order.node, &Machines::Broker::node) == 0)
+        return end(id, trace::LogLevel::warning, "it is not a controller that stays");
     std::vector<Machines::Broker> brokers = machines_.brokers();
     if (std::ranges::any_of(brokers, &Machines::Broker::is_running))
         std::erase_if(brokers, [](const Machines::Broker& broker) { return !broker.is_running; });
-    Errand& errand = open_.at(id);
     errand.attempt = std::make_unique<AdminAttempt>(
         runtime_,
         brokers[attempt_count_++ % brokers.size()].endpoint,
@@ -93,12 +97,15 @@ void AdminQueue::see(std::uint64_t id, const AdminAttempt::Result& result) {
         errand.pause = std::min(errand.pause * 2, errand_pause_max);
         return;
     }
-    trace::log(
-        runtime_.trace,
-        result ? trace::LogLevel::info : trace::LogLevel::warning,
-        "operator",
-        print_admin_step(errand.order.step) + ": " + (result ? "done" : result.error().text()));
-    errand.timer = runtime_.executor.at(now, [this, id] {
+    if (!result) return end(id, trace::LogLevel::warning, result.error().text());
+    end(id, trace::LogLevel::info, "done");
+}
+
+void AdminQueue::end(std::uint64_t id, trace::LogLevel level, const std::string& outcome) {
+    Errand& errand = open_.at(id);
+    const std::string text = print_admin_step(errand.order.step) + ": " + outcome;
+    trace::log(runtime_.trace, level, "operator", text);
+    errand.timer = runtime_.executor.at(runtime_.clock.now(), [this, id] {
         open_.erase(id);
         begin_ready_ones();
     });

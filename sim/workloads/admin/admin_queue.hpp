@@ -4,6 +4,7 @@
 // step for a while, at one broker after the other, and then gives up. The outcome is a line in the
 // log, and never fails the run. Steps about the same thing keep their order.
 
+#include "core/trace/log.hpp"
 #include "sim/workloads/admin/admin_attempt.hpp"
 #include "sim/workloads/changes/change_queue.hpp"
 
@@ -45,6 +46,7 @@ private:
     void begin_ready_ones();
     void attempt(std::uint64_t id);
     void see(std::uint64_t id, const AdminAttempt::Result& result);
+    void end(std::uint64_t id, trace::LogLevel level, const std::string& outcome);
 
     runtime::Runtime runtime_;
     Machines& machines_;

@@ -130,6 +130,15 @@ INSTANTIATE_TEST_SUITE_P(All,
                          testing::ValuesIn(legal_combinations),
                          testing::PrintToStringParamName());
 
+TEST(RemovedControllerTest, AnEarlierStepDoesNotAddItToTheVotersAgain) {
+    const WatchedRun run(
+        "cluster brokers 1 controllers 2\nat 2s remove-voter c2\n add-voter c2\n remove c2\n"
+        "expect running(c2) == 0 and controller == c1\nend at 6s");
+
+    EXPECT_THAT(run.operator_lines,
+                testing::Contains("add-voter c2: it is not a controller that stays"));
+}
+
 TEST(LiveCombinationTest, ChecksTheFirstTransactionsThatACommandAdds) {
     const auto scenario = parse_scenario("cluster brokers 1\ntopic orders\nend at 3s", "x");
     sim::Run run(*scenario, 1, {});
