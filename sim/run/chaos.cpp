@@ -28,7 +28,7 @@ std::vector<std::string> peers_of(const Chaos& chaos, const Scenario& scenario) 
 FaultStep random_fault(const FaultKind& kind, const std::string& target, Duration lasting) {
     FaultStep step{.kind = &kind, .values = values_in_chaos(kind), .lasting = lasting};
     if (kind.nodes != FaultNodes::none) step.nodes.push_back(target);
-    if (kind.has_two_nodes()) step.nodes.emplace_back("others");
+    if (kind.has_two_nodes()) step.nodes.emplace_back(other_nodes_word);
     return step;
 }
 

@@ -405,7 +405,7 @@ std::optional<std::string> StepRunner::unmet_need(NodeNeed need, NodeId node) {
 }
 
 std::optional<NodeId> StepRunner::node_of(const std::string& name) {
-    if (name == "others") return no_node;
+    if (name == other_nodes_word) return no_node;
     if (const auto call = call_in(name)) {
         const std::int64_t node = conditions_.value(*call, bound()).value_or(-1);
         if (node < 1) return std::nullopt;
@@ -569,8 +569,8 @@ std::optional<Skip> StepRunner::happen(FaultStep step) {
     };
     const FaultKind& kind = *step.kind;
     if (kind.has_two_nodes() && std::ranges::all_of(step.nodes, is_client))
-        step.nodes.back() = "others";
-    if (kind.others == OthersAllowed::never && step.nodes.back() == "others")
+        step.nodes.back() = other_nodes_word;
+    if (kind.others == OthersAllowed::never && step.nodes.back() == other_nodes_word)
         return Skip::no_target;
     std::vector<NodeId> nodes;
     for (const std::string& name : step.nodes) {

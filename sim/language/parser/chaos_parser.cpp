@@ -17,7 +17,7 @@ namespace {
 template <typename T>
 using Read = Expected<T, InputError>;
 
-constexpr std::int64_t rate_max = 1'000'000;  // in a thousand seconds
+constexpr std::int64_t fault_rate_max = 1'000'000;  // in a thousand seconds
 
 // Returns the names of the faults that a chaos line may choose.
 std::vector<std::string> chaos_words() {
@@ -55,7 +55,7 @@ Read<ChaosKind> take_kind(TokenReader& line) {
     const bool is_rate = text.ends_with("/s");
     const auto value =
         is_rate ? to_thousandths(std::string_view(text).substr(0, text.size() - 2)) : std::nullopt;
-    if (!value || *value < 1 || *value > rate_max) return Unexpected{line.error(rate)};
+    if (!value || *value < 1 || *value > fault_rate_max) return Unexpected{line.error(rate)};
     kind.per_thousand_seconds = *value;
     TRY(line.take_word(rate));
     if (line.peek().kind == TokenKind::word) TRY(take_lasting(line, kind));
@@ -126,7 +126,7 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
         return Unexpected{line.error("a kind of random fault", chaos_words())};
     FaultStep step = std::get<FaultStep>(TRY(take_step(line, vocabulary_of(scenario))));
     const auto is_many = [](const std::string& node) { return node.starts_with("followers("); };
-    const bool begins_with_others = !step.nodes.empty() && step.nodes.front() == "others";
+    const bool begins_with_others = !step.nodes.empty() && step.nodes.front() == other_nodes_word;
     if (begins_with_others || std::ranges::any_of(step.nodes, is_many)) {
         return Unexpected{line.error_at(place,
                                         "a random fault of several nodes",
