@@ -106,7 +106,10 @@ Expected<FailureFiles, IoError> write_failures(const FuzzFlags& flags,
     const std::string directory =
         flags.search.out.empty() ? default_failures_directory : flags.search.out;
     TRY(os::make_directories(directory));
-    fmt::print(stderr, "shrinking each kind of failure for at most {} s\n", flags.shrink_seconds);
+    if (flags.shrink_seconds > 0)
+        fmt::print(stderr,
+                   "shrinking each kind of failure for at most {} s\n",
+                   flags.shrink_seconds);
     const auto shrink = [&](std::uint64_t job) {
         sim::fuzz::Recipe own = recipe;
         own.seed = runs[job].key.seed;

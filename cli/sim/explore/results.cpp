@@ -189,6 +189,7 @@ Tally Summary::total() const {
 
 // Each scenario must test what it names, whatever the others do.
 std::string Summary::untested_text() const {
+    if (runs_.empty()) return "  inconclusive: no run has ended, so nothing was tested\n";
     std::string text = inconclusive_text(joined(effects_), joined(marks_));
     for (const auto& [path, tally] : tallies_) {
         if (!effects_.contains(path)) continue;  // a generated scenario names nothing
@@ -301,8 +302,7 @@ std::vector<RunResult> Summary::first_failures() const {
 ExitCode Summary::exit_code() const {
     if (diverged_) return ExitCode::nondeterminism;
     if (!findings_.empty()) return ExitCode::failed;
-    const bool is_conclusive = !runs_.empty() && untested_text().empty();
-    return is_conclusive ? ExitCode::done : ExitCode::false_green;
+    return untested_text().empty() ? ExitCode::done : ExitCode::false_green;
 }
 
 }  // namespace glasslog::cli

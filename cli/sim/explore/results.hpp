@@ -69,7 +69,7 @@ public:
 
     std::uint64_t run_count() const { return runs_.size(); }
 
-    // Returns a line such as "312 runs, 1.2 h simulated, 840 pairs covered, 12 of 13 faults took
+    // Returns a line such as "312 runs, 72 min simulated, coverage 840, 12 of 13 faults took
     // effect, 1 failure".
     std::string progress() const;
 

@@ -46,3 +46,4 @@ def test_invalid_arguments_are_rejected(terminal):
     assert "did you mean 'tiers'" in terminal("sim fuzz --focus tier", code=2)
     terminal("sim fuzz --mistake none", code=2)
     terminal("sim fuzz --part 3/2", code=2)
+    assert "nothing was tested" in terminal("sim fuzz --seeds 2 --part 3/3", code=4)
