@@ -67,7 +67,7 @@ public:
         if (anomaly.kind == never_sent)
             return history_.promises().has_meddler() ? excuse_for(LossReason::meddling) : "";
         if (anomaly.kind == aborted_read || anomaly.kind == precommitted_read)
-            return excuse_of_record(anomaly.value);
+            return excuse_of_record(anomaly.value, why_not_atomic);
         const auto damage = history_.promises().damage(partitions_.at(std::size_t(anomaly.key)));
         // A record with two places, or with one that it has lost, confuses the order of its key.
         // The checker reports such records before it compares that order.
@@ -167,13 +167,14 @@ private:
     }
 
     // Says why Kafka allows that the record is lost, or visible although it was aborted.
-    std::string excuse_of_record(jepsen::Value value) const {
+    std::string excuse_of_record(jepsen::Value value,
+                                 decltype(&why_invisible) of_transaction = why_invisible) const {
         if (is_invented(value)) return {};
         const std::string& producer = producer_of(value);
         const std::int64_t number = value % values_per_load;
         if (const auto gone = history_.why_gone(producer, number)) return excuse_for(gone);
         if (history_.transactions().find(producer, number) == nullptr) return {};
-        return why_not_atomic(history_, producer, number);
+        return of_transaction(history_, producer, number);
     }
 
     // True if the log has the record, but read_committed consumers do not get that far.

@@ -143,7 +143,7 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
         history_.transactions().excuse(producer.transactional_id,
                                        "an operator has aborted a transaction in one partition");
     }
-    // A late request of the producer can cause a wrong decision, but no marker without one.
+    // No mistake of a client can cause a marker without a decision.
     note(property::decision_durable,
          where,
          may_be_of_operator ? marker.producer_id : no_producer_id,
@@ -151,7 +151,7 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
 }
 
 void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset to) {
-    if (where.name.topic == "__cluster_metadata") return;
+    if (where.name.topic == metadata::metadata_topic) return;
     where.replicas[node].high_watermark = to;
     if (!history_.has_transactions()) return;  // a step may add the first
     const auto found = model_.find(node, where.name.topic, where.name.partition);
@@ -200,13 +200,6 @@ void TransactionChecks::see_state(const Partition& log,
     if (is_prepared(producer.stored.phase))
         note_of_coordinator(property::decision_durable, log, decision_is_kept(producer, state));
     producer.advance(state);
-    // Before KIP-890, all transactions of a producer have the same epoch. A request that has
-    // timed out can then arrive in the next transaction (KAFKA-17754).
-    if (!is_prepared(state.phase) || state.client_version >= 2) return;
-    for (const auto& [name, client] : history_.transactions().clients()) {
-        if (client.keeps_epoch && client.transactional_id == id)
-            history_.transactions().excuse(id, name + " uses one epoch for all transactions");
-    }
 }
 
 void TransactionChecks::see_batch(Partition& where, const log::BatchFacts& facts) {

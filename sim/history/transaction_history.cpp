@@ -32,6 +32,7 @@ std::string transaction_text(const std::string& client, const ClientTransaction&
 
 void TransactionHistory::initializing(const std::string& name) {
     if (has_open(clients_[name])) set_outcome(name, TransactionOutcome::aborted);
+    clients_[name].has_stale_requests = false;
     clients_[name].initializations.push_back({.requested_at = ++moment_});
 }
 
@@ -45,6 +46,7 @@ void TransactionHistory::produced(const std::string& name, std::int64_t number) 
     if (!has_open(mine)) {
         ClientTransaction& begun = mine.transactions.emplace_back();
         begun.first = number;
+        begun.has_stale_requests = mine.has_stale_requests;
         if (!mine.initializations.empty())
             begun.initialized_at =
                 std::max(mine.initializations.back().completed_at, mine.expired_at);
@@ -70,6 +72,12 @@ void TransactionHistory::set_outcome(const std::string& name, TransactionOutcome
 void TransactionHistory::fenced(const std::string& name) {
     ++clients_[name].fenced;
     changed_();
+}
+
+void TransactionHistory::set_stale_requests(const std::string& name, bool has_any) {
+    TransactionalClient& mine = clients_[name];
+    mine.has_stale_requests = has_any;
+    if (has_any && !mine.transactions.empty()) mine.transactions.back().has_stale_requests = true;
 }
 
 void TransactionHistory::expired(const std::string& transactional_id) {

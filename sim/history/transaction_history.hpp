@@ -37,6 +37,10 @@ struct ClientTransaction {
     std::vector<TransactionInput> inputs;
     std::map<std::string, std::int64_t> received;  // the number of records, by consumer
     std::string isolated_reader;                   // the first one with read_committed
+
+    // A request without a response can pass from this transaction into a later one, or from an
+    // earlier one into this. Before KIP-890, they all have the same epoch (KAFKA-17754).
+    bool has_stale_requests = false;
 };
 
 // The InitProducerId of one producer took effect between these moments.
@@ -57,7 +61,7 @@ struct TransactionalClient {
     std::string group;                       // consumes its inputs; empty without inputs
     std::string topic;                       // gets its records
     client::TopicPartition coordinator_log;  // its partition of __transaction_state
-    bool keeps_epoch = false;
+    bool has_stale_requests = false;         // applies to its next transactions
     std::uint64_t expired_at = 0;  // when the coordinator last forgot its transactional id
     std::vector<Initialization> initializations;
     std::vector<ClientTransaction> transactions;  // in the order of their records
@@ -99,6 +103,9 @@ public:
     // Changes the outcome of the client's last transaction; in_doubt precedes a commit.
     void set_outcome(const std::string& name, TransactionOutcome outcome);
     void fenced(const std::string& name);
+
+    // Called between two transactions with what Producer::has_stale_requests() returns.
+    void set_stale_requests(const std::string& name, bool has_any);
 
     // The coordinator has forgotten this id, so a replaced producer can obtain it again (KIP-360).
     void expired(const std::string& transactional_id);

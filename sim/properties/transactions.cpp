@@ -74,13 +74,14 @@ std::optional<Evidence> all_or_nothing(const History& history,
         if (visible.has(name, number) == may_commit) continue;
         const auto gone = may_commit ? history.why_gone(name, number) : std::nullopt;
         if (gone && is_intended(*gone)) continue;
+        const auto why_allowed = may_commit ? why_invisible : why_not_atomic;
         return excused({fmt::format("{} is {}, but record {} is {}",
                                     transaction_text(name, transaction),
                                     may_commit ? "committed" : "aborted",
                                     number,
                                     may_commit ? "missing" : "visible"),
                         {.client = name}},
-                       gone ? excuse_for(gone) : why_not_atomic(history, name, number));
+                       gone ? excuse_for(gone) : why_allowed(history, name, number));
     }
     return std::nullopt;
 }
@@ -325,10 +326,12 @@ void check_results(const History& history,
         if (history.promises().of_topic(partition.topic).incarnation > 0) continue;
         const auto log = history.visible_log().find(partition);
         const auto position = committed.find(key);
+        GroupExcuses excuses = excuses_of ? excuses_of(group, partition) : GroupExcuses();
+        if (excuses.for_none.empty()) excuses.for_none = history.transactions().obstacle();
         auto found = exactly_once(counts,
                                   log == history.visible_log().end() ? empty : log->second,
                                   position == committed.end() ? no_offset : position->second,
-                                  excuses_of ? excuses_of(group, partition) : GroupExcuses());
+                                  excuses);
         report.compared(property::exactly_once, std::ssize(counts));
         if (!found) continue;
         found->text = fmt::format("{}: {} {}", group, partition.text(), found->text);
@@ -429,10 +432,18 @@ void report_wrong_reads(const History& history, const Reporter& report) {
 std::string why_not_atomic(const History& history, const std::string& client, std::int64_t number) {
     const TransactionalClient& own = history.transactions().clients().at(client);
     if (!own.excuse.empty()) return own.excuse;
+    const ClientTransaction* const transaction = history.transactions().find(client, number);
+    if (transaction != nullptr && transaction->has_stale_requests)
+        return client + " has kept its epoch after a request without a response";
     const Promises& promises = history.promises();
     auto loss = promises.damage(own.coordinator_log);
     if (!loss) loss = promises.topic_loss_since(own.topic, history.sent_at(client, number));
-    return loss ? excuse_for(loss) : history.transactions().obstacle();
+    return excuse_for(loss);
+}
+
+std::string why_invisible(const History& history, const std::string& client, std::int64_t number) {
+    const std::string excuse = why_not_atomic(history, client, number);
+    return excuse.empty() ? history.transactions().obstacle() : excuse;
 }
 
 void ProducerLedger::advance(const coordinator::transaction::Transaction& next) {

@@ -47,6 +47,10 @@ void report_wrong_reads(const History& history, const Reporter& report);
 // `number`. It is empty if Kafka does.
 std::string why_not_atomic(const History& history, const std::string& client, std::int64_t number);
 
+// Says why the audit may lack this record although its transaction is committed. A transaction that
+// hangs can only hide records, so it excuses nothing else.
+std::string why_invisible(const History& history, const std::string& client, std::int64_t number);
+
 // --- the transactions of a cluster, as its committed logs show them
 
 // What __transaction_state has committed for one producer id. Its transactions count from 1.

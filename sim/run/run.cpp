@@ -174,7 +174,6 @@ void Run::Parts::add_application(const LoadSpec& load) {
         TransactionalClient& client = history.transactions().client(load.client);
         client.transactional_id = transactional_id_of(load);
         client.topic = member == nullptr ? load.topic : member->output;
-        client.keeps_epoch |= transactions_of(load)->keeps_epoch;
         if (member != nullptr) client.group = member->group;
         client.coordinator_log = {std::string(coordinator::transaction_topic),
                                   transaction_partition_of(scenario, client.transactional_id)};

@@ -103,6 +103,12 @@ void TransactionalProgram::note_commit(const Result& result, const client::Produ
         set_outcome(TransactionOutcome::aborted);
 }
 
+// A client that is meant to renew its epoch has no excuse if it does not.
+void TransactionalProgram::note_epoch(const client::Producer& producer) {
+    if (options_.keeps_epoch)
+        history_.transactions().set_stale_requests(load_.client, producer.has_stale_requests());
+}
+
 void TransactionalProgram::handle_fencing() {
     history_.transactions().fenced(load_.client);
     if (!has_rival_) after(transaction_backoff, [this] { start(); });
@@ -118,6 +124,7 @@ void TransactionalProducer::recover() {
     auto next = [this](const Result& result) {
         const bool is_fenced = producer_->transaction_state() == TransactionState::fenced;
         if (!result && !is_fenced) return after(transaction_backoff, [this] { recover(); });
+        note_epoch(*producer_);
         recovered(is_fenced);
     };
     const TransactionState state = producer_->transaction_state();
@@ -321,6 +328,7 @@ void ProcessorProgram::poll() {
     processor_->poll(static_cast<std::size_t>(member().poll_records_max),
                      processor_poll_timeout,
                      [this](const Expected<Records, client::ClientError>& records) {
+                         note_epoch(processor_->producer());
                          if (!records || !may_write_)
                              return after(transaction_backoff, [this] { poll(); });
                          history_.transactions().initialized(load_.client);

@@ -53,6 +53,9 @@ protected:
     void set_outcome(TransactionOutcome outcome);
     void note_commit(const Result& result, const client::Producer& producer);
 
+    // Must be called between any two transactions.
+    void note_epoch(const client::Producer& producer);
+
     // A producer is also fenced if its coordinator has changed at a bad time. Then it starts again,
     // as under a supervisor. If another load has the same id, it stays fenced.
     void handle_fencing();

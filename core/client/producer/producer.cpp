@@ -41,6 +41,10 @@ TransactionState Producer::transaction_state() const {
     return sender_->transaction().state();
 }
 
+bool Producer::has_stale_requests() const {
+    return sender_->transaction().has_stale_requests();
+}
+
 std::size_t Producer::buffered_bytes() const {
     return sender_->buffered_bytes();
 }

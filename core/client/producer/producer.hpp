@@ -105,6 +105,10 @@ public:
 
     TransactionState transaction_state() const;
 
+    // True if a request of an ended transaction may still arrive, and count for a later one with
+    // the same epoch. Only EpochRenewal::never lets that happen.
+    bool has_stale_requests() const;
+
     std::size_t buffered_bytes() const;
     const ProducerCounters& counters() const;
     Cluster& cluster();

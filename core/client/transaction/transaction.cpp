@@ -190,6 +190,8 @@ void Transaction::request_epoch() {
 
 // No transaction is open any more.
 void Transaction::continue_as(const ProducerIdentity& identity) {
+    has_stale_requests_ =
+        identity == identity_ && !bumps_epoch_ && (has_gaps_ || has_stale_requests_);
     if (identity != identity_) batches_.restart(identity);
     identity_ = identity;
     state_ = TransactionState::ready;

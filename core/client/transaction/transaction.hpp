@@ -50,6 +50,8 @@ public:
 
     TransactionState state() const { return state_; }
 
+    bool has_stale_requests() const { return has_stale_requests_; }
+
 private:
     using Result = Expected<void, ClientError>;
 
@@ -86,6 +88,7 @@ private:
     bool bumps_epoch_ = false;  // transaction.version 2
     bool is_open_ = false;      // has records or offsets
     bool has_gaps_ = false;     // a request has failed, and may still arrive
+    bool has_stale_requests_ = false;
     std::optional<ClientError> failure_;
     ClientDone<void> call_;  // the callback of the call in progress
 

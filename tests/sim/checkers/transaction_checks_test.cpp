@@ -44,6 +44,19 @@ TEST(TransactionChecksTest, EachExhibitViolatesAllItsPropertiesAndHoldsWithItsCo
     }
 }
 
+TEST(TransactionChecksTest, KeepingTheEpochExcusesNothingWhileAllRequestsHaveResponses) {
+    const std::string text =
+        "cluster brokers b1 controllers k1 release 3.9\ntopic orders\n"
+        "load p1 produce orders rate 10/s count 8 transaction 2 hold 200ms abort-every 2 "
+        "keeps-epoch\nload c1 consume orders read-committed later\nat 1s restart c1\nend at 3s\n";
+
+    const RunReport report = run_text("mistake read-past-lso\n" + text);
+
+    EXPECT_EQ(run_text(text).code, RunCode::holds);
+    EXPECT_THAT(report.violations,
+                testing::Contains(testing::Field(&Violation::property, "no-precommitted-read")));
+}
+
 TEST(TransactionChecksTest, ConditionsDescribeTransactions) {
     const RunReport report = run_text(
         "cluster brokers b1\ntopic orders\ntopic invoices\n"
@@ -59,13 +72,6 @@ TEST(TransactionChecksTest, ConditionsDescribeTransactions) {
         "always transactions-sound\nalways groups-sound\nend at 6s\n");
 
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
-}
-
-TEST(TransactionChecksTest, RejectsAMemberThatWritesButCommitsOutsideOfItsTransaction) {
-    EXPECT_FALSE(
-        parse_scenario("cluster brokers b1\ntopic in\ntopic out\nload t1 consume in group g writes "
-                       "out commit auto",
-                       ""));
 }
 
 // The response that confirms the partition is slow. Meanwhile p1 gives up and aborts, and the
@@ -114,6 +120,17 @@ TEST_F(LedgerTest, TheLastStableOffsetMayOnlyPassADecidedTransaction) {
     producer().advance({.phase = Phase::prepare_abort});
 
     EXPECT_TRUE(accepts_stable(9));
+}
+
+TEST_F(LedgerTest, ANewReplicaKnowsATransactionFromItsFirstBatchAfterTheLogStart) {
+    partition_.open.at(id_).batches.emplace(Offset(7), Offset(7));
+    const auto accepts = [&](std::int64_t offset) {
+        const StableOffsets reported{Offset(6), Offset(offset), Offset(9)};
+        return !last_stable_offset_exact(producers_, partition_, reported);
+    };
+
+    EXPECT_TRUE(accepts(7));
+    EXPECT_FALSE(accepts(8));
 }
 
 TEST_F(LedgerTest, FindsAMarkerWithoutItsDecision) {

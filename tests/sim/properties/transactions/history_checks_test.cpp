@@ -29,11 +29,14 @@ protected:
         read({"transaction p 0 2 committed", "visible in 0 0 p/0 ", "visible in 1 0 p/1 "});
     }
 
-    std::vector<std::string> broken(const GroupPositions& committed = {}) const {
+    // Returns the violations that have no excuse.
+    std::vector<std::string> broken(const GroupPositions& committed = {},
+                                    const GroupExcuses& excuses = {}) const {
         std::vector<std::string> names;
-        const Reporter report(
-            [&](const Property& one, const Evidence&) { names.emplace_back(one.name); });
-        check_transactions(history_, committed, report);
+        const Reporter report([&](const Property& one, const Evidence& evidence) {
+            if (evidence.excuse.empty()) names.emplace_back(one.name);
+        });
+        check_transactions(history_, committed, report, [&](const auto&...) { return excuses; });
         return names;
     }
 
@@ -57,6 +60,62 @@ TEST_F(HistoryChecksTest, FindsALostTransaction) {
     read({"transaction p 0 2 committed"});
 
     EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, AStaleRequestExcusesNoEarlierTransaction) {
+    read({"transaction p 0 1 aborted", "transaction p 1 2 aborted", "visible in 1 0 p/1 "});
+    history_.transactions().set_stale_requests("p", true);
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read({"visible in 0 0 p/0 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, AStaleRequestExcusesLaterTransactionsUntilTheNextEpoch) {
+    TransactionHistory& transactions = history_.transactions();
+    transactions.set_stale_requests("p", true);
+    transactions.produced("p", 0);
+    transactions.initializing("p");
+    transactions.produced("p", 1);
+
+    EXPECT_NE(why_not_atomic(history_, "p", 0), "");
+    EXPECT_EQ(why_not_atomic(history_, "p", 1), "");
+}
+
+TEST_F(HistoryChecksTest, AHangingTransactionMayHideRecordsButShowNone) {
+    history_.transactions().set_obstacle("its marker was lost");
+    read({"transaction p 0 1 committed", "transaction p 1 2 aborted"});
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read({"visible in 1 0 p/1 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, AnExpiredIdExcusesOnlyAZombieThatBeginsAfterTheExpiry) {
+    TransactionHistory& transactions = history_.transactions();
+    const auto commit = [&](std::int64_t number) {
+        transactions.produced("p", number);
+        transactions.set_outcome("p", TransactionOutcome::in_doubt);
+        transactions.set_outcome("p", TransactionOutcome::committed);
+    };
+    const auto start = [&](const std::string& name) {
+        transactions.client(name).transactional_id = "id";
+        transactions.initializing(name);
+        transactions.initialized(name);
+    };
+    read({"visible in 0 0 p/0 ", "visible in 1 0 p/1 "});
+    start("p");
+    start("q");
+    transactions.expired("id");
+    commit(0);
+    EXPECT_THAT(broken(), IsEmpty());
+
+    start("q");
+    commit(1);
+
+    EXPECT_THAT(broken(), ElementsAre("zombie-fenced"));
 }
 
 TEST_F(HistoryChecksTest, RetentionExcusesOnlyTheRecordsBelowTheLogStart) {
@@ -111,15 +170,19 @@ TEST_F(HistoryChecksTest, FindsAnInputWithTwoResults) {
     read({"transaction t 2 3 unknown", "input t g in 0 0", "visible out 0 4 t/2 "});
 
     EXPECT_THAT(broken(), ElementsAre("exactly-once"));
+    EXPECT_THAT(broken({}, {.for_none = "commit before"}), ElementsAre("exactly-once"));
+    EXPECT_THAT(broken({}, {.for_two = "commit auto"}), IsEmpty());
 }
 
 TEST_F(HistoryChecksTest, FindsAnOffsetThatIsCommittedWithoutItsResult) {
     commit_inputs();
     read({"producer t 1 idempotent", "transaction t 0 1 aborted", "input t g in 0 0"});
+    const GroupPositions past_input{{{"g", {"in", PartitionIndex(0)}}, Offset(1)}};
 
     EXPECT_THAT(broken(), IsEmpty());
-    EXPECT_THAT(broken({{{"g", {"in", PartitionIndex(0)}}, Offset(1)}}),
-                ElementsAre("exactly-once"));
+    EXPECT_THAT(broken(past_input), ElementsAre("exactly-once"));
+    EXPECT_THAT(broken(past_input, {.for_two = "commit auto"}), ElementsAre("exactly-once"));
+    EXPECT_THAT(broken(past_input, {.for_none = "commit before"}), IsEmpty());
 }
 
 TEST_F(HistoryChecksTest, FindsTransactionsThatReadEachOther) {
