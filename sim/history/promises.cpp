@@ -1,11 +1,20 @@
 #include "sim/history/promises.hpp"
 
 #include "core/base/check.hpp"
+#include "sim/specification/replication.hpp"
+#include "sim/specification/servers.hpp"
+#include "sim/specification/storage.hpp"
 
 #include <algorithm>
 
 namespace glasslog::sim {
 namespace {
+
+// Each server keeps these by itself, whatever the rest of the cluster has forgotten.
+constexpr const Property* properties_of_one_server[]{&property::log_contiguous,
+                                                     &property::checkpoints_complete,
+                                                     &property::recovery_matches_files,
+                                                     &property::responses_well_formed};
 
 // True if a leader has appended at this offset, and a later one has taken over without that record
 // before it was committed. A deposed leader can go on appending, so the time does not matter.
@@ -72,6 +81,12 @@ std::optional<LossReason> Promises::why_void(const PartitionFate& fate) const {
     if (is_metadata_lost_) return LossReason::metadata_lost;
     if (has_meddler_) return LossReason::meddling;
     return fate.corruption;
+}
+
+std::optional<LossReason> Promises::why_not_promised(const Property& property) const {
+    if (!is_metadata_lost_ || std::ranges::count(properties_of_one_server, &property) > 0)
+        return std::nullopt;
+    return LossReason::metadata_lost;
 }
 
 Offset Promises::forgotten_end(NodeId voter) const {

@@ -10,6 +10,7 @@
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/client/records.hpp"
+#include "sim/specification/property.hpp"
 
 #include <cstdint>
 #include <map>
@@ -168,8 +169,11 @@ public:
     std::optional<LossReason> any_outage() const;
 
     // True once the controllers or the ensemble have lost committed metadata, or the majority that
-    // could elect a leader. From then on nothing is promised, and all functions above say so.
+    // could elect a leader. From then on no record is promised, and all functions above say so.
     bool is_metadata_lost() const { return is_metadata_lost_; }
+
+    // Says why the property need not hold anywhere in the cluster.
+    std::optional<LossReason> why_not_promised(const Property& property) const;
 
     // True once an attacker has changed a record on a connection without TLS.
     bool has_meddler() const { return has_meddler_; }

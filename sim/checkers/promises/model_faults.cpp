@@ -72,7 +72,7 @@ std::optional<LossReason> PromiseModel::excuse(const Property& property) {
                               property.part_of == &property::ensemble_sound;
     if (is_of_quorum && (controllers_.has_forgetful_voter() || ensemble_.has_forgetful_voter()))
         promises_.lose_metadata();
-    return promises_.is_metadata_lost() ? std::optional(LossReason::metadata_lost) : std::nullopt;
+    return promises_.why_not_promised(property);
 }
 
 void PromiseModel::see_start(NodeId node) {

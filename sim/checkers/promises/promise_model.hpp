@@ -63,7 +63,7 @@ public:
     bool is_rotten(NodeId machine) const;
 
     // Says why Kafka allows a violation for which its checker has no excuse; empty if it does not.
-    // If a voter that has forgotten its log has broken Raft, this ends all promises.
+    // If a voter that has forgotten its log has broken Raft, the metadata counts as lost.
     std::optional<LossReason> excuse(const Property& property);
 
     // True if such a fault on this broker could take a partition with several replicas beyond what

@@ -264,6 +264,15 @@ TEST_F(PromisesTest, AChangeOfTheLeaderTakesOnlyUncommittedRecords) {
     EXPECT_EQ(with_acks_one(9), std::nullopt);
 }
 
+TEST_F(PromisesTest, LostMetadataDoesNotExcuseWhatOneServerKeepsByItself) {
+    EXPECT_EQ(promises_.why_not_promised(property::replicas_equal), std::nullopt);
+
+    promises_.lose_metadata();
+
+    EXPECT_EQ(promises_.why_not_promised(property::replicas_equal), LossReason::metadata_lost);
+    EXPECT_EQ(promises_.why_not_promised(property::log_contiguous), std::nullopt);
+}
+
 TEST(GuardiansTest, OnlyAnInSyncBrokerThatNoRecordHasChangedIsASteadyCandidate) {
     const auto with_first_broker = [](bool is_fenced) {
         metadata::Broker broker;
