@@ -73,34 +73,50 @@ void GroupChecks::see_commit(NodeId node, const trace::kinds::OffsetCommitted& c
     note_of_coordinator(property::commit_fenced, commit.group, commit_fenced(view, commit));
     const std::string name = partition_text(commit);
     const GroupRecord& group = groups_.groups().at(commit.group);
-    if (!group.partitions.contains(name) || has_mixed_topics(group, name)) return;
-    if (view.committed(name) != no_offset)
+    if (!group.partitions.contains(name)) return;
+    if (view.committed(name) != no_offset && !has_mixed_topics(group, name))
         note(property::committed_no_regress, commit.group, committed_no_regress(view, commit));
     check_offset(commit.group, name, {});
 }
 
-// The coordinator may keep the offset of a deleted topic for a while, without serving it.
-// A transaction that cannot end keeps its offsets back, so the obstacle excuses their absence.
+// The coordinator may keep the offset of a deleted topic for a while, without serving it. A commit
+// after the deletion must survive, whichever topic its member has meant, unless it waits for a
+// marker. A transaction that cannot end keeps its offsets back, so the obstacle excuses their
+// absence.
 void GroupChecks::check_offset(const std::string& id,
                                const std::string& partition,
                                const std::string& obstacle) const {
     const GroupRecord& group = groups_.groups().at(id);
     const GroupPartition& own = group.partitions.at(partition);
-    if (own.has_mixed_topics || own.acknowledged == own.first_of_topic) return;
+    const bool has_transactions = group.has(&ApplicationView::writes);
+    if (own.acknowledged == own.first_of_topic || (own.has_mixed_topics && has_transactions))
+        return;
     std::optional<Evidence> lost = offset_survives(group, partition, promises_);
-    if (lost && lost->excuse.empty() && group.has(&ApplicationView::writes))
-        lost->excuse = obstacle;
+    if (lost && lost->excuse.empty() && has_transactions) lost->excuse = obstacle;
     note(property::offsets_survive_failover, id, std::move(lost));
+}
+
+// An offset belongs to the present topic if a member that has never known a former one has seen its
+// commit succeed. The group does not follow the topics that it has only by a pattern.
+bool GroupChecks::may_be_of_deleted_topic(NodeId node,
+                                          const trace::kinds::OffsetCommitted& deletion) const {
+    if (!promises_.of_topic(deletion.topic).may_be_deleted) return false;
+    const GroupRecord& group = groups_.groups().at(deletion.group);
+    const std::string name = partition_text(deletion);
+    const GroupPartition& own = group.partitions.at(name);
+    return own.name.topic.empty() || own.has_mixed_topics ||
+           own.acknowledged == own.first_of_topic || group.position(name) == no_offset ||
+           groups_.brokers().has_former_topic(node, deletion.topic);
 }
 
 void GroupChecks::see_deletion(NodeId node, const trace::kinds::OffsetCommitted& deletion) const {
     const GroupRecord& group = groups_.groups().at(deletion.group);
     const auto partition = group.partitions.find(partition_text(deletion));
     const OperatorHistory& operations = conditions_.history().operations();
-    const bool is_asked_for = group.is_removed ||
-                              promises_.of_topic(deletion.topic).may_be_deleted ||
-                              operations.offset_change_count(deletion.group, deletion.topic) > 0;
-    if (is_asked_for || partition == group.partitions.end()) return;
+    if (partition == group.partitions.end() || group.is_removed ||
+        operations.may_have_deleted_offsets(deletion.group, deletion.topic) ||
+        may_be_of_deleted_topic(node, deletion))
+        return;
     // A former coordinator lacks the later commits, and nothing that it deletes is committed.
     const CoordinatorView& view = groups_.view_at(node, deletion.group);
     if (&view != &group.newest()) return;

@@ -33,6 +33,7 @@ public:
 private:
     void see_commit(NodeId node, const trace::kinds::OffsetCommitted& commit) const;
     void see_deletion(NodeId node, const trace::kinds::OffsetCommitted& deletion) const;
+    bool may_be_of_deleted_topic(NodeId node, const trace::kinds::OffsetCommitted& deletion) const;
     void see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const;
     void see_first_record(NodeId node, const trace::kinds::ReadingResumed& first) const;
     void see_record(const trace::kinds::RecordProcessed& record) const;

@@ -8,7 +8,6 @@
 #include "core/client/cluster_view.hpp"
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -34,17 +33,13 @@ public:
     void refuse_deletion(const client::TopicPartition& partition, Offset before);
     bool may_have_deleted(const client::TopicPartition& partition, Offset offset) const;
 
-    // Returns the highest log start offset that a broker has acknowledged, or 0.
-    Offset deleted_before(const client::TopicPartition& partition) const;
-
     // --- offsets of groups. The result is the index for refuse_offset_change().
     std::size_t changing_offsets(OffsetChange change);
     void refuse_offset_change(std::size_t index);
 
     const std::vector<OffsetChange>& offset_changes() const { return offset_changes_; }
 
-    // Counts the changes that concern this topic of the group, except the refused ones.
-    std::int64_t offset_change_count(const std::string& group, const std::string& topic) const;
+    bool may_have_deleted_offsets(const std::string& group, const std::string& topic) const;
 
     // --- unclean elections
     void electing_uncleanly(const client::TopicPartition& partition) { elected_.insert(partition); }
@@ -62,23 +57,12 @@ public:
         return aborted_.contains({partition, producer});
     }
 
-    // --- loads that are fenced, or removed from their group
-    void evicting(const std::string& load) { evicted_.insert(load); }
-
-    bool may_have_evicted(const std::string& load) const { return evicted_.contains(load); }
-
 private:
-    struct Deletions {
-        std::multiset<Offset> requested;  // no_offset stands for a limit that is unknown
-        Offset acknowledged{0};
-    };
-
-    std::map<client::TopicPartition, Deletions> deletions_;
+    // The limits that were requested. no_offset stands for one that is unknown.
+    std::map<client::TopicPartition, std::multiset<Offset>> deletions_;
     std::vector<OffsetChange> offset_changes_;
-    std::map<std::pair<std::string, std::string>, std::int64_t> counts_;  // by group and topic
     std::set<client::TopicPartition> elected_;
     std::set<std::pair<client::TopicPartition, ProducerId>> aborted_;
-    std::set<std::string> evicted_;
 };
 
 }  // namespace glasslog::sim

@@ -322,7 +322,6 @@ void AdminAttempt::remove_member() {
         TRY(result_of_code(response.error_code));
         return result_of_code(response.members.at(0).error_code);
     };
-    context_.history.evicting(step_.subject);
     link_.emplace(admin_.cluster(), request.group_id).ask<void>(retries_, request, read, end());
 }
 
@@ -337,7 +336,6 @@ void AdminAttempt::set_group() {
 
 void AdminAttempt::fence() {
     const LoadSpec& load = *find_load(context_.setup, step_.subject);
-    context_.history.evicting(load.client);
     coordinators_.emplace_back(admin_.cluster(), transactional_id_of(load))
         .fence(transactions_of(load)->timeout, end());
 }

@@ -47,8 +47,7 @@ protected:
         load_at(old_, LeaderEpoch(0));
         see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
         process(a_, {0, 1, 2, 3, 4});
-        commit(old_, "a", Offset(5));
-        see(a_, kinds::CommitAnswered{"g", "t", zero_, Offset(5), 0});
+        commit_with_response(Offset(5));
     }
 
     void declare(const MemberLoad& options) {
@@ -84,6 +83,18 @@ protected:
             see(node, kinds::NodeStopped{});
             see(old_, kinds::MemberRemoved{"g", member, ""});
         }
+    }
+
+    void recreate_topic() {
+        TopicFate& topic = history_.promises().edit_topic("t");
+        topic.may_be_deleted = true;
+        ++topic.incarnation;
+        see(old_, kinds::LogOpened{.topic = "t", .partition = zero_});
+    }
+
+    void commit_with_response(Offset offset) {
+        commit(old_, "a", offset);
+        see(a_, kinds::CommitAnswered{"g", "t", zero_, offset, 0});
     }
 
     void see(NodeId node, const trace::AnyKind& kind) {
@@ -370,7 +381,7 @@ TEST_F(GroupChecksTest, TheRetentionOfAnOffsetBeginsWhenTheLastMemberLeaves) {
 
 TEST_F(GroupChecksTest, FindsTheOffsetOfADeletedTopicInItsSuccessor) {
     stop_members();
-    ++history_.promises().edit_topic("t").incarnation;
+    recreate_topic();
     see(b_, kinds::NodeStarted{});
     see(old_, kinds::MemberAssigned{"g", "b", 4, "t-0"});
     see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
@@ -378,6 +389,59 @@ TEST_F(GroupChecksTest, FindsTheOffsetOfADeletedTopicInItsSuccessor) {
     see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(5)});
 
     EXPECT_THAT(broken_, ElementsAre("resume-rule"));
+}
+
+TEST_F(GroupChecksTest, OnlyTheOffsetOfTheFormerTopicGoesWithIt) {
+    stop_members();
+    recreate_topic();
+    commit(old_, "", no_offset);
+    see(a_, kinds::NodeStarted{});
+    see(old_, kinds::MemberAssigned{"g", "a", 2, "t-0"});
+    commit_with_response(Offset(1));
+    EXPECT_THAT(broken_, IsEmpty());
+
+    commit(old_, "", no_offset);
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, ACommitMustSurviveAlthoughTheTopicWasRecreatedUnderItsMember) {
+    recreate_topic();
+    commit(old_, "", no_offset);
+    commit_with_response(Offset(7));
+    checks_.check_convergence();
+    EXPECT_THAT(broken_, IsEmpty());
+
+    load_at(new_, LeaderEpoch(1));
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, AResetOfTheOffsetsDoesNotExcuseTheirDeletion) {
+    history_.operations().changing_offsets({"g", "t", {{zero_, Offset(2)}}});
+    commit(old_, "", no_offset);
+    EXPECT_THAT(std::exchange(broken_, {}), ElementsAre("offsets-survive-failover"));
+
+    history_.operations().changing_offsets({"g", "t"});
+    commit(old_, "", no_offset);
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, AMemberMayWaitAtTheEndOfTheLogOnlyIfItsOffsetWasLost) {
+    declare({.group = "g", .from = "latest"});
+    see(old_, kinds::BatchAppended{.topic = "t", .partition = zero_, .last = Offset(9)});
+    see(old_, kinds::LeaderChanged{"t", zero_, old_, LeaderEpoch(0)});
+    load_at(new_, LeaderEpoch(1));
+    see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
+    EXPECT_FALSE(checks_.have_converged());
+
+    history_.promises()
+        .edit({"__consumer_offsets", zero_})
+        .losses.push_back({LossReason::power_loss, Offset(0), Offset(3), now_});
+
+    EXPECT_TRUE(checks_.have_converged());
 }
 
 TEST_F(GroupChecksTest, ALateCommitMayLeaveALagButNotAnUnreadRecord) {
