@@ -311,10 +311,15 @@ void StorageChecks::conclude_table(const LoadSpec& load, const TrackedPartition&
     if (!has_read_all || reads_aborted || !has_keys ||
         promises.of_topic(partition.name.topic).incarnation > 0)
         return;
+    // The broker's clock counts whole milliseconds.
+    const std::int64_t kept_ms =
+        std::min<std::int64_t>(partition.loosest.delete_retention_ms, INT32_MAX) -
+        model_.clock_error_ms(no_node) - 1;
     const auto table = read.tables.find(partition.name);
     auto evidence = table_matches_log(table == read.tables.end() ? KeyTable() : table->second,
                                       log,
-                                      partition.fate);
+                                      partition.fate,
+                                      world_.now() - Duration::milliseconds(kept_ms));
     if (evidence) evidence->affected.client = load.client;
     if (evidence && loss) evidence->excuse = excuse_for(loss);
     note(property::table_matches_log, partition, std::move(evidence));

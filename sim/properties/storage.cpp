@@ -102,24 +102,6 @@ log::ProducerState producers_at(const UncompactedLog& log, Offset end) {
     return state;
 }
 
-// True if the producer can have expired after its last records below `end`, and a marker has then
-// made it known again, without batches. It cannot expire during a transaction (KIP-854).
-bool may_be_known_by_marker(const ReplicaFiles& files,
-                            ProducerId id,
-                            Offset end,
-                            std::int64_t expiration_ms) {
-    bool may_have_expired = false;
-    bool is_known_by_marker = false;
-    for (const CommittedBatch& batch : files.log.batches()) {
-        const log::BatchFacts& facts = batch.facts;
-        if (facts.producer_id != id || facts.last_offset >= end) continue;
-        is_known_by_marker = facts.is_control && (is_known_by_marker || may_have_expired);
-        may_have_expired = (facts.is_control || !facts.is_transactional) &&
-                           batch.age_ms(files.now) >= expiration_ms;
-    }
-    return is_known_by_marker;
-}
-
 }  // namespace
 
 std::optional<std::string> checkpoints_complete(const DiskImage& disk) {
@@ -182,6 +164,22 @@ std::optional<std::string> last_batches_kept(const ReplicaFiles& files,
         return fmt::format("the last batch of producer {}, at {}, is missing", id, base);
     }
     return std::nullopt;
+}
+
+bool may_be_known_by_marker(const ReplicaFiles& files,
+                            ProducerId id,
+                            Offset end,
+                            std::int64_t expiration_ms) {
+    bool may_have_expired = false;
+    bool is_known_by_marker = false;
+    for (const CommittedBatch& batch : files.log.batches()) {
+        const log::BatchFacts& facts = batch.facts;
+        if (facts.producer_id != id || facts.last_offset >= end) continue;
+        is_known_by_marker = facts.is_control && (is_known_by_marker || may_have_expired);
+        may_have_expired = (facts.is_control || !facts.is_transactional) &&
+                           batch.age_ms(files.now) >= expiration_ms;
+    }
+    return is_known_by_marker;
 }
 
 std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files,
@@ -332,7 +330,8 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files) {
 
 std::optional<Evidence> table_matches_log(KeyTable table,
                                           const UncompactedLog& log,
-                                          const PartitionFate& fate) {
+                                          const PartitionFate& fate,
+                                          Instant expired_before) {
     std::optional<Evidence> worst;
     for (const auto& [key, record] : log.latest()) {
         const auto entry = table.extract(key);
@@ -342,11 +341,13 @@ std::optional<Evidence> table_matches_log(KeyTable table,
             return Evidence{fmt::format("the table lacks the value at {}, the last one of its key",
                                         record.offset)};
         }
+        const bool may_be_removed = record.offset < fate.compacted_end &&
+                                    log.from(record.offset).front().committed_at <= expired_before;
         keep_worse(
             worst,
             Evidence{.text = fmt::format("the table has a key that the tombstone at {} has deleted",
                                          record.offset),
-                     .excuse = record.offset < fate.compacted_end
+                     .excuse = may_be_removed
                                    ? "the consumer was away for longer than delete.retention.ms"
                                    : ""});
     }

@@ -40,6 +40,13 @@ std::optional<std::string> indexes_agree(const ReplicaFiles& files, const DiskIm
 std::optional<std::string> last_batches_kept(const ReplicaFiles& files,
                                              std::int64_t producer_expiration_ms);
 
+// True if the producer can have expired after its last records below `end`, and a marker has then
+// made it known again, without batches. It cannot expire during a transaction (KIP-854).
+bool may_be_known_by_marker(const ReplicaFiles& files,
+                            ProducerId id,
+                            Offset end,
+                            std::int64_t expiration_ms);
+
 // A follower that has copied a compacted log can lack earlier batches of a producer.
 std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files,
                                               const DiskImage& disk,
@@ -81,10 +88,12 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files);
 // --- table-matches-log
 
 // The consumer has read the partition to its end. It may have missed a tombstone that compaction
-// has removed, and any record below the log start.
+// has removed, and any record below the log start. A tombstone that was committed after
+// `expired_before` is still in every log.
 std::optional<Evidence> table_matches_log(KeyTable table,
                                           const UncompactedLog& log,
-                                          const PartitionFate& fate);
+                                          const PartitionFate& fate,
+                                          Instant expired_before);
 
 // --- no-duplicate-in-log, sequence-contiguous, producer-id-unique
 

@@ -54,6 +54,9 @@ public:
               Offset high_watermark,
               const CommitTime& time);
 
+    // Adds the next committed batch.
+    void add(FileBatch batch, const CommitTime& time);
+
     // Called when committed records are lost, and a leader uses their offsets again.
     void cut_to(Offset end);
 
@@ -74,7 +77,6 @@ public:
 
 private:
     bool add_from(FileSegment& segment, Offset high_watermark, const CommitTime& time);
-    void add(FileBatch batch, const CommitTime& time);
     bool may_have_forgotten(ProducerId producer, const CommitTime& time) const;
     void end_transaction(const log::BatchFacts& marker);
     void count_keys(const CommittedBatch& batch);

@@ -1,0 +1,125 @@
+// Each excuse of the properties of storage covers its case, but not the nearest real mistake.
+
+#include "sim/properties/storage.hpp"
+
+#include <gtest/gtest.h>
+
+namespace glasslog::sim {
+namespace {
+
+enum class Judgement : std::uint8_t { holds, is_excused, is_violated };
+
+Judgement judgement_of(const std::optional<Evidence>& evidence) {
+    if (!evidence) return Judgement::holds;
+    return evidence->excuse.empty() ? Judgement::is_violated : Judgement::is_excused;
+}
+
+// A log with one producer and one key. Each batch has one record.
+class StoragePropertiesTest : public testing::Test {
+protected:
+    static constexpr std::int64_t expiration_ms = 1000;
+    static constexpr std::uint64_t key = 1;
+    static constexpr std::uint64_t tombstone = 0;
+
+    void commit(FileBatch batch) {
+        batch.facts.base_offset = batch.facts.last_offset = log_.end();
+        batch.facts.producer_id = producer_;
+        batch.facts.max_timestamp = WallTime(wall_ms(now_));
+        log_.add(std::move(batch), {now_, expiration_ms});
+    }
+
+    void write(std::int32_t sequence, std::uint64_t value, bool is_transactional = false) {
+        commit({.facts = {.producer_epoch = epoch_,
+                          .base_sequence = Sequence(sequence),
+                          .is_transactional = is_transactional},
+                .records = {{log_.end(), key, value}}});
+    }
+
+    void write_marker() {
+        commit({.facts = {.is_transactional = true,
+                          .is_control = true,
+                          .marker = log::EndMarker{log::EndMarker::Kind::commit, 0}}});
+    }
+
+    void wait(std::int64_t ms) { now_ = now_ + Duration::milliseconds(ms); }
+
+    // The replica has these committed batches, and has removed all others.
+    ReplicaFiles files_with(std::initializer_list<std::size_t> offsets = {}) const {
+        FileSegment segment{"", Offset(0), ""};
+        for (const std::size_t offset : offsets)
+            segment.batches.push_back(log_.batches()[offset]);
+        return {log_, {segment}, log_.end(), log_.end(), now_};
+    }
+
+    bool may_lack_batches() const {
+        return may_be_known_by_marker(files_with(), producer_, log_.end(), expiration_ms);
+    }
+
+    const ProducerId producer_{7};
+    ProducerEpoch epoch_{0};
+    Instant now_;
+    PartitionFate fate_;
+    UncompactedLog log_{fate_, false};
+};
+
+TEST_F(StoragePropertiesTest, OnlyTheFirstEpochOfAProducerMayBeginWithAnyNumber) {
+    write(5, 10);
+    EXPECT_EQ(judgement_of(sequences_contiguous(log_)), Judgement::holds);
+
+    epoch_ = ProducerEpoch(1);
+    write(6, 11);
+
+    EXPECT_EQ(judgement_of(sequences_contiguous(log_)), Judgement::is_violated);
+}
+
+TEST_F(StoragePropertiesTest, ARetryMayBeStoredAgainOnlyAfterItsProducerHasExpired) {
+    write(0, 10);
+    wait(expiration_ms);
+    write(0, 10);
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_)), Judgement::is_excused);
+
+    write(1, 11);
+    wait(expiration_ms - 1);
+    write(1, 11);
+
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_)), Judgement::is_violated);
+}
+
+TEST_F(StoragePropertiesTest, ATableMayMissOnlyATombstoneThatHasExpired) {
+    write(0, 10);
+    wait(100);
+    write(1, tombstone);
+    fate_.compacted_end = log_.end();
+    const auto judge = [&](Instant expired_before) {
+        return judgement_of(table_matches_log({{key, 10}}, log_, fate_, expired_before));
+    };
+
+    EXPECT_EQ(judge(now_), Judgement::is_excused);
+    EXPECT_EQ(judge(now_ - Duration::milliseconds(1)), Judgement::is_violated);
+}
+
+TEST_F(StoragePropertiesTest, AValueMayOutliveItsTombstoneOnlyBelowTheLogStart) {
+    write(0, 10);
+    write(1, tombstone);
+
+    EXPECT_FALSE(compaction_keeps_latest(files_with({0}), Offset(2)));
+    EXPECT_TRUE(compaction_keeps_latest(files_with({0}), Offset(1)));
+}
+
+TEST_F(StoragePropertiesTest, AProducerMayLackBatchesOnlyIfAMarkerHasFollowedItsExpiry) {
+    write(0, 10, true);
+    write_marker();
+    wait(expiration_ms);
+    EXPECT_FALSE(may_lack_batches());
+
+    write_marker();
+    EXPECT_TRUE(may_lack_batches());
+
+    write(1, 11, true);
+    write_marker();
+
+    EXPECT_FALSE(may_lack_batches());
+}
+
+}  // namespace
+}  // namespace glasslog::sim
