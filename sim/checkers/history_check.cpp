@@ -360,6 +360,16 @@ private:
     std::string polling_;             // the client whose poll is being collected; may be empty
 };
 
+// Only transactions that both read and write can form a cycle of reads.
+std::int64_t transactional_input_count(const History& history) {
+    std::int64_t count = 0;
+    for (const auto& [name, client] : history.transactions().clients()) {
+        for (const ClientTransaction& transaction : client.transactions)
+            count += std::ssize(transaction.inputs);
+    }
+    return count;
+}
+
 bool needs_write_order(const Property& anomaly) {
     return &anomaly == &property::g0 || &anomaly == &property::g0_process ||
            &anomaly == &property::g0_realtime;
@@ -417,8 +427,11 @@ void HistoryChecks::conclude() {
     }
     for (const Property* const anomaly : anomaly_subject.properties) {
         if (needs_write_order(*anomaly) && !has_write_order) continue;
-        if (anomaly->part_of != nullptr && !lack_for(*anomaly, scenario_))
-            expectations_.reporter().compared(*anomaly, translator.record_count());
+        if (anomaly->part_of == nullptr || lack_for(*anomaly, scenario_)) continue;
+        expectations_.reporter().compared(*anomaly,
+                                          anomaly == &property::g1c
+                                              ? transactional_input_count(history_)
+                                              : translator.record_count());
     }
 }
 

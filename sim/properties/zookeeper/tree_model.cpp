@@ -21,9 +21,14 @@ std::int32_t length_of(const zookeeper::Buffer& data) {
     return data ? static_cast<std::int32_t>(data->size()) : 0;
 }
 
+bool has_mode_with_ttl(const Request& request) {
+    const auto mode = static_cast<CreateMode>(request.mode);
+    return mode == CreateMode::persistent_with_ttl ||
+           mode == CreateMode::persistent_sequential_with_ttl;
+}
+
 bool has_valid_mode(const Request& request) {
-    if (request.op == OpCode::create_ttl)
-        return (request.mode == 5 || request.mode == 6) && request.ttl_ms > 0;
+    if (request.op == OpCode::create_ttl) return has_mode_with_ttl(request) && request.ttl_ms > 0;
     return request.mode >= 0 && request.mode <= 4;
 }
 
@@ -107,8 +112,7 @@ Reply TreeModel::write_all(const Transaction& transaction) {
 }
 
 Error TreeModel::create(const Transaction& transaction, const Request& request, Reply& reply) {
-    if ((request.mode == 5 || request.mode == 6) && !transaction.allows_ttl)
-        return Error::unimplemented;
+    if (has_mode_with_ttl(request) && !transaction.allows_ttl) return Error::unimplemented;
     if (!has_valid_mode(request) || !request.path.starts_with('/')) return Error::bad_arguments;
     const Znode* const parent = find(parent_of(request.path), newest_);
     if (parent == nullptr) return Error::no_node;
