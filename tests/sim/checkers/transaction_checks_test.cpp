@@ -48,7 +48,7 @@ TEST(TransactionChecksTest, KeepingTheEpochExcusesNothingWhileAllRequestsHaveRes
     const std::string text =
         "cluster brokers b1 controllers k1 release 3.9\ntopic orders\n"
         "load p1 produce orders rate 10/s count 8 transaction 2 hold 200ms abort-every 2 "
-        "keeps-epoch\nload c1 consume orders read-committed later\nat 1s restart c1\nend at 3s\n";
+        "keeps-epoch\nload c1 consume orders read-committed\nat 0s pause c1 for 1s\nend at 3s\n";
 
     const RunReport report = run_text("mistake read-past-lso\n" + text);
 

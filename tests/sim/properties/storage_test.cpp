@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include <initializer_list>
+#include <utility>
+
 namespace glasslog::sim {
 namespace {
 
@@ -24,7 +27,7 @@ protected:
     void commit(FileBatch batch) {
         batch.facts.base_offset = batch.facts.last_offset = log_.end();
         batch.facts.producer_id = producer_;
-        batch.facts.max_timestamp = WallTime(wall_ms(now_));
+        batch.facts.max_timestamp = WallTime::from_milliseconds(wall_ms(now_));
         log_.add(std::move(batch), {now_, expiration_ms});
     }
 
