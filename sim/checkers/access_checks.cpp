@@ -110,6 +110,16 @@ bool AccessChecks::may_complete(const LoadSpec& load) {
             may(all, ResourceType::topic, changelog_topic(member->group)));
 }
 
+bool AccessChecks::hides(const metadata::ImagePtr& image,
+                         const std::string& topic,
+                         const std::string& group) const {
+    return std::ranges::any_of(cluster_.setup().loads, [&](const LoadSpec& load) {
+        return group_of_load(load) == group &&
+               !lack_of({load.client, image}, AclOperation::describe, ResourceType::topic, topic)
+                    .empty();
+    });
+}
+
 // Every client begins with ApiVersions, whose response shows the reactor of the connection.
 void AccessChecks::see_message(const ScenarioSecurity::Message& message) {
     const std::string& client =

@@ -28,6 +28,11 @@ public:
     // False if the newest ACLs refuse a request that the load repeats until it succeeds.
     bool may_complete(const LoadSpec& load);
 
+    // True if the ACLs of the image hide the topic from a member of the group.
+    bool hides(const metadata::ImagePtr& image,
+               const std::string& topic,
+               const std::string& group) const;
+
 private:
     struct Sending {
         std::string client;

@@ -273,13 +273,22 @@ BeatResult beat_result_of(const Response& response) {
     return result;
 }
 
-// An ACL can hide whole topics of an assignment from its member.
-bool shows_holdings(const Exchange& exchange, const Holdings& shown, Holdings stored) {
-    const auto is_hidden = [&](const auto& partition) {
-        return std::ranges::count(shown, partition.first, &Holdings::value_type::first) == 0;
-    };
-    if (exchange.server.program.reactor(0).authorizer() != nullptr)
-        std::erase_if(stored, is_hidden);
+// A member does not see the topics of its assignment that it may not describe (KIP-848).
+bool shows_holdings(const Exchange& exchange,
+                    const std::string& group,
+                    const Holdings& shown,
+                    Holdings stored) {
+    const AccessChecks* const access = exchange.server.access;
+    if (shown == stored || access == nullptr) return shown == stored;
+    for (const metadata::ImagePtr& image : {exchange.asked.image, exchange.image}) {
+        image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+            const auto is_of_topic = [id = topic->id.text()](const auto& one) {
+                return one.first == id;
+            };
+            if (std::ranges::none_of(shown, is_of_topic) && access->hides(image, name, group))
+                std::erase_if(stored, is_of_topic);
+        });
+    }
     return shown == stored;
 }
 
@@ -329,7 +338,8 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
     }
     check("the member has this epoch and assignment", [&](const Member& one) {
         return one.epoch == result.epoch &&
-               (!result.assigned || shows_holdings(exchange, *result.assigned, one.assigned));
+               (!result.assigned ||
+                shows_holdings(exchange, request.group_id, *result.assigned, one.assigned));
     });
 }
 

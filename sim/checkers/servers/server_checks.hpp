@@ -13,6 +13,8 @@
 
 namespace glasslog::sim {
 
+class AccessChecks;
+
 namespace servers {
 struct ClusterPast;
 struct ServerView;
@@ -20,8 +22,8 @@ struct ServerView;
 
 class ServerChecks final : public Checker {
 public:
-    // No server may have started yet.
-    ServerChecks(ScenarioCluster& cluster, Reporter report);
+    // No server may have started yet. `access` is null in a scenario without security.
+    ServerChecks(ScenarioCluster& cluster, Reporter report, const AccessChecks* access = nullptr);
     ~ServerChecks() override;
 
     // Returns the observer for a new process. The cluster calls this, and tests that wrap it.
@@ -32,6 +34,7 @@ public:
 private:
     ScenarioCluster& cluster_;
     Reporter report_;
+    const AccessChecks* access_;
     std::unique_ptr<servers::ClusterPast> past_;
 
     // Each view exists until the next process of its node starts.

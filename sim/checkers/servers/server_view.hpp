@@ -3,6 +3,7 @@
 // ServerView: what one process of a broker or controller has stored and decided, as far as its
 // responses depend on it. ServerWatch keeps it up to date.
 
+#include "sim/checkers/access_checks.hpp"
 #include "sim/checkers/servers/coordinator_logs.hpp"
 #include "sim/checkers/servers/metadata_history.hpp"
 #include "sim/checkers/servers/recovered_state.hpp"
@@ -58,6 +59,7 @@ struct ServerView {
     BrokerProgram& program;
     ClusterPast& past;
     Reporter reporter;
+    const AccessChecks* access = nullptr;  // null in a scenario without security
 
     Ticks ticks = {};
     std::map<replication::PartitionId, ReplicaMirror> replicas = {};
