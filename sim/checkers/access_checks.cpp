@@ -10,6 +10,7 @@
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/workloads/attackers.hpp"
 

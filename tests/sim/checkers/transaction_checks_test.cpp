@@ -48,13 +48,13 @@ TEST(TransactionChecksTest, KeepingTheEpochExcusesNothingWhileAllRequestsHaveRes
     const std::string text =
         "cluster brokers b1 controllers k1 release 3.9\ntopic orders\n"
         "load p1 produce orders rate 10/s count 8 transaction 2 hold 200ms abort-every 2 "
-        "keeps-epoch\nload c1 consume orders read-committed\nat 0s pause c1 for 1s\nend at 3s\n";
+        "keeps-epoch\nload c1 consume orders read-committed\nend at 3s\n";
 
     const RunReport report = run_text("mistake read-past-lso\n" + text);
 
     EXPECT_EQ(run_text(text).code, RunCode::holds);
     EXPECT_THAT(report.violations,
-                testing::Contains(testing::Field(&Violation::property, "no-precommitted-read")));
+                testing::Contains(testing::Field(&Violation::property, "no-aborted-read")));
 }
 
 TEST(TransactionChecksTest, ConditionsDescribeTransactions) {
