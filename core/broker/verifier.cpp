@@ -173,9 +173,12 @@ void Verifier::ask(std::vector<Key> keys) {
             answered(keys[i], found == errors.end() ? ask_again : found->second);
         }
     };
+    const NodeId leader = home ? home->leader : no_node;
+    AddRequest request{.transactions = {std::move(transaction)}};
+    channel_.allow_late_copy(image, leader, request);
     channel_.send(image,
-                  home ? home->leader : no_node,
-                  AddRequest{.transactions = {std::move(transaction)}},
+                  leader,
+                  std::move(request),
                   {.timeout = ask_timeout, .version_min = first_of_brokers},
                   gate_.wrap(std::move(done)));
 }

@@ -36,11 +36,6 @@ public:
               rpc::Client::Done<typename Request::Response> done) {
         rpc::Client* const client = find_client(image, broker);
         if (client != nullptr) {
-            if (const std::optional<Instant> time = time_of_forced_copy()) {
-                plan_copy(*time, broker, [request, options](rpc::Client& to) {
-                    to.send<typename Request::Response>(request, options, [](const auto&) {});
-                });
-            }
             return client->send<typename Request::Response>(std::move(request),
                                                             options,
                                                             std::move(done));
@@ -50,13 +45,22 @@ public:
         }));
     }
 
+    // Marks a request that its receiver must withstand at any later time. The rare path
+    // late-request-copy sends such a request again, one at a time.
+    template <typename Request>
+    void allow_late_copy(const Image& image, NodeId broker, const Request& request) {
+        const std::optional<Instant> time = time_of_forced_copy();
+        if (!time || find_client(image, broker) == nullptr) return;
+        plan_copy(*time, broker, [request](rpc::Client& to) {
+            to.send<typename Request::Response>(request, {}, [](const auto&) {});
+        });
+    }
+
     // The requests to this broker fail with RpcFailure::lost, instead of waiting for their timeout.
     void disconnect(NodeId broker);
 
 private:
     rpc::Client* find_client(const Image& image, NodeId broker);
-
-    // The rare path late-request-copy sends a request again, one at a time.
     std::optional<Instant> time_of_forced_copy();
     void plan_copy(Instant time, NodeId broker, UniqueFunction<void(rpc::Client&)> send_copy);
 

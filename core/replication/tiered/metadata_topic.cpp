@@ -91,6 +91,9 @@ void MetadataTopic::append(const RemoteRecord& record, Done done) {
             if (!exists() || topic_->id != topic) return fail_later(std::move(done));
             read_upto(index, {*offset + 1, std::move(done)});
         };
+    // The first record of a segment is never repeated, because each attempt has another id.
+    if (std::holds_alternative<RemoteSegmentUpdate>(record))
+        writes_.allow_late_copy(*image_, topic_->find(index)->leader, request);
     writes_.send(*image_,
                  topic_->find(index)->leader,
                  std::move(request),

@@ -3,6 +3,7 @@
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -127,6 +128,10 @@ void MarkerSender::flush(NodeId broker) {
         link.in_flight.push_back(std::move(job));
     }
     if (request.markers.empty()) return;
+    // Before transaction.version 2, a late copy can end the next transaction, as in Kafka.
+    const auto has_own_epoch = [](const auto& marker) { return marker.transaction_version >= 2; };
+    if (std::ranges::all_of(request.markers, has_own_epoch))
+        channel_.allow_late_copy(*image_, broker, request);
     channel_.send(*image_, broker, std::move(request), {}, gate_.wrap([this, broker](auto reply) {
         if (reply) return finish(broker, reply->response);
         for (Job& job : std::exchange(links_.at(broker).queued, {}))
