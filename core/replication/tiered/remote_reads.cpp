@@ -256,9 +256,10 @@ void RemoteReads::search(const OffsetRequest& request,
                          Offset readable_end,
                          Answer<ListOffsetReply> done) {
     const Replica* const replica = find_(request.partition);
-    if (replica == nullptr || !replica->has_remote_part())
+    if (replica == nullptr || replica->state() == nullptr)
         return list_local_(request, std::move(done));
     const Offset local_start = replica->log().local_start();
+    if (!replica->has_remote_part()) return search_local(request, local_start, std::move(done));
     auto searched = [this, request, readable_end, local_start, done = std::move(done)](
                         const Expected<RemoteResult, IoError>& result) mutable {
         if (!result) {
@@ -275,22 +276,27 @@ void RemoteReads::search(const OffsetRequest& request,
                          found->offset,
                          found->leader_epoch});
         }
-        list_local_(request,
-                    gate_.wrap([this, request, local_start, done = std::move(done)](
-                                   const ListOffsetReply& reply) mutable {
-                        // Neither search has seen a segment that was deleted between them: it was
-                        // local for the first, and gone for the second. The client would skip its
-                        // records, so the search starts again.
-                        const Replica* const now = find_(request.partition);
-                        const bool has_moved = now != nullptr && now->has_remote_part() &&
-                                               now->log().local_start() != local_start;
-                        has_moved ? list_offset(request, std::move(done)) : done(reply);
-                    }));
+        search_local(request, local_start, std::move(done));
     };
     const RemoteQuery query{{replica->log().log_start(), local_start},
                             local_start,
                             WallTime::from_milliseconds(request.timestamp)};
     start(request.partition, query, runtime_.clock.now() + search_wait_max_, std::move(searched));
+}
+
+// The store has no match below `local_start`. If local retention has deleted a segment since then,
+// no search may have seen it. The client would skip its records, so the search starts again.
+void RemoteReads::search_local(const OffsetRequest& request,
+                               Offset local_start,
+                               Answer<ListOffsetReply> done) {
+    auto searched =
+        [this, request, local_start, done = std::move(done)](const ListOffsetReply& reply) mutable {
+            const Replica* const replica = find_(request.partition);
+            const bool has_moved = replica != nullptr && replica->has_remote_part() &&
+                                   replica->log().local_start() != local_start;
+            has_moved ? list_offset(request, std::move(done)) : done(reply);
+        };
+    list_local_(request, gate_.wrap(std::move(searched)));
 }
 
 // --------------------------------------------------------------------------------------- followers

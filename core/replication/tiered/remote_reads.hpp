@@ -84,6 +84,9 @@ private:
     bool try_scan(std::uint64_t ticket, const PartitionId& id, const RemoteQuery& query);
     void finish(std::uint64_t ticket, Expected<RemoteResult, IoError> result);
     void search(const OffsetRequest& request, Offset readable_end, Answer<ListOffsetReply> done);
+    void search_local(const OffsetRequest& request,
+                      Offset local_start,
+                      Answer<ListOffsetReply> done);
     void search_largest(OffsetRequest request,
                         const ListOffsetReply& local,
                         Answer<ListOffsetReply> done);

@@ -467,6 +467,20 @@ void PartitionLog::Search::locate_now(Offset base,
                  });
 }
 
+// Retention does not wait for a search. If it deletes a segment that the search has chosen, the
+// result is an error, or no record although later segments have one. So the search starts again.
+// What has moved to the store is left to RemoteReads. The test
+// `ASearchThatRetentionOvertakesStartsAgain` checks it.
+PartitionLog::Search::RecordDone PartitionLog::Search::again_if_overtaken(
+    UniqueFunction<void(RecordDone)> search, RecordDone done) {
+    return [this, start = log_.log_start_, search = std::move(search), done = std::move(done)](
+               Expected<Found, IoError> found) mutable {
+        const bool is_overtaken = log_.log_start_ > start && log_.log_start_ == log_.local_start();
+        if (is_overtaken && !(found && found->has_value())) return search(std::move(done));
+        done(std::move(found));
+    };
+}
+
 void PartitionLog::Search::offset_for_timestamp(WallTime timestamp, RecordDone done) {
     if (log_.refuse_failed(done)) return;
     if (log_.is_rebuilding_) {
@@ -475,7 +489,12 @@ void PartitionLog::Search::offset_for_timestamp(WallTime timestamp, RecordDone d
         });
         return;
     }
-    search_time(log_.segment_holding(log_.log_start_), timestamp, std::move(done));
+    const auto again = [this, timestamp](RecordDone then) {
+        offset_for_timestamp(timestamp, std::move(then));
+    };
+    search_time(log_.segment_holding(log_.log_start_),
+                timestamp,
+                again_if_overtaken(again, std::move(done)));
 }
 
 // Searches the first segment, from `index` on, whose largest timestamp is not below `timestamp`.
@@ -515,10 +534,11 @@ void PartitionLog::Search::offset_of_max_timestamp(RecordDone done) {
     }
     const std::size_t first = log_.segment_holding(log_.log_start_);
     const Segment& segment = segment_of_max_timestamp(first);
+    const auto again = [this](RecordDone then) { offset_of_max_timestamp(std::move(then)); };
     search_max_or_scan(segment,
                        log_.segments_[first].base,
                        {no_timestamp, log_.log_start_},
-                       std::move(done));
+                       again_if_overtaken(again, std::move(done)));
 }
 
 // DeleteRecords or compaction may have removed the record that has the largest timestamp of the

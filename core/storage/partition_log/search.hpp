@@ -78,6 +78,7 @@ private:
     void index_loaded(Offset base);
     void locate(Offset base, const Target& target, runtime::IoDone<Located> then);
     void locate_now(Offset base, const Target& target, runtime::IoDone<Located> then);
+    RecordDone again_if_overtaken(UniqueFunction<void(RecordDone)> search, RecordDone done);
     void search_time(std::size_t segment, WallTime timestamp, RecordDone done);
     const Segment& segment_of_max_timestamp(std::size_t first) const;
     void search_max(Offset base, TimestampOffset largest, RecordDone done);

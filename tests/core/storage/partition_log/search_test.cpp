@@ -207,6 +207,24 @@ TEST(PartitionLogTest, FindsTheLargestTimestampAboveTheLogStart) {
     }
 }
 
+TEST(PartitionLogTest, ASearchThatRetentionOvertakesStartsAgain) {
+    StorageLab lab(small_segments());
+    lab.must_open();
+    fill(lab);
+    ASSERT_TRUE(lab.close());  // the search must open its segment first
+    lab.must_open({.shutdown = Shutdown::clean, .recovery_point = Offset(20)});
+
+    const auto found = lab.await<std::optional<RecordPosition>>([&](auto done) {
+        const WallTime time = WallTime::from_milliseconds(t0);
+        lab.log().offset_for_timestamp(time, std::move(done));
+        lab.log().advance_log_start(Offset(18));
+        lab.log().apply_retention(time, Offset(20), [](const auto&) {});
+    });
+
+    ASSERT_TRUE(found && *found && (**found).has_value());
+    EXPECT_EQ((**found)->offset, Offset(18));
+}
+
 TEST(PartitionLogTest, HasNoLargestTimestampWithoutTimestamps) {
     StorageLab lab;
     lab.must_open();
