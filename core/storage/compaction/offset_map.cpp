@@ -71,7 +71,7 @@ Hash128 sip_hash(const Hash128& secret, ByteView bytes) {
 
 OffsetMap::OffsetMap(const CleanerLimits& limits, const Hash128& secret)
     : secret_(secret), tables_(limits.map_bytes_max / table_bytes_max + 1) {
-    static_assert(sizeof(Entry) == 24);
+    static_assert(sizeof(Entry) == entry_bytes);
     entry_count_max_ =
         std::max<std::size_t>(limits.map_bytes_max / tables_.size() / sizeof(Entry), 2);
     // Above 95 %, the search for a missing key takes hundreds of probes.

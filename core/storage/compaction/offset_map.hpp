@@ -2,7 +2,7 @@
 
 // OffsetMap holds the highest offset of each key, in bounded memory. A key is represented by its
 // 128-bit SipHash-2-4 (Aumasson and Bernstein, 2012) under a secret, so that a producer cannot
-// construct two keys that count as one. An entry has 24 bytes.
+// construct two keys that count as one.
 //
 // The map consists of tables of at most 1 MiB that grow independently. So its memory follows the
 // number of keys, and one call never moves more than one table.
@@ -24,6 +24,8 @@ Hash128 sip_hash(const Hash128& secret, ByteView bytes);
 
 class OffsetMap {
 public:
+    static constexpr std::size_t entry_bytes = 24;
+
     // Has room for at least one key, whatever the limits are.
     OffsetMap(const CleanerLimits& limits, const Hash128& secret);
 

@@ -69,7 +69,8 @@ bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
     // it.
     if (range.start > readable_end(request)) return false;
     if (horizon_ && *horizon_ <= request.now) return true;
-    if (range.end == range.start || readable_end(request) == blocked_at_) return false;
+    if (range.end == range.start || blocked_ == std::pair(range.start, readable_end(request)))
+        return false;
     // The first timestamp is unknown if recovery has not read the segment: it counts as old.
     const Segment& oldest = log_.segments_[log_.segment_holding(range.start)];
     const WallTime since = oldest.first_timestamp.value_or(WallTime());
@@ -129,9 +130,11 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
     plan.indexes = log_.config_.indexes;
     for (std::uint64_t& word : plan.secret)
         word = log_.runtime_.random.draw("compaction.secret", log_.directory_);
-    // An entry has 24 bytes, and one stays empty.
-    if (is_forced(log_.runtime_, runtime::RarePath::full_offset_map))
-        plan.request.limits.map_bytes_max = static_cast<std::size_t>(24 * (2 + plan.secret[0] % 3));
+    if (is_forced(log_.runtime_, runtime::RarePath::full_offset_map)) {
+        const auto key_count = static_cast<std::size_t>(1 + plan.secret[0] % 3);
+        // One entry always stays empty.
+        plan.request.limits.map_bytes_max = OffsetMap::entry_bytes * (key_count + 1);
+    }
     plan.rule = log_.rules_.compaction;
     return plan;
 }
@@ -181,7 +184,9 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
             give_up(job.complaint());
             return discard({});
         case CompactionJob::Pause::over:
-            blocked_at_ = job.is_blocked() ? readable_end(job.plan().request) : no_offset;
+            blocked_.reset();
+            if (job.is_blocked())
+                blocked_.emplace(job.plan().dirty.start, readable_end(job.plan().request));
             // The range counts as clean only here, after its last swap. No later pass maps it, so
             // older values that an interrupted pass had left behind would stay for ever. The
             // property `compaction-keeps-latest` checks it.

@@ -24,6 +24,7 @@
 #include <array>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace glasslog::storage {
@@ -115,8 +116,9 @@ private:
     State& log_;
     Offset clean_end_{0};
     std::optional<WallTime> horizon_;  // the latest delete horizon that the last pass has left
-    Offset blocked_at_ = no_offset;    // readable_end() of a pass that an open transaction stopped
-    bool is_uncleanable_ = false;      // until the log is opened again
+    // The start and the readable_end() of a pass that an open transaction has stopped.
+    std::optional<std::pair<Offset, Offset>> blocked_;
+    bool is_uncleanable_ = false;  // until the log is opened again
     Stage stage_ = Stage::idle;
     bool is_cancelled_ = false;
     std::unique_ptr<Pass> pass_;

@@ -179,6 +179,19 @@ TEST_F(CleanerTest, StopsAtATransactionWhoseMarkerIsNotCommitted) {
     EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
 }
 
+TEST_F(CleanerTest, GoesOnWhenTheLogStartHasPassedTheTransactionThatStoppedIt) {
+    lab_.write({.words = {"a=1"}, .producer = 10});
+    lab_.roll();
+    segment({"b=1", "b=2", "b=3"});
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    compact_after(0);
+    ASSERT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
+
+    lab_.log().advance_log_start(Offset(1));
+
+    EXPECT_TRUE(lab_.log().compaction_need(lab_.request).has_value());
+}
+
 TEST_F(CleanerTest, NeedsSeveralPassesIfTheKeysDoNotFitIntoTheMap) {
     lab_.write({.words = {"a=1", "b=1", "c=1", "a=2", "b=2", "c=2", "a=3"}});
     lab_.roll();
