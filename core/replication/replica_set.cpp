@@ -29,6 +29,17 @@ const PartitionState* partition_of(const TopicPtr* topic, std::size_t at) {
     return topic == nullptr ? nullptr : (*topic)->find(index_of(at));
 }
 
+// One image can span the removal of a replica and its return. The folder then stays, but the
+// controller does not know its directory. The scenario `removed-and-returned` checks it.
+bool has_forgotten_directory(const PartitionState* before,
+                             const PartitionState& after,
+                             NodeId self) {
+    const auto is_unassigned = [self](const PartitionState& state) {
+        return metadata::directory_of(state, self) == metadata::unassigned_directory;
+    };
+    return before != nullptr && is_unassigned(after) && !is_unassigned(*before);
+}
+
 // A topic can be deleted and created again while this broker is down. The old folder has the same
 // name, and its records would pass for those of the new topic, so the topic id must match. A folder
 // without one is used only if the partition has no leader or this replica can be elected, because
@@ -115,6 +126,8 @@ void ReplicaSet::change_topic(TopicChange before, TopicChange after) {
             add(topic, id.index, *settings);
         } else {
             assign_role(*replica, *is);
+            if (has_forgotten_directory(was, *is, options_.node))
+                directory_.send([id](DirectorySet& set) { set.report_place(id); });
         }
     }
 }

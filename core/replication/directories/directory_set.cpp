@@ -38,8 +38,13 @@ std::size_t DirectorySet::emptiest() const {
 void DirectorySet::place(const ReplicaFolder& folder, std::size_t directory) {
     places_[folder.id] = directory;
     members_[directory].replicas.insert(folder.name);
-    if (members_.size() > 1)
-        hooks_.placed(folder.id, directories_.opened(directory).meta.directory_id);
+    report_place(folder.id);
+}
+
+void DirectorySet::report_place(const PartitionId& id) {
+    const auto place = places_.find(id);
+    if (members_.size() > 1 && place != places_.end())
+        hooks_.placed(id, directories_.opened(place->second).meta.directory_id);
 }
 
 runtime::IoDone<void> DirectorySet::reply_of(std::size_t directory, Done done) {

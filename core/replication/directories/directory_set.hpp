@@ -75,6 +75,9 @@ public:
     void begin_move(const ReplicaFolder& folder, Done done);
     void end_move(const ReplicaFolder& folder, const MoveEnd& end);
 
+    // Calls the hook `placed` again.
+    void report_place(const PartitionId& id);
+
     void fail(std::size_t directory, const IoError& error);
 
     // `failed` runs on `reactor`, before the replies that follow the failure.
