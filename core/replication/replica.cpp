@@ -554,16 +554,21 @@ void Replica::leader_range(const LeaderRange& event) {
     run({event});
 }
 
-// A lower log start is saved before the truncation. Suppose that the checkpoint says 20, and after
-// an unclean election this log is cut to 10 and refilled. After a crash, recovery would discard the
-// new records below 20, which this replica has confirmed. The property
-// `committed-records-recovered` checks it.
+// Lower offsets are saved before the truncation. Suppose that both checkpoints say 20, and after an
+// unclean election this log is cut to 10 and refilled. After a crash, the old high watermark would
+// commit the new records below 20; the test `ALowerHighWatermarkIsSavedBeforeATruncation` checks
+// it. And the old log start would discard them, although this replica has confirmed them; the
+// property `committed-records-recovered` checks it.
 void Replica::truncate(const Truncate& how) {
     const Offset end = how.restart_at.value_or(how.end);
-    if (end >= log_.log_start()) return truncate_log(how);
-    lowered_start_ = end;
-    listener_.save_log_starts(gate_.wrap([this, how] {
+    if (end >= state()->high_watermark && end >= log_.log_start()) return truncate_log(how);
+    cut_at_ = end;
+    const auto cut = [this, how] {
         if (!is_closing_ && !has_failed_) truncate_log(how);
+    };
+    listener_.save_checkpoint(storage::CheckpointKind::high_watermark, gate_.wrap([this, end, cut] {
+        if (end >= log_.log_start()) return cut();
+        listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(cut));
     }));
 }
 
@@ -577,7 +582,7 @@ void Replica::truncate_log(const Truncate& how) {
 
 void Replica::truncated(const Expected<void, IoError>& outcome) {
     if (!outcome) return fail(outcome.error());
-    lowered_start_.reset();
+    cut_at_.reset();
     const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
     if (is_from_store && log_.log_end() > state()->log_end) {
         trace::emit(runtime_.trace,

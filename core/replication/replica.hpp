@@ -194,9 +194,9 @@ public:
 
     void recovery_point_saved(Offset point) { log_.recovery_point_saved(point); }
 
-    // Returns what goes into the checkpoint: the log start, or the lower offset to which the log is
-    // being truncated.
-    Offset log_start_to_save() const { return lowered_start_.value_or(state()->log_start); }
+    // Returns what goes into the checkpoint of the log start or the high watermark: that offset, or
+    // the lower one to which the log is being truncated.
+    Offset to_save(Offset offset) const { return cut_at_ && *cut_at_ < offset ? *cut_at_ : offset; }
 
 private:
     // An event, and the bytes of its batches, which the machine does not get. Only a Produce has an
@@ -284,7 +284,7 @@ private:
     std::map<RequestToken, Answer<DeleteRecordsReply>> deletes_;
     std::map<std::uint64_t, runtime::IoDone<storage::ReadResult>> reads_;
     std::optional<Offset> recovery_point_;     // after a clean close
-    std::optional<Offset> lowered_start_;      // during a truncation below the log start
+    std::optional<Offset> cut_at_;             // during a truncation below the high watermark
     std::optional<storage::History> history_;  // during start_from_store()
     std::array<runtime::Timer, 3> timers_;
     runtime::Gate gate_;

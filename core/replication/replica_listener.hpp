@@ -5,6 +5,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/replication/partition/effects.hpp"
+#include "core/storage/log_directory.hpp"
 #include "core/storage/names.hpp"
 
 namespace glasslog::replication {
@@ -43,9 +44,8 @@ public:
     // The replica follows another leader, or can fetch again, or neither leads nor follows.
     virtual void on_following(const Replica& replica) = 0;
 
-    // Writes the checkpoint of the log starts. If that fails, on_failure is called instead of
-    // `done`.
-    virtual void save_log_starts(UniqueFunction<void()> done) = 0;
+    // Writes this offset of all replicas. If that fails, on_failure is called instead of `done`.
+    virtual void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) = 0;
 };
 
 }  // namespace glasslog::replication

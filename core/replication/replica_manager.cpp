@@ -289,8 +289,8 @@ public:
 
     void on_following(const Replica& replica) override { fetchers_.update(replica.id()); }
 
-    void save_log_starts(UniqueFunction<void()> done) override {
-        maintenance_.write(storage::CheckpointKind::log_start, std::move(done));
+    void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) override {
+        maintenance_.write(kind, std::move(done));
     }
 
     void on_alter_isr(const Replica& replica, AlterIsr change) override {

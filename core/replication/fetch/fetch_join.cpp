@@ -17,6 +17,12 @@ void add_records(ReadResult& result, storage::ReadResult read) {
     if (!result.aborted.empty()) keep_those_of(result.records.flatten().view(), result.aborted);
 }
 
+WireError error_of_read(const IoError& error) {
+    if (error.code == IoCode::not_found) return WireError::offset_out_of_range;
+    return error.code == IoCode::closed ? WireError::not_leader_or_follower
+                                        : WireError::kafka_storage_error;
+}
+
 }  // namespace
 
 FetchJoin::FetchJoin(const runtime::Runtime& runtime, Replicas replicas, RemoteReads& remote)
@@ -129,28 +135,34 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
         job.add(std::move(result));
         return true;
     }
-    replica.read(request,
-                 gate_.wrap([this, ticket, from, result = std::move(result)](
-                                Expected<storage::ReadResult, IoError> read) mutable {
-                     Job* waiting = find(ticket);
-                     if (waiting == nullptr) return;
-                     // Local retention has deleted the segment during the read (KAFKA-16073).
-                     // OFFSET_OUT_OF_RANGE would make a consumer skip records that the store still
-                     // has.
-                     if (!read && has_moved_to_store(*waiting, from)) return read_on(ticket);
-                     if (read) {
-                         add_records(result, std::move(*read));
-                     } else {
-                         const bool is_gone = read.error().code == IoCode::not_found;
-                         const bool is_closed = read.error().code == IoCode::closed;
-                         result = {.error = is_gone     ? WireError::offset_out_of_range
-                                            : is_closed ? WireError::not_leader_or_follower
-                                                        : WireError::kafka_storage_error};
-                     }
-                     waiting->add(std::move(result));
-                     read_on(ticket);
-                 }));
+    read_disk(ticket, replica, request, std::move(result));
     return false;
+}
+
+void FetchJoin::read_disk(Ticket ticket,
+                          Replica& replica,
+                          const storage::ReadRequest& request,
+                          ReadResult result) {
+    auto add = [this, ticket, &replica, from = request.from, result = std::move(result)](
+                   Expected<storage::ReadResult, IoError> read) mutable {
+        Job* const job = find(ticket);
+        if (job == nullptr) return;
+        // A truncation does not wait for reads. Suppose that this leader is deposed meanwhile, and
+        // its records 8 and 9 are replaced. A follower in the old epoch would append the new 9
+        // after its old 8. The test `ADiskReadThatOutlastsItsEpochReturnsNoRecords` checks it.
+        if (read && replica.leader_epoch() != result.leader_epoch) return read_on(ticket);
+        // Local retention has deleted the segment during the read (KAFKA-16073).
+        // OFFSET_OUT_OF_RANGE would make a consumer skip records that the store still has.
+        if (!read && has_moved_to_store(*job, from)) return read_on(ticket);
+        if (read) {
+            add_records(result, std::move(*read));
+        } else {
+            result = {.error = error_of_read(read.error())};
+        }
+        job->add(std::move(result));
+        read_on(ticket);
+    };
+    replica.read(request, gate_.wrap(std::move(add)));
 }
 
 // True if `offset` is only in the store, in the partition that the job is reading.

@@ -52,6 +52,10 @@ private:
     void read_on(Ticket ticket);
     bool read_next(Ticket ticket, Job& job);
     bool read_log(Ticket ticket, Job& job, Replica& replica, const FetchReply& reply);
+    void read_disk(Ticket ticket,
+                   Replica& replica,
+                   const storage::ReadRequest& request,
+                   ReadResult result);
     void read_store(Ticket ticket,
                     const Replica& replica,
                     const storage::ReadRequest& request,

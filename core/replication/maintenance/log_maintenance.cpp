@@ -129,10 +129,10 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
                 offsets[replica.name()] = replica.recovery_point();
                 break;
             case CheckpointKind::high_watermark:
-                offsets[replica.name()] = state->high_watermark;
+                offsets[replica.name()] = replica.to_save(state->high_watermark);
                 break;
             case CheckpointKind::log_start:
-                offsets[replica.name()] = replica.log_start_to_save();
+                offsets[replica.name()] = replica.to_save(state->log_start);
                 break;
             case CheckpointKind::clean_end:
                 break;

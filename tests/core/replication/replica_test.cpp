@@ -42,7 +42,12 @@ public:
 
     void on_following(const Replica&) override {}
 
-    void save_log_starts(UniqueFunction<void()> done) override { done(); }
+    void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) override {
+        on_save(kind);
+        done();
+    }
+
+    UniqueFunction<void(storage::CheckpointKind)> on_save = [](storage::CheckpointKind) {};
 };
 
 class ReplicaTest : public testing::Test {
@@ -175,6 +180,49 @@ TEST_F(ReplicaTest, LeadershipDuringATruncationStartsAtTheNewLogEnd) {
 
     EXPECT_EQ(state().leader_epoch, LeaderEpoch(2));
     EXPECT_EQ(state().epoch_start, Offset(3));
+}
+
+TEST_F(ReplicaTest, ALowerHighWatermarkIsSavedBeforeATruncation) {
+    for (int sequence = 0; sequence < 5; ++sequence)
+        append_and_wait(sequence);
+    follow(1);
+    std::vector<Offset> saved;
+    listener_.on_save = [&](storage::CheckpointKind kind) {
+        EXPECT_EQ(kind, storage::CheckpointKind::high_watermark);
+        EXPECT_EQ(replica_->log().log_end(), Offset(5));
+        saved.push_back(replica_->to_save(state().high_watermark));
+    };
+
+    replica_->leader_range({{LeaderEpoch(1), Offset(5)}, Offset(0), Offset(3)});
+    lab_.run_until([this] { return !state().is_truncating; });
+
+    EXPECT_THAT(saved, ElementsAre(Offset(3)));
+    EXPECT_EQ(state().log_end, Offset(3));
+}
+
+// What a replica has fetched as a follower is only on its disk.
+TEST_F(ReplicaTest, ADiskReadThatOutlastsItsEpochReturnsNoRecords) {
+    follow(1);
+    const Bytes batch = make_batch({}).flatten();
+    replica_->replicate(
+        {.requested = {LeaderEpoch(1), Offset(0)}, .batches = {*log::read_facts(batch.view())}},
+        batch,
+        [] {});
+    lab_.run_until([this] { return state().local_end == Offset(1); });
+    lead(2);
+    const auto find = [this](const PartitionId&) { return replica_.get(); };
+    MetadataTopic remote_metadata(runtime_, "PLAINTEXT");
+    RemoteReads remote(runtime_, remote_metadata, TieringRule::correct, find, {});
+    FetchJoin fetches(runtime_, {find, {}}, remote);
+    std::vector<ReadResult> results;
+
+    fetches.start({.partitions = {{{}, Offset(0), LeaderEpoch(2)}}},
+                  [&](std::vector<ReadResult> read) { results = std::move(read); });
+    follow(3);
+    lab_.run_until([&] { return !results.empty(); });
+
+    ASSERT_EQ(results.size(), 1U);
+    EXPECT_EQ(results.front().error, WireError::fenced_leader_epoch);
 }
 
 TEST_F(ReplicaTest, AFollowerDoesNotKeepTheResponseInMemory) {
