@@ -257,6 +257,12 @@ void ActiveController::written(const Plan& plan) {
     for (const Uuid& topic : plan.deletions())
         begin_deletion(topic, changes);
     if (current_) current_->respond();
+    if (have_brokers_changed_) {
+        settled_epochs_.clear();
+        image()->brokers.for_each([this](NodeId id, const metadata::BrokerPtr& broker) {
+            settled_epochs_.emplace(id, broker->epoch);
+        });
+    }
     if (std::exchange(have_brokers_changed_, false) || !changes.empty())
         links_.announce(*image(), changes, deleting_);
     if (!responses_.empty() && !response_timer_.is_armed()) {

@@ -105,6 +105,7 @@ private:
     std::set<Uuid> deleting_;  // they stay in the image until all replicas are deleted
     std::set<std::string> unreadable_topics_;
     std::map<NodeId, BrokerEpoch> shutting_down_;
+    std::map<NodeId, BrokerEpoch> settled_epochs_;  // the registrations that all ISRs agree with
     bool has_producer_ids_ = false;
 
     bool is_busy_ = false;

@@ -118,8 +118,15 @@ void ActiveController::take_cluster(StoredCluster cluster,
     // noticing. It may have lost unsynced records, so it must leave the ISR; as leader it would
     // make the others truncate them. Its epoch and the time of that write are both zxids, so they
     // can be compared. The property `leader-candidate-complete` checks it.
+    //
+    // A write that was decided before the registration can land after it, and hides the restart.
+    // Only its writer can still notice, by the epoch that it has known. The scenario
+    // `restart-before-late-write` checks it.
     settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
-        return image()->find_broker(id)->epoch.value() > cluster.written_at.at(which).value();
+        const BrokerEpoch epoch = image()->find_broker(id)->epoch;
+        const auto settled = settled_epochs_.find(id);
+        return epoch.value() > cluster.written_at.at(which).value() ||
+               (settled != settled_epochs_.end() && settled->second != epoch);
     });
 }
 
