@@ -3,6 +3,7 @@
 // must show what the response says.
 
 #include "core/broker/reactor.hpp"
+#include "core/metadata/image/features.hpp"
 #include "core/protocol/controller_api_list.hpp"
 #include "core/protocol/messages/quorum/vote.hpp"
 #include "core/raft/quorum_state.hpp"
@@ -358,7 +359,7 @@ void check_feature_updates(const Exchange& exchange) {
     if (request.validate_only || response.error_code != WireError::none) return;
     for (const auto& update : request.feature_updates) {
         check_in_image(exchange, "the feature has this level", [&](const Image& image) {
-            return level_in(image, update.feature) == update.max_version_level;
+            return metadata::finalized_level(image, update.feature) == update.max_version_level;
         });
     }
 }

@@ -300,7 +300,8 @@ void check_refused_identity(const Exchange& exchange, WireError error) {
     if constexpr (requires { request.instance_id; }) instance = request.instance_id.value_or("");
     const auto is_unknown = [&](const GroupMembers& group) {
         return !group.members.contains(request.member_id) ||
-               coordinator::row_or_empty(group.instances, request.member_id) != instance;
+               (!instance.empty() &&
+                coordinator::row_or_empty(group.instances, request.member_id) != instance);
     };
     const auto has_rival = [&](const GroupMembers& group) {
         return std::ranges::any_of(group.instances, [&](const auto& entry) {

@@ -39,7 +39,7 @@ bool has_same_entries(const Map& one, const Map& other) {
 // A level of 0 counts as absent.
 bool has_levels_of(const metadata::Image& one, const metadata::Image& other) {
     return std::ranges::all_of(other.features, [&one](const auto& feature) {
-        return level_in(one, feature.first) == feature.second;
+        return metadata::finalized_level(one, feature.first) == feature.second;
     });
 }
 
@@ -53,7 +53,7 @@ Complaint judge_candidates_of(const metadata::Image& image,
             return fmt::format("has the fenced broker {} in its ISR", node);
     }
     if (state.eligible_leader_replicas.empty() ||
-        level_in(image, std::string(metadata::elr_version)) == 0 ||
+        metadata::finalized_level(image, metadata::elr_version) == 0 ||
         std::ssize(state.isr) < min_isr_in(image, topic, state))
         return std::nullopt;
     return fmt::format("can commit records while broker {} stays eligible",
@@ -61,11 +61,6 @@ Complaint judge_candidates_of(const metadata::Image& image,
 }
 
 }  // namespace
-
-std::int16_t level_in(const metadata::Image& image, const std::string& feature) {
-    const auto found = image.features.find(feature);
-    return found == image.features.end() ? std::int16_t{0} : found->second;
-}
 
 // The bindings name all members, so that a new one does not compile until it is compared here.
 Complaint first_difference(const metadata::Image& one, const metadata::Image& other) {
@@ -97,7 +92,7 @@ Complaint first_difference(const metadata::Image& one, const metadata::Image& ot
 }
 
 Complaint judge_round_trip(const metadata::Image& image) {
-    const std::int16_t kraft_version = level_in(image, std::string(metadata::kraft_version));
+    const std::int16_t kraft_version = metadata::finalized_level(image, metadata::kraft_version);
     const auto loaded = metadata::image_of_snapshot(metadata::snapshot_values(image),
                                                     {image.offset + 1, image.epoch, kraft_version});
     const Complaint part = loaded ? first_difference(image, *loaded) : loaded.error().text();

@@ -16,9 +16,6 @@ struct CommittedBatch;
 
 namespace glasslog::sim::servers {
 
-// Returns 0 for a feature that is not finalized.
-std::int16_t level_in(const metadata::Image& image, const std::string& feature);
-
 // Names the first part in which two images differ. The cost is proportional to their difference if
 // one was derived from the other.
 Complaint first_difference(const metadata::Image& one, const metadata::Image& other);

@@ -260,8 +260,7 @@ Complaint judge_listed(const Listing& one) {
     return stances.ever(arrival, fits) ? Complaint() : "the leader has never had this offset";
 }
 
-// ----------------------------------------------------------- OffsetForLeaderEpoch and
-// DeleteRecords
+// ---------------------------------------------------------- OffsetForLeaderEpoch and DeleteRecords
 
 Complaint judge_epoch_end(const Exchange& exchange,
                           const ReplicaMirror& mirror,

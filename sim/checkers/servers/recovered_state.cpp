@@ -223,8 +223,11 @@ void CopiedSegments::add(const protocol::BatchView& batch) {
         }
         const auto& update = std::get<replication::RemoteSegmentUpdate>(record);
         const auto found = segments_.find(update.id.id);
-        if (found != segments_.end() && update.state == RemoteState::copied)
-            found->second.state = RemoteState::copied;
+        if (found == segments_.end()) return {};
+        if (update.state == RemoteState::copied) found->second.state = RemoteState::copied;
+        if (update.state == RemoteState::deleted) deleted_.insert(found->first);
+        if (update.state == RemoteState::deleting && update.custom_metadata)
+            abandoned_.insert(found->first);
         return {};
     };
     ignore(coordinator::for_each_record(batch, add_record), "brokers skip such a record, too");

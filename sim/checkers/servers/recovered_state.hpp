@@ -8,6 +8,7 @@
 #include "sim/checkers/servers/replica_mirror.hpp"
 
 #include <map>
+#include <set>
 #include <span>
 #include <string_view>
 
@@ -49,8 +50,16 @@ public:
 
     const std::map<Uuid, replication::RemoteSegment>& segments() const { return segments_; }
 
+    // True if a leader has aborted this copy, which may have continued unaware.
+    bool is_abandoned(const Uuid& segment) const { return abandoned_.contains(segment); }
+
+    // True if a leader has reported that the objects are removed.
+    bool is_deleted(const Uuid& segment) const { return deleted_.contains(segment); }
+
 private:
     std::map<Uuid, replication::RemoteSegment> segments_;
+    std::set<Uuid> abandoned_;
+    std::set<Uuid> deleted_;
 };
 
 }  // namespace glasslog::sim::servers

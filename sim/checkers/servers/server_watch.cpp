@@ -179,13 +179,15 @@ void ServerWatch::judge_wait(Conversation& conversation) {
     if (asked.rules == nullptr || asked.rules->may_wait == nullptr) return;
     const Instant now = view_.world.now();
     const Duration waited = now - conversation.waits_since;
-    if (asked.rules->may_wait({view_, conversation.line, conversation.session, asked, waited})) {
+    const Unanswered request{view_, conversation.line, conversation.session, asked, waited};
+    if (asked.rules->may_wait(request)) {
         conversation.due_since.reset();
     } else if (!conversation.due_since) {
         conversation.due_since = now;
     }
     Complaint complaint;
-    if (conversation.due_since && now - *conversation.due_since > response_delay_max_) {
+    if (conversation.due_since &&
+        now - *conversation.due_since > response_delay_max_ + lookup_pauses_max(request)) {
         complaint = fmt::format("a response has been due since {}; {}",
                                 *conversation.due_since,
                                 asked.text());

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <variant>
 
 namespace glasslog::sim::servers {
 namespace {
@@ -48,12 +49,19 @@ bool has_expired_copy(const KeptReplica& kept, const replication::Chain& chain) 
                          kept.settings.retention_ms);
 }
 
+// An upload can land after the removal of its object, if the copy was abandoned, or if the store
+// has executed a call that seemed to fail.
 void list_obsolete_objects(const KeptReplica& kept, Duration within, std::vector<Chore>& into) {
-    for (const auto& [id, segment] : kept.server.past.copies.segments()) {
+    const CopiedSegments& copies = kept.server.past.copies;
+    const bool was_flaky = std::ranges::any_of(kept.server.world.faults(), [](const auto& report) {
+        return std::holds_alternative<FlakyStore>(report.fault);
+    });
+    for (const auto& [id, segment] : copies.segments()) {
         if (segment.state != replication::RemoteState::copied ||
             segment.id.partition_id() != kept.mirror.replica().id() ||
             segment.end() > kept.state().log_start)
             continue;
+        if (copies.is_deleted(id) && (was_flaky || copies.is_abandoned(id))) continue;
         const std::string key = replication::object_key(segment.id,
                                                         segment.base,
                                                         storage::suffix(storage::SegmentFile::log));

@@ -37,22 +37,24 @@ void TimeoutWatch::see_step(const ServerView& server, const ReplicaMirror& mirro
     const replication::PartitionId& id = mirror.replica().id();
     const replication::State& state = *mirror.replica().state();
     if (state.role != replication::Role::leader || state.followers.empty()) return forget(id);
+    const Instant now = server.owner_of(id).runtime().clock.now();
     Leadership& leadership = leaderships_[id];
     if (leadership.epoch != state.leader_epoch) {
         leadership = {.epoch = state.leader_epoch, .followers = {}};
         for (const NodeId node : state.isr)
-            leadership.followers[node].caught_up_at = server.owner_of(id).runtime().clock.now();
+            leadership.followers[node].caught_up_at = now;
     }
     for (const replication::Follower& follower : state.followers) {
         FollowerPace& pace = leadership.followers[follower.node];
         if (follower.log_end == no_offset) pace.end_then = no_offset;
-        if (follower.log_end == no_offset || follower.fetched_at == pace.fetched_at) continue;
+        if (follower.log_end == no_offset || follower.fetched_at != now) continue;
         if (follower.log_end >= state.local_end) {
-            pace.caught_up_at = follower.fetched_at;
+            pace.caught_up_at = now;
         } else if (pace.end_then != no_offset && follower.log_end >= pace.end_then) {
             pace.caught_up_at = pace.fetched_at;
         }
-        pace.fetched_at = follower.fetched_at;
+        // Any step at the time of the last Fetch may be another one.
+        pace.fetched_at = now;
         pace.end_then = state.local_end;
     }
     const bool was_proposing = std::exchange(leadership.is_proposing, state.proposed.has_value());

@@ -3,12 +3,14 @@
 #include "core/protocol/messages/groups/join_group.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
+#include "core/protocol/messages/partitions/list_offsets.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/share/share_fetch.hpp"
 #include "core/protocol/messages/transactions/write_txn_markers.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 #include <algorithm>
-#include <map>
+#include <variant>
 
 namespace glasslog::sim::servers {
 namespace {
@@ -144,17 +146,43 @@ bool share_fetch_waits(const Unanswered& request) {
     return request.waited <= Duration::milliseconds(fetch.max_wait_ms) || may_read_store(request);
 }
 
-// A follower never gets records from the store.
+// The session of a follower hides nothing, because it ends with its connection. A follower gets
+// records from the store while its leader knows no copy to which it could skip.
 bool fetch_waits(const Unanswered& request) {
     if (fetcher_of(request.asked) == no_node && may_read_store(request)) return true;
     const auto& fetch = request.asked.as<FetchRequest>();
-    if (request.waited > Duration::milliseconds(fetch.max_wait_ms)) return false;
     FetchSession session = request.session;
     session.follow(fetch);
-    return std::ranges::none_of(session.positions, [&](const auto& entry) {
-        const ReplicaMirror* const mirror = present_replica(request, entry.first);
-        return mirror != nullptr && has_news_for(request, *mirror, entry.second.asked);
-    });
+    bool is_due = request.waited > Duration::milliseconds(fetch.max_wait_ms);
+    for (const auto& [named, position] : session.positions) {
+        const ReplicaMirror* const mirror = present_replica(request, named);
+        if (mirror == nullptr) continue;
+        const replication::Replica& replica = mirror->replica();
+        if (replica.has_remote_part() && position.asked.fetch_offset < replica.log().local_start())
+            return true;
+        is_due = is_due || has_news_for(request, *mirror, position.asked);
+    }
+    return !is_due;
+}
+
+// A request reads its partitions one after another, and each lookup can pause for this long.
+Duration lookup_pauses_max(const Unanswered& request) {
+    constexpr Duration pause_max = Duration::milliseconds(150);
+    constexpr std::int64_t slow_lookup =
+        ForceRarePath::first_named + static_cast<std::int64_t>(runtime::RarePath::slow_lookup);
+    const auto slows_lookups = [](const FaultReport& report) {
+        const auto* const forced = std::get_if<ForceRarePath>(&report.fault);
+        return forced != nullptr &&
+               (forced->path < ForceRarePath::first_named || forced->path == slow_lookup);
+    };
+    const protocol::ApiKey key = request.asked.header.request_api_key;
+    const bool reads_logs = key == FetchRequest::key || key == protocol::ShareFetchRequest::key ||
+                            key == protocol::ListOffsetsRequest::key;
+    if (!reads_logs || std::ranges::none_of(request.server.world.faults(), slows_lookups))
+        return {};
+    return pause_max * std::ranges::count_if(request.server.replicas, [](const auto& entry) {
+               return entry.second.replica().log().has_sealed_segment();
+           });
 }
 
 }  // namespace glasslog::sim::servers

@@ -41,4 +41,7 @@ bool delete_records_waits(const Unanswered& request);
 bool fetch_waits(const Unanswered& request);
 bool share_fetch_waits(const Unanswered& request);
 
+// Returns how long the rare path slow-lookup can delay the response.
+Duration lookup_pauses_max(const Unanswered& request);
+
 }  // namespace glasslog::sim::servers
