@@ -174,6 +174,14 @@ inline constexpr Property candidates_current{
     .violated = tr_later("the controller trusts a replica that may lack records"),
     .source = "KIP-380, KIP-631, KIP-966"};
 
+inline constexpr Property work_scheduled{
+    .name = "work-scheduled",
+    .needs = Need::brokers,
+    .statement =
+        "After each step, a server has committed, admitted to the ISR and elected all that it can. "
+        "A timer runs for each request, follower and member that it waits for.",
+    .violated = tr_later("a server has forgotten what it had to do next")};
+
 inline constexpr const Property* server_list[]{&responses_sound,
                                                &responses_well_formed,
                                                &responses_timely,
@@ -192,7 +200,8 @@ inline constexpr const Property* server_list[]{&responses_sound,
                                                &snapshot_restores_state,
                                                &copies_match_log,
                                                &timeouts_respected,
-                                               &candidates_current};
+                                               &candidates_current,
+                                               &work_scheduled};
 
 }  // namespace property
 

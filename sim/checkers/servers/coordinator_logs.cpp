@@ -8,6 +8,7 @@
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/coordinator/transaction/machine/coordinator.hpp"
 #include "core/protocol/messages/share/state_records.hpp"
+#include "sim/checkers/servers/duties.hpp"
 #include "sim/specification/groups.hpp"
 
 #include <fmt/format.h>
@@ -61,6 +62,34 @@ GroupMembers members_of(const coordinator::StoredGroup& stored) {
     add_instances(stored.members);
     add_instances(stored.streams.members);
     return group;
+}
+
+// The replay of a log derives these values with the code of the coordinator, so it would repeat a
+// mistake in them.
+bool has_right_tallies(const coordinator::StoredGroup& stored) {
+    coordinator::OwnerCounts owners;
+    for (const auto& [id, current] : stored.assignments) {
+        for (const auto* const owned : {&current.assigned, &current.revoking}) {
+            for (const auto& [partition, epoch] : *owned)
+                ++owners[partition];
+        }
+    }
+    coordinator::NameCounts names;
+    coordinator::NameCounts regexes;
+    std::int32_t classic_count = 0;
+    for (const auto& [id, member] : stored.members) {
+        for (const std::string& name : member.subscribed_topic_names)
+            ++names[name];
+        if (member.subscribed_topic_regex.value_or("") != "")
+            ++regexes[*member.subscribed_topic_regex];
+        if (member.classic_member_metadata) ++classic_count;
+    }
+    const auto is_static = [&](const auto& entry) {
+        return coordinator::row_or_empty(stored.members, entry.second).instance_id == entry.first;
+    };
+    return owners == stored.owners && names == stored.subscribed_names &&
+           regexes == stored.subscribed_regexes && classic_count == stored.classic_member_count &&
+           std::ranges::all_of(stored.static_members, is_static);
 }
 
 // A classic group works in memory, and stores only the result of each rebalance.
@@ -225,6 +254,11 @@ Complaint GroupLog::judge_state(broker::Reactor& owner, Offset /*log_start*/) co
             return fmt::format("group {} has other rows than its records describe", id);
         if (!is_stored_generation(group))
             return fmt::format("group {} has another generation than it has stored", id);
+        if (!has_right_tallies(group.stored) ||
+            state.with_pending.contains(id) == group.stored.pending.empty())
+            return fmt::format("group {} has other counts or indexes than its rows give", id);
+        if (const Complaint complaint = judge_duties(group))
+            return fmt::format("group {} {}", id, *complaint);
     }
     // A loaded member needs its timers, which no record describes. A second owner of a partition is
     // a wrong decision, which has its own property.

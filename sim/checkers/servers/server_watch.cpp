@@ -6,6 +6,7 @@
 #include "core/protocol/messages/security/sasl_handshake.hpp"
 #include "core/raft/driver/replicated_log.hpp"
 #include "sim/checkers/servers/api_table.hpp"
+#include "sim/checkers/servers/duties.hpp"
 #include "sim/specification/servers.hpp"
 
 #include <fmt/format.h>
@@ -199,7 +200,7 @@ void ServerWatch::judge_wait(Conversation& conversation) {
 // ---------------------------------------------------------------------------------------- metadata
 
 void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBatch* batch) {
-    const metadata::ImagePtr& before = view_.images.last();
+    const metadata::ImagePtr before = view_.images.last();
     if (batch != nullptr) timeouts_.see_batch(view_, batch->epoch, before.get(), image);
     const bool has_changed = before == nullptr || first_difference(*before, image);
     if (has_changed)
@@ -208,15 +209,18 @@ void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBat
                          view_.ticks);
     if (batch == nullptr) return judge_snapshot(image);
     if (metadata::Service* const service = view_.program.metadata()) {
-        const Offset log_start = service->log().state().log_start;
-        if (view_.replayed.log_start != log_start) view_.replayed = {log_start};
+        const raft::State& quorum = service->log().state();
+        if (view_.replayed.log_start != quorum.log_start) view_.replayed = {quorum.log_start};
         view_.replayed.bytes += std::ssize(batch->bytes);
+        if (quorum.role == raft::Role::leader && !quorum.is_failed)
+            view_.report(property::work_scheduled, judge_duties(quorum));
     }
     const bool is_first = view_.past.metadata.add(*batch, view_.images.last());
     if (!is_first || !has_changed || image.topics.size() > round_trip_topics_max) return;
     view_.report(property::snapshot_restores_state, judge_round_trip(image));
-    if (image.topics.size() > 0)
-        view_.report(property::candidates_current, judge_candidates(image));
+    if (image.topics.size() == 0) return;
+    view_.report(property::candidates_current, judge_candidates(image));
+    if (before != nullptr) view_.report(property::work_scheduled, judge_duties(*before, image));
 }
 
 void ServerWatch::judge_snapshot(const metadata::Image& loaded) {
@@ -278,6 +282,8 @@ void ServerWatch::on_step(const replication::Replica& replica) {
     mirror.trim();
     timeouts_.see_step(view_, mirror);
     const Stance& stance = mirror.stances().last();
+    if (stance.leads() && !replica.state()->is_failed)
+        view_.report(property::work_scheduled, judge_duties(*replica.state()), &mirror);
     PartitionPast& past = view_.past.partitions[replica.id()];
     past.high_watermark = std::max(past.high_watermark, stance.high_watermark);
     past.log_start = std::max(past.log_start, stance.log_start);

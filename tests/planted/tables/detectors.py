@@ -119,6 +119,11 @@ MUTANTS = {
         "        follower->caught_up_at = now_;\n",
         "",
         "timeouts.scenario", "timeouts-respected"),
+    "an append does not start the timer of the ISR": (
+        "core/replication/partition/writes.cpp",
+        "    arm_isr_timer();\n",
+        "",
+        "timeouts.scenario", "work-scheduled"),
     "a setACL needs only the permission to read": (
         "core/zookeeper/tree/transaction.cpp",
         "access(request.path, Permission::admin)",
