@@ -169,7 +169,8 @@ inline constexpr Property candidates_current{
     .name = "candidates-current",
     .needs = Need::brokers,
     .statement =
-        "A fenced or restarted broker does not go on leading, and stays in an ISR only as its "
+        "A fenced, stopping or restarted broker, or one whose directory has failed, does not go on "
+        "leading, and stays in an ISR only as its "
         "last member. A partition that can commit records has no eligible leader replicas.",
     .violated = tr_later("the controller trusts a replica that may lack records"),
     .source = "KIP-380, KIP-631, KIP-966"};

@@ -50,6 +50,12 @@ bool is_same_content(PartitionState before, const PartitionState& after) {
     return before == after;
 }
 
+// Giving up a replica that was still being added does not count.
+bool lowers_replication_factor(const PartitionState& before, const PartitionState& after) {
+    return contains_all(after.replicas, before.adding_replicas) &&
+           after.replicas.size() + before.adding_replicas.size() < before.replicas.size();
+}
+
 Finding partition_finding(const PartitionState& before,
                           const PartitionState& after,
                           const Image& image) {
@@ -72,6 +78,10 @@ Finding partition_finding(const PartitionState& before,
         !contains_all(after.isr,
                       without(before.adding_replicas, without(before.replicas, after.replicas)))) {
         return "replica-sets: a replica was removed before the added ones were in sync";
+    }
+    if (lost_replica && after.leader_recovery_state == leader_recovered &&
+        lowers_replication_factor(before, after) && after.isr.size() < after.replicas.size()) {
+        return "replica-sets: the replication factor fell before the rest was in sync";
     }
     for (const NodeId node : after.isr) {
         const bool has_joined = !contains(before.isr, node) && after.leader != no_node;
@@ -201,6 +211,17 @@ Finding records_finding(const Decision& decision) {
     return std::nullopt;
 }
 
+Finding sessions_finding(const Image& image, const SoftState& soft, Instant wake_at) {
+    Finding finding;
+    image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
+        const auto session = soft.sessions.find(id);
+        const bool ends = session != soft.sessions.end() && wake_at <= session->second.deadline;
+        if (!broker->is_fenced && !ends)
+            finding = fmt::format("sessions-end: no timer will fence broker {}", id);
+    });
+    return finding;
+}
+
 }  // namespace
 
 Finding check_invariants(const Image& image) {
@@ -275,6 +296,11 @@ Finding check_decision(const Image& before, const Request& request, const Decisi
 }
 
 Finding check(const ControllerStep& step) {
+    // A decision with records can end a session before the image shows the fencing.
+    if (step.soft != nullptr && step.decision->records.empty()) {
+        if (auto finding = sessions_finding(step.before, *step.soft, step.decision->wake_at))
+            return finding;
+    }
     if (step.request != nullptr) return check_decision(step.before, *step.request, *step.decision);
     if (step.decision != nullptr) return records_finding(*step.decision);
     if (auto finding = check_step(step.before, step.after)) return finding;

@@ -15,6 +15,7 @@
 //   one-change        a decision sets the ISR, leader and replicas of a partition in one record;
 //                     a second one would be based on the same image, and undo the first
 //   fence-order       the record that fences a broker follows the changes of its partitions
+//   sessions-end      each unfenced broker has a session, and the controller wakes up at its end
 //
 // See docs/explanation/controller.md, "Rules and invariants".
 
@@ -43,6 +44,7 @@ struct ControllerStep {
     const Image& after;
     const Request* request = nullptr;    // set by handle()
     const Decision* decision = nullptr;  // set by handle() and on_timer()
+    const SoftState* soft = nullptr;     // as that decision has left it
 };
 
 // Runs all checks that apply to the step.

@@ -72,7 +72,7 @@ ControllerShard::Decision ControllerShard::handle(const Request& request,
                                                   Instant now,
                                                   Offset log_end) {
     metadata::Decision decision = controller_.handle(request, token, {now, log_end});
-    observe({image(), image(), &request, &decision});
+    observe({image(), image(), &request, &decision, &controller_.soft()});
     const Origin origin = is_user_operation(request) ? Origin::user : Origin::controller;
     Decision result{batches_for(std::move(decision.records), origin),
                     std::move(decision.replies),
@@ -87,7 +87,7 @@ ControllerShard::Decision ControllerShard::handle(const Request& request,
 
 ControllerShard::Decision ControllerShard::on_timer(Instant now, Offset log_end) {
     metadata::Decision decision = controller_.on_timer({now, log_end});
-    observe({image(), image(), nullptr, &decision});
+    observe({image(), image(), nullptr, &decision, &controller_.soft()});
     return {batches_for(std::move(decision.records)),
             std::move(decision.replies),
             decision.wake_at};

@@ -232,6 +232,10 @@ void check_delete_topics(const Exchange& exchange) {
             return (result.topic_id.is_zero() ? image.find_topic(result.name.value_or(""))
                                               : image.find_topic(result.topic_id)) == nullptr;
         });
+        if (result.error_code != WireError::none || !result.name) continue;
+        check_in_image(exchange, "its settings are gone with the topic", [&](const Image& image) {
+            return image.configs_of({protocol::ConfigResourceType::topic, *result.name}).empty();
+        });
     }
 }
 

@@ -1,5 +1,6 @@
 #include "sim/checkers/servers/metadata_history.hpp"
 
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/image_records.hpp"
 #include "core/raft/driver/replicated_log.hpp"
@@ -51,6 +52,11 @@ Complaint judge_candidates_of(const metadata::Image& image,
         const metadata::Broker* const broker = image.find_broker(node);
         if (broker == nullptr || broker->is_fenced)
             return fmt::format("has the fenced broker {} in its ISR", node);
+        if (broker->is_in_controlled_shutdown)
+            return fmt::format("keeps broker {} in its ISR, although that shuts down", node);
+        if (metadata::has_directory_ids(image) && metadata::is_replica_offline(image, state, node))
+            return fmt::format("keeps broker {} in its ISR, although its directory is offline",
+                               node);
     }
     if (state.eligible_leader_replicas.empty() ||
         metadata::finalized_level(image, metadata::elr_version) == 0 ||
