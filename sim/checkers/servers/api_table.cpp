@@ -206,7 +206,8 @@ void add_group_apis(Table& t) {
           {unknown_member_id, fenced_instance_id, illegal_generation, rebalance_in_progress,
            stale_member_epoch, unknown_topic_or_partition, unknown_topic_id,
            offset_metadata_too_large, invalid_commit_offset_size})
-        .echoes(Echo::partitions).waits(waits_for_coordinator_log).checks(check_offset_commit);
+        .echoes(Echo::partitions).waits(waits_for_coordinator_log)
+        .checks(check_offset_commit, note_offset_commit);
     t.add(api<protocol::OffsetFetchRequest>, of_groups,
           {unknown_member_id, stale_member_epoch, unstable_offset_commit,
            unknown_topic_or_partition, unknown_topic_id})
@@ -268,7 +269,7 @@ void add_transaction_apis(Table& t) {
           {invalid_group_id, group_id_not_found, unknown_member_id, fenced_instance_id,
            illegal_generation, stale_member_epoch, unknown_topic_or_partition, unknown_topic_id,
            offset_metadata_too_large, invalid_commit_offset_size})
-        .echoes(Echo::partitions).checks(check_pending_offsets);
+        .echoes(Echo::partitions).checks(check_pending_offsets, note_pending_offsets);
     t.add(api<protocol::WriteTxnMarkersRequest>, of_logs,
           {not_enough_replicas, not_enough_replicas_after_append, invalid_producer_epoch,
            transaction_coordinator_fenced, invalid_topic_exception})

@@ -39,6 +39,8 @@ GroupMembers members_of(const coordinator::StoredGroup& stored) {
         GroupMembers::Member& member = group.members[id] = {current.epoch, current.previous_epoch};
         for (const auto& [partition, epoch] : current.assigned)
             member.assigned.emplace(partition.topic.text(), partition.index);
+        member.owned = current.assigned;
+        member.owned->insert(current.revoking.begin(), current.revoking.end());
     }
     for (const auto& [id, current] : stored.share.assignments) {
         auto& member = group.members[id] = {current.member_epoch, current.previous_member_epoch};

@@ -114,6 +114,9 @@ struct GroupMembers {
         std::int32_t epoch = 0;
         std::int32_t previous_epoch = 0;
         Holdings assigned = {};
+        // Only a consumer group has this: since when the member has owned each partition, including
+        // those that it is revoking.
+        std::optional<coordinator::PartitionEpochs> owned = {};
     };
 
     std::optional<protocol::GroupMetadataValue> classic;

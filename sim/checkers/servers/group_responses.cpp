@@ -11,6 +11,7 @@
 #include "core/protocol/messages/share/share_group_describe.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "sim/checkers/servers/response_checks.hpp"
+#include "sim/specification/groups.hpp"
 #include "sim/specification/servers.hpp"
 
 #include <fmt/format.h>
@@ -254,14 +255,25 @@ struct BeatResult {
     std::string member_id;
     std::int32_t epoch = 0;
     std::optional<Holdings> assigned = {};
+    // What the request has reported, if that alone decides whether its previous epoch passes.
+    std::optional<Holdings> reported = {};
 };
 
-template <typename Assignment>
-Holdings holdings_in(const Assignment& assignment) {
+template <typename Topic>
+Holdings holdings_in(const std::vector<Topic>& topics) {
     Holdings all;
-    for (const auto& topic : assignment.topic_partitions) {
+    for (const Topic& topic : topics) {
         for (const PartitionIndex index : topic.partitions)
             all.emplace(topic.topic_id.text(), index);
+    }
+    return all;
+}
+
+Holdings holdings_in(const std::vector<protocol::StreamsTaskIds>& list) {
+    Holdings all;
+    for (const protocol::StreamsTaskIds& tasks : list) {
+        for (const PartitionIndex index : tasks.partitions)
+            all.emplace(tasks.subtopology_id, index);
     }
     return all;
 }
@@ -269,7 +281,7 @@ Holdings holdings_in(const Assignment& assignment) {
 template <typename Response>
 BeatResult beat_result_of(const Response& response) {
     BeatResult result{response.error_code, response.member_id.value_or(""), response.member_epoch};
-    if (response.assignment) result.assigned = holdings_in(*response.assignment);
+    if (response.assignment) result.assigned = holdings_in(response.assignment->topic_partitions);
     return result;
 }
 
@@ -326,8 +338,16 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
     };
     using Member = GroupMembers::Member;
     const std::int32_t sent = request.member_epoch;
-    if (result.error == WireError::fenced_member_epoch)
-        check("the member has another epoch", [&](const Member& one) { return one.epoch != sent; });
+    const auto is_repetition = [&](const Member& one) {
+        return one.previous_epoch == sent &&
+               (!result.reported || std::ranges::includes(one.assigned, *result.reported));
+    };
+    if (result.error == WireError::fenced_member_epoch) {
+        check("the epoch of the request is outdated", [&](const Member& one) {
+            return one.epoch != sent &&
+                   !(result.reported && sent < one.epoch && is_repetition(one));
+        });
+    }
     check_refused_identity<Request>(exchange, result.error);
     if (result.error != WireError::none) return;
     if (sent < 0)
@@ -335,7 +355,7 @@ void check_beat(const Exchange& exchange, const BeatResult& result) {
     check_session(exchange, request.group_id, id);
     if (sent > 0) {
         check("the epoch of the request is valid",
-              [&](const Member& one) { return one.epoch == sent || one.previous_epoch == sent; });
+              [&](const Member& one) { return one.epoch == sent || is_repetition(one); });
     }
     check("the member has this epoch and assignment", [&](const Member& one) {
         return one.epoch == result.epoch &&
@@ -353,7 +373,8 @@ void check_described_members(const Exchange& exchange) {
             const auto is_stored = [&](const auto& member) {
                 const auto own = group.members.find(member.member_id);
                 return own != group.members.end() && own->second.epoch == member.member_epoch &&
-                       std::ranges::includes(own->second.assigned, holdings_in(member.assignment));
+                       std::ranges::includes(own->second.assigned,
+                                             holdings_in(member.assignment.topic_partitions));
             };
             return shown.members.size() == group.members.size() &&
                    std::ranges::all_of(shown.members, is_stored);
@@ -362,10 +383,86 @@ void check_described_members(const Exchange& exchange) {
     }
 }
 
+// -------------------------------------------------------------------------------------- committers
+
+// The partitions that a response accepts from a member, or else refuses because it is outdated.
+struct CommitVerdict {
+    bool is_accepted = false;
+    coordinator::Partitions partitions;
+};
+
+// It has no partitions after other errors, or if a topic has been replaced.
+template <typename Request>
+CommitVerdict commit_verdict_of(const Exchange& exchange) {
+    CommitVerdict verdict;
+    for (const auto& topic : exchange.response_to<Request>().topics) {
+        for (const auto& [index, error] : topic.partitions) {
+            if (error != WireError::none && error != WireError::unknown_member_id &&
+                error != WireError::illegal_generation && error != WireError::stale_member_epoch)
+                continue;
+            const auto* const lasting = exchange.lasting_topic({topic.name, topic.topic_id, index});
+            if (lasting == nullptr) return {};
+            verdict.is_accepted = error == WireError::none;
+            verdict.partitions.insert({lasting->id, index});
+        }
+    }
+    return verdict;
+}
+
+// An older epoch is valid for the partitions that the member has owned ever since (KIP-1251).
+bool fits_epoch(const CommitVerdict& verdict, std::int32_t sent, const GroupMembers::Member& one) {
+    if (sent >= one.epoch) return verdict.is_accepted == (sent == one.epoch);
+    if (!one.owned) return true;
+    const auto is_owned_since = [&](const coordinator::TopicIdPartition& partition) {
+        return one.owned->contains(partition) && one.owned->at(partition) <= sent;
+    };
+    return verdict.is_accepted == std::ranges::all_of(verdict.partitions, is_owned_since);
+}
+
+// An outdated commit does harm only if another member has got further, and a wrong refusal only
+// costs a transaction. So neither would show in most runs.
+template <typename Request>
+void check_committer(const Exchange& exchange) {
+    const auto& request = exchange.asked.as<Request>();
+    const std::int32_t sent = request.generation_id_or_member_epoch;
+    const CommitVerdict verdict = commit_verdict_of<Request>(exchange);
+    if (sent <= 0 || verdict.partitions.empty()) return;
+    const Property& rule =
+        verdict.is_accepted ? property::commit_fenced : property::group_answers_committed;
+    const char* const claim =
+        verdict.is_accepted ? "the member may commit" : "the member is outdated";
+
+    const std::optional<ClassicStanding>& standing = exchange.asked.standing;
+    if (standing && standing == standing_of(exchange.server, *exchange.image, request)) {
+        Complaint complaint;
+        if (verdict.is_accepted != (standing->is_member && standing->generation == sent))
+            complaint =
+                fmt::format("in generation {}, it is false that {}", standing->generation, claim);
+        return exchange.report(rule, complaint);
+    }
+    const auto fits = [&](const GroupMembers& group) {
+        if (group.members.empty()) return true;  // the log lacks the rebalances of a classic group
+        const bool is_known = group.members.contains(request.member_id) &&
+                              (!request.group_instance_id ||
+                               request.group_instance_id ==
+                                   coordinator::row_or_empty(group.instances, request.member_id));
+        return is_known ? fits_epoch(verdict, sent, group.members.at(request.member_id))
+                        : !verdict.is_accepted;
+    };
+    exchange.check_claim<GroupLog>(rule, request.group_id, claim, [&](const AtGroups& at) {
+        return at.shows(at.log.groups()[request.group_id], fits);
+    });
+}
+
 }  // namespace
+
+void note_offset_commit(ServerView& server, Asked& asked) {
+    asked.standing = standing_of(server, *asked.image, asked.as<protocol::OffsetCommitRequest>());
+}
 
 void check_offset_commit(const Exchange& exchange) {
     using Request = protocol::OffsetCommitRequest;
+    check_committer<Request>(exchange);
     for (const auto& entry : confirmed_offsets<Request>(exchange)) {
         const auto is_stored = [&](const GroupOffsets& offsets, const Uuid&) {
             return offsets.committed && is_offset_of(*offsets.committed, entry.second);
@@ -375,8 +472,14 @@ void check_offset_commit(const Exchange& exchange) {
     }
 }
 
+void note_pending_offsets(ServerView& server, Asked& asked) {
+    asked.standing =
+        standing_of(server, *asked.image, asked.as<protocol::TxnOffsetCommitRequest>());
+}
+
 void check_pending_offsets(const Exchange& exchange) {
     using Request = protocol::TxnOffsetCommitRequest;
+    check_committer<Request>(exchange);
     const auto& request = exchange.asked.as<Request>();
     for (const auto& entry : confirmed_offsets<Request>(exchange)) {
         const auto is_pending = [&](const GroupOffsets& offsets, const Uuid&) {
@@ -532,12 +635,17 @@ void check_described_groups(const Exchange& exchange) {
 
 void check_consumer_heartbeat(const Exchange& exchange) {
     using Request = protocol::ConsumerGroupHeartbeatRequest;
-    check_beat<Request>(exchange, beat_result_of(exchange.response_to<Request>()));
+    BeatResult result = beat_result_of(exchange.response_to<Request>());
+    const auto& request = exchange.asked.as<Request>();
+    if (request.topic_partitions) result.reported = holdings_in(*request.topic_partitions);
+    check_beat<Request>(exchange, result);
 }
 
 void check_share_heartbeat(const Exchange& exchange) {
     using Request = protocol::ShareGroupHeartbeatRequest;
-    check_beat<Request>(exchange, beat_result_of(exchange.response_to<Request>()));
+    BeatResult result = beat_result_of(exchange.response_to<Request>());
+    result.reported.emplace();  // a worker owns no partitions
+    check_beat<Request>(exchange, result);
 }
 
 void check_described_consumers(const Exchange& exchange) {
@@ -552,13 +660,10 @@ void check_streams_heartbeat(const Exchange& exchange) {
     using Request = protocol::StreamsGroupHeartbeatRequest;
     const auto& response = exchange.response_to<Request>();
     BeatResult result{response.error_code, response.member_id, response.member_epoch};
-    if (response.active_tasks) {
-        result.assigned.emplace();
-        for (const protocol::StreamsTaskIds& tasks : *response.active_tasks) {
-            for (const PartitionIndex index : tasks.partitions)
-                result.assigned->emplace(tasks.subtopology_id, index);
-        }
-    }
+    if (response.active_tasks) result.assigned = holdings_in(*response.active_tasks);
+    const auto& request = exchange.asked.as<Request>();
+    if (request.active_tasks && request.standby_tasks && request.standby_tasks->empty())
+        result.reported = holdings_in(*request.active_tasks);
     check_beat<Request>(exchange, result);
 }
 

@@ -56,7 +56,9 @@ void check_feature_updates(const Exchange& exchange);
 void check_vote(const Exchange& exchange);
 
 // --- group_responses.cpp
+void note_offset_commit(ServerView& server, Asked& asked);
 void check_offset_commit(const Exchange& exchange);
+void note_pending_offsets(ServerView& server, Asked& asked);
 void check_pending_offsets(const Exchange& exchange);
 void check_offset_fetch(const Exchange& exchange);
 void check_offset_delete(const Exchange& exchange);

@@ -47,11 +47,36 @@ void check_transaction(const Exchange& exchange,
     exchange.check_claim<TransactionLog>(property::transaction_answers_committed, id, claim, shows);
 }
 
+// After these errors, a producer reports that its transaction has failed, or ends its application.
+bool is_final_refusal(WireError error) {
+    return error == WireError::producer_fenced || error == WireError::invalid_producer_epoch ||
+           error == WireError::invalid_producer_id_mapping || error == WireError::invalid_txn_state;
+}
+
+// An unknown transactional id is a reason for any refusal.
+void check_refusal(const Exchange& exchange,
+                   const std::string& id,
+                   const char* claim,
+                   const std::function<bool(const LoggedTransaction&)>& must_pass) {
+    const auto shows = [&](const Coordinated<TransactionLog>& at) {
+        return at.shows(at.log.transactions()[id],
+                        [&](const std::optional<LoggedTransaction>& logged) {
+                            return !logged || !must_pass(*logged);
+                        });
+    };
+    exchange.check_claim<TransactionLog>(property::transaction_answers_committed, id, claim, shows);
+}
+
 // A producer that is fenced ends its application. The highest epoch is only for markers.
 void check_fenced(const Exchange& exchange,
                   const std::string& id,
                   Producer sender,
                   WireError error) {
+    if (error == WireError::invalid_producer_id_mapping) {
+        check_refusal(exchange, id, "the producer id is unknown", [&](const auto& logged) {
+            return logged.producer_id == sender.id;
+        });
+    }
     if (error != WireError::producer_fenced && error != WireError::invalid_producer_epoch) return;
     check_transaction(exchange,
                       id,
@@ -120,6 +145,23 @@ bool is_decided_as_asked(const Exchange& exchange, const LoggedTransaction& logg
                              ? logged.producer_epoch.value() - sender.epoch.value() == 1
                              : logged.previous_producer_id == sender.id;
     return follows && next == Producer{response.producer_id, response.producer_epoch};
+}
+
+// True if the request ends the open transaction of its sender, or repeats the end of the last one.
+// The repetition of an abort in version 5 can also come from a producer that has been replaced.
+bool must_end(const Exchange& exchange, const LoggedTransaction& logged) {
+    const auto& request = exchange.asked.as<protocol::EndTxnRequest>();
+    const Producer sender{request.producer_id, request.producer_epoch};
+    const Phase phase = phase_in(logged);
+    if (logged.producer_epoch > coordinator::transaction::epoch_max) return false;
+    if (phase == Phase::ongoing) return producer_in(logged) == sender;
+    if (phase != (request.committed ? Phase::complete_commit : Phase::complete_abort)) return false;
+    if (exchange.version() < 5) return producer_in(logged) == sender;
+    if (!request.committed || logged.client_transaction_version < 2) return false;
+    if (logged.producer_id == sender.id)
+        return logged.producer_epoch.value() - sender.epoch.value() == 1;
+    return sender == Producer{logged.previous_producer_id, coordinator::transaction::epoch_max} &&
+           logged.producer_epoch == ProducerEpoch(0);
 }
 
 // The coordinator forgets a transaction when all its markers are confirmed.
@@ -217,6 +259,12 @@ void check_end_transaction(const Exchange& exchange) {
     const WireError error = exchange.response_to<protocol::EndTxnRequest>().error_code;
     const std::string& id = request.transactional_id;
     check_fenced(exchange, id, {request.producer_id, request.producer_epoch}, error);
+    if (is_final_refusal(error)) {
+        check_refusal(exchange,
+                      id,
+                      "the transaction cannot end like this",
+                      [&](const auto& logged) { return must_end(exchange, logged); });
+    }
     if (error != WireError::none) return;
     check_transaction(exchange, id, "the transaction ends as requested", [&](const auto& logged) {
         return is_decided_as_asked(exchange, logged);
