@@ -36,6 +36,7 @@ struct FetchSession {
     struct Position {
         protocol::FetchRequest::Partition asked;
         Offset high_watermark = no_offset;  // as the last response with this partition had it
+        Offset log_start = no_offset;       // likewise
     };
 
     // Applies a request. If it continues a session from another connection, only the partitions

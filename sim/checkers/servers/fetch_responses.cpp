@@ -42,11 +42,15 @@ public:
         return hides_aborted ? judge_aborted(result, served) : std::nullopt;
     }
 
-    // A session may omit a partition only if the consumer already has its high watermark.
-    Complaint judge_omission(Offset known) const {
-        if (ever([known](const Stance& stance) { return stance.high_watermark == known; }))
-            return std::nullopt;
-        return "the session omits the partition, although its high watermark has changed";
+    // A session may omit a partition only if the consumer already has its offsets, and is due no
+    // error.
+    Complaint judge_omission(const FetchSession::Position& known) const {
+        const auto has_no_news = [&](const Stance& stance) {
+            return may_serve(stance) && stance.high_watermark == known.high_watermark &&
+                   stance.log_start == known.log_start;
+        };
+        if (ever(has_no_news)) return std::nullopt;
+        return "the session omits the partition, although its offsets or its leader have changed";
     }
 
     // True if a batch could be read from the disk during the whole request.
@@ -224,6 +228,7 @@ void check_fetched(const Exchange& exchange,
                         "the response has a partition twice, or one that was not requested");
     if (!is_known) return;
     position->second.high_watermark = has_failed ? no_offset : result.high_watermark;
+    position->second.log_start = result.log_start_offset;
     const ReplicaMirror* const mirror = exchange.replica(named);
     if (mirror == nullptr) return;
     const auto [leader, epoch] = result.current_leader;
@@ -244,9 +249,7 @@ void check_nothing_withheld(const Exchange& exchange, const FetchTotals& totals)
         if (mirror == nullptr) continue;
         const PartitionFetch fetch(exchange, *mirror, position.asked);
         if (is_omitted && position.high_watermark != no_offset)
-            exchange.report(property::fetch_matches_log,
-                            fetch.judge_omission(position.high_watermark),
-                            mirror);
+            exchange.report(property::fetch_matches_log, fetch.judge_omission(position), mirror);
         if (!totals.has_news && request.min_bytes <= 1 && fetch.has_had_records())
             exchange.report(property::fetch_matches_log,
                             "the readable records are withheld",

@@ -235,6 +235,15 @@ Complaint judge_search(const Listing& one) {
                        missed.timestamp);
 }
 
+// A follower that starts from the store relies on these positions (KIP-405, KIP-1005, KIP-1023).
+Offset tier_position(std::int64_t timestamp, const Stance& stance) {
+    if (timestamp == protocol::earliest_local_timestamp)
+        return std::max(stance.log_start, stance.local_start);
+    if (stance.copied_end <= stance.log_start) return no_offset;
+    if (timestamp == protocol::latest_tiered_timestamp) return stance.copied_end - 1;
+    return stance.copied_end < stance.log_end ? stance.copied_end : no_offset;
+}
+
 Complaint judge_listed(const Listing& one) {
     const Recent<Stance>& stances = one.mirror.stances();
     const Tick arrival = one.exchange.arrival();
@@ -254,8 +263,7 @@ Complaint judge_listed(const Listing& one) {
                    (one.exchange.version() < 4 || one.result.leader_epoch == stance.epoch);
         if (timestamp == protocol::earliest_timestamp)
             return one.may_answer(stance) && offset == stance.log_start;
-        // The others are positions of tiered storage, which lie within the log.
-        return offset == no_offset || (offset >= stance.log_start && offset <= stance.log_end);
+        return offset == tier_position(timestamp, stance);
     };
     return stances.ever(arrival, fits) ? Complaint() : "the leader has never had this offset";
 }

@@ -26,6 +26,8 @@ Stance stance_of(const replication::State& state) {
             .epoch_start = state.epoch_start,
             .log_start = state.log_start,
             .isr_log_start = isr_log_start,
+            .local_start = state.local_start,
+            .copied_end = state.copied_end,
             .stable_end = state.stable_end,
             .high_watermark = state.high_watermark,
             .local_end = state.local_end,

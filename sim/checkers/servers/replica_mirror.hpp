@@ -27,6 +27,8 @@ struct Stance {
     Offset epoch_start;
     Offset log_start;
     Offset isr_log_start;  // the lowest that the leader knows of any member of the ISR
+    Offset local_start;
+    Offset copied_end;
     Offset stable_end;
     Offset high_watermark;
     Offset local_end;
