@@ -122,6 +122,10 @@ public:
     // moment late.
     std::int64_t connection_count_from(const std::string& host) const;
 
+    const std::map<std::string, std::int64_t>& connection_counts() const {
+        return connection_counts_;
+    }
+
     const runtime::Runtime& runtime() const { return runtime_; }
 
     const Config& config() const { return config_; }

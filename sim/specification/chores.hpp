@@ -76,7 +76,8 @@ inline constexpr Property state_expires{
     .part_of = &chores_done,
     .statement =
         "A broker forgets unused transactional ids and the offsets of deleted topics, and frees "
-        "the memory of its reads. An ensemble deletes emptied containers and expired TTL znodes.",
+        "the memory of its reads, requests and connections. An ensemble deletes emptied containers "
+        "and expired TTL znodes.",
     .violated = tr_later("a server keeps for ever what should expire")};
 
 inline constexpr const Property* chore_list[]{&chores_done,

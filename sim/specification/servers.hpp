@@ -122,7 +122,8 @@ inline constexpr Property recovery_matches_files{
     .part_of = &derived_state_sound,
     .needs = Need::brokers,
     .statement =
-        "After each recovery and truncation, the producers, open and aborted transactions, "
+        "After each recovery and truncation, and at the end, the producers, open and aborted "
+        "transactions, "
         "leader epochs, segments and indexes of a replica are those of its batches. Its log "
         "start and high watermark are no lower than their checkpoints, and no higher than ever.",
     .violated = tr_later("a replica has a wrong picture of its own log"),

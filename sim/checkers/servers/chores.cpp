@@ -44,7 +44,7 @@ void list_chores_of(const ServerView& server, std::vector<Chore>& into) {
     for (const auto& [id, mirror] : server.replicas)
         list_replica_chores(server, mirror, into);
     list_metadata_chores(server, into);
-    list_reserved_memory(server, into);
+    list_leaks(server, into);
 }
 
 Duration chore_delay(std::int64_t ms) {

@@ -67,6 +67,6 @@ void list_metadata_chores(const ServerView& server, std::vector<Chore>& into);
 
 // --- expiry_chores.cpp
 void list_coordinator_chores(const KeptReplica& kept, std::vector<Chore>& into);
-void list_reserved_memory(const ServerView& server, std::vector<Chore>& into);
+void list_leaks(const ServerView& server, std::vector<Chore>& into);
 
 }  // namespace glasslog::sim::servers

@@ -69,6 +69,7 @@ struct Asked {
     LeaderEpoch controller_epoch = no_leader_epoch;
     std::optional<ClassicStanding> standing = {};
     bool expects_response = true;
+    std::size_t frame_bytes = 0;
 
     // Returns the API, the version and the first fields. The request must have rules.
     std::string text() const;

@@ -60,16 +60,30 @@ void list_coordinator_chores(const KeptReplica& kept, std::vector<Chore>& into) 
     }
 }
 
-// A read reserves memory only while it runs. Each reservation that leaks shortens later responses.
-void list_reserved_memory(const ServerView& server, std::vector<Chore>& into) {
+// Each of these counts has a limit, which a leak reaches only after days.
+void list_leaks(const ServerView& server, std::vector<Chore>& into) {
+    // A waiting Fetch of about a hundred partitions is charged for more than its frame.
+    constexpr std::size_t replica_count_max = 48;
+    const auto add = [&](const std::string& what) {
+        into.push_back(server_chore(server, property::state_expires, {}, what));
+    };
     const auto count = static_cast<std::size_t>(server.program.reactor(0).runtime().reactor_count);
+    std::size_t request_bytes = 0;
+    std::int64_t unexplained_count = 0;
+    for (const auto& [host, own] : server.program.reactor(0).connection_counts())
+        unexplained_count += own;
     for (std::size_t i = 0; i < count; ++i) {
-        if (server.program.reactor(i).fetch_bytes_reserved() == 0) continue;
-        into.push_back(server_chore(server,
-                                    property::state_expires,
-                                    {},
-                                    fmt::format("reactor {} keeps memory for reads reserved", i)));
+        broker::Reactor& reactor = server.program.reactor(i);
+        if (reactor.fetch_bytes_reserved() > 0)
+            add(fmt::format("reactor {} keeps memory for reads reserved", i));
+        if (reactor.server().member_count() > reactor.server().connection_count())
+            add(fmt::format("reactor {} counts closed connections for max.connections", i));
+        request_bytes += reactor.server().memory_bytes();
+        unexplained_count -= static_cast<std::int64_t>(reactor.server().connection_count());
     }
+    if (unexplained_count > 0) add("closed connections count for max.connections.per.ip");
+    if (request_bytes > server.open_request_bytes && server.replicas.size() <= replica_count_max)
+        add("answered requests count for queued.max.request.bytes");
 }
 
 }  // namespace glasslog::sim::servers

@@ -5,6 +5,7 @@
 #include "core/config/settings/replication.hpp"
 #include "core/storage/names.hpp"
 #include "sim/checkers/servers/chores.hpp"
+#include "sim/specification/servers.hpp"
 
 #include <fmt/format.h>
 
@@ -140,15 +141,33 @@ void list_saving(const KeptReplica& kept, std::vector<Chore>& into) {
                   kept.config.get(settings::replica_high_watermark_checkpoint_interval));
 }
 
+// Appends, swaps and deletions update the state in memory step by step, and must lead to what a
+// restart would find. They change the files a moment earlier or later, so only a difference that
+// stays counts.
+void list_difference_from_files(const KeptReplica& kept, std::vector<Chore>& into) {
+    const replication::Replica& replica = kept.mirror.replica();
+    const DiskImage& disk = kept.server.world.disk(kept.server.node);
+    const std::vector<FileSegment> segments = intact_segments(disk, kept.log().directory());
+    if (segments.empty()) return;
+    Ticks ticks;
+    ReplicaMirror files(replica, ticks);
+    files.look();
+    files.load(segments);
+    const PartitionPast& past = kept.server.past.partitions[replica.id()];
+    if (const Complaint complaint = judge_recovery(files, segments, past, disk))
+        into.push_back(kept.chore(property::recovery_matches_files, {}, *complaint));
+}
+
 }  // namespace
 
 void list_log_chores(const KeptReplica& kept, std::vector<Chore>& into) {
     list_retention(kept, into);
     list_saving(kept, into);
-    // After an error of the disk, both may wait for the next start.
+    // After an error of the disk, these may wait for the next start.
     if (kept.server.has_had_fault(FaultPart::disk)) return;
     list_deleted_files(kept, into);
     list_compaction(kept, into);
+    list_difference_from_files(kept, into);
 }
 
 }  // namespace glasslog::sim::servers

@@ -125,6 +125,8 @@ void list_assignment_chores(const KeptReplica& kept, std::vector<Chore>& into) {
     if (replica.settings() != kept.settings) add({}, "the settings are not applied");
     if (replica.place().wanted != replica.place().directory) add({}, "the move does not end");
     if (has_wrong_directory(kept)) add({}, "the metadata has another directory");
+    if (kept.state().proposed)
+        add({}, fmt::format("the change of ISR {} does not end", kept.state().partition_epoch));
     const replication::State* const leader = leader_state_of(kept);
     if (leader == nullptr) return;
     const replication::State& own = kept.state();

@@ -173,6 +173,16 @@ Offset checkpointed(std::string_view kind,
     return offsets && offsets->contains(replica.name()) ? offsets->at(replica.name()) : Offset(0);
 }
 
+std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder) {
+    std::vector<FileSegment> segments;
+    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
+        segments.push_back({folder, base, ""});
+        read_batches(disk, segments.back());
+        if (!segments.back().fault.empty()) return {};
+    }
+    return segments;
+}
+
 Complaint judge_recovery(const ReplicaMirror& mirror,
                          std::span<const FileSegment> segments,
                          const PartitionPast& past,

@@ -10,7 +10,9 @@
 #include <map>
 #include <set>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace glasslog::sim::servers {
 
@@ -21,6 +23,9 @@ struct PartitionPast {
     Offset log_start{0};
     bool has_expired_producers = false;
 };
+
+// Returns nothing if a file is damaged, which the property log-intact reports.
+std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder);
 
 // The mirror must have loaded these segments, and must not be trimmed yet.
 Complaint judge_recovery(const ReplicaMirror& mirror,

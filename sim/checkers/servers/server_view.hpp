@@ -71,6 +71,7 @@ struct ServerView {
     Recent<metadata::ImagePtr> images = {};  // the committed ones; null before the first
     ReplayedLog replayed = {};
     ArrivedBatches arrived = {};
+    std::size_t open_request_bytes = 0;  // the frames that wait for their responses
     std::map<NodeId, BrokerBeats> heartbeats = {};
 
     // Counts a comparison, and reports the complaint if there is one.

@@ -44,17 +44,6 @@ bool begins_bare_tokens(const protocol::RequestHeader& header) {
            header.request_api_version == protocol::Version(0);
 }
 
-// Returns nothing if a file is damaged, which the property log-intact reports.
-std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder) {
-    std::vector<FileSegment> segments;
-    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
-        segments.push_back({folder, base, ""});
-        read_batches(disk, segments.back());
-        if (!segments.back().fault.empty()) return {};
-    }
-    return segments;
-}
-
 }  // namespace
 
 // -------------------------------------------------------------------------- requests and responses
@@ -86,6 +75,8 @@ void ServerWatch::on_request(const ServerLine& line, const Bytes& frame) {
     // Such a request is not kept, so a response to it finds none.
     if (!asked->expects_response) return;
     asked->arrival = view_.ticks.open_request();
+    asked->frame_bytes = frame.size();
+    view_.open_request_bytes += frame.size();
     has_had_quotas_ = has_had_quotas_ || !asked->image->security.quotas.empty();
     if (conversation.open.empty()) {
         conversation.line = line;
@@ -106,7 +97,12 @@ void ServerWatch::on_response(const ServerLine& line, const Bytes& frame) {
     conversation.open.pop_front();
     conversation.begin_wait(view_.world.now());
     judge_response(line, asked, frame);
+    close_request(asked);
+}
+
+void ServerWatch::close_request(const Asked& asked) {
     view_.ticks.close_request(asked.arrival);
+    view_.open_request_bytes -= asked.frame_bytes;
 }
 
 void ServerWatch::judge_response(const ServerLine& line, const Asked& asked, const Bytes& frame) {
@@ -151,7 +147,7 @@ void ServerWatch::on_closed(const ServerLine& line) {
     const auto conversation = conversations_.extract(line.id);
     if (conversation.empty()) return;
     for (const Asked& asked : conversation.mapped().open)
-        view_.ticks.close_request(asked.arrival);
+        close_request(asked);
 }
 
 // ------------------------------------------------------------------------------------------- waits

@@ -47,6 +47,7 @@ private:
     };
 
     std::optional<Asked> read_request(const ServerLine& line, const Bytes& frame) const;
+    void close_request(const Asked& asked);
     void judge_response(const ServerLine& line, const Asked& asked, const Bytes& frame);
     void judge_forwarded(const Exchange& envelope);
     void plan_look_at_waits();
