@@ -45,7 +45,7 @@ constexpr SettingRule at_start(SettingRule rule, std::optional<Feature> unless =
 constexpr SettingRule any_flag = among({"true", "false"});
 constexpr SettingRule any_rate = in_range(4'000, 400'000);  // in bytes per second
 constexpr SettingRule any_memory = in_range(64 << 10, 1 << 20);
-constexpr SettingRule any_group_size = at_start(in_range(6, 12));  // crashed members count, too
+constexpr SettingRule any_group_size = at_start(in_range(3, 6));  // a group begins with up to 3
 constexpr SettingRule any_partition_count = at_start(in_range(1, 3));
 constexpr SettingRule any_replica_count = at_start({Scale::replicas});
 constexpr SettingRule beyond_quorum_fetch{Scale::timeout, {.low = 700}};  // which waits 500 ms
@@ -253,6 +253,11 @@ constexpr UsualSetting usual_settings[]{
     {settings::log_cleaner_io_buffer_size.key, Feature::compaction, often},
     {settings::group_share_partition_max_record_locks.key, Feature::share_groups, often},
     {settings::controller_quorum_fetch_snapshot_max_bytes.key, Feature::snapshots, often},
+    // A full group must still take back the members that it has.
+    {settings::group_max_size.key, Feature::classic_groups, often},
+    {settings::group_consumer_max_size.key, Feature::consumer_groups, often},
+    {settings::group_streams_max_size.key, Feature::streams_groups, often},
+    {settings::group_share_max_size.key, Feature::share_groups, often},
     {zoo::container_check_interval.key, Feature::zookeeper_clients},
     {zoo::extended_types_enabled.key, Feature::zookeeper_clients}};
 

@@ -41,6 +41,8 @@ constexpr SettingRelation setting_relations[]{
     {settings::group_streams_heartbeat_interval.key,
      3,
      settings::group_streams_session_timeout.key},
+    // A larger classic group could never admit a member of the consumer protocol.
+    {settings::group_max_size.key, 1, settings::group_consumer_max_size.key},
     {settings::transaction_state_log_min_isr.key,
      1,
      settings::transaction_state_log_replication_factor.key},
