@@ -15,8 +15,7 @@
 namespace glasslog::sim::servers {
 namespace {
 
-// ------------------------------------------------------------------------- the leader of a
-// partition
+// ----------------------------------------------------------------------- the leader of a partition
 
 // Whether a follower outside the ISR holds the high watermark back depends on the time, so each
 // that might counts here.
@@ -61,8 +60,7 @@ bool has_request_without_timer(const replication::State& leader) {
            });
 }
 
-// ------------------------------------------------------------------------------------ the
-// controller
+// ---------------------------------------------------------------------------------- the controller
 
 // Returns a replica that the decision has passed over, although it has all committed records. A
 // broker whose last directory has failed loses its partitions while it still seems active.
@@ -81,8 +79,7 @@ NodeId overlooked_candidate(const metadata::Image& before,
     return no_node;
 }
 
-// --------------------------------------------------------------------------------------------
-// groups
+// ------------------------------------------------------------------------------------------ groups
 
 Complaint judge_classic_duties(const coordinator::Group& group) {
     using coordinator::TimerKind;
