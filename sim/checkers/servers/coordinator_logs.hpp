@@ -121,7 +121,7 @@ struct GroupMembers {
 
     std::optional<protocol::GroupMetadataValue> classic;
     std::map<std::string, Member> members;
-    std::map<std::string, std::string> instances;  // of the static ones, by member id
+    std::map<std::string, std::string> instances;  // by the id of a static member
 };
 
 class GroupLog final : public CoordinatorLog {

@@ -68,7 +68,7 @@ NodeId overlooked_candidate(const metadata::Image& before,
                             const metadata::Image& after,
                             NodeId former_leader,
                             const metadata::PartitionState& state) {
-    if (state.isr.empty() && level_in(after, std::string(metadata::elr_version)) == 0)
+    if (state.isr.empty() && metadata::finalized_level(after, metadata::elr_version) == 0)
         return no_node;
     for (const NodeId node : state.isr.empty() ? state.eligible_leader_replicas : state.isr) {
         const bool had_chance = former_leader != no_node || !metadata::is_active(before, node);
