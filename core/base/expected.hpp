@@ -6,9 +6,10 @@
 
 #include "core/base/check.hpp"
 
+#include <new>
 #include <optional>
+#include <type_traits>
 #include <utility>
-#include <variant>
 
 namespace glasslog {
 
@@ -27,29 +28,62 @@ public:
     using Error = E;
 
     Expected(T value)
-        : state_(std::in_place_index<0>, std::move(value)) {}  // NOLINT: implicit on purpose
+        : value_(std::move(value)), has_value_(true) {}  // NOLINT: implicit on purpose
 
     template <typename F>
     Expected(Unexpected<F> unexpected)  // NOLINT: implicit on purpose
-        : state_(std::in_place_index<1>, std::move(unexpected.error)) {}
+        : error_(std::move(unexpected.error)), has_value_(false) {}
 
-    bool has_value() const { return state_.index() == 0; }
+    Expected(const Expected& other)
+        requires(std::is_copy_constructible_v<T> && std::is_copy_constructible_v<E>)
+        : has_value_(other.has_value_) {
+        if (has_value_) {
+            ::new (&value_) T(other.value_);
+        } else {
+            ::new (&error_) E(other.error_);
+        }
+    }
+
+    Expected(Expected&& other) noexcept : has_value_(other.has_value_) {
+        if (has_value_) {
+            ::new (&value_) T(std::move(other.value_));
+        } else {
+            ::new (&error_) E(std::move(other.error_));
+        }
+    }
+
+    // The parameter is a value, so it outlives the old content even if it came from there.
+    Expected& operator=(Expected other) noexcept {
+        this->~Expected();
+        ::new (this) Expected(std::move(other));
+        return *this;
+    }
+
+    ~Expected() {
+        if (has_value_) {
+            value_.~T();
+        } else {
+            error_.~E();
+        }
+    }
+
+    bool has_value() const { return has_value_; }
 
     explicit operator bool() const { return has_value(); }
 
     T& value() & {
         CHECK(has_value());
-        return *std::get_if<0>(&state_);
+        return value_;
     }
 
     const T& value() const& {
         CHECK(has_value());
-        return *std::get_if<0>(&state_);
+        return value_;
     }
 
     T&& value() && {
         CHECK(has_value());
-        return std::move(*std::get_if<0>(&state_));
+        return std::move(value_);
     }
 
     T& operator*() & { return value(); }
@@ -64,21 +98,27 @@ public:
 
     E& error() & {
         CHECK(!has_value());
-        return *std::get_if<1>(&state_);
+        return error_;
     }
 
     const E& error() const& {
         CHECK(!has_value());
-        return *std::get_if<1>(&state_);
+        return error_;
     }
 
     E&& error() && {
         CHECK(!has_value());
-        return std::move(*std::get_if<1>(&state_));
+        return std::move(error_);
     }
 
 private:
-    std::variant<T, E> state_;
+    // A std::variant would instantiate about a hundred functions for each of hundreds of types.
+    union {
+        T value_;
+        E error_;
+    };
+
+    bool has_value_;
 };
 
 template <typename E>

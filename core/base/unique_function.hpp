@@ -28,10 +28,10 @@ public:
         using Callable = std::remove_cvref_t<F>;
         if constexpr (fits<Callable>) {
             ::new (static_cast<void*>(space_)) Callable(std::forward<F>(callable));
-            table_ = &local_table<Callable>;
+            table_ = &Local<Callable>::table;
         } else {
             ::new (static_cast<void*>(space_)) Callable*(new Callable(std::forward<F>(callable)));
-            table_ = &heap_table<Callable>;
+            table_ = &OnHeap<Callable>::table;
         }
     }
 
@@ -66,24 +66,36 @@ private:
     static constexpr bool fits = sizeof(F) <= space_bytes && alignof(F) <= alignof(void*) &&
                                  std::is_nothrow_move_constructible_v<F>;
 
+    // The space holds the callable itself.
     template <typename F>
-    static constexpr Table local_table{
-        [](void* space, Args&&... args) -> R {
+    struct Local {
+        static R call(void* space, Args&&... args) {
             return (*static_cast<F*>(space))(std::forward<Args>(args)...);
-        },
-        [](void* from, void* to) {
-            ::new (to) F(std::move(*static_cast<F*>(from)));
-            static_cast<F*>(from)->~F();
-        },
-        [](void* space) { static_cast<F*>(space)->~F(); }};
+        }
 
+        static void move(void* from, void* to) {
+            ::new (to) F(std::move(*static_cast<F*>(from)));
+            destroy(from);
+        }
+
+        static void destroy(void* space) { static_cast<F*>(space)->~F(); }
+
+        static constexpr Table table{call, move, destroy};
+    };
+
+    // The space holds a pointer to the callable.
     template <typename F>
-    static constexpr Table heap_table{
-        [](void* space, Args&&... args) -> R {
+    struct OnHeap {
+        static R call(void* space, Args&&... args) {
             return (**static_cast<F**>(space))(std::forward<Args>(args)...);
-        },
-        [](void* from, void* to) { ::new (to) F*(*static_cast<F**>(from)); },
-        [](void* space) { delete *static_cast<F**>(space); }};
+        }
+
+        static void move(void* from, void* to) { ::new (to) F*(*static_cast<F**>(from)); }
+
+        static void destroy(void* space) { delete *static_cast<F**>(space); }
+
+        static constexpr Table table{call, move, destroy};
+    };
 
     void take(UniqueFunction& other) noexcept {
         if (other.table_ == nullptr) return;

@@ -14,6 +14,7 @@
 
 #include <map>
 #include <memory>
+#include <type_traits>
 #include <vector>
 
 namespace glasslog {
@@ -141,6 +142,27 @@ TEST(ExpectedTest, TryReturnsTheFirstError) {
     EXPECT_EQ(quarter(12).value(), 3);
     EXPECT_EQ(quarter(6).error(), "odd");
     EXPECT_DEATH(quarter(6).value(), "has_value");
+}
+
+TEST(ExpectedTest, CopiesMovesAndDestroysOnlyWhatItHolds) {
+    using Result = Expected<std::shared_ptr<int>, std::shared_ptr<char>>;
+    static_assert(!std::is_copy_constructible_v<Expected<std::unique_ptr<int>, int>>);
+    const auto value = std::make_shared<int>();
+    const auto error = std::make_shared<char>();
+    {
+        Result first = value;
+        Result second = first;
+        EXPECT_EQ(value.use_count(), 3);
+
+        first = Unexpected{error};
+        second = first;
+        const Result third = std::move(second);
+
+        EXPECT_EQ(third.error(), error);
+        EXPECT_EQ(value.use_count(), 1);
+        EXPECT_EQ(error.use_count(), 3);
+    }
+    EXPECT_EQ(error.use_count(), 1);
 }
 
 TEST(TimeTest, InstantsSaturateAtNever) {
