@@ -4,13 +4,16 @@
 # library. A bundle compiles the sources of several libraries as one file, and so instantiates each
 # template once. Names in the unnamed namespaces of these sources must differ, as within a library.
 
+# The other builds show the warnings of these sources, and check their format strings.
+set(unchecked -w -DFMT_CONSTEVAL=)
+
 # glasslog_bundle(name LIBRARY…): `name` compiles the sources of the libraries, which then link it.
 # A source that has to be an object of its own stays in its target.
 function(glasslog_bundle name)
     set(libraries ${ARGN})
     add_library(${name} STATIC)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-    target_compile_options(${name} PRIVATE -w)  # The other builds show the warnings of these sources.
+    target_compile_options(${name} PRIVATE ${unchecked})
     foreach(member ${libraries})
         get_target_property(folder ${member} SOURCE_DIR)
         get_target_property(sources ${member} SOURCES)
@@ -35,16 +38,37 @@ function(glasslog_bundle name)
 endfunction()
 
 # Larger bundles would be quicker, but each of these takes up to 2.5 GB of memory. The slowest come first.
+glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up
+    cli_reference)
 glasslog_bundle(bundle_broker core_coordinator core_broker)
 glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper core_metadata core_zookeeper_mode
     core_replication)
-glasslog_bundle(bundle_sim sim_world sim_specification sim_mistakes sim_language sim_history sim_properties sim_direct
-    sim_lab sim_workloads sim_cluster sim_checkers sim_run sim_search sim_fuzz)
-glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up
-    cli_reference)
-glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_os core_schema)
+glasslog_bundle(bundle_sim sim_faults sim_world sim_specification sim_mistakes sim_language sim_workloads sim_cluster
+    sim_run sim_search sim_fuzz)
+glasslog_bundle(bundle_checks sim_history sim_properties sim_direct sim_lab sim_checkers)
+glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_schema)
 glasslog_bundle(bundle_protocol core_base core_runtime core_protocol core_config)
+glasslog_bundle(bundle_os core_os core_os_settings core_os_http)
+set(never_catching bundle_broker bundle_cluster bundle_sim bundle_checks bundle_client bundle_protocol)
 if(GLASSLOG_GUI)
     glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_controls gui_stage gui_workshop gui_app
         gui_window_paint gui_window gui_window_live gui_window_shell)
+    list(APPEND never_catching bundle_gui)
 endif()
+
+# Bundles that neither throw nor catch need no code that cleans up after an exception. With equal options, they can
+# also share the headers that most of them read. Qt requires -fPIC.
+set(shared_options -fPIC $<$<CXX_COMPILER_ID:Clang>:-fignore-exceptions>)
+file(CONFIGURE OUTPUT shared_headers.cpp CONTENT "")
+add_library(shared_headers OBJECT ${PROJECT_BINARY_DIR}/shared_headers.cpp)
+target_compile_options(shared_headers PRIVATE ${unchecked} ${shared_options})
+target_include_directories(shared_headers PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(shared_headers PRIVATE fmt::fmt)
+target_precompile_headers(shared_headers PRIVATE <algorithm> <deque> <functional> <map> <memory> <ranges> <set>
+    core/base/unique_function.hpp core/config/settings/topics.hpp core/metadata/image/image.hpp
+    core/protocol/api_list.hpp core/protocol/batch/record_batch.hpp core/protocol/controller_api_list.hpp
+    core/protocol/metadata_record.hpp core/raft/types.hpp)
+foreach(bundle ${never_catching})
+    target_compile_options(${bundle} PRIVATE ${shared_options})
+    target_precompile_headers(${bundle} REUSE_FROM shared_headers)
+endforeach()
