@@ -7,6 +7,7 @@
 #include "core/trace/log.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace glasslog::replication {
@@ -230,7 +231,7 @@ void RemoteReads::list_offset(const OffsetRequest& request, Answer<ListOffsetRep
 }
 
 // The metadata has the largest timestamp of each segment, and a search by time finds its record
-// (KAFKA-17552). The local result stands if that record is below the log start.
+// (KAFKA-17552).
 void RemoteReads::search_largest(OffsetRequest request,
                                  const ListOffsetReply& local,
                                  Answer<ListOffsetReply> done) {
@@ -246,10 +247,38 @@ void RemoteReads::search_largest(OffsetRequest request,
         if (span.upto > log.log_start() && span.from < log.local_start())
             request.timestamp = std::max(request.timestamp, span.segment.max_timestamp);
     }
-    if (request.timestamp < std::max<std::int64_t>(local.timestamp, 0)) return done(local);
-    list_offset(request, [local, done = std::move(done)](const ListOffsetReply& reply) mutable {
-        done(reply.error == WireError::none && reply.offset == no_offset ? local : reply);
-    });
+    // As in a log without a store, nothing is found while the record with the largest timestamp is
+    // not readable. The property `offsets-match-log` checks it.
+    const auto is_newer = [&](const storage::SegmentSummary& segment) {
+        return segment.size_bytes > 0 &&
+               segment.largest_timestamp.milliseconds() > request.timestamp;
+    };
+    const Candidate candidate{local, std::max<std::int64_t>(local.timestamp, 0), request.timestamp};
+    if (candidate.low > candidate.high ||
+        (local.offset == no_offset && std::ranges::any_of(log.segments(), is_newer)))
+        return done(local);
+    bisect_largest(request, candidate, std::move(done));
+}
+
+// The first search usually finds the record. But a segment also counts those below the log start,
+// and those that an unclean election has replaced. Then each search halves the range.
+void RemoteReads::bisect_largest(OffsetRequest request,
+                                 Candidate candidate,
+                                 Answer<ListOffsetReply> done) {
+    auto searched =
+        [this, request, candidate, done = std::move(done)](const ListOffsetReply& reply) mutable {
+            if (reply.error != WireError::none || reply.timestamp >= candidate.high)
+                return done(reply);
+            if (reply.offset == no_offset) {
+                candidate.high = request.timestamp - 1;
+            } else {
+                candidate = {reply, reply.timestamp + 1, candidate.high};
+            }
+            if (candidate.low > candidate.high) return done(candidate.reply);
+            request.timestamp = std::midpoint(candidate.low, candidate.high);
+            bisect_largest(request, candidate, std::move(done));
+        };
+    list_offset(request, std::move(searched));
 }
 
 void RemoteReads::search(const OffsetRequest& request,

@@ -75,6 +75,14 @@ private:
         std::unique_ptr<RemoteScan> scan;
     };
 
+    // The best record so far in a search for the largest timestamp. A better one would have a
+    // timestamp from `low` to `high`.
+    struct Candidate {
+        ListOffsetReply reply;
+        std::int64_t low = 0;
+        std::int64_t high = 0;
+    };
+
     void start(const PartitionId& id,
                RemoteQuery query,
                Instant deadline,
@@ -90,6 +98,7 @@ private:
     void search_largest(OffsetRequest request,
                         const ListOffsetReply& local,
                         Answer<ListOffsetReply> done);
+    void bisect_largest(OffsetRequest request, Candidate candidate, Answer<ListOffsetReply> done);
     void read_epochs(const PartitionId& id,
                      const LeaderTiers& leader,
                      runtime::IoDone<storage::History> done);
