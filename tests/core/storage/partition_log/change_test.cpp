@@ -46,6 +46,21 @@ TEST(PartitionLogChangeTest, TheRecoveryPointNeverPassesAnEpochThatIsNotDurable)
     }
 }
 
+TEST(PartitionLogChangeTest, TheRecoveryPointAdvancesIfAnEpochBeginsWhileAnotherIsSaved) {
+    StorageLab lab;
+    lab.must_open();
+    ASSERT_TRUE(lab.append({.base = 0, .epoch = 0}));
+    ASSERT_TRUE(lab.sync());
+    ASSERT_TRUE(lab.append({.base = 1, .epoch = 1}));
+    lab.log().roll([](const auto&) {});
+    lab.lab().run_until([&] { return lab.log().synced_end() == Offset(2); });
+
+    lab.log().assign_epoch(LeaderEpoch(2), Offset(2));
+    lab.lab().run_until([&] { return lab.log().recovery_point() == Offset(2); });
+
+    EXPECT_EQ(lab.log().recovery_point(), Offset(2));
+}
+
 TEST(PartitionLogChangeTest, RecordsKeepTheirEpochWhenItContinuesAfterAnEmptyOne) {
     StorageLab lab;
     lab.must_open();
