@@ -128,10 +128,21 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
                            setup_.options.rules);
         if (observer_ != nullptr) observer_->on_recovered(*this);
         report_local_start();
-        take_due_role();
+        setup_.high_watermark > loaded->log_end ? lower_saved_high_watermark() : take_due_role();
     }
     release_waiting();
     if (opened_) std::exchange(opened_, {})();
+}
+
+// Recovery has ended below the checkpoint. If the log were refilled first, a second crash would
+// commit the new records (see truncate). The test `ARecoveredLogLowersTheSavedHighWatermarkFirst`
+// checks it.
+void Replica::lower_saved_high_watermark() {
+    cut_at_ = log_.log_end();
+    listener_.save_checkpoint(storage::CheckpointKind::high_watermark, gate_.wrap([this] {
+        cut_at_.reset();
+        take_due_role();
+    }));
 }
 
 void Replica::open_then(UniqueFunction<void()> next) {
@@ -195,7 +206,7 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
 // log end, and assign offsets above records that are about to be removed. `check_invariants`
 // asserts it.
 void Replica::lead(Lead lead) {
-    if (partition_ && !partition_->state().is_truncating) return run({std::move(lead)});
+    if (may_change_role()) return run({std::move(lead)});
     due_role_ = std::move(lead);
 }
 
@@ -203,8 +214,12 @@ void Replica::lead(Lead lead) {
 // taken after the truncation, although another broker leads. `on(Lead)` asserts the order of
 // epochs.
 void Replica::follow(Follow follow) {
-    if (partition_ && !partition_->state().is_truncating) return run({std::move(follow)});
+    if (may_change_role()) return run({std::move(follow)});
     due_role_ = std::move(follow);
+}
+
+bool Replica::may_change_role() const {
+    return partition_ && !state()->is_truncating && !cut_at_;
 }
 
 void Replica::take_due_role() {

@@ -233,6 +233,8 @@ private:
 
     void opened(Expected<storage::Loaded, IoError> loaded);
     void note_read_error(const IoError& error);
+    void lower_saved_high_watermark();
+    bool may_change_role() const;
     void take_due_role();
     WireError error_before_batch(const AppendRequest& request) const;
     void run(Input&& input);
@@ -284,7 +286,7 @@ private:
     std::map<RequestToken, Answer<DeleteRecordsReply>> deletes_;
     std::map<std::uint64_t, runtime::IoDone<storage::ReadResult>> reads_;
     std::optional<Offset> recovery_point_;     // after a clean close
-    std::optional<Offset> cut_at_;             // during a truncation below the high watermark
+    std::optional<Offset> cut_at_;             // while the log is cut below the high watermark
     std::optional<storage::History> history_;  // during start_from_store()
     std::array<runtime::Timer, 3> timers_;
     runtime::Gate gate_;

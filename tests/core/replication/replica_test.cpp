@@ -61,6 +61,10 @@ protected:
                 if (after.log_end == before.log_end) return;
                 events_.push_back(fmt::format("log end {}", after.log_end));
             };
+        open({});
+    }
+
+    void open(std::optional<Offset> saved_high_watermark) {
         metadata::TopicSettings settings;
         settings.flush_messages = 1;
         replica_ = std::make_unique<Replica>(runtime_,
@@ -69,7 +73,7 @@ protected:
                                                           .name = {"orders", PartitionIndex(0)},
                                                           .path = "data/orders-0",
                                                           .how = {},
-                                                          .high_watermark = {},
+                                                          .high_watermark = saved_high_watermark,
                                                           .settings = settings,
                                                           .options = options_});
         lead(0);
@@ -198,6 +202,22 @@ TEST_F(ReplicaTest, ALowerHighWatermarkIsSavedBeforeATruncation) {
 
     EXPECT_THAT(saved, ElementsAre(Offset(3)));
     EXPECT_EQ(state().log_end, Offset(3));
+}
+
+TEST_F(ReplicaTest, ARecoveredLogLowersTheSavedHighWatermarkFirst) {
+    append_and_wait(0);
+    std::vector<Offset> saved;
+    listener_.on_save = [&](storage::CheckpointKind kind) {
+        EXPECT_EQ(kind, storage::CheckpointKind::high_watermark);
+        lead(1);
+        EXPECT_EQ(state().role, Role::none);
+        saved.push_back(replica_->to_save(state().high_watermark));
+    };
+
+    open(Offset(5));
+
+    EXPECT_THAT(saved, ElementsAre(Offset(1)));
+    EXPECT_EQ(state().role, Role::leader);
 }
 
 // What a replica has fetched as a follower is only on its disk.
