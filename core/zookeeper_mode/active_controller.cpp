@@ -233,6 +233,7 @@ void ActiveController::execute(Plan plan) {
                          "a znode would exceed ZooKeeper's limit of 1 MB");
         return finish();
     }
+    if (!writes.empty() && !plan.changes().empty()) add_trusted_epochs(writes);
     auto answered = [this, plan = std::move(plan)](const WriteResult& result) mutable {
         if (result.outcome != WriteOutcome::written) return write_failed(result);
         ConfigWatch::Entities entities = plan.entities();
@@ -246,6 +247,16 @@ void ActiveController::execute(Plan plan) {
                  gate_.wrap(std::move(answered)));
 }
 
+// This write comes last, so that it shares the transaction of the states, and never claims that a
+// restarted broker has left its ISRs before it has. If it fails, the znode is read again.
+void ActiveController::add_trusted_epochs(std::vector<Write>& writes) {
+    BrokerEpochs epochs;
+    image()->brokers.for_each(
+        [&](NodeId id, const metadata::BrokerPtr& broker) { epochs.emplace(id, broker->epoch); });
+    if (std::exchange(trusted_epochs_, epochs) != epochs)
+        writes.push_back({{set_data(paths::trusted_epochs, broker_epochs_text(epochs))}});
+}
+
 void ActiveController::written(const Plan& plan) {
     replay(plan.records());
     for (const metadata::Record& record : plan.records()) {
@@ -257,12 +268,6 @@ void ActiveController::written(const Plan& plan) {
     for (const Uuid& topic : plan.deletions())
         begin_deletion(topic, changes);
     if (current_) current_->respond();
-    if (have_brokers_changed_) {
-        settled_epochs_.clear();
-        image()->brokers.for_each([this](NodeId id, const metadata::BrokerPtr& broker) {
-            settled_epochs_.emplace(id, broker->epoch);
-        });
-    }
     if (std::exchange(have_brokers_changed_, false) || !changes.empty())
         links_.announce(*image(), changes, deleting_);
     if (!responses_.empty() && !response_timer_.is_armed()) {

@@ -67,6 +67,7 @@ private:
     void write_decision(const metadata::Request& request);
     void shut_down(const protocol::ControlledShutdownRequest& request);
     void execute(Plan plan);
+    void add_trusted_epochs(std::vector<Write>& writes);
     void written(const Plan& plan);
     void write_failed(const WriteResult& result);
     void release_responses();
@@ -105,7 +106,7 @@ private:
     std::set<Uuid> deleting_;  // they stay in the image until all replicas are deleted
     std::set<std::string> unreadable_topics_;
     std::map<NodeId, BrokerEpoch> shutting_down_;
-    std::map<NodeId, BrokerEpoch> settled_epochs_;  // the registrations that all ISRs agree with
+    BrokerEpochs trusted_epochs_;  // as in the znode /brokers
     bool has_producer_ids_ = false;
 
     bool is_busy_ = false;

@@ -131,6 +131,7 @@ void read_cluster(BrokerSession& session, TopicIds earlier, ClusterDone done) {
         StoredCluster cluster;
         if (replies[1].error == Error::ok)
             cluster.next_producer_id = parse_producer_ids(replies[1].data);
+        cluster.trusted_epochs = parse_broker_epochs(replies[3].data);
         const std::vector<std::string>& names = replies[2].names;
         auto read = [&session,
                      names,
@@ -143,9 +144,11 @@ void read_cluster(BrokerSession& session, TopicIds earlier, ClusterDone done) {
         session.send_until_answered(read_children(paths::topics, names, Watch::yes),
                                     std::move(read));
     };
-    session.send_until_answered(
-        {sync("/"), get_data(paths::producer_ids), get_children(paths::topics, Watch::yes)},
-        std::move(listed));
+    session.send_until_answered({sync("/"),
+                                 get_data(paths::producer_ids),
+                                 get_children(paths::topics, Watch::yes),
+                                 get_data(paths::trusted_epochs)},
+                                std::move(listed));
 }
 
 }  // namespace glasslog::zookeeper::kafka

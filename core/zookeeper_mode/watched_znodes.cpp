@@ -120,13 +120,14 @@ void ActiveController::take_cluster(StoredCluster cluster,
     // can be compared. The property `leader-candidate-complete` checks it.
     //
     // A write that was decided before the registration can land after it, and hides the restart.
-    // Only its writer can still notice, by the epoch that it has known. The scenario
-    // `restart-before-late-write` checks it.
+    // The epochs that its writer has trusted reveal it. The scenarios `restart-before-late-write`
+    // and `restart-before-fail-over` check it.
+    trusted_epochs_ = std::move(cluster.trusted_epochs);
     settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
         const BrokerEpoch epoch = image()->find_broker(id)->epoch;
-        const auto settled = settled_epochs_.find(id);
+        const auto trusted = trusted_epochs_.find(id);
         return epoch.value() > cluster.written_at.at(which).value() ||
-               (settled != settled_epochs_.end() && settled->second != epoch);
+               (trusted != trusted_epochs_.end() && trusted->second != epoch);
     });
 }
 

@@ -278,6 +278,23 @@ std::optional<StateZnode> parse_state(const Buffer& data) {
     return state;
 }
 
+std::string broker_epochs_text(const BrokerEpochs& epochs) {
+    std::vector<std::string> entries;
+    for (const auto& [broker, epoch] : epochs)
+        entries.push_back(fmt::format(R"("{}":{})", broker, epoch));
+    return fmt::format("{{{}}}", fmt::join(entries, ","));
+}
+
+BrokerEpochs parse_broker_epochs(const Buffer& data) {
+    const JsonMembers members = members_of(data);
+    BrokerEpochs epochs;
+    for (const auto& [broker, epoch] : members.integers) {
+        if (const auto id = parse_digits<std::int32_t>(broker))
+            epochs.emplace(NodeId(*id), BrokerEpoch(epoch));
+    }
+    return epochs;
+}
+
 std::string producer_ids_text(NodeId broker, ProducerId next) {
     return fmt::format(R"({{"version":1,"broker":{},"block_start":"{}","block_end":"{}"}})",
                        broker,

@@ -17,6 +17,7 @@ inline constexpr const char* cluster_id = "/cluster/id";
 inline constexpr const char* controller = "/controller";
 inline constexpr const char* controller_epoch = "/controller_epoch";
 inline constexpr const char* brokers = "/brokers/ids";
+inline constexpr const char* trusted_epochs = "/brokers";
 inline constexpr const char* broker_id_sequence = "/brokers/seqid";
 inline constexpr const char* topics = "/brokers/topics";
 inline constexpr const char* config_changes = "/config/changes";
@@ -83,6 +84,15 @@ struct StateZnode {
 
 std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch);
 std::optional<StateZnode> parse_state(const Buffer& data);
+
+// The data of /brokers, which Kafka leaves empty: the registrations that the controller knew
+// when it last wrote the state of a partition.
+using BrokerEpochs = std::map<NodeId, BrokerEpoch>;
+
+std::string broker_epochs_text(const BrokerEpochs& epochs);
+
+// Skips invalid entries.
+BrokerEpochs parse_broker_epochs(const Buffer& data);
 
 // The block ends before `next`.
 std::string producer_ids_text(NodeId broker, ProducerId next);

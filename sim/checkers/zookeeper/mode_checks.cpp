@@ -92,18 +92,6 @@ void ModeChecks::see_candidates(const std::string& path, const std::string& stat
     }
 }
 
-// A new controller knows only that a state is younger than a registration, and not that its writer
-// had missed that one. Kafka's controller notices no restart from before its election at all.
-void ModeChecks::see_election(NodeId winner, zk::Zxid zxid) {
-    controller_ = winner;
-    for (auto& entry : registrations_) {
-        std::erase_if(entry.second.outdated, [&](const std::string& path) {
-            const auto* const state = model_.find(path, zxid);
-            return state != nullptr && state->stat.mzxid > entry.second.zxid;
-        });
-    }
-}
-
 // A broker that registers again may have lost records. So the controller must have taken it out of
 // each ISR before it sends it a command, except in topics that are being deleted.
 void ModeChecks::judge_registration(NodeId broker, zk::Zxid zxid) {
@@ -134,7 +122,7 @@ void ModeChecks::see_write(const zk::Transaction& transaction, const zk::Request
     const auto* const old = model_.find(write.path, zk::Zxid(transaction.zxid.value() - 1));
     const std::string before = old == nullptr ? "" : old->data.value_or("");
     const NodeId writer = history_.client_of(transaction.session.value());
-    if (write.path == "/controller_epoch" && old != nullptr) see_election(writer, transaction.zxid);
+    if (write.path == "/controller_epoch" && old != nullptr) controller_ = writer;
     if (write.path.starts_with(registrations_path) && old == nullptr) {
         const std::int64_t id = number_in(write.path.substr(registrations_path.size()));
         see_registration(NodeId(static_cast<std::int32_t>(id)), transaction.zxid);

@@ -44,7 +44,6 @@ private:
 
     void see_registration(NodeId broker, zk::Zxid zxid);
     void see_candidates(const std::string& path, const std::string& state, bool is_new);
-    void see_election(NodeId winner, zk::Zxid zxid);
     void judge_registration(NodeId broker, zk::Zxid zxid);
     void see_write(const zk::Transaction& transaction, const zk::Request& write);
     void see_state(const zk::Request& write, NodeId writer, const std::string& before);
