@@ -24,6 +24,15 @@ constexpr Duration restart_patience = Duration::seconds(15);
 // A removed member that cannot reach its coordinator stops without leaving after this time.
 constexpr Duration leave_patience = Duration::seconds(3);
 
+bool assigns_replicas_to(const metadata::Image& image, NodeId broker) {
+    bool has_replica = false;
+    image.topics.for_each([&](const std::string& /*name*/, const metadata::TopicPtr& topic) {
+        for (const metadata::PartitionState& partition : topic->partitions)
+            has_replica = has_replica || std::ranges::count(partition.replicas, broker) > 0;
+    });
+    return has_replica;
+}
+
 }  // namespace
 
 void ScenarioCluster::change(const Step& step) {
@@ -237,12 +246,7 @@ bool ScenarioCluster::retire(NodeId broker) {
     if (retired_.contains(broker)) return true;
     const metadata::ImagePtr image = latest_image();
     if (image == nullptr || leaving_.contains(broker)) return false;
-    bool has_replica = false;
-    image->topics.for_each([&](const std::string& /*name*/, const metadata::TopicPtr& topic) {
-        for (const metadata::PartitionState& partition : topic->partitions)
-            has_replica = has_replica || std::ranges::count(partition.replicas, broker) > 0;
-    });
-    if (has_replica) {
+    if (assigns_replicas_to(*image, broker)) {
         wake(broker);
         return false;
     }
@@ -253,6 +257,12 @@ bool ScenarioCluster::retire(NodeId broker) {
         if (!is_stopping(broker)) stop(broker);
     });
     return false;
+}
+
+bool ScenarioCluster::is_forgotten(NodeId broker) {
+    const metadata::ImagePtr image = latest_image();
+    return image != nullptr && controller() && image->find_broker(broker) == nullptr &&
+           !assigns_replicas_to(*image, broker);
 }
 
 void ScenarioCluster::see(NodeId node, const trace::AnyKind& kind) {

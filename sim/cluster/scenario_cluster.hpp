@@ -272,6 +272,7 @@ private:
     const TopicSpec* wanted_topic(const std::string& name) override;
     void wake(NodeId broker) override;
     bool retire(NodeId broker) override;
+    bool is_forgotten(NodeId broker) override;
     Seeker seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) override;
     ChangeQueue& queue();
     void update_bootstrap();

@@ -407,12 +407,14 @@ ChangeQueue::Turn ChangeQueue::take_turn(const changes::Retire& change) {
     for (const auto& [name, topic] : view().topics())
         has_replicas = drain(topic, change) || has_replicas;
     if (has_replicas || !machines_.retire(change.broker)) return Turn::waits;
-    if (change.is_in_zookeeper) return Turn::is_done;
+    // Another client can assign replicas to the broker for as long as it is registered.
+    if (machines_.is_forgotten(change.broker)) return Turn::is_done;
+    if (change.is_in_zookeeper) return Turn::waits;
     using Response = protocol::UnregisterBrokerResponse;
     clients_->retries.ask<Response, void>(
         protocol::UnregisterBrokerRequest{change.broker},
         &outcome_in<Response>,
-        response<void>(Success::ends_change, WireError::broker_id_not_registered));
+        response<void>(Success::shows_in_metadata, WireError::broker_id_not_registered));
     return Turn::has_sent;
 }
 

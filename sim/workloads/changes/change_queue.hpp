@@ -111,6 +111,9 @@ public:
     // Shuts down a broker that is being removed. Returns true once it is gone.
     virtual bool retire(NodeId broker) = 0;
 
+    // True if the newest metadata has neither a registration nor a replica of the broker.
+    virtual bool is_forgotten(NodeId broker) = 0;
+
     // Passes the seek to the member that owns the partition. `done` is called if it commits the
     // offset.
     virtual Seeker seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) = 0;
