@@ -13,14 +13,17 @@ namespace glasslog::replication {
 namespace {
 
 // True if the last records here are from an earlier leader, and this leader has deleted their
-// offsets, so that it cannot compare them. Suppose that it had a transaction marker at 9, where
-// this replica has another record. The marker would never arrive, and the open transaction would
-// hold the last stable offset here for ever. The property `transactions-sound` checks it.
-bool may_have_missed_a_marker(const State& state, const Replicated& response) {
-    if (state.log_start == state.log_end || response.log_start < state.log_end) return false;
+// offsets before it could compare them. Suppose that it had a transaction marker at 9, where this
+// replica has another record. The marker would never arrive, and the open transaction would hold
+// the last stable offset here for ever. And as a leader, this replica would take the retry of that
+// record for a duplicate. The properties `transactions-sound` and `producer-state-kept` check it.
+bool has_uncompared_producers(const State& state, const Replicated& response) {
+    if (state.leader_log_start != no_offset || state.log_start == state.log_end ||
+        response.log_start < state.log_end)
+        return false;
     const LeaderEpoch next =
         response.batches.empty() ? state.leader_epoch : response.batches.front().leader_epoch;
-    return last_fetched_epoch(state) < next && state.producers.first_open_transaction();
+    return last_fetched_epoch(state) < next && !state.producers.producers().empty();
 }
 
 }  // namespace
@@ -40,7 +43,7 @@ void Stepper::on(const Follow& event) {
     state_.leader_epoch = event.epoch;
     // What the former leader has reported says nothing about the log of this one.
     state_.leader_high_watermark = state_.high_watermark;
-    state_.leader_log_start = Offset(0);
+    state_.leader_log_start = no_offset;
     state_.resume_at = no_offset;
     effects_.follows = event.leader;
     wake_watchers();
@@ -125,7 +128,7 @@ void Stepper::on(const Replicated& event) {
     // The leader has deleted all of these records, so dropping them loses nothing. The planted
     // mistake UncomparedRule::kept keeps them, and with them the open transaction.
     if (rules_.uncompared == UncomparedRule::restarts_log &&
-        may_have_missed_a_marker(state_, event))
+        has_uncompared_producers(state_, event))
         return restart_at(state_.log_end);
     for (const log::BatchFacts& batch : event.batches)
         record_batch(batch);

@@ -154,7 +154,7 @@ struct State {
     bool is_truncating = false;
     Offset resume_at = no_offset;
     Offset leader_high_watermark{0};  // from the last response, can be above local_end
-    Offset leader_log_start{0};
+    Offset leader_log_start{0};       // no_offset until this leader has responded
 
     // A tiered partition has these from the last Tiered event. Both are 0 after a truncation.
     Offset local_start{0};
