@@ -190,7 +190,7 @@ public:
 
     // True from a roll until the sealed segment is durable. Then the recovery point advances,
     // without a call to the listener.
-    bool is_flushing() const { return log_.recovery_point() < log_.segments().back().base; }
+    bool is_flushing() const { return log_.flushed_end() < log_.segments().back().base; }
 
     void recovery_point_saved(Offset point) { log_.recovery_point_saved(point); }
 

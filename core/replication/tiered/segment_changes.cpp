@@ -59,8 +59,7 @@ bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
                                                chain.covered_from(log.local_start()),
                                                {},
                                                &storage::SegmentSummary::end);
-    const Offset limit =
-        std::min({replica.state()->last_stable_offset(), log.recovery_point(), local.back().base});
+    const Offset limit = std::min(replica.state()->last_stable_offset(), log.flushed_end());
     if (next == local.end() || next->end > limit) return false;
     const CopyLag lag = copy_lag_of(replicas_, replica.name().topic);
     if (!is_copy_due(lag, log.config().retention, {next, local.end()}, runtime_.clock.wall()))
@@ -117,7 +116,7 @@ void RemoteTasks::wait_for_throttle(const PartitionId& id) {
 // change_objects() begins at the end, so a missing small file is noticed before the large upload.
 std::vector<RemoteTasks::ObjectChange> RemoteTasks::objects_of(const RemoteSegment& segment,
                                                                const storage::PartitionLog& log) {
-    CHECK(segment.end() <= log.recovery_point(), "it would copy incomplete indexes");
+    CHECK(segment.end() <= log.flushed_end(), "it would copy incomplete indexes");
     std::vector<ObjectChange> objects;
     for (const SegmentFile file : {SegmentFile::log,
                                    SegmentFile::offset_index,

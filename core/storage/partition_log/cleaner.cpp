@@ -30,10 +30,11 @@ trace::OffsetList removed_offsets(const CleanedSegment& cleaned) {
 // Only durable records may replace older ones. If a=2 were unsynced when it replaced a=1, a power
 // loss would leave the key without any value. readable_end() sets the same limit for the dirty
 // range, and `plan_of` asserts it; this one also keeps the survey from trusting an unsynced marker.
+// A flush that ended after the swap would also append its old entries to the new indexes. The
+// scenario `compacted-before-flush` checks it.
 std::vector<SegmentSummary> PartitionLog::Cleaner::durable_segments() const {
     std::vector<SegmentSummary> segments = log_.summaries();
-    segments.pop_back();
-    std::erase_if(segments, [&](const auto& one) { return one.end > log_.recovery_point_; });
+    std::erase_if(segments, [&](const auto& one) { return one.base >= log_.flushed_end_; });
     return segments;
 }
 
@@ -45,10 +46,9 @@ bool PartitionLog::Cleaner::has_sealed_segment() const {
 // a=1, and the next leader made this replica truncate a=2, both values would be gone. `plan_of`
 // asserts it.
 Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) const {
-    const Offset durable = std::min(log_.recovery_point_, log_.segments_.back().base);
     // This planted mistake ignores the high watermark.
-    if (log_.rules_.compaction == CompactionRule::beyond_high_watermark) return durable;
-    return std::min(durable, request.high_watermark);
+    if (log_.rules_.compaction == CompactionRule::beyond_high_watermark) return log_.flushed_end_;
+    return std::min(log_.flushed_end_, request.high_watermark);
 }
 
 // The range also ends at the first open transaction. That only saves passes which could clean

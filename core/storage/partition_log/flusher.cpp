@@ -87,6 +87,7 @@ void PartitionLog::Flusher::flush_next() {
 void PartitionLog::Flusher::flushed(Offset base, Offset end) {
     CHECK(base <= log_.recovery_point_, "a segment before {} is not durable", base);
     ++flushes_done_;
+    log_.flushed_end_ = end;
     log_.recovery_point_ = std::max(log_.recovery_point_, end);
     if (log_.recovery_point_ > log_.unsaved_epochs_) log_.save_epochs();
     durable_to(std::min(end, log_.log_end_));

@@ -128,6 +128,7 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     log_end_ = recovered.log_end;
     synced_end_ = log_end_;
     recovery_point_ = log_end_;
+    flushed_end_ = active().base;
     saved_recovery_point_min_ = std::min(saved_recovery_point_min_, recovery_point_);
     unsaved_epochs_ = Offset(INT64_MAX);
     saved_epoch_changes_ = epoch_changes_;
@@ -533,6 +534,10 @@ Offset PartitionLog::recovery_point() const {
               point <= state_->last_epoch_change_,
           "recovery would not find an epoch");
     return point;
+}
+
+Offset PartitionLog::flushed_end() const {
+    return std::min(state_->flushed_end_, recovery_point());
 }
 
 const log::EpochCache& PartitionLog::epochs() const {

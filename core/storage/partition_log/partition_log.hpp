@@ -260,6 +260,11 @@ public:
     // recovery-point-offset-checkpoint.
     Offset recovery_point() const;
 
+    // The segments below this offset are sealed, and all their files are durable. The recovery
+    // point does not show that: it is the log end after a recovery, before the active segment has
+    // its indexes.
+    Offset flushed_end() const;
+
     const log::EpochCache& epochs() const;
     const log::ProducerState& producers() const;
     std::uint64_t size_bytes() const;

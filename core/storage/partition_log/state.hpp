@@ -135,6 +135,7 @@ private:
     Offset copied_end_{0};
     Offset synced_end_;
     Offset recovery_point_;
+    Offset flushed_end_;
     Offset saved_recovery_point_{0};      // the highest that the checkpoint file can contain
     Offset saved_recovery_point_min_{0};  // the lowest, now or after the next checkpoint
     Offset unsaved_epochs_{INT64_MAX};    // leader-epoch-checkpoint is durable for records below it
