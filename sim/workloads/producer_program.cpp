@@ -102,6 +102,12 @@ void ProducerProgram::start() {
     });
 }
 
+// A record that still waits for the registry could otherwise be written after the audit.
+void ProducerProgram::finish() {
+    is_finished_ = true;
+    unencoded_.clear();
+}
+
 void ProducerProgram::tick() {
     if (!work_.is_automatic()) return;
     const Instant now = runtime_.clock.now();

@@ -36,7 +36,7 @@ public:
     // that is sent right after a `grow` step would choose among the old ones.
     void expect_partitions(std::int32_t count) override;
 
-    void finish() override { is_finished_ = true; }
+    void finish() override;
 
     bool is_idle() const override { return outstanding_ == 0; }
 

@@ -157,6 +157,7 @@ void TransactionProgram::open() {
 
 void TransactionProgram::recovered(bool is_fenced) {
     record_count_ = 0;
+    is_replaced_ = is_fenced && has_rival_;
     if (is_fenced) return handle_fencing();
     history_.transactions().initialized(load_.client);
     produce_next();

@@ -99,7 +99,7 @@ public:
     void send_record(const SendStep& step) override;
     void finish() override;
 
-    bool is_idle() const override { return record_count_ == 0; }
+    bool is_idle() const override { return record_count_ == 0 && (sent_.empty() || is_replaced_); }
 
 private:
     void open() override;
@@ -112,6 +112,7 @@ private:
     std::int64_t record_count_ = 0;  // records in the open transaction
     std::deque<SendStep> sent_;      // they come before the next automatic record
     bool is_waiting_ = false;        // for the time of the next record, or for a `send` step
+    bool is_replaced_ = false;       // its rival has fenced it
 };
 
 // Writes the results of a member that reads and commits by itself, one transaction at a time. The
