@@ -20,6 +20,10 @@ constexpr Duration round_pause_max = Duration::milliseconds(500);
 // A running broker that has not registered after this time is probably cut off.
 constexpr Duration registration_patience = Duration::seconds(10);
 
+// No member may ever commit a seek, for example in a streams group that has outgrown its topology.
+// Whether a group ought to work is checked by `groups-converge`.
+constexpr Duration seek_patience = Duration::seconds(30);
+
 // A broker that is cut off from the controller answers without errors, but its metadata is old.
 constexpr std::size_t rounds_per_broker_max = 20;
 
@@ -459,10 +463,16 @@ Machines::Seeker ChangeQueue::pass_on(const SeekStep& change, std::uint64_t id) 
 
 ChangeQueue::Turn ChangeQueue::take_turn(const SeekStep& change) {
     const Machines::Seeker seeker = pass_on(change, current_);
-    if (seeker == Machines::Seeker::member) return Turn::waits;
-    if (seeker == Machines::Seeker::nobody) {
-        const std::string text = open_.extract(current_).mapped().text;
-        const char* const reason = ": the group has members, but none of them reads this topic";
+    if (seeker != Machines::Seeker::admin) {
+        const bool has_reader = seeker == Machines::Seeker::member;
+        const auto open = open_.find(current_);
+        if (open == open_.end()) return Turn::waits;
+        if (has_reader && runtime_.clock.now() < open->second.since + seek_patience)
+            return Turn::waits;
+        const std::string text = open_.extract(open).mapped().text;
+        const char* const reason =
+            has_reader ? ": no member has committed this offset in time"
+                       : ": the group has members, but none of them reads this topic";
         trace::log(runtime_.trace, trace::LogLevel::warning, "operator", text + reason);
         return Turn::waits;
     }
