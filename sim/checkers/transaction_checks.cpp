@@ -295,6 +295,23 @@ std::vector<Evidence> TransactionChecks::unfinished() const {
     return found;
 }
 
+// Only a leader that has committed its whole log shows whether a loss has taken a marker.
+bool TransactionChecks::have_all_ended() const {
+    const auto is_known = [this](const Partition& one) {
+        if (one.last_markers.empty() || !history_.promises().damage(one.name)) return true;
+        if (one.incarnation != history_.promises().of_topic(one.name.topic).incarnation)
+            return true;
+        const Offset end(conditions_.partition(one.name.text()).log_end);
+        return std::ranges::any_of(one.replicas, [&](const auto& entry) {
+            const auto& [node, replica] = entry;
+            return is_leading(node, one) &&
+                   std::max(replica.high_watermark, replica.log_start) >= end;
+        });
+    };
+    return unfinished().empty() &&
+           std::ranges::all_of(partitions_, [&](const auto& one) { return is_known(one.second); });
+}
+
 void TransactionChecks::check_hanging(const std::string& obstacle) {
     for (const auto& [id, producer] : producers_)
         report_.compared(property::no_hanging_transaction, producer.number);

@@ -38,7 +38,7 @@ public:
     void see_history() override;
 
     // True if every transaction has ended everywhere.
-    bool have_all_ended() const { return unfinished().empty(); }
+    bool have_all_ended() const;
 
     // Called when all transactions have had enough time to end. obstacle: why Kafka allows that any
     // of them hangs; empty if it does not.
