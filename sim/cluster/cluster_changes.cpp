@@ -266,8 +266,8 @@ bool ScenarioCluster::is_forgotten(NodeId broker) {
 }
 
 void ScenarioCluster::see(NodeId node, const trace::AnyKind& kind) {
-    if (kind.is<trace::kinds::DiskFailed>()) disk_errors_.insert(node);
-    if (kind.is<trace::kinds::NodeStarted>()) disk_errors_.erase(node);
+    kind.match([&](const trace::kinds::DiskFailed& e) { failed_paths_[node].insert(e.path); });
+    if (kind.is<trace::kinds::NodeStarted>()) failed_paths_.erase(node);
     const bool has_stopped = kind.is<trace::kinds::NodeStopped>();
     if (!has_stopped && !kind.is<trace::kinds::NodeCrashed>()) return;
     if (!leaving_.contains(node) && !restarting_.contains(node)) return;

@@ -339,7 +339,27 @@ bool ScenarioCluster::has_rotten_file(NodeId node) {
     });
 }
 
-// A server may end if this very process has had an error of its disk, or has read a damaged file.
+// True if the process ends with an error that its disk has returned. A running broker outlives all
+// directories but the first, unless its end is the only way to move the leadership: without ids of
+// directories (KIP-858), or in ZooKeeper mode.
+bool ScenarioCluster::is_ended_by_disk(NodeId node, BrokerEnd end, const IoError& error) const {
+    const auto failed = failed_paths_.find(node);
+    if (failed == failed_paths_.end()) return false;
+    const broker::Config* const config = config_of(node);
+    const auto is_further = [config](const std::string& path) {
+        return config != nullptr && path.substr(0, path.find('/')) != config->log_directory;
+    };
+    if (failed->second.contains(error.subject))
+        return end == BrokerEnd::never_ready || !is_further(error.subject);
+    if (config == nullptr) return false;
+    if (error.subject == config->log_directory) return config->zookeeper.has_value();
+    const bool lacks_ids =
+        config->zookeeper || release_named(first_.release).level < release_named("3.7-IV2").level;
+    return lacks_ids && error.subject == settings::log_dirs.key &&
+           std::ranges::any_of(failed->second, is_further);
+}
+
+// A server may end with an error of its disk, or if it has read a damaged file.
 // A broker is also rejected while a copy has its place in the cluster, if its release is too old,
 // or if the controllers have lost their metadata. Any other end is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
@@ -348,11 +368,16 @@ void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const I
         world_.at(world_.now(), [this, node] { world_.crash(node); });
         return;
     }
-    const bool may_end = has_disk_error(node) || has_rotten_file(node) || has_running_copy(name) ||
-                         is_outdated(name) || history_.promises().is_metadata_lost();
+    const bool may_end = is_ended_by_disk(node, end, error) || has_rotten_file(node) ||
+                         has_running_copy(name) || is_outdated(name) ||
+                         history_.promises().is_metadata_lost();
     if (!may_end) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
-        const std::string complaint = fmt::format("{} although its disk has no fault", what);
+        const std::string complaint =
+            fmt::format("{} {}",
+                        what,
+                        has_disk_error(node) ? "for another reason than the error of its disk"
+                                             : "although its disk has no fault");
         problems_.push_back(
             {"a server " + complaint, fmt::format("{} {}: {}", name, complaint, error.text())});
     }
@@ -388,6 +413,7 @@ void ScenarioCluster::add_admin() {
 
 void ScenarioCluster::add_load(const LoadSpec& load) {
     names_.push_back(load.client);
+    security_.add_load(load);
     using trace::NodeRole;
     const NodeRole role =
         std::visit(overloaded{[](const ProduceLoad&) { return NodeRole::producer; },
@@ -500,11 +526,13 @@ void ScenarioCluster::finish_loads() {
     }
 }
 
+bool ScenarioCluster::is_idle(const LoadSpec& load) {
+    const LoadProgram* const program = running_load(load);
+    return program == nullptr || program->is_idle();
+}
+
 bool ScenarioCluster::are_loads_idle() {
-    return std::ranges::all_of(scenario_.loads, [this](const LoadSpec& load) {
-        const LoadProgram* const program = running_load(load);
-        return program == nullptr || program->is_idle();
-    });
+    return std::ranges::all_of(scenario_.loads, [this](const auto& one) { return is_idle(one); });
 }
 
 LoadProgram* ScenarioCluster::running_load(const LoadSpec& load) {

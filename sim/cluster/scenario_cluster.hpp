@@ -103,7 +103,7 @@ public:
     const broker::Config* config_of(NodeId node) const;
 
     // True if the present or last process of the node has had an error of its disk.
-    bool has_disk_error(NodeId node) const { return disk_errors_.contains(node); }
+    bool has_disk_error(NodeId node) const { return failed_paths_.contains(node); }
 
     // True if a server may be unable to work: its process has had an error of its disk, its files
     // are damaged, a copy has its place, or Kafka waits for data that is gone.
@@ -195,6 +195,7 @@ public:
     // --- the end of a run
     void finish_loads();
     bool are_loads_idle();
+    bool is_idle(const LoadSpec& load);
 
     // These call the function of LoadProgram for each load, also for one that starts later.
     void speed_up_loads();
@@ -248,6 +249,7 @@ private:
     bool has_same_partitions(const metadata::Image& image, const std::string& name);
     bool is_outdated(const std::string& name);
     bool has_rotten_file(NodeId node);
+    bool is_ended_by_disk(NodeId node, BrokerEnd end, const IoError& error) const;
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
     void end_process(const std::string& name, const char* room, const std::string& reason);
     void add_admin();
@@ -303,7 +305,7 @@ private:
     std::vector<ClusterProblem> problems_;
     std::optional<Offset> quiet_at_;
     std::set<NodeId> stopping_;
-    std::set<NodeId> disk_errors_;
+    std::map<NodeId, std::set<std::string>> failed_paths_;  // of the present or last process
     std::map<NodeId, Instant> wiped_at_;
     std::map<std::string, DiskImage> backups_;
     std::map<std::string, std::string> upgraded_;  // the release of each upgraded server

@@ -58,8 +58,8 @@ const std::vector<metadata::Record>& ScenarioSecurity::bootstrap_records() {
 }
 
 const LoadSpec* ScenarioSecurity::find_load(const std::string& name) const {
-    const auto found = std::ranges::find(scenario_.loads, name, &LoadSpec::client);
-    return found == scenario_.loads.end() ? nullptr : &*found;
+    const auto found = std::ranges::find(loads_, name, &LoadSpec::client);
+    return found == loads_.end() ? nullptr : &*found;
 }
 
 std::string ScenarioSecurity::password_of(const std::string& user) const {

@@ -53,6 +53,8 @@ public:
 
     void configure(broker::Config& config) const;
 
+    void add_load(const LoadSpec& load) { loads_.push_back(load); }
+
     // The first users and ACLs.
     const std::vector<metadata::Record>& bootstrap_records();
 
@@ -85,6 +87,9 @@ public:
     void on_message(std::function<void(const Message&)> see) { on_message_ = std::move(see); }
 
     const Ends& ends(std::int64_t connection) const { return connections_.at(connection); }
+
+    // A removed load stays in this list, because its process and its requests outlast the step.
+    const std::vector<LoadSpec>& loads() const { return loads_; }
 
     bool is_load(const std::string& name) const { return find_load(name) != nullptr; }
 
@@ -122,6 +127,7 @@ private:
     const Scenario& scenario_;
     const SecuritySpec& spec_;
     World& world_;
+    std::vector<LoadSpec> loads_;
     std::vector<metadata::Record> records_;
     std::list<LayeredTransport> transports_;  // also of processes that have ended
     std::vector<Attack> attacks_;             // by id
