@@ -84,14 +84,16 @@ std::string AccessChecks::lack_of(const Asker& asker,
                        resource);
 }
 
-// A streams group creates its topics, and a worker changes the settings of its group.
+// A streams group creates its topics, and a worker changes the settings of its group. To find a
+// leader or a coordinator needs Describe, which an ACL can deny while it allows the rest.
 bool AccessChecks::may_complete(const LoadSpec& load) {
     const Asker asker{load.client, cluster_.latest_image()};
     if (asker.image == nullptr || load.topic.empty()) return true;
-    const auto may = [&](AclOperation operation, ResourceType type, const std::string& name) {
-        return lack_of(asker, operation, type, name).empty();
-    };
     using enum AclOperation;
+    const auto may = [&](AclOperation operation, ResourceType type, const std::string& name) {
+        return lack_of(asker, operation, type, name).empty() &&
+               lack_of(asker, describe, type, name).empty();
+    };
     if (transactions_of(load) != nullptr &&
         !may(write, ResourceType::transactional_id, transactional_id_of(load)))
         return false;
@@ -106,15 +108,18 @@ bool AccessChecks::may_complete(const LoadSpec& load) {
     if (member == nullptr) return true;
     if (!may(read, ResourceType::group, member->group)) return false;
     if (!member->output.empty() && !may(write, ResourceType::topic, member->output)) return false;
+    const auto may_own = [&](const std::string& topic) {
+        return may(create, ResourceType::topic, topic) && may(read, ResourceType::topic, topic) &&
+               may(write, ResourceType::topic, topic);
+    };
     return member->protocol != "streams" ||
-           (may(all, ResourceType::topic, repartition_topic(member->group)) &&
-            may(all, ResourceType::topic, changelog_topic(member->group)));
+           (may_own(repartition_topic(member->group)) && may_own(changelog_topic(member->group)));
 }
 
 bool AccessChecks::hides(const metadata::ImagePtr& image,
                          const std::string& topic,
                          const std::string& group) const {
-    return std::ranges::any_of(cluster_.setup().loads, [&](const LoadSpec& load) {
+    return std::ranges::any_of(cluster_.security().loads(), [&](const LoadSpec& load) {
         return group_of_load(load) == group &&
                !lack_of({load.client, image}, AclOperation::describe, ResourceType::topic, topic)
                     .empty();

@@ -203,15 +203,17 @@ std::optional<std::string> GroupChecks::missing_of(const std::string& id) const 
     return load_is_even(group, *topics.begin());
 }
 
-bool GroupChecks::have_converged() const {
-    return std::ranges::none_of(groups_.groups(), [this](const auto& entry) {
+bool GroupChecks::have_converged(const GroupObstacles& obstacles) const {
+    return std::ranges::none_of(groups_.groups(), [&](const auto& entry) {
         const std::string& id = entry.first;
+        if (!obstacles.of(id).empty()) return false;
         return missing_of(id) || (has_tasks(id) && tasks_assigned(entry.second, id, limits_of(id)));
     });
 }
 
-void GroupChecks::check_convergence(const std::string& obstacle) const {
+void GroupChecks::check_convergence(const GroupObstacles& obstacles) const {
     for (const auto& [id, group] : groups_.groups()) {
+        const std::string& obstacle = obstacles.of(id);
         for (const auto& [name, partition] : group.partitions)
             check_offset(id, name, obstacle);
         if (group.has(&ApplicationView::is_running))

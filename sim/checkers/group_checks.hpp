@@ -6,6 +6,7 @@
 #include "core/trace/kinds/group.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
+#include "sim/checkers/group_obstacles.hpp"
 
 #include <optional>
 #include <string>
@@ -23,12 +24,11 @@ public:
 
     void see(NodeId node, const trace::AnyKind& kind) override;
 
-    // True when all groups keep "groups-converge" and "tasks-assigned".
-    bool have_converged() const;
+    // True when all groups without an obstacle keep "groups-converge" and "tasks-assigned".
+    bool have_converged(const GroupObstacles& obstacles = {}) const;
 
-    // Called once, when the groups have converged or have had enough time. obstacle: why Kafka
-    // allows that they never converge; empty if it does not.
-    void check_convergence(const std::string& obstacle = {}) const;
+    // Called once, when the groups have converged or have had enough time.
+    void check_convergence(const GroupObstacles& obstacles = {}) const;
 
 private:
     void see_commit(NodeId node, const trace::kinds::OffsetCommitted& commit) const;

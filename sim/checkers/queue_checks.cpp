@@ -61,9 +61,10 @@ std::optional<Evidence> QueueChecks::backlog_of(const LoadSpec& worker) const {
     return std::nullopt;
 }
 
-bool QueueChecks::have_drained() const {
-    return std::ranges::none_of(cluster_.setup().loads, [this](const LoadSpec& load) {
-        return is_running_worker(load) && backlog_of(load);
+bool QueueChecks::have_drained(const GroupObstacles& obstacles) const {
+    return std::ranges::none_of(cluster_.setup().loads, [&](const LoadSpec& load) {
+        return is_running_worker(load) && obstacles.of(group_of_load(load)).empty() &&
+               backlog_of(load);
     });
 }
 
@@ -96,7 +97,7 @@ ShareHistory::Letters QueueChecks::read_letters(const std::string& group,
     return letters;
 }
 
-void QueueChecks::conclude(const std::string& obstacle) const {
+void QueueChecks::conclude(const GroupObstacles& obstacles) const {
     const ShareHistory& shares = conditions_.share_history();
     std::map<std::string, std::set<std::string>> letter_topics;  // by group
     for (const LoadSpec& load : cluster_.setup().loads) {
@@ -104,6 +105,7 @@ void QueueChecks::conclude(const std::string& obstacle) const {
         if (worker != nullptr && !worker->dead_letters.empty())
             letter_topics[worker->group].insert(worker->dead_letters);
         if (!is_running_worker(load)) continue;
+        const std::string& obstacle = obstacles.of(worker->group);
         std::optional<Evidence> backlog = backlog_of(load);
         if (backlog)
             backlog->excuse = obstacle.empty() ? excuse_for(shares.state_loss()) : obstacle;

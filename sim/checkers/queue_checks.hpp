@@ -3,6 +3,7 @@
 // QueueChecks: the checks of share groups at the end of a run. ShareHistory makes all others.
 
 #include "sim/checkers/conditions/condition_evaluator.hpp"
+#include "sim/checkers/group_obstacles.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 
 #include <optional>
@@ -16,12 +17,11 @@ public:
     QueueChecks(ScenarioCluster& cluster, const ConditionEvaluator& conditions, Reporter report)
         : cluster_(cluster), conditions_(conditions), report_(std::move(report)) {}
 
-    // True if each group with a running worker has finished all records of its topic.
-    bool have_drained() const;
+    // True if each group with a running worker and no obstacle has finished all its records.
+    bool have_drained(const GroupObstacles& obstacles = {}) const;
 
-    // Called once, when the queues have drained or have had enough time. obstacle: why Kafka allows
-    // that they never drain; empty if it does not.
-    void conclude(const std::string& obstacle) const;
+    // Called once, when the queues have drained or have had enough time.
+    void conclude(const GroupObstacles& obstacles) const;
 
 private:
     bool is_running_worker(const LoadSpec& load) const;

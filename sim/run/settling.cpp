@@ -3,6 +3,7 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
@@ -49,18 +50,32 @@ bool have_followers_truncated(const ConditionEvaluator& conditions) {
     });
 }
 
-// True if the load runs, but the registry that it asks for schemas does not.
-bool lacks_its_registry(World& world, const LoadSpec& load) {
-    const auto registry_of = [](const auto& work) {
+// The name is empty if the load asks no registry for schemas.
+std::string registry_of(const LoadSpec& load) {
+    const auto of_work = [](const auto& work) {
         if constexpr (requires { work.schema.registry; }) return work.schema.registry;
         return std::string();
     };
+    return std::visit(of_work, load.work);
+}
+
+// True if the load runs, but its registry does not.
+bool lacks_its_registry(World& world, const LoadSpec& load) {
     const auto is_running = [&world](const std::string& name) {
         const std::optional<NodeId> node = world.find_node(name);
         return node && world.is_running(*node);
     };
-    const std::string registry = std::visit(registry_of, load.work);
+    const std::string registry = registry_of(load);
     return !registry.empty() && is_running(load.client) && !is_running(registry);
+}
+
+// A member that cannot work keeps its partitions, and can write and abort its results for ever.
+bool can_hold_up(const LoadSpec& other, const LoadSpec& load) {
+    if (other.client == load.client || other.client == registry_of(load)) return true;
+    const std::string group = group_of_load(other);
+    const auto* const member = std::get_if<MemberLoad>(&other.work);
+    return (!group.empty() && group == group_of_load(load)) ||
+           (member != nullptr && !member->output.empty() && member->output == load.topic);
 }
 
 }  // namespace
@@ -177,6 +192,17 @@ bool Settling::poll_while_reading(const Condition& is_done, Duration limit) {
     return false;
 }
 
+// Groups with an obstacle get a short time. The others then get all of theirs.
+void Settling::poll_groups(const Condition& have_all_settled,
+                           const AreGroupsDone& are_others_done) {
+    if (obstacles_of_groups().is_empty()) {
+        poll_while_reading(have_all_settled, patience_.groups);
+    } else if (!poll(have_all_settled, help_interval)) {
+        poll_while_reading([&] { return are_others_done(obstacles_of_groups()); },
+                           patience_.groups);
+    }
+}
+
 std::int64_t Settling::read_count() const {
     const ConditionEvaluator& conditions = context_.conditions;
     std::int64_t count = conditions.share_history().processed_count();
@@ -199,23 +225,51 @@ void Settling::demand(bool has_settled,
         {.text = fmt::format("{} {} after the end{}", name, limit, detail), .name = name});
 }
 
-// Says why Kafka allows that clients never complete their work; empty if it does not.
-std::string Settling::obstacle() const {
-    if (const auto outage = promises_.any_outage()) return excuse_for(outage);
-    for (const LoadSpec& load : cluster_.setup().loads) {
-        // No other client waits for a consumer without a group.
-        if (std::holds_alternative<ConsumeLoad>(load.work)) continue;
-        if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
-            return load.client + " lacks a permission";
-        if (!group_of_load(load).empty() && lacks_its_registry(world_, load))
-            return "the registry of " + load.client + " is down";
+// --- obstacles ----------------------------------------------------------------------------------
+
+std::string Settling::own_obstacle(const LoadSpec& load) const {
+    if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
+        return load.client + " lacks a permission";
+    return lacks_its_registry(world_, load) ? "the registry of " + load.client + " is down" : "";
+}
+
+std::string Settling::obstacle_of(const LoadSpec& load) const {
+    for (const LoadSpec& other : cluster_.setup().loads) {
+        if (!can_hold_up(other, load)) continue;
+        if (std::string obstacle = own_obstacle(other); !obstacle.empty()) return obstacle;
     }
     return {};
 }
 
 std::string Settling::obstacle_of_readers() const {
-    const std::string general = obstacle();
-    return general.empty() ? context_.conditions.history().transactions().obstacle() : general;
+    if (const auto outage = promises_.any_outage()) return excuse_for(outage);
+    return context_.conditions.history().transactions().obstacle();
+}
+
+std::string Settling::obstacle_of_transactions() const {
+    std::string obstacle = excuse_for(promises_.any_outage());
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        if (obstacle.empty() && transactions_of(load) != nullptr) obstacle = obstacle_of(load);
+    }
+    return obstacle;
+}
+
+GroupObstacles Settling::obstacles_of_groups() const {
+    GroupObstacles obstacles{obstacle_of_readers(), {}};
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        const std::string group = group_of_load(load);
+        if (group.empty() || !obstacles.of(group).empty()) continue;
+        if (std::string own = obstacle_of(load); !own.empty()) obstacles.own[group] = own;
+    }
+    return obstacles;
+}
+
+// Returns a load that still waits for a response, although nothing is in its way.
+const LoadSpec* Settling::waiting_load() const {
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        if (!cluster_.is_idle(load) && obstacle_of(load).empty()) return &load;
+    }
+    return nullptr;
 }
 
 // --- servers ------------------------------------------------------------------------------------
@@ -229,8 +283,7 @@ void Settling::wait_for_servers() {
     patience_ = patience_for(context_.scenario, cluster_, brokers);
     if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes))
         demand(false, "a change is unfinished", patience_.changes, cluster_.oldest_change_text());
-    const bool are_idle = wait([this] { return cluster_.are_loads_idle(); }, patience_.requests);
-    demand(are_idle || !obstacle().empty(), "clients still wait for responses", patience_.requests);
+    wait_for_responses();
     demand(wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers),
            "controllers and brokers have different metadata",
            patience_.servers);
@@ -238,6 +291,14 @@ void Settling::wait_for_servers() {
         wait([this] { return checkers_.quorum->has_common_leader(); }, leader_limit);
     if (checkers_.zookeeper)
         wait([this] { return checkers_.zookeeper->has_settled(); }, patience_.servers);
+}
+
+// Loads with an obstacle may be busy at all times, and the others may be so now and then.
+void Settling::wait_for_responses() {
+    if (wait([this] { return cluster_.are_loads_idle(); }, patience_.requests)) return;
+    if (promises_.any_outage()) return;
+    if (poll([this] { return waiting_load() == nullptr; }, help_interval)) return;
+    demand(false, "clients still wait for responses", patience_.requests, waiting_load()->client);
 }
 
 void Settling::wait_for_replicas() {
@@ -273,7 +334,7 @@ void Settling::wait_for_transactions() {
     const bool is_blocked = !context_.conditions.history().transactions().obstacle().empty();
     poll_while_reading([&] { return transactions->have_all_ended(); },
                        is_blocked ? help_interval : patience_.transactions);
-    if (!context_.is_aborted) transactions->check_hanging(obstacle());
+    if (!context_.is_aborted) transactions->check_hanging(obstacle_of_transactions());
 }
 
 bool Settling::has_caught_up(const LoadSpec& consumer) const {
@@ -296,12 +357,11 @@ void Settling::wait_for_consumers() {
     const auto have_all = [&](bool includes_stopped) {
         for (const LoadSpec& load : cluster_.setup().loads) {
             if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
-            if (checkers_.access != nullptr && !checkers_.access->may_complete(load)) continue;
             const bool is_running = world_.is_running(*world_.find_node(load.client));
+            const bool lags = includes_stopped ? context_.conditions.behind(load.client) > 0
+                                               : is_running && !has_caught_up(load);
             behind = &load;
-            if (includes_stopped ? context_.conditions.behind(load.client) > 0
-                                 : is_running && !has_caught_up(load))
-                return false;
+            if (lags && obstacle_of(load).empty()) return false;
         }
         return true;
     };
@@ -310,8 +370,8 @@ void Settling::wait_for_consumers() {
     if (poll_while_reading([&] { return have_all(false); },
                            is_blocked ? help_interval : patience_.readers))
         return;
-    if (lacks_its_registry(world_, *behind) || !obstacle_of_readers().empty() ||
-        !late_problems_.empty() || !context_.expectations.violations().empty())
+    if (!obstacle_of_readers().empty() || !late_problems_.empty() ||
+        !context_.expectations.violations().empty())
         return;
     const std::string name = "a consumer has not caught up";
     late_problems_.push_back(
@@ -329,16 +389,17 @@ void Settling::wait_for_groups() {
         return groups->have_converged() && cluster_.are_loads_idle() &&
                (!checkers_.transactions || is_blocked || checkers_.transactions->have_all_ended());
     };
-    poll_while_reading(have_settled, is_blocked ? help_interval : patience_.groups);
-    if (!context_.is_aborted) groups->check_convergence(obstacle_of_readers());
+    poll_groups(have_settled,
+                [&](const GroupObstacles& obstacles) { return groups->have_converged(obstacles); });
+    if (!context_.is_aborted) groups->check_convergence(obstacles_of_groups());
 }
 
 void Settling::wait_for_queues() {
     if (context_.conditions.share_history().is_empty()) return;
     const QueueChecks queues(cluster_, context_.conditions, context_.expectations.reporter());
-    poll_while_reading([&] { return queues.have_drained(); },
-                       obstacle_of_readers().empty() ? patience_.groups : help_interval);
-    if (!context_.is_aborted) queues.conclude(obstacle_of_readers());
+    poll_groups([&] { return queues.have_drained(); },
+                [&](const GroupObstacles& obstacles) { return queues.have_drained(obstacles); });
+    if (!context_.is_aborted) queues.conclude(obstacles_of_groups());
 }
 
 void Settling::audit() {

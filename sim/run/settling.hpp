@@ -9,6 +9,7 @@
 #include "core/base/unique_function.hpp"
 #include "sim/checkers/checkers.hpp"
 #include "sim/checkers/expectations.hpp"
+#include "sim/checkers/group_obstacles.hpp"
 #include "sim/run/marks.hpp"
 #include "sim/run/patience.hpp"
 
@@ -45,16 +46,25 @@ public:
     std::vector<Problem> settle();
 
 private:
+    using AreGroupsDone = std::function<bool(const GroupObstacles&)>;
+
     void heal();
     void help();
     bool wait(const Condition& is_done, Duration limit);
     bool poll(const Condition& is_done, Duration limit);
     bool poll_while_reading(const Condition& is_done, Duration limit);
     void demand(bool has_settled, const std::string& name, Duration limit, std::string detail = {});
-    std::string obstacle() const;
+    void poll_groups(const Condition& have_all_settled, const AreGroupsDone& are_others_done);
+
+    // Each says why Kafka allows that clients never complete their work; empty if it does not.
+    std::string own_obstacle(const LoadSpec& load) const;
+    std::string obstacle_of(const LoadSpec& load) const;
     std::string obstacle_of_readers() const;
+    std::string obstacle_of_transactions() const;
+    GroupObstacles obstacles_of_groups() const;
 
     void wait_for_servers();
+    void wait_for_responses();
     void wait_for_replicas();
     void wait_for_transactions();
     void wait_for_consumers();
@@ -64,6 +74,7 @@ private:
     void wait_for_chores();
 
     bool are_chores_owed() const;
+    const LoadSpec* waiting_load() const;
     bool has_caught_up(const LoadSpec& consumer) const;
     bool are_records_committed(bool of_internal_topics) const;
     std::int64_t read_count() const;

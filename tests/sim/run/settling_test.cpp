@@ -68,6 +68,34 @@ TEST(SettlingTest, AConsumerWithoutAPermissionDoesNotExcuseAStuckQueue) {
     EXPECT_THAT(report_text(report), testing::HasSubstr("queue-drains violated"));
 }
 
+TEST(SettlingTest, AGroupWithoutAPermissionExcusesOnlyItself) {
+    const std::string lines =
+        "cluster brokers 1 controllers 1\ntopic t\nload p produce t count 3\n"
+        "load w consume t share q poison 1 work 500ms\nload thief consume t group g\n"
+        "security sasl acls allow-without-acl\nuser eve\nlogin p, w as cluster\n"
+        "login thief as eve by plain\nacl allow eve read topic t\nacl deny eve describe topic t\n"
+        "end at 2s\n";
+
+    EXPECT_TRUE(holds_and_compares(lines, "queue-drains"));
+    EXPECT_THAT(report_text(run_lines("mistake share-no-delivery-limit\n" + lines)),
+                testing::HasSubstr("queue-drains violated"));
+}
+
+TEST(SettlingTest, TheAuditWaitsForRecordsThatAProducerHasNotBegunToSend) {
+    EXPECT_TRUE(holds_and_compares(
+        "cluster brokers 1 controllers 1\ntopic t\nload p produce t rate 0/s transaction 1 hold "
+        "1s\n"
+        "at 1s cut-off p from brokers\nat 2s send p\nat 2s send p\nat 2s send p\nend at 2100ms\n",
+        "all-or-nothing"));
+}
+
+TEST(SettlingTest, TheOperatorGivesUpASeekThatNoMemberCanMake) {
+    EXPECT_TRUE(holds_and_compares("cluster brokers 1 controllers 1" + quick_groups +
+                                       "topic t\nload m consume t group g protocol streams\n"
+                                       "at 2s grow t to 2\nat 3s seek g t-1 to 0\nend at 4s\n",
+                                   "groups-converge"));
+}
+
 TEST(SettlingTest, RecreateWaitsForABrokerThatIsDown) {
     for (const std::string mode : {"controllers 1", "ensemble 1 coordination zookeeper"}) {
         EXPECT_TRUE(holds_and_compares("cluster brokers 2 " + mode +
