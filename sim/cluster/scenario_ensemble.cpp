@@ -131,6 +131,9 @@ std::unique_ptr<LoadProgram> ScenarioEnsemble::load_program(const LoadSpec& load
         .ensemble = {},
         .on_copy = [this, node](std::int64_t value) { history_.set_copy(node, value); },
         .on_granted = observers_.on_granted};
+    const std::string& first = scenario_.ensemble.front();
+    const auto policy = ensemble_config(scenario_, first, first)->member.policy;
+    setup.may_reconfigure = policy.allows_reconfig && policy.skips_acl;
     for (const std::string& name : session.servers.empty() ? scenario_.ensemble : session.servers)
         setup.ensemble.servers.push_back({name, ensemble_port});
     using Made = std::unique_ptr<LoadProgram>;

@@ -66,6 +66,11 @@ void draw_ensemble_settings(const Plan& plan, std::size_t share, Dice& dice, Sce
     if (has_key(configs, keys::max_session_timeout.key) && !has_key(configs, keys::tick_time.key) &&
         !has_key(configs, keys::min_session_timeout.key))
         configs.emplace_back(keys::min_session_timeout.key, "200");
+    // The loads then change the servers of the ensemble. None of them is the super user.
+    if (plan.has(Feature::zookeeper_clients) && scenario.ensemble.size() > 2 && dice.percent(30)) {
+        put(configs, keys::reconfig_enabled.key, "true");
+        put(configs, keys::skip_acl.key, "true");
+    }
 }
 
 // Draws one setting of the topic, unless the controller would refuse the value.

@@ -63,11 +63,10 @@ inline constexpr Property metadata_applied{
 inline constexpr Property metadata_tended{
     .name = "metadata-tended",
     .part_of = &chores_done,
-    .needs = Need::brokers,
     .statement =
         "Each node writes a snapshot of the metadata when its log is long enough. A partition "
         "whose replicas are all in sync ends its recovery and its reassignment, and returns to "
-        "its preferred leader.",
+        "its preferred leader. The voters of an ensemble follow its last reconfig.",
     .violated = tr_later("the metadata is never brought up to date"),
     .source = "KIP-455, KIP-630, KIP-704"};
 

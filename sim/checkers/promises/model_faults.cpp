@@ -70,7 +70,7 @@ void PromiseModel::check_majorities() {
 std::optional<LossReason> PromiseModel::excuse(const Property& property) {
     const bool is_of_quorum = property.part_of == &property::quorum_sound ||
                               property.part_of == &property::ensemble_sound;
-    if (is_of_quorum && (controllers_.has_forgetful_voter() || ensemble_.has_forgetful_voter()))
+    if (is_of_quorum && (controllers_.has_forgetful_voter() || ensemble_.has_forgetful_node()))
         promises_.lose_metadata();
     return promises_.why_not_promised(property);
 }
@@ -168,7 +168,9 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     if (operation == FaultOperation::clone) return see_clone(node);
     const bool is_empty = operation == FaultOperation::wipe;
     VoterMemory& quorum = quorum_of(node);
-    is_empty ? quorum.see_wipe(node) : quorum.see_rollback(node);
+    // The directory id of a ZooKeeper server follows from its number, so an empty one still votes.
+    const bool has_new_id = is_empty && !cluster_.ensemble().has_server(node);
+    has_new_id ? quorum.see_wipe(node) : quorum.see_rollback(node);
     promises_.note_forgotten(node, quorum.forgotten_end(node));
     check_majorities();
     if (is_empty) machine_of(node).is_rotten = false;

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/zookeeper/member/member.hpp"
+#include "core/zookeeper/tree/membership.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/properties/controller.hpp"
 #include "sim/properties/uncompacted_log.hpp"
@@ -28,6 +29,18 @@ Reporter with_names_of_ensemble(const Reporter& report) {
         [report](const Property& one, std::int64_t count) {
             report.compared(in_ensemble(one), count);
         });
+}
+
+// The leader makes the voters follow each reconfig, one server at a time.
+void list_voter_chores(const zookeeper::Server& leader, std::vector<Chore>& into) {
+    const auto servers = zookeeper::parse_servers(leader.member().tree().config(), '\n');
+    for (const auto& [id, server] : servers.value_or(zookeeper::Servers())) {
+        const bool is_voter = leader.log()->state().voters().find(id) != nullptr;
+        if (is_voter != server.is_observer) continue;
+        into.push_back({&property::metadata_tended,
+                        fmt::format("{} keeps its role after a reconfig", server.host),
+                        leader.member().options().tick});
+    }
 }
 
 }  // namespace
@@ -69,6 +82,7 @@ void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
 void ZooKeeperChecks::list_chores(std::vector<Chore>& into) {
     const std::optional<NodeId> leader = cluster_.ensemble().leader();
     if (!leader) return;
+    list_voter_chores(*cluster_.ensemble().server(*leader), into);
     const zookeeper::Member& member = cluster_.ensemble().server(*leader)->member();
     const bool is_clock_exact = std::ranges::none_of(
         cluster_.world().faults(),

@@ -3,12 +3,15 @@
 #include "core/base/random.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "core/zookeeper/tree/membership.hpp"
 #include "sim/history/ensemble_history.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <array>
+#include <iterator>
 
 namespace glasslog::sim {
 
@@ -98,6 +101,10 @@ void RandomProgram::send_one() {
         step.operations.push_back(draw_operation(verb));
         return send(request_of(step), [](const zookeeper::Reply&) {});
     }
+    if (work_.is_varied && setup_.may_reconfigure && draw(10) == 0) {
+        return send(zookeeper::get_data(std::string(zookeeper::config_path)),
+                    [this](const zookeeper::Reply& read) { reconfigure(read.data.value_or("")); });
+    }
     if (work_.is_varied && draw(3) != 0)
         return send(draw_varied_request(), [](const zookeeper::Reply&) {});
     static constexpr std::array
@@ -111,6 +118,32 @@ void RandomProgram::send_one() {
         const std::string& path = reply.parts.empty() ? reply.path : reply.parts.front().path;
         send(zookeeper::remove(path), [](const zookeeper::Reply&) {});
     });
+}
+
+// Turns one or two participants into observers, or the reverse. Two participants remain, so that
+// the ensemble survives the loss of a disk. A single change therefore names the version that it has
+// read, and only a whole list may replace any version.
+void RandomProgram::reconfigure(const std::string& config) {
+    auto servers = zookeeper::parse_servers(config, '\n');
+    if (!servers || servers->empty()) return;
+    zookeeper::Servers changed;
+    for (std::int32_t left = 1 + draw(2); left > 0; --left) {
+        const auto count = static_cast<std::int32_t>(servers->size());
+        auto& [id, server] = *std::next(servers->begin(), draw(count));
+        server.is_observer = !server.is_observer;
+        changed[id] = server;
+    }
+    const auto votes = [](const auto& entry) { return !entry.second.is_observer; };
+    if (std::ranges::count_if(*servers, votes) < 2) return;
+    const bool is_whole = draw(2) == 0;
+    std::string list = zookeeper::config_text(is_whole ? *servers : changed, zookeeper::Zxid(0));
+    list.resize(list.rfind('\n'));  // the last line has the version
+    std::ranges::replace(list, '\n', ',');
+    zookeeper::Request request{.op = zookeeper::OpCode::reconfig};
+    request.zxid = is_whole ? zookeeper::Zxid(-1) : zookeeper::config_version(config);
+    request.texts.resize(3);
+    request.texts.at(is_whole ? 2 : 0) = list;
+    send(std::move(request), [](const zookeeper::Reply&) {});
 }
 
 ZnodeOperation RandomProgram::draw_operation(const char* verb) {

@@ -55,6 +55,7 @@ private:
     void proceed() override;
     void tick();
     void send_one();
+    void reconfigure(const std::string& config);
     ZnodeOperation draw_operation(const char* verb);
     zookeeper::Request draw_varied_request();
     zookeeper::Request draw_write();

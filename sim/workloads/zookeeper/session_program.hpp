@@ -25,6 +25,7 @@ struct SessionSetup {
     zookeeper::Ensemble ensemble;
     std::function<void(std::int64_t value)> on_copy;  // it has read this value
     std::function<void(const std::string& path, zookeeper::Zxid at)> on_granted;  // its lock
+    bool may_reconfigure = false;  // the ensemble lets every client change its servers
 };
 
 zookeeper::Request request_of(const ZnodeStep& step);
