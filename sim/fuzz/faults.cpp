@@ -194,7 +194,17 @@ public:
         if (scenario_.brokers.size() > 1) names.push_back(scenario_.brokers.front());
         const Duration from = plan_.busy.back().from;
         const Duration back = plan_.draw_late_moment(dice_);
-        if (!names.empty()) add_at(from, sim::kind_of(Crash{}), dice_.pick(names), back - from);
+        if (names.empty()) return;
+        const std::string& name = dice_.pick(names);
+        add_at(from, sim::kind_of(Crash{}), name, back - from);
+        if (dice_.percent(40)) return;
+        // The snapshot replaces the log in several steps, and recovery must complete any of them.
+        const bool loses_power = may_lose_data_ && dice_.percent(50);
+        const FaultKind& kind = loses_power ? sim::kind_of(PowerLossAt{}) : sim::kind_of(CrashAt{});
+        add_at(back + instant_fault_time, kind, name, plan_.patience / 2);
+        std::vector<FaultArgument>& values = scenario_.timed_faults.back().step.values;
+        values.at(0) = static_cast<std::int64_t>(CountedStep::disk_change);
+        values.at(1) = dice_.between(1, 40);
     }
 
     // What a server forgets to store, or loads wrongly, shows only after a restart.

@@ -248,6 +248,7 @@ constexpr UsualSetting usual_settings[]{
     {settings::unclean_leader_election_interval.key, {}, often},
     {settings::index_interval_bytes.synonyms[0], {}, often},
     {settings::replica_fetch_max_bytes.key, Feature::replication, often},
+    {settings::replica_selector_class.key, Feature::replication, often / 2},
     {settings::transactional_id_expiration.key, Feature::transactions, often},
     {settings::log_cleaner_dedupe_buffer_size.key, Feature::compaction, often},
     {settings::log_cleaner_io_buffer_size.key, Feature::compaction, often},

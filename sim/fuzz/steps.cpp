@@ -2,8 +2,11 @@
 // it impossible, and so that the shrinker can remove it alone.
 
 #include "core/config/catalogue.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/topics.hpp"
+#include "core/metadata/image/features.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/fuzz/settings.hpp"
 #include "sim/fuzz/stages.hpp"
@@ -11,6 +14,7 @@
 #include "sim/language/drawing.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/workloads/admin/inspect_program.hpp"
 
 #include <fmt/format.h>
 
@@ -159,6 +163,23 @@ public:
         episode.push_back({time + pause(), FinalizeStep{}});
         episode.push_back({time + plan_.patience * 2, FinalizeStep{}});  // the first may be refused
         return episode;
+    }
+
+    // A voter that is away must prevent this, because it may return with another disk (KIP-853).
+    Episode make_quorum_dynamic() {
+        const AdminStep step{.kind = &sim::kind_of(AdminOperation::feature),
+                             .subject = std::string(metadata::kraft_version),
+                             .number = 1};
+        if (dice_.percent(40)) return only(step);
+        const Duration delay = dice_.between(plan_.patience / 8, plan_.patience * 2);
+        return {{Duration(), stop_for(dice_.pick(setup_.controllers), delay + pause())},
+                {delay, step}};
+    }
+
+    // Leaders then send some readers to this broker, and new replicas are spread over two racks.
+    Episode move_to_rack() {
+        return only(SetBrokerStep{dice_.pick(setup_.brokers),
+                                  {{settings::broker_rack.key, inspector_rack}}});
     }
 
     // --- settings
@@ -510,7 +531,9 @@ std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
 }
 
 // Returns the episodes by their beginnings. Some are aimed at a state that the others seldom reach.
-std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan, Dice& dice) {
+std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan,
+                                                   Dice& dice,
+                                                   const Scenario& setup) {
     std::multimap<Duration, EpisodeKind> episodes;
     for (const EpisodeKind& kind : draw_episode_kinds(plan, dice))
         episodes.emplace(plan.draw_moment(dice), kind);
@@ -530,6 +553,12 @@ std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan, Dice& dice)
     }
     if (plan.has(Feature::replication) && dice.percent(15))
         aim(plan.draw_moment(dice), &Operator::relax_topic);
+    if (setup.is_quorum_static && dice.percent(40))
+        aim(plan.draw_moment(dice), &Operator::make_quorum_dynamic);
+    for (const auto& [key, value] : setup.broker_configs) {
+        if (key == settings::replica_selector_class.key && plan.has(Feature::replication))
+            aim(plan.busy.front().from, &Operator::move_to_rack);
+    }
     return episodes;
 }
 
@@ -644,7 +673,7 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
         const Duration begin = dice.between(first.from, first.from + first.length() / 4);
         agenda.plan(begin, drawer.upgrade());
     }
-    const std::multimap<Duration, EpisodeKind> episodes = draw_episodes(plan, dice);
+    const std::multimap<Duration, EpisodeKind> episodes = draw_episodes(plan, dice, scenario);
     for (const Phase& phase : plan.busy) {
         for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
              ++at) {

@@ -31,6 +31,7 @@ public:
 
     Complaint judge(const FetchResponse::Partition& result) const {
         if (result.error_code != WireError::none) return judge_error(result.error_code);
+        if (Complaint complaint = judge_near_replica(result)) return complaint;
         const Bytes records = result.records.value_or(Payload()).flatten();
         std::vector<log::BatchFacts> served;
         if (Complaint complaint = read_batches(records.view(), served)) return complaint;
@@ -92,6 +93,22 @@ private:
         if (error == WireError::offset_out_of_range) return judge_out_of_range();
         if (is_follower() && error != WireError::fenced_leader_epoch) return std::nullopt;
         return judge_redirection(exchange_, mirror_, error, asked_.current_leader_epoch);
+    }
+
+    // A leader may send a consumer to a follower in its rack, in place of records (KIP-392).
+    Complaint judge_near_replica(const FetchResponse::Partition& result) const {
+        const NodeId near = result.preferred_read_replica;
+        if (near == no_node) return std::nullopt;
+        const auto has_rack = [&](const metadata::ImagePtr& image) {
+            const metadata::Broker* const broker = image->find_broker(near);
+            return broker != nullptr && broker->rack == exchange_.asked.as<FetchRequest>().rack_id;
+        };
+        if (!has_rack(exchange_.asked.image) && !has_rack(exchange_.image))
+            return "the preferred replica is in another rack";
+        const bool has_led = ever([](const Stance& stance) { return stance.leads(); });
+        if (is_consumer() && has_led && (!result.records || result.records->empty()))
+            return std::nullopt;
+        return "only a leader names a preferred replica, to a consumer and without records";
     }
 
     // This error makes a consumer skip records or read them again, and a follower drop its log.

@@ -2,6 +2,7 @@
 
 #include "core/base/random.hpp"
 #include "core/client/admin/quorum.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/api_list.hpp"
@@ -33,6 +34,8 @@ InspectProgram::InspectProgram(const runtime::Runtime& runtime,
       every_(std::get<InspectLoad>(load.work).every),
       is_of_records_(std::get<InspectLoad>(load.work).is_of_records),
       cluster_(runtime, cluster) {
+    for (const auto& [key, value] : setup.broker_configs)
+        names_rack_ = names_rack_ || key == settings::replica_selector_class.key;
     for (const LoadSpec& other : setup.loads) {
         if (!group_of_load(other).empty()) groups_.push_back(group_of_load(other));
         if (transactions_of(other) != nullptr)
@@ -180,6 +183,7 @@ void InspectProgram::list_offsets() {
 void InspectProgram::read_near(Offset offset) {
     protocol::FetchRequest request{.session_id = 0, .session_epoch = -1};
     request.max_wait_ms = 0;
+    if (names_rack_ && flip()) request.rack_id = inspector_rack;
     if (flip()) request.isolation_level = protocol::IsolationLevel::read_committed;
     protocol::FetchRequest::Partition wanted{.partition = target_.partition.partition};
     wanted.fetch_offset = std::max(flip() ? offset : offset + (draw(7) - 3), Offset(0));
@@ -202,6 +206,7 @@ void InspectProgram::fetch() {
     if (draw(32) == 0) request.session_epoch = flip() ? -1 : session.epoch + 1;
     request.max_wait_ms = draw(200);
     request.min_bytes = draw(3) * 500;
+    if (names_rack_ && flip()) request.rack_id = inspector_rack;
     if (draw(4) == 0) request.max_bytes = 1 + draw(1'000);
     if (flip()) request.isolation_level = protocol::IsolationLevel::read_committed;
     const auto& [topic, index] = target_.partition;

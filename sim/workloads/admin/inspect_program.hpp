@@ -20,6 +20,9 @@
 
 namespace glasslog::sim {
 
+// The tool names this rack in some Fetches, if the brokers have a replica selector (KIP-392).
+inline constexpr const char* inspector_rack = "south";
+
 class InspectProgram final : public LoadProgram {
 public:
     InspectProgram(const runtime::Runtime& runtime,
@@ -90,6 +93,7 @@ private:
     std::string name_;
     Duration every_;
     bool is_of_records_;
+    bool names_rack_ = false;
     std::vector<std::string> groups_;
     std::vector<std::string> transactional_ids_;
     client::Cluster cluster_;
