@@ -1,10 +1,12 @@
 // Creates the program of each kind of load; a part of ScenarioCluster.
 
 #include "core/base/overloaded.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/mistakes/mistakes.hpp"
 #include "sim/workloads/admin/inspect_program.hpp"
+#include "sim/workloads/admin/misfit_program.hpp"
 #include "sim/workloads/ecosystem/job_program.hpp"
 #include "sim/workloads/ecosystem/registry_program.hpp"
 #include "sim/workloads/ecosystem/source_program.hpp"
@@ -16,6 +18,8 @@
 #include "sim/workloads/streams_program.hpp"
 #include "sim/workloads/transactional_program.hpp"
 #include "sim/workloads/worker_program.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
@@ -162,6 +166,32 @@ std::unique_ptr<LoadProgram> ScenarioCluster::voters_program(const LoadSpec& loa
     return std::make_unique<VotersProgram>(runtime, cluster, std::move(members), load, history_);
 }
 
+// Most requests go to the active controller. A quorum that has lost records can give an epoch out
+// twice, so nothing is certain to be outdated then.
+std::unique_ptr<LoadProgram> ScenarioCluster::misfit_program(const LoadSpec& load,
+                                                             const runtime::Runtime& runtime) {
+    MisfitSetup setup{load.client, std::get<MisfitLoad>(load.work).every};
+    setup.find_target = [this](std::uint64_t random) -> std::optional<MisfitTarget> {
+        if (candidates().empty()) return std::nullopt;
+        const auto index = static_cast<std::size_t>(random / 4 % candidates().size());
+        NodeId node = *world_.find_node(candidates()[index]);
+        if (random % 4 != 0) node = controller().value_or(node);
+        const std::string& name = world_.name_of(node);
+        if (const raft::State* const quorum = quorum_state(node))
+            return {{node, {name, controller_port}, cluster_id_, metadata(node)->image(), quorum}};
+        const auto* const mode = zookeeper_mode(node);
+        const metadata::ImagePtr image = mode == nullptr ? nullptr : mode->image();
+        if (image == nullptr) return std::nullopt;
+        return {{node, {name, broker_port}, image->cluster_id, image}};
+    };
+    setup.on_accepted = [this](const std::string& server, const std::string& request) {
+        if (history_.promises().is_metadata_lost()) return;
+        problems_.push_back({"a server accepts a flawed request",
+                             fmt::format("{} has accepted {}", server, request)});
+    };
+    return std::make_unique<MisfitProgram>(runtime, std::move(setup));
+}
+
 std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                            const runtime::Runtime& runtime) {
     client::ClusterConfig cluster = client_config_;
@@ -209,6 +239,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             [&](const RegistryLoad&) { return model(); },
             [&](const SessionLoad&) { return ensemble_.load_program(load, runtime, rules); },
             [&](const ResourceLoad&) { return ensemble_.load_program(load, runtime, rules); },
+            [&](const MisfitLoad&) { return misfit_program(load, runtime); },
             [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },
             [&](const ReassignLoad&) -> Made {
                 std::vector<NodeId> brokers;

@@ -259,6 +259,8 @@ private:
     std::unique_ptr<LoadProgram> voters_program(const LoadSpec& load,
                                                 const runtime::Runtime& runtime,
                                                 client::ClusterConfig cluster);
+    std::unique_ptr<LoadProgram> misfit_program(const LoadSpec& load,
+                                                const runtime::Runtime& runtime);
     runtime::Runtime runtime_of(const LoadSpec& load, const runtime::Runtime& plain);
     void finish_load(const LoadSpec& load, LoadProgram& program);
     LoadProgram* running_load(const LoadSpec& load);  // nullptr: not running

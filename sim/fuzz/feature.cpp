@@ -2,6 +2,7 @@
 
 #include "core/protocol/api.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/network.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/stage.hpp"
 #include "core/trace/kinds/tiered.hpp"
@@ -13,6 +14,7 @@
 #include "sim/language/setup.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace glasslog::sim::fuzz {
 namespace {
@@ -179,6 +181,7 @@ public:
     explicit FeatureWitness(const Scenario& scenario) : scenario_(scenario) {}
 
     void see(const trace::Event& event) {
+        see_probe(event);
         see_request(event);
         see_log(event);
         see_node(event);
@@ -197,6 +200,22 @@ private:
         note(feature, event.kind.value() == Kind::kind.number);
     }
 
+    // The requests of these loads change nothing, also when a broker passes them on.
+    void see_probe(const trace::Event& event) {
+        namespace kinds = trace::kinds;
+        if (const auto start = trace::decode<kinds::NodeStarted>(event)) {
+            const LoadSpec* const load = find_load(scenario_, start->name);
+            if (load != nullptr && (std::holds_alternative<MisfitLoad>(load->work) ||
+                                    std::holds_alternative<InspectLoad>(load->work)))
+                probes_.insert(event.node);
+        }
+        const auto opened = trace::decode<kinds::ConnectionOpened>(event);
+        if (opened && probes_.contains(opened->from)) probed_apis_[opened->connection] = -1;
+        const auto request = trace::decode<kinds::RequestReceived>(event);
+        if (request && probed_apis_.contains(request->connection))
+            probed_apis_[request->connection] = request->api_key;
+    }
+
     void see_request(const trace::Event& event) {
         if (const auto request = trace::decode<trace::kinds::RequestReceived>(event)) {
             const protocol::Api* const api = protocol::find_api(protocol::ApiKey{request->api_key});
@@ -206,7 +225,12 @@ private:
                  has_records && request->api_version < api->flexible_from.value());
         }
         const auto response = trace::decode<trace::kinds::RequestAnswered>(event);
-        if (!response || response->error != 0) return;
+        if (!response) return;
+        const bool is_probed = std::ranges::any_of(probed_apis_, [&](const auto& open) {
+            return open.second == response->api_key;
+        });
+        if (probed_apis_.contains(response->connection)) probed_apis_[response->connection] = -1;
+        if (is_probed || response->error != 0) return;
         const protocol::Api* const api = protocol::find_api(protocol::ApiKey{response->api_key});
         for (const auto& [name, feature] : telling_requests) {
             if (api == nullptr || api->name != name) continue;
@@ -271,6 +295,8 @@ private:
     std::set<NodeId> servers_;
     std::set<NodeId> combined_;
     std::set<NodeId> crashed_;
+    std::set<NodeId> probes_;
+    std::map<std::int64_t, std::int16_t> probed_apis_;  // the open request of each connection
     std::optional<Instant> produced_at_;
 };
 

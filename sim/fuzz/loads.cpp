@@ -377,6 +377,7 @@ private:
         if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 12)});
         if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 20)});
         if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(16, 64)});
+        if (dice_.percent(25)) add("x", "", MisfitLoad{rounds_of(24, 80)});
         const std::size_t local_percent = plan_.has_cleanup() ? 40 : 15;
         if (dice_.percent(plan_.has(Feature::tiers) ? 85 : local_percent))
             add("a", "", InspectLoad{.every = rounds_of(32, 80), .is_of_records = true});

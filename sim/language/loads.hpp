@@ -119,6 +119,11 @@ struct VotersLoad {
     Duration every = Duration::seconds(1);
 };
 
+// Sends outdated, misdirected and malformed requests, which the controllers must refuse.
+struct MisfitLoad {
+    Duration every = Duration::seconds(1);
+};
+
 // Sends a read right behind each write, on the same connection.
 struct PipelineLoad {
     Duration every = Duration::seconds(1);
@@ -147,6 +152,7 @@ struct LoadSpec {
                  WorkerLoad,
                  TopicsLoad,
                  VotersLoad,
+                 MisfitLoad,
                  ReassignLoad,
                  PipelineLoad,
                  InspectLoad,

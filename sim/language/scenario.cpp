@@ -106,6 +106,9 @@ std::string print_work(const LoadSpec& load) {
             [](const VotersLoad& v) {
                 return fmt::format("voters every {}", duration_text(v.every));
             },
+            [](const MisfitLoad& m) {
+                return fmt::format("misfit every {}", duration_text(m.every));
+            },
             [&](const ReassignLoad& r) {
                 return fmt::format("reassign {} every {}", load.topic, duration_text(r.every));
             },

@@ -194,6 +194,7 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
                                    "consume",
                                    "topics",
                                    "voters",
+                                   "misfit",
                                    "reassign",
                                    "pipeline",
                                    "inspect",
@@ -222,6 +223,8 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
     if (verb == "registry") return take_registry(line, above, load);
     if (verb == "topics") {
         load.work = TRY(take_topics_load(line));
+    } else if (verb == "misfit") {
+        load.work = MisfitLoad{TRY(take_every(line))};
     } else if (verb == "voters") {
         load.work = VotersLoad{TRY(take_every(line))};
     } else if (verb == "inspect") {

@@ -35,6 +35,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
                               [&](const WorkerLoad& one) { add_once(words.queues, one.group); },
                               [&](const TopicsLoad&) { words.creators.push_back(load.client); },
                               [&](const VotersLoad&) { words.changers.push_back(load.client); },
+                              [](const MisfitLoad&) {},
                               [&](const ReassignLoad&) { words.movers.push_back(load.client); },
                               [&](const PipelineLoad&) { words.pipelines.push_back(load.client); },
                               [&](const SourceLoad&) { words.resumers.push_back(load.client); },

@@ -162,6 +162,15 @@ TEST(InspectTest, AsksEveryQuestionThatChangesNothing) {
     EXPECT_GT(run.versions.at("i1").at("ListOffsets").size(), 5U);
 }
 
+TEST(MisfitTest, ControllersRefuseItsRequestsOfEveryKind) {
+    const WatchedRun run(
+        "cluster brokers 2 controllers 3\ntopic orders replicas 2\n"
+        "load x1 misfit every 1ms\nend at 3s");
+
+    for (const char* const api : {"Vote", "AlterPartition", "BrokerRegistration", "CreateTopics"})
+        EXPECT_TRUE(run.versions.at("x1").contains(api)) << api;
+}
+
 TEST(LegalCombinationsTest, AMemberMayReadItsOwnResults) {
     run_loads(
         "load p1 produce orders count 1\nload m1 consume orders group g writes orders work 50ms\n"
