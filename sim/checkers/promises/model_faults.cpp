@@ -173,7 +173,10 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     has_new_id ? quorum.see_wipe(node) : quorum.see_rollback(node);
     promises_.note_forgotten(node, quorum.forgotten_end(node));
     check_majorities();
-    if (is_empty) machine_of(node).is_rotten = false;
+    if (is_empty) {
+        machine_of(node).is_rotten = false;
+        machine_of(node).is_wiped = !cluster_.setup().is_zookeeper_mode;
+    }
     for (auto& [name, partition] : partitions_) {
         // A backup can have a replica that the machine has deleted since.
         if (metadata::contains(partition.state.replicas, node)) replica_of(partition, node);

@@ -61,8 +61,9 @@ void PromiseModel::adopt(metadata::ImagePtr image, const metadata::Image* ancest
             if (present != nullptr) change_topic(*before, ancestor, **present);
         });
     for (auto& [node, machine] : machines_) {
-        if (machine.is_unclean && has_new_registration(*before, *image_, node))
-            machine.is_unclean = false;
+        if ((machine.is_unclean || machine.is_wiped) &&
+            has_new_registration(*before, *image_, node))
+            machine.is_unclean = machine.is_wiped = false;
     }
 }
 
@@ -118,6 +119,12 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
         replica_of(partition, state.leader).last_alone = state.leader_epoch;
     for (auto& [machine, replica] : partition.replicas) {
         if (!metadata::contains(state.replicas, replica.broker)) replica.is_unassigned = true;
+    }
+    // The controller places a new replica on the disk that it knows, although that is gone.
+    for (const auto& [node, machine] : machines_) {
+        if (machine.is_wiped && metadata::contains(state.replicas, node) &&
+            !metadata::contains(change.before.replicas, node))
+            partition.damage(replica_of(partition, node), LossReason::disk_replaced);
     }
     update_outage(partition);
 }

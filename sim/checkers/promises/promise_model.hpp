@@ -75,7 +75,8 @@ private:
         NodeId broker = no_node;       // its node.id
         metadata::StaticConfigs file;  // what the present process has read
         metadata::ImagePtr image;
-        bool is_unclean = false;     // it has crashed since its last registration
+        bool is_unclean = false;  // it has crashed since its last registration
+        bool is_wiped = false;    // the controller still knows the directories of its former disk
         bool is_superseded = false;  // a later process on another machine has its node.id
         bool is_rotten = false;
     };
