@@ -46,13 +46,14 @@ public:
     }
 
     // The sync brings this broker's ZooKeeper server up to date. If a lagging one did not list a
-    // new topic, the broker would take its logs for strays, and set them aside.
+    // new topic, the broker would take its logs for strays, and set them aside. The deletions
+    // are listed first, because the znode of a deletion outlives those of its topic.
     void load(metadata::Broker self, TopicIds on_disk, runtime::Task done) {
         self_ = std::move(self);
         on_disk_ = std::move(on_disk);
         loaded_ = std::move(done);
         session_.send_until_answered(
-            {sync("/"), get_children(paths::topics)},
+            {sync("/"), get_children(paths::deletions), get_children(paths::topics)},
             [this](const Replies& listed) {
                 if (const Error error = listed.back().error; error != Error::ok)
                     return fail(fmt::format("cannot list {}: {}; check its ACL",
@@ -61,7 +62,9 @@ public:
                 const std::vector<std::string>& names = listed.back().names;
                 session_.send_until_answered(
                     read_children(paths::topics, names),
-                    [this, names](const Replies& znodes) { take_topics(names, znodes); });
+                    [this, names, deletions = listed[1].names](const Replies& znodes) {
+                        take_topics(names, znodes, deletions);
+                    });
             });
     }
 
@@ -125,7 +128,9 @@ private:
 
     // --- images
 
-    void take_topics(const std::vector<std::string>& names, const Replies& znodes) {
+    void take_topics(const std::vector<std::string>& names,
+                     const Replies& znodes,
+                     const std::vector<std::string>& deletions) {
         std::vector<metadata::Topic> topics;
         for (std::size_t at = 0; at < names.size(); ++at) {
             if (auto topic = parse_topic(names[at], znodes[at], on_disk_)) {
@@ -137,6 +142,8 @@ private:
             }
         }
         cache_.emplace(self_, std::move(topics));
+        for (const std::string& topic : deletions)
+            cache_->note_deletion(topic);
         configs_.load([this] { take_configs(); });
     }
 

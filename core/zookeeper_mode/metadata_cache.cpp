@@ -241,6 +241,11 @@ void MetadataCache::configured(const Uuid& topic) {
     changed_.insert(*name);
 }
 
+void MetadataCache::note_deletion(const std::string& topic) {
+    const auto known = topics_.find(topic);
+    if (known != topics_.end()) known->second.is_being_deleted = true;
+}
+
 void MetadataCache::drop_unless_hosted(const Uuid& topic) {
     const std::string* const name = find_name(topic);
     if (name != nullptr) drop_or_stop(topics_.at(*name));
@@ -249,7 +254,7 @@ void MetadataCache::drop_unless_hosted(const Uuid& topic) {
 // For a topic that has ended while this broker was away. No controller has asked to delete its
 // logs, but they must not accept records that are meant for a new topic with this name.
 void MetadataCache::drop_or_stop(Known& known) {
-    if (!is_hosted(known)) return drop(known.topic.name);
+    if (known.is_being_deleted || !is_hosted(known)) return drop(known.topic.name);
     for (std::size_t at = 0; at < known.topic.partitions.size(); ++at) {
         Stop& stop = known.replicas[index_at(at)].stop;
         stop = std::max(stop, Stop::stopped);

@@ -33,6 +33,10 @@ public:
     // The configuration of a new topic was read.
     void configured(const Uuid& topic);
 
+    // The deletion of the topic had begun before the start, so an earlier process may have
+    // confirmed it. Its logs are deleted when it ends, even without a request.
+    void note_deletion(const std::string& topic);
+
     // The topic is not in ZooKeeper. Replicas of it on this broker are stopped, but kept.
     void drop_unless_hosted(const Uuid& topic);
 
@@ -59,6 +63,7 @@ private:
         // LeaderAndIsr has only the partitions of this broker, and clients must not see that count.
         bool is_complete = false;
         bool is_configured = false;
+        bool is_being_deleted = false;
     };
 
     Known* find_or_add(const std::string& name, const Uuid& id);

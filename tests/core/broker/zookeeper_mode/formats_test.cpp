@@ -184,6 +184,13 @@ TEST_F(HostedTopicTest, NeitherOmissionsNorInvalidRequestsRemoveIt) {
     EXPECT_EQ(cache_.image().find_topic("t")->id, id_);
 }
 
+TEST_F(HostedTopicTest, ItsSuccessorReplacesItIfItsDeletionHadBegunBeforeTheStart) {
+    cache_.note_deletion("t");
+
+    EXPECT_EQ(command("t", {2, 2}, 0), WireError::none);
+    EXPECT_EQ(cache_.image().find_topic(id_), nullptr);
+}
+
 TEST(ZookeeperConfigTest, ReadsTheAddressOfAnOldFile) {
     const auto config = broker::config_from({{"broker.id", "0"},
                                              {"port", "9093"},
