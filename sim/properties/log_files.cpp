@@ -58,11 +58,13 @@ std::string FileSegment::path(storage::SegmentFile kind) const {
 }
 
 std::string folder_of(const DiskImage& disk, const std::string& partition) {
+    std::string folder = "data/" + partition;
     for (std::string root = "data2"; disk.find(root + "/meta.properties"); ++root.back()) {
-        if (disk.find(root + "/" + partition + "/partition.metadata"))
-            return root + "/" + partition;
+        const std::string other = root + "/" + partition;
+        const auto file = disk.find(other + "/partition.metadata");
+        if (file && file > disk.find(folder + "/partition.metadata")) folder = other;
     }
-    return "data/" + partition;
+    return folder;
 }
 
 std::vector<Offset> bases_in(const DiskImage& disk,

@@ -41,7 +41,8 @@ struct FileSegment {
     std::string path(storage::SegmentFile kind) const;
 };
 
-// The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it.
+// The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it. A
+// failed directory can keep that of a deleted topic, so the youngest one counts.
 std::string folder_of(const DiskImage& disk, const std::string& partition);
 
 // The base offsets of the files of this kind, ascending.

@@ -26,11 +26,16 @@ DirectorySet::DirectorySet(const runtime::Runtime& runtime,
     }
 }
 
-std::size_t DirectorySet::emptiest() const {
+// Returns the directory with the fewest replicas, unless one still has the folder of a deleted
+// topic with this name. The new replica then waits there, because the checkpoints and the trace
+// could not tell two open logs with one name apart.
+std::size_t DirectorySet::directory_for(const storage::PartitionName& name) const {
     std::size_t best = 0;
-    for (std::size_t index = 1; index < members_.size(); ++index) {
+    for (std::size_t index = 0; index < members_.size(); ++index) {
         const Member& one = members_[index];
-        if (!one.failure && one.replicas.size() < members_[best].replicas.size()) best = index;
+        if (one.failure) continue;
+        if (one.host->has_folder(name)) return index;
+        if (one.replicas.size() < members_[best].replicas.size()) best = index;
     }
     return best;
 }
@@ -60,8 +65,9 @@ runtime::IoDone<void> DirectorySet::reply_of(std::size_t directory, Done done) {
 // it. The property `leader-candidate-complete` checks it.
 void DirectorySet::create(const ReplicaFolder& folder, Done done) {
     const auto known = places_.find(folder.id);
-    const std::size_t index =
-        known != places_.end() ? known->second : folder.directory.value_or(emptiest());
+    const std::size_t index = known != places_.end()
+                                  ? known->second
+                                  : folder.directory.value_or(directory_for(folder.name));
     place(folder, index);
     if (members_[index].failure) return done({Unexpected{*members_[index].failure}, index});
     members_[index].host->create(

@@ -95,7 +95,7 @@ private:
         std::optional<IoError> failure = {};
     };
 
-    std::size_t emptiest() const;
+    std::size_t directory_for(const storage::PartitionName& name) const;
     void place(const ReplicaFolder& folder, std::size_t directory);
     runtime::IoDone<void> reply_of(std::size_t directory, Done done);
 

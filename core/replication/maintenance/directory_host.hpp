@@ -46,6 +46,8 @@ public:
                     storage::OffsetCheckpoint offsets,
                     runtime::IoDone<void> done);
 
+    bool has_folder(const storage::PartitionName& name) const { return folders_.contains(name); }
+
     // Reserves the name for a replica that moves here. False if another topic has it.
     bool reserve(const storage::PartitionName& name, const Uuid& topic_id);
 
