@@ -1,8 +1,11 @@
 #include "sim/checkers/basic_checks.hpp"
 
+#include "core/metadata/image/image.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/properties/replication.hpp"
+#include "sim/specification/quorum.hpp"
 
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -12,17 +15,25 @@ namespace {
 
 class BasicLogChecks final : public Checker {
 public:
-    explicit BasicLogChecks(Reporter report) : report_(std::move(report)) {}
+    BasicLogChecks(const Promises& promises, Reporter report)
+        : promises_(promises), report_(std::move(report)) {}
 
     void see(NodeId node, const trace::AnyKind& kind) override {
-        const auto gap = log_ends_.see(node, kind);
-        if (kind.is<trace::kinds::BatchAppended>()) report_(property::log_contiguous, gap);
+        std::optional<Evidence> gap = log_ends_.see(node, kind);
+        if (const auto* const batch = kind.as<trace::kinds::BatchAppended>()) {
+            // Voters that have lost their logs use an epoch twice, so the offset at which a log
+            // diverges can lie inside one of its batches.
+            if (gap && batch->topic == metadata::metadata_topic)
+                gap->excuse = excuse_for(promises_.why_not_promised(property::log_matching));
+            report_(property::log_contiguous, gap);
+        }
         const auto misstep = high_watermarks_.see(node, kind);
         if (kind.is<trace::kinds::HighWatermarkMoved>())
             report_(property::high_watermark_sound, misstep);
     }
 
 private:
+    const Promises& promises_;
     Reporter report_;
     LogContiguous log_ends_;
     HighWatermarkSound high_watermarks_;
@@ -67,8 +78,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Checker> make_basic_log_checks(Reporter report) {
-    return std::make_unique<BasicLogChecks>(std::move(report));
+std::unique_ptr<Checker> make_basic_log_checks(const Promises& promises, Reporter report) {
+    return std::make_unique<BasicLogChecks>(promises, std::move(report));
 }
 
 std::unique_ptr<Checker> make_basic_client_checks(const History& history, Reporter report) {

@@ -36,7 +36,7 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         const EnsembleHistory& sessions = conditions.ensemble_history();
         zookeeper = make<ZooKeeperChecks>(scenario, cluster, history, sessions, report);
     }
-    add(*owned_.emplace_back(make_basic_log_checks(report)));
+    add(*owned_.emplace_back(make_basic_log_checks(history.promises(), report)));
     if (has_controllers) quorum = make<QuorumChecks>(cluster, history, report);
     if (has_brokers) replicas = make<ReplicaChecks>(cluster, *promises, report);
     if (has_brokers) {
