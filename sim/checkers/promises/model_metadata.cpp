@@ -105,12 +105,15 @@ void PromiseModel::change_topic(const metadata::Image& before,
 
 void PromiseModel::change_partition(TrackedPartition& partition, const PartitionChange& change) {
     const metadata::PartitionState& state = change.after;
+    // One image can show an election together with the end of its winner, which stays eligible.
+    const std::vector<NodeId>& chosen =
+        state.isr.empty() ? state.eligible_leader_replicas : state.isr;
     const bool has_outsiders_only =
-        !state.isr.empty() && metadata::without(state.isr, partition.guardians) == state.isr;
+        !chosen.empty() && metadata::without(chosen, partition.guardians) == chosen;
     if (has_outsiders_only && !change.before.replicas.empty() &&
         allows_unclean_election(partition, change)) {
         partition.guardians.clear();
-        for (const NodeId node : state.isr)
+        for (const NodeId node : chosen)
             replica_of(partition, node).shortage = {LossReason::unclean_election,
                                                     state.leader_epoch};
     }
