@@ -94,21 +94,17 @@ void ReplicaChecks::see_leader(const TrackedPartition& partition, const TrackedR
     }
 }
 
-// After a loss, a replica that has crashed can restore a high watermark from before its truncation
-// (docs/reference/limitations.md).
 void ReplicaChecks::see_high_watermark(const TrackedPartition& partition,
                                        const TrackedReplica& replica) {
     const ReplicaLog& log = replica.log;
     const Offset from = std::max(replica.previous_high_watermark, partition.fate.compacted_end);
     const auto difference = partition.committed.compare(log, from);
-    std::optional<LossReason> reason = partition.why_astray(replica);
-    const Loss* const loss = partition.loss_up_to(log.high_watermark);
-    const bool is_restored = replica.previous_high_watermark == Offset(0);
-    if (!reason && is_restored && loss != nullptr && !is_intended(loss->reason))
-        reason = loss->reason;
     // A leader's own batches are what is committed, so only those of a follower are a comparison.
     if (difference || (!replica.leads() && log.high_watermark > from))
-        note(property::committed_records_same, partition, difference, reason);
+        note(property::committed_records_same,
+             partition,
+             difference,
+             partition.why_astray(replica));
     if (replica.leads()) check_candidates(partition);
 }
 
