@@ -113,12 +113,18 @@ std::map<ProducerId, log::EndMarker> first_markers_from(const DiskImage& disk,
 }
 
 // After a restart, a transaction has ended for a replica if its log has the marker, even above the
-// high watermark (`last-stable-offset-exact` allows this). So a new leader can hide aborted records
-// before their marker is committed.
-void note_uncommitted_aborts(TrackedPartition& partition, const DiskImage& leaders_disk) {
+// high watermark (`last-stable-offset-exact` allows this). So it can hide aborted records
+// before their marker is committed, as a leader or as a follower that serves consumers.
+void note_uncommitted_aborts(TrackedPartition& partition,
+                             const TrackedReplica& replica,
+                             World& world) {
+    if (!replica.log.is_open ||
+        std::min(replica.opened_end, replica.log.end) <= partition.records.end())
+        return;
     const auto batches = partition.records.batches();
     if (std::ranges::none_of(batches, &CommittedBatch::is_open)) return;
-    const auto markers = first_markers_from(leaders_disk, partition.text, partition.records.end());
+    const auto markers =
+        first_markers_from(world.disk(replica.machine), partition.text, partition.records.end());
     for (const CommittedBatch& batch : batches) {
         const auto marker = markers.find(batch.facts.producer_id);
         if (!batch.is_open() || marker == markers.end()) continue;
@@ -290,6 +296,7 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     partition->previous_log_start = partition->fate.log_start;
     partition->reopen(replica, log_in_files(disk, partition->text, opened), opened.log_start);
     if (!is_metadata) read_limits(*partition, replica);
+    note_uncommitted_aborts(*partition, replica, cluster_.world());
 }
 
 void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) {
@@ -323,8 +330,6 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
     if (machine_of(replica.machine).is_superseded) partition.fate.corruption = LossReason::clone;
     partition.take_over(replica, cluster_.world().now());
     commit(partition, replica);
-    if (replica.log.end > partition.records.end())
-        note_uncommitted_aborts(partition, cluster_.world().disk(replica.machine));
     if (partition.name.topic != metadata::remote_log_metadata_topic ||
         partition.losses().size() == loss_count)
         return;
@@ -360,6 +365,8 @@ void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& lea
                                folder_of(disk, partition.text),
                                leader.log.high_watermark,
                                {world.now(), producer_expiration_ms()});
+        for (const auto& [machine, replica] : partition.replicas)
+            note_uncommitted_aborts(partition, replica, world);
     } else {
         partition.fate.offsets.resize(static_cast<std::size_t>(partition.committed.end().value()));
     }

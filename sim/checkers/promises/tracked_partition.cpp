@@ -104,7 +104,7 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     replica.log = std::move(recovered);
     replica.log_start = log_start;
     replica.local_start = Offset(0);
-    replica.synced = replica.log.end;
+    replica.synced = replica.opened_end = replica.log.end;
     replica.synced_max = std::max(replica.synced_max, replica.log.end);
     replica.failed_segment.reset();
     replica.damage.reset();
