@@ -185,7 +185,12 @@ void TransactionChecks::see_states(const Partition& log, const CommittedBatch& b
                             state_follows({id, earlier, next, has_timed_out, are_clocks_exact}));
     }
     for (const auto& [id, state] : states_) {
-        if (!before.contains(id) || before.at(id) != state) see_state(log, id, state);
+        if (before.contains(id) && before.at(id) == state) continue;
+        // With transaction.version 0, a record does not name the previous producer id.
+        coordinator::transaction::Transaction whole = state;
+        if (before.contains(id) && before.at(id).next_id == state.producer.id)
+            whole.previous_id = before.at(id).producer.id;
+        see_state(log, id, whole);
     }
 }
 
