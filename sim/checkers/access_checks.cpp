@@ -13,6 +13,7 @@
 #include "sim/language/setup.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/workloads/attackers.hpp"
+#include "sim/workloads/strays/drift_program.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -120,7 +121,8 @@ bool AccessChecks::hides(const metadata::ImagePtr& image,
                          const std::string& topic,
                          const std::string& group) const {
     return std::ranges::any_of(cluster_.security().loads(), [&](const LoadSpec& load) {
-        return group_of_load(load) == group &&
+        const bool drifts = std::holds_alternative<DriftLoad>(load.work);
+        return (drifts ? drift_group : group_of_load(load)) == group &&
                !lack_of({load.client, image}, AclOperation::describe, ResourceType::topic, topic)
                     .empty();
     });

@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
+#include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/mistakes/mistakes.hpp"
 #include "sim/workloads/admin/inspect_program.hpp"
@@ -15,6 +16,9 @@
 #include "sim/workloads/pipeline_program.hpp"
 #include "sim/workloads/producer_program.hpp"
 #include "sim/workloads/reassign_program.hpp"
+#include "sim/workloads/strays/decoys.hpp"
+#include "sim/workloads/strays/drift_program.hpp"
+#include "sim/workloads/strays/hog_program.hpp"
 #include "sim/workloads/streams_program.hpp"
 #include "sim/workloads/transactional_program.hpp"
 #include "sim/workloads/worker_program.hpp"
@@ -38,6 +42,7 @@ std::optional<Duration> request_timeout_of(const LoadSpec& load) {
                    [](const ReassignLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const PipelineLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const InspectLoad&) { return Timeout(Duration::seconds(2)); },
+                   [](const DriftLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const auto&) { return Timeout(); }},
         load.work);
 }
@@ -124,10 +129,19 @@ std::unique_ptr<LoadProgram> producing_program(const runtime::Runtime& runtime,
 
 runtime::Runtime ScenarioCluster::runtime_of(const LoadSpec& load, const runtime::Runtime& plain) {
     const runtime::Runtime secured = security_.secured(load.client, plain);
-    VersionLimits limits = version_limits_of(load, scenario_, plain.random);
-    if (limits.empty()) return secured;
-    std::unique_ptr<LayeredTransport>& transport = old_transports_[load.client];
-    transport = limit_versions(secured, std::move(limits));
+    const VersionLimits limits = version_limits_of(load, scenario_, plain.random);
+    const std::int64_t decoy_weight = load.tuning.decoy_weight;
+    if (limits.empty() && decoy_weight == 0) return secured;
+    const auto wrap = [secured, limits, decoy_weight](ConnectionPtr inner) {
+        if (inner->peer().port != broker_port && inner->peer().port != plaintext_port) return inner;
+        if (decoy_weight > 0) inner = add_decoys(std::move(inner), secured, decoy_weight);
+        if (!limits.empty()) inner = limit_versions(std::move(inner), secured.executor, limits);
+        return inner;
+    };
+    std::unique_ptr<LayeredTransport>& transport = load_transports_[load.client];
+    transport = std::make_unique<LayeredTransport>(secured.transport,
+                                                   wrap,
+                                                   secured.transport.credentials());
     return secured.with(*transport);
 }
 
@@ -233,6 +247,12 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             },
             [&](const InspectLoad&) -> Made {
                 return std::make_unique<InspectProgram>(runtime, cluster, load, scenario_);
+            },
+            [&](const DriftLoad& work) -> Made {
+                return std::make_unique<DriftProgram>(runtime, cluster, work, scenario_);
+            },
+            [&](const HogLoad& work) -> Made {
+                return std::make_unique<HogProgram>(runtime, cluster.bootstrap, work);
             },
             [&](const SourceLoad&) { return model(); },
             [&](const JobLoad&) { return model(); },

@@ -333,7 +333,7 @@ private:
     std::deque<ServerTap> taps_;  // one for each start of a broker or controller
     ScenarioEnsemble ensemble_;
     ScenarioSecurity security_;
-    std::map<std::string, std::unique_ptr<LayeredTransport>> old_transports_;  // by load
+    std::map<std::string, std::unique_ptr<LayeredTransport>> load_transports_;  // by name
     World world_;  // last, so that it is destroyed first
 };
 

@@ -12,6 +12,7 @@
 #include "sim/fuzz/setting_rules.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/workloads/strays/drift_program.hpp"
 
 #include <algorithm>
 #include <map>
@@ -200,12 +201,13 @@ private:
         note(feature, event.kind.value() == Kind::kind.number);
     }
 
-    // The requests of these loads change nothing, also when a broker passes them on.
+    // The requests of these loads show no feature, also when a broker passes them on.
     void see_probe(const trace::Event& event) {
         namespace kinds = trace::kinds;
         if (const auto start = trace::decode<kinds::NodeStarted>(event)) {
             const LoadSpec* const load = find_load(scenario_, start->name);
             if (load != nullptr && (std::holds_alternative<MisfitLoad>(load->work) ||
+                                    std::holds_alternative<DriftLoad>(load->work) ||
                                     std::holds_alternative<InspectLoad>(load->work)))
                 probes_.insert(event.node);
         }
@@ -279,7 +281,8 @@ private:
         namespace kinds = trace::kinds;
         note_any<kinds::ShareChanged>(Feature::share_groups, event);
         if (const auto group = trace::decode<kinds::GroupChanged>(event)) {
-            const bool is_stable = group->state == trace::GroupState::stable;
+            const bool is_stable =
+                group->state == trace::GroupState::stable && group->group != drift_group;
             if (group->protocol != trace::GroupProtocol::share)
                 note(feature_of(group->protocol), is_stable);
         }

@@ -1,6 +1,7 @@
 // Draws the loads: their kinds, their speeds and pauses, and their options.
 
 #include "core/base/overloaded.hpp"
+#include "core/config/settings/connections.hpp"
 #include "core/config/settings/groups.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
@@ -214,6 +215,10 @@ public:
         add_administrators();
         if (dice_.percent(1)) add_models();
         if (dice_.percent(3)) add_users_of_schemas();
+        if ((plan_.has_groups() || plan_.has(Feature::share_groups)) && dice_.percent(25))
+            add_drifters();
+        // A broker waits for five to ten seconds before it gives up on such a client.
+        if (dice_.percent(plan_.end() > Duration::seconds(12) ? 12 : 2)) add_hog();
     }
 
     void add_zookeeper_loads() {
@@ -385,6 +390,30 @@ private:
             add("a",
                 "",
                 TopicsLoad{dice_.magnitude(1, 8), dice_.between(1, 2), dice_.magnitude(2, 10)});
+    }
+
+    void add_drifters() {
+        for (std::size_t left = 2 + dice_.below(2); left > 0; --left)
+            add("d", "", DriftLoad{std::max(rounds_of(24, 64), option_time_min)});
+    }
+
+    // Also lowers the limit that the hog is to reach.
+    void add_hog() {
+        constexpr std::int64_t request_bytes_max = 1 << 21;
+        const auto limit = [this](const char* key, std::int64_t value) {
+            put(scenario_.broker_configs, key, std::to_string(value));
+        };
+        HogLoad hog{.connection_count = dice_.between(100, 200), .every = rounds_of(1, 3)};
+        const std::size_t choice = dice_.below(4);
+        if (choice == 0) limit(settings::max_connections.key, 150);
+        if (choice == 1) limit(settings::max_connections_per_ip.key, dice_.between(24, 96));
+        if (choice > 1) {
+            limit(settings::socket_request_max_bytes.key, request_bytes_max);
+            limit(settings::queued_max_request_bytes.key, request_bytes_max);
+            hog.connection_count = dice_.between(2, 4) * scenario_.reactors;
+            hog.request_bytes = dice_.between(request_bytes_max / 2, request_bytes_max);
+        }
+        add("h", "", hog);
     }
 
     // These models only produce and consume, so they are rare.

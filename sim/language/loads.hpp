@@ -135,6 +135,18 @@ struct InspectLoad {
     bool is_of_records = false;  // it only looks up offsets, and reads what is there
 };
 
+// Is a sloppy member of a group that has only such members.
+struct DriftLoad {
+    Duration every = Duration::milliseconds(100);
+};
+
+// Opens connections to a random broker, and leaves a request on each one byte short.
+struct HogLoad {
+    std::int64_t connection_count = 1;
+    std::int64_t request_bytes = 0;         // with 0 it sends nothing
+    Duration every = Duration::seconds(1);  // then it drops them, and begins again
+};
+
 // Gives partitions of a topic other replicas, cancels such changes, and elects preferred leaders.
 struct ReassignLoad {
     Duration every = Duration::seconds(1);
@@ -145,7 +157,7 @@ enum class TracedValues : std::uint8_t { none, numbers, names };
 
 struct LoadSpec {
     std::string client;
-    std::string topic;  // empty for `topics`, `voters` and `inspect`
+    std::string topic;  // empty if the kind of load names none
     std::variant<ProduceLoad,
                  ConsumeLoad,
                  MemberLoad,
@@ -156,6 +168,8 @@ struct LoadSpec {
                  ReassignLoad,
                  PipelineLoad,
                  InspectLoad,
+                 DriftLoad,
+                 HogLoad,
                  SourceLoad,
                  JobLoad,
                  RegistryLoad,

@@ -120,6 +120,13 @@ std::string print_work(const LoadSpec& load) {
                                    i.is_of_records ? "records " : "",
                                    duration_text(i.every));
             },
+            [](const DriftLoad& d) { return "drift every " + duration_text(d.every); },
+            [](const HogLoad& h) {
+                return fmt::format("hog connections {} size {} every {}",
+                                   h.connection_count,
+                                   h.request_bytes,
+                                   duration_text(h.every));
+            },
             [&](const SourceLoad& s) { return fmt::format("source {} {}", load.topic, print(s)); },
             [&](const JobLoad& j) { return fmt::format("count {} {}", load.topic, print(j)); },
             [&](const RegistryLoad& r) {

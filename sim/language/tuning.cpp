@@ -82,6 +82,11 @@ constexpr TuningOption tuning_table[]{
      .audience = Audience::subscribers,
      .word = &Tuning::subscribe,
      .choices = subscription_words},
+    {.key = "decoys",
+     .audience = Audience::applications,
+     .count = &Tuning::decoy_weight,
+     .legal = {0, 1'000},
+     .drawn = {1, 8}},
 };
 
 // Returns the value as it is written, or nothing if the option is not set.

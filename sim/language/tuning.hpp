@@ -27,6 +27,7 @@ struct Tuning {
     std::int64_t burst_count = 0;
     std::int64_t fetch_bytes_max = 0;  // for one partition
     std::int64_t fetch_bytes_min = 0;
+    std::int64_t decoy_weight = 0;
     Duration active;  // between two pauses; zero means as long as a pause
     Duration pause;
     Duration time_shift;

@@ -22,7 +22,7 @@ inline constexpr Property responses_well_formed{
     .statement =
         "Responses leave a connection in the order of the requests, at most one for each and "
         "none for `acks=0`. Each is valid in the version of its request, and answers each "
-        "requested partition, topic or group once.",
+        "requested partition, topic or group once. A decoy is refused.",
     .violated = tr_later("a response does not fit its request")};
 
 inline constexpr Property responses_timely{

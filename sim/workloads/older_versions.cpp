@@ -6,16 +6,12 @@
 #include "core/protocol/api_list.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/frame.hpp"
-#include "core/rpc/client.hpp"
-#include "core/rpc/frame_buffer.hpp"
-#include "core/runtime/gate.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
-#include "sim/language/server_properties.hpp"
+#include "sim/workloads/response_filter.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
-#include <vector>
 
 namespace glasslog::sim {
 namespace {
@@ -117,10 +113,10 @@ VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
     return needed;
 }
 
-class VersionFilter final : public LayeredConnection {
+class VersionFilter final : public ResponseFilter {
 public:
     VersionFilter(ConnectionPtr inner, runtime::Executor& executor, VersionLimits limits)
-        : LayeredConnection(std::move(inner)), executor_(executor), limits_(std::move(limits)) {}
+        : ResponseFilter(std::move(inner), executor), limits_(std::move(limits)) {}
 
     void write(Payload payload, runtime::MessageTag tag, WriteDone done) override {
         if (protocol::ApiKey(tag.api_key) == protocol::ApiVersionsRequest::key)
@@ -128,40 +124,9 @@ public:
         LayeredConnection::write(std::move(payload), tag, std::move(done));
     }
 
-    void read(std::size_t max, ReadDone done) override {
-        if (!ready_.empty()) {
-            return executor_.post(
-                gate_.wrap([this, max, done = std::move(done)]() mutable { done(take(max)); }));
-        }
-        LayeredConnection::read(
-            rpc::read_bytes_usual,
-            gate_.wrap([this, max, done = std::move(done)](Expected<Bytes, IoError> chunk) mutable {
-                if (!chunk || chunk->empty()) return done(std::move(chunk));
-                collect(*std::move(chunk));
-                ready_.empty() ? read(max, std::move(done)) : done(take(max));
-            }));
-    }
-
 private:
-    void collect(Bytes chunk) {
-        frames_.append(std::move(chunk));
-        rpc::FrameBuffer::Next next = frames_.next();
-        for (; std::holds_alternative<Bytes>(next); next = frames_.next())
-            pass_on(std::get<Bytes>(next));
-        // The client closes the connection when it sees this length.
-        if (const auto* const bad = std::get_if<rpc::BadFrameLength>(&next))
-            append_be(ready_, static_cast<std::int32_t>(bad->announced_bytes));
-    }
-
-    void pass_on(const Bytes& frame) {
-        const std::optional<Bytes> lowered = lower(frame);
-        if (!lowered) append_be(ready_, static_cast<std::int32_t>(frame.size()));
-        const ByteView bytes = lowered ? lowered->view() : frame.view();
-        ready_.insert(ready_.end(), bytes.begin(), bytes.end());
-    }
-
     // Returns a new frame with its length, if this is a response to ApiVersions.
-    std::optional<Bytes> lower(const Bytes& frame) {
+    std::optional<Bytes> replace(const Bytes& frame) override {
         constexpr protocol::ApiKey key = protocol::ApiVersionsRequest::key;
         const auto id = protocol::peek_response_correlation_id(frame.view());
         const auto asked = id ? asked_.find(*id) : asked_.end();
@@ -192,19 +157,8 @@ private:
                limits_.at(protocol::TxnOffsetCommitRequest::key) >= 5;
     }
 
-    Bytes take(std::size_t max) {
-        const auto end = ready_.begin() + static_cast<std::ptrdiff_t>(std::min(max, ready_.size()));
-        std::vector<std::uint8_t> taken(ready_.begin(), end);
-        ready_.erase(ready_.begin(), end);
-        return Bytes::from(std::move(taken));
-    }
-
-    runtime::Executor& executor_;
     VersionLimits limits_;
     std::map<CorrelationId, protocol::Version> asked_;  // the open ApiVersions requests
-    rpc::FrameBuffer frames_{rpc::ClientConfig().response_bytes_max};
-    std::vector<std::uint8_t> ready_;  // whole frames that the client has not read
-    runtime::Gate gate_;
 };
 
 }  // namespace
@@ -229,17 +183,10 @@ VersionLimits version_limits_of(const LoadSpec& load,
     return limits;
 }
 
-std::unique_ptr<LayeredTransport> limit_versions(const runtime::Runtime& runtime,
-                                                 VersionLimits limits) {
-    const auto wrap = [&executor = runtime.executor, limits](ConnectionPtr inner) -> ConnectionPtr {
-        const bool is_to_broker =
-            inner->peer().port == broker_port || inner->peer().port == plaintext_port;
-        if (!is_to_broker) return inner;
-        return std::make_unique<VersionFilter>(std::move(inner), executor, limits);
-    };
-    return std::make_unique<LayeredTransport>(runtime.transport,
-                                              wrap,
-                                              runtime.transport.credentials());
+ConnectionPtr limit_versions(ConnectionPtr inner,
+                             runtime::Executor& executor,
+                             VersionLimits limits) {
+    return std::make_unique<VersionFilter>(std::move(inner), executor, std::move(limits));
 }
 
 }  // namespace glasslog::sim

@@ -11,7 +11,6 @@
 
 #include <cstdint>
 #include <map>
-#include <memory>
 
 namespace glasslog::sim {
 
@@ -24,8 +23,9 @@ VersionLimits version_limits_of(const LoadSpec& load,
                                 const Scenario& setup,
                                 runtime::Random& random);
 
-// Returns a transport on top of that of the runtime. It must outlive its connections.
-std::unique_ptr<LayeredTransport> limit_versions(const runtime::Runtime& runtime,
-                                                 VersionLimits limits);
+// Adds the layer to a connection to a broker.
+ConnectionPtr limit_versions(ConnectionPtr inner,
+                             runtime::Executor& executor,
+                             VersionLimits limits);
 
 }  // namespace glasslog::sim

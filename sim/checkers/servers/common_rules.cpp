@@ -1,8 +1,10 @@
 // The rules that hold for the responses of all APIs. They walk a message by its table of fields, so
 // an API needs no code for them.
 
+#include "core/protocol/messages/groups/heartbeat.hpp"
 #include "sim/checkers/servers/api_table.hpp"
 #include "sim/specification/servers.hpp"
+#include "sim/workloads/strays/decoys.hpp"
 
 #include <fmt/format.h>
 
@@ -126,6 +128,16 @@ Complaint judge_echo(const MessageSurvey& request, const MessageSurvey& response
     return "the response has something twice, or something that was not requested";
 }
 
+// A coordinator that loads confirms every Heartbeat, as in Kafka. check_heartbeat() judges those.
+bool must_be_refused(const Asked& asked) {
+    return is_decoy(asked.header) && asked.rules->key != protocol::HeartbeatRequest::key;
+}
+
+bool refuses_all(const MessageSurvey& response) {
+    return response.has_failed_as_whole ||
+           response.errors.size() >= std::max<std::size_t>(response.listed.size(), 1);
+}
+
 }  // namespace
 
 void check_exchange(const Exchange& exchange) {
@@ -143,6 +155,8 @@ void check_exchange(const Exchange& exchange) {
         const MessageSurvey request(*rules.request, exchange.asked.body.get(), version, rules.echo);
         complaint = judge_echo(request, response, rules.echo);
     }
+    if (must_be_refused(exchange.asked) && !refuses_all(response))
+        complaint = "a request that can never be valid is not refused";
     exchange.report(property::responses_well_formed, complaint);
     if (rules.check != nullptr && !complaint) rules.check(exchange);
 }

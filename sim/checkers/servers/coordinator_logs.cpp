@@ -262,12 +262,15 @@ Complaint GroupLog::judge_state(broker::Reactor& owner, Offset /*log_start*/) co
         if (const Complaint complaint = judge_duties(group))
             return fmt::format("group {} {}", id, *complaint);
     }
-    // A loaded member needs its timers, which no record describes. A second owner of a partition is
-    // a wrong decision, which has its own property.
-    const auto broken = coordinator::check_invariants(state);
-    if (broken && *broken != property::single_owner.name)
-        return fmt::format("a group breaks the invariant {}", *broken);
     return judge_offsets(state);
+}
+
+// A loaded member needs its timers, which no record describes. A second owner of a partition is a
+// wrong decision, which has its own property.
+Complaint GroupLog::judge_invariants(broker::Reactor& owner) const {
+    const auto broken = coordinator::check_invariants(*owner.groups().state(index()));
+    if (!broken || *broken == property::single_owner.name) return std::nullopt;
+    return fmt::format("a group breaks the invariant {}", *broken);
 }
 
 Complaint GroupLog::judge_offsets(const coordinator::State& state) const {

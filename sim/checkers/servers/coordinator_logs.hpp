@@ -72,6 +72,9 @@ public:
     // The coordinator must be loaded, and all its batches added.
     virtual Complaint judge_state(broker::Reactor& owner, Offset log_start) const = 0;
 
+    // Complains if the parts of a loaded state contradict each other.
+    virtual Complaint judge_invariants(broker::Reactor& /*owner*/) const { return std::nullopt; }
+
     // False if compaction has left rows without those that they depend on, because the replica has
     // missed tombstones. The coordinator then drops them, and differs from its log.
     virtual bool is_complete() const { return true; }
@@ -134,6 +137,7 @@ public:
 
     bool is_loaded(broker::Reactor& owner) const override;
     Complaint judge_state(broker::Reactor& owner, Offset log_start) const override;
+    Complaint judge_invariants(broker::Reactor& owner) const override;
     bool is_complete() const override;
 
     const LoggedTable<OffsetKey, GroupOffsets>& offsets() const { return offsets_; }

@@ -11,8 +11,18 @@
 namespace glasslog::sim::servers {
 namespace {
 
+// Before version 5, a commit can name its own retention time (KIP-211).
+bool has_outlived_its_time(const KeptReplica& kept,
+                           const coordinator::Group& group,
+                           const coordinator::CommittedOffset& offset) {
+    return offset.expire_timestamp != -1 && !group.has_members() &&
+           group.type() == coordinator::GroupType::classic &&
+           group.classic.state == coordinator::ClassicState::empty &&
+           kept.is_older(WallTime::from_milliseconds(offset.expire_timestamp), 0);
+}
+
 // The offset stays while a transaction has sent another one for its partition.
-void list_orphaned_offsets(const KeptReplica& kept,
+void list_obsolete_offsets(const KeptReplica& kept,
                            const coordinator::State& state,
                            std::vector<Chore>& into) {
     for (const auto& [id, group] : state.groups) {
@@ -20,13 +30,15 @@ void list_orphaned_offsets(const KeptReplica& kept,
             const metadata::Topic* const topic = kept.layers.image.find_topic(partition.topic);
             const bool has_topic =
                 topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
-            if (has_topic || group.stored.pending.contains(partition)) continue;
-            into.push_back(
-                kept.chore(property::state_expires,
-                           kept.config.groups.offsets.retention_check_interval,
-                           fmt::format("group {} keeps an offset of the deleted topic {}",
-                                       id,
-                                       partition.topic)));
+            const bool is_kept = has_topic && !has_outlived_its_time(kept, group, offset);
+            if (is_kept || group.stored.pending.contains(partition)) continue;
+            into.push_back(kept.chore(
+                property::state_expires,
+                kept.config.groups.offsets.retention_check_interval,
+                fmt::format("group {} keeps an {} topic {}",
+                            id,
+                            has_topic ? "expired offset of the" : "offset of the deleted",
+                            partition.topic)));
         }
     }
 }
@@ -53,7 +65,7 @@ void list_coordinator_chores(const KeptReplica& kept, std::vector<Chore>& into) 
     broker::Reactor& owner = kept.server.owner_of(kept.mirror.replica().id());
     if (topic == GroupLog::topic()) {
         if (const auto* const state = owner.groups().state(index))
-            list_orphaned_offsets(kept, *state, into);
+            list_obsolete_offsets(kept, *state, into);
     } else if (topic == TransactionLog::topic()) {
         if (const auto* const state = owner.transactions().state(index))
             list_idle_transactional_ids(kept, *state, into);

@@ -109,6 +109,21 @@ void check_fetched_offset(const Exchange& exchange,
     if (!may_be_too_new) check_offsets(exchange, group, named, claim, fits);
 }
 
+// A member of a consumer group fetches offsets only in its current epoch (KIP-848).
+void check_fetcher(const Exchange& exchange,
+                   const protocol::OffsetFetchRequest::Group& asked,
+                   WireError error) {
+    const bool is_served = error == WireError::none;
+    if (asked.member_id.value_or("").empty() ||
+        (!is_served && error != WireError::stale_member_epoch))
+        return;
+    const char* const claim = is_served ? "the member is up to date" : "the member is outdated";
+    check_members(exchange, asked.group_id, claim, [&](const GroupMembers& group) {
+        const auto& one = coordinator::row_or_empty(group.members, *asked.member_id);
+        return !one.owned || is_served == (one.epoch == asked.member_epoch);
+    });
+}
+
 // ---------------------------------------------------------------------------------------- sessions
 
 const coordinator::Group* live_group(const ServerView& server,
@@ -316,6 +331,9 @@ void check_refused_identity(const Exchange& exchange, WireError error) {
                 coordinator::row_or_empty(group.instances, request.member_id) != instance);
     };
     const auto has_rival = [&](const GroupMembers& group) {
+        // The group can have become a classic one, whose rebalances are not in the log.
+        if (error == WireError::fenced_instance_id && !instance.empty() && group.members.empty())
+            return true;
         return std::ranges::any_of(group.instances, [&](const auto& entry) {
             return entry.first != request.member_id && entry.second == instance;
         });
@@ -503,6 +521,9 @@ void check_offset_fetch(const Exchange& exchange) {
             check_fetched_offset(exchange, exchange.asked.as<Request>().group_id, named, result);
         }
     }
+    const auto& asked = exchange.asked.as<Request>().groups;
+    if (asked.size() == 1 && response.groups.size() == 1)
+        check_fetcher(exchange, asked.front(), response.groups.front().error_code);
     for (const auto& group : response.groups) {
         for (const auto& topic : group.topics) {
             for (const auto& result : topic.partitions) {

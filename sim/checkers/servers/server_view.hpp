@@ -8,6 +8,7 @@
 #include "sim/checkers/servers/metadata_history.hpp"
 #include "sim/checkers/servers/recovered_state.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/history/promises.hpp"
 #include "sim/specification/evidence.hpp"
 #include "sim/workloads/workload.hpp"
 
@@ -60,6 +61,7 @@ struct ServerView {
     ClusterPast& past;
     Reporter reporter;
     const AccessChecks* access = nullptr;  // null in a scenario without security
+    const Promises* promises = nullptr;
 
     Ticks ticks = {};
     std::map<replication::PartitionId, ReplicaMirror> replicas = {};

@@ -1,5 +1,6 @@
 #include "sim/checkers/servers/server_watch.hpp"
 
+#include "core/broker/reactor.hpp"
 #include "core/metadata/driver/service.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/protocol/messages/cluster/envelope.hpp"
@@ -177,7 +178,10 @@ void ServerWatch::judge_wait(Conversation& conversation) {
     const Instant now = view_.world.now();
     const Duration waited = now - conversation.waits_since;
     const Unanswered request{view_, conversation.line, conversation.session, asked, waited};
-    if (asked.rules->may_wait(request)) {
+    // A reactor reads no larger request while others use all of queued.max.request.bytes (KIP-72).
+    const auto reactor = static_cast<std::size_t>(conversation.line.reactor.value());
+    const bool lacks_memory = view_.program.reactor(reactor).server().memory_bytes_left() == 0;
+    if (lacks_memory || asked.rules->may_wait(request)) {
         conversation.due_since.reset();
     } else if (!conversation.due_since) {
         conversation.due_since = now;
@@ -321,7 +325,12 @@ void ServerWatch::judge_coordinators() {
         const CoordinatorLog& log = *view_.coordinators.at(id);
         broker::Reactor& owner = view_.owner_of(id);
         if (!log.is_loaded(owner)) return false;
-        const Complaint complaint = log.judge_state(owner, stance.log_start);
+        Complaint complaint = log.judge_state(owner, stance.log_start);
+        // A leader that has missed tombstones loads rows of different times (delete.retention.ms).
+        const auto& [topic, index] = mirror.replica().name();
+        if (!complaint &&
+            !(view_.promises && view_.promises->of({topic, index}).has_missed_deletes))
+            complaint = log.judge_invariants(owner);
         if (complaint || stance.log_end > Offset(0))
             view_.report(property::coordinator_matches_log, complaint, &mirror);
         return true;

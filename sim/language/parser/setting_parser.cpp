@@ -189,6 +189,14 @@ Expected<void, InputError> take_work_on_topic(TokenReader& line,
     return {};
 }
 
+Expected<HogLoad, InputError> take_hog_load(TokenReader& line) {
+    HogLoad load;
+    if (line.skip("connections")) load.connection_count = TRY(line.take_count(1, 1'000));
+    if (line.skip("size")) load.request_bytes = TRY(line.take_count(0, 16 << 20));
+    load.every = TRY(take_every(line));
+    return load;
+}
+
 Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, LoadSpec& load) {
     std::vector<std::string> verbs{"produce",
                                    "consume",
@@ -198,6 +206,8 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
                                    "reassign",
                                    "pipeline",
                                    "inspect",
+                                   "drift",
+                                   "hog",
                                    "source",
                                    "count",
                                    "registry"};
@@ -230,6 +240,10 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
     } else if (verb == "inspect") {
         const bool is_of_records = line.skip("records");
         load.work = InspectLoad{TRY(take_every(line, InspectLoad().every)), is_of_records};
+    } else if (verb == "drift") {
+        load.work = DriftLoad{TRY(take_every(line, DriftLoad().every))};
+    } else if (verb == "hog") {
+        load.work = TRY(take_hog_load(line));
     } else {
         return take_work_on_topic(line, verb, above, load);
     }

@@ -43,6 +43,8 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
                               [&](const RegistryLoad&) { words.registries.push_back(load.client); },
                               [&](const SessionLoad&) { words.sessions.push_back(load.client); },
                               [](const InspectLoad&) {},
+                              [](const DriftLoad&) {},
+                              [](const HogLoad&) {},
                               [](const ResourceLoad&) {}},
                    load.work);
     }

@@ -42,6 +42,10 @@ struct WatchedRun {
             names[event.node] = started->name;
         const auto line = trace::decode<kinds::LogLine>(event);
         if (line && line->room == "operator") operator_lines.push_back(line->text);
+        if (line) log += line->text + "\n";
+        const auto answered = trace::decode<kinds::RequestAnswered>(event);
+        if (answered && answered->correlation < 0)
+            decoy_apis.insert(protocol::api_name(protocol::ApiKey(answered->api_key)));
         const auto sent = trace::decode<kinds::MessageSent>(event);
         if (sent && !sent->is_response && sent->api_key >= 0) {
             const std::string api = protocol::api_name(protocol::ApiKey(sent->api_key));
@@ -53,6 +57,8 @@ struct WatchedRun {
 
     std::map<NodeId, std::string> names;
     std::vector<std::string> operator_lines;
+    std::string log;                   // the lines of all nodes
+    std::set<std::string> decoy_apis;  // whose decoys were answered
     std::map<std::string, std::map<std::string, std::set<int>>> versions;     // by sender and API
     std::map<std::string, std::vector<trace::kinds::BatchAppended>> batches;  // by topic
 };
