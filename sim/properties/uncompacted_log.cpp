@@ -8,7 +8,7 @@
 namespace glasslog::sim {
 
 std::int64_t CommittedBatch::age_ms(Instant now) const {
-    return wall_ms(now) - std::min(facts.max_timestamp.milliseconds(), wall_ms(committed_at));
+    return wall_ms(now) - std::min(facts.max_timestamp.milliseconds(), wall_ms(appended_at));
 }
 
 // Most reads continue where the last one has ended, and need no listing of the folder.
@@ -47,7 +47,10 @@ bool UncompactedLog::add_from(FileSegment& segment, Offset high_watermark, const
 void UncompactedLog::add(FileBatch batch, const CommitTime& time) {
     const log::BatchFacts facts = batch.facts;
     batch.bytes = keeps_bytes_ ? Bytes::copy_of(batch.bytes.view()) : Bytes();
-    batches_.push_back({std::move(batch), time.now});
+    const auto append = appends_.find({facts.base_offset, facts.leader_epoch});
+    batches_.push_back(
+        {std::move(batch), time.now, append == appends_.end() ? time.now : append->second});
+    appends_.erase(appends_.begin(), appends_.lower_bound({end(), no_leader_epoch}));
     CommittedBatch& added = batches_.back();
     fate_.offsets.resize(static_cast<std::size_t>(end().value()));
     if (facts.max_timestamp.milliseconds() > wall_ms(time.now)) has_future_timestamps_ = true;

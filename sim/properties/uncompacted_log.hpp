@@ -9,12 +9,14 @@
 #include <map>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
 
 struct CommittedBatch : FileBatch {
     Instant committed_at;
+    Instant appended_at;        // by a leader
     Offset marker = no_offset;  // the marker that has ended its transaction
     bool is_aborted = false;
     Offset transaction_start = no_offset;  // in a marker: the first record that it decides
@@ -54,6 +56,9 @@ public:
               Offset high_watermark,
               const CommitTime& time);
 
+    // A leader has appended a batch, which may be committed much later.
+    void see_append(Offset base, LeaderEpoch epoch, Instant now) { appends_[{base, epoch}] = now; }
+
     // Adds the next committed batch.
     void add(FileBatch batch, const CommitTime& time);
 
@@ -87,6 +92,7 @@ private:
     bool has_lost_batches_;  // also those of a deleted topic with this name
     bool has_future_timestamps_ = false;
     std::vector<CommittedBatch> batches_;
+    std::map<std::pair<Offset, LeaderEpoch>, Instant> appends_;  // from end() on
     std::map<std::uint64_t, FileRecord> latest_;
     std::map<ProducerId, std::size_t> open_;  // the index of the first batch of each transaction
     std::map<ProducerId, std::size_t> last_;  // that of its last batch, since the last loss

@@ -319,6 +319,8 @@ void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) 
     note_missed_deletes(partition, replica, batch);
     replica.log.append(batch);
     replica.limits.see_work(now);
+    if (reads_records_ && replica.leads())
+        partition.records.see_append(batch.base, batch.leader_epoch, now);
     partition.mend(replica);
     std::vector<LeaderTerm>& terms = partition.fate.terms;
     const auto later = std::ranges::upper_bound(terms, batch.leader_epoch, {}, &LeaderTerm::epoch);
