@@ -341,7 +341,7 @@ bool ScenarioCluster::has_rotten_file(NodeId node) {
 
 // True if the process ends with an error that its disk has returned. A running broker outlives all
 // directories but the first, unless its end is the only way to move the leadership: without ids of
-// directories (KIP-858), or in ZooKeeper mode.
+// directories (KIP-858). In ZooKeeper mode, it also ends for a single partition.
 bool ScenarioCluster::is_ended_by_disk(NodeId node, BrokerEnd end, const IoError& error) const {
     const auto failed = failed_paths_.find(node);
     if (failed == failed_paths_.end()) return false;
@@ -353,8 +353,7 @@ bool ScenarioCluster::is_ended_by_disk(NodeId node, BrokerEnd end, const IoError
         return end == BrokerEnd::never_ready || !is_further(error.subject);
     if (config == nullptr) return false;
     if (error.subject == config->log_directory) return config->zookeeper.has_value();
-    const bool lacks_ids =
-        config->zookeeper || release_named(first_.release).level < release_named("3.7-IV2").level;
+    const bool lacks_ids = release_named(first_.release).level < release_named("3.7-IV2").level;
     return lacks_ids && error.subject == settings::log_dirs.key &&
            std::ranges::any_of(failed->second, is_further);
 }
