@@ -65,14 +65,28 @@ void hide_topics(const Access& access, protocol::ConsumerGroupDescribeResponse::
 
 using Offsets = protocol::OffsetFetchResponse;
 
+// The errors for the requested topics that were denied; empty if the request is for all topics.
 template <typename Topic>
-void hide_offsets(const Access& access, std::vector<Topic>& topics, std::vector<Topic>& denied) {
+using DeniedTopics = std::optional<std::vector<Topic>>;
+
+template <typename Result, typename Topic>
+DeniedTopics<Result> take_denied_offsets(const Access& access,
+                                         std::optional<std::vector<Topic>>& topics) {
+    if (!topics) return std::nullopt;
+    return take_denied_topics<Result>(access, AclOperation::describe, *topics);
+}
+
+// A requested topic stays in the response, even if an ACL has changed since the screening. A
+// consumer would take its absence for "no offset", and start at the beginning or the end of the
+// log.
+template <typename Topic>
+void amend_offsets(const Access& access, std::vector<Topic>& topics, DeniedTopics<Topic>& denied) {
+    if (denied) return append_results(topics, *denied);
     std::erase_if(topics, [&](const Topic& topic) {
         Uuid id;
         if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
         return !may_describe_topic(access, topic.name, id);
     });
-    append_results(topics, denied);
 }
 
 // Screens the versions before 8, which have one group. Version 1 has no top-level error code.
@@ -87,11 +101,9 @@ Screening<OffsetFetchRequest> screen_single_offsets(const Access& access,
             refusal.topics.push_back(failed_topic<Offsets::Topic>(topic, group.denial()));
         return {std::move(refusal)};
     }
-    std::vector<Offsets::Topic> denied;
-    if (body.topics)
-        denied = take_denied_topics<Offsets::Topic>(access, AclOperation::describe, *body.topics);
+    auto denied = take_denied_offsets<Offsets::Topic>(access, body.topics);
     return {.amend = [access, denied = std::move(denied)](Offsets& response) mutable {
-        if (response.error_code == WireError::none) hide_offsets(access, response.topics, denied);
+        if (response.error_code == WireError::none) amend_offsets(access, response.topics, denied);
     }};
 }
 
@@ -190,24 +202,23 @@ Screening<OffsetFetchRequest> screen_entries(const Access& access,
                                              Version version) {
     if (version < Version(8)) return screen_single_offsets(access, body, version);
     std::vector<Offsets::Group> denied;
-    std::map<std::string, std::vector<Offsets::GroupTopic>> denied_topics;  // by group
+    std::map<std::string, DeniedTopics<Offsets::GroupTopic>> denied_topics;  // by group
     remove_denied(access, body.groups, [&](const OffsetFetchRequest::Group& asked) {
         const AclResource group = AclResource::group(asked.group_id);
         if (access.require(AclOperation::describe, group)) return false;
         denied.push_back({.group_id = asked.group_id, .error_code = group.denial()});
         return true;
     });
+    // The handler answers only the first entry of a group.
     for (OffsetFetchRequest::Group& asked : body.groups) {
-        if (!asked.topics) continue;
-        denied_topics.try_emplace(
-            asked.group_id,
-            take_denied_topics<Offsets::GroupTopic>(access, AclOperation::describe, *asked.topics));
+        denied_topics.try_emplace(asked.group_id,
+                                  take_denied_offsets<Offsets::GroupTopic>(access, asked.topics));
     }
     return {.amend = [access, denied = std::move(denied), topics = std::move(denied_topics)](
                          Offsets& response) mutable {
         for (Offsets::Group& group : response.groups) {
             if (group.error_code == WireError::none)
-                hide_offsets(access, group.topics, topics[group.group_id]);
+                amend_offsets(access, group.topics, topics[group.group_id]);
         }
         append_results(response.groups, denied);
     }};

@@ -143,6 +143,15 @@ TEST_F(SecureBrokerTest, NoListNamesAHiddenTopic) {
     EXPECT_FALSE(page.next_cursor.has_value());
 }
 
+TEST_F(SecureBrokerTest, OffsetFetchOmitsNoRequestedTopic) {
+    ask(admin_, protocol::FindCoordinatorRequest{.coordinator_keys = {"g"}});
+    lab_.run_for(Duration::seconds(1));
+    protocol::OffsetFetchRequest request{.groups = {{.group_id = "g"}}};
+    request.groups.back().topics.emplace().push_back({"", Uuid(), {PartitionIndex(0)}});
+
+    EXPECT_EQ(ask(admin_, request).groups.at(0).topics.size(), 1U);
+}
+
 TEST_F(SecureBrokerTest, AClientRenewsItsSessionOnTheSameConnection) {
     for (int i = 0; i < 10; ++i) {
         ASSERT_TRUE(is_served(alice_));
