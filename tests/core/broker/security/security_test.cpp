@@ -63,6 +63,8 @@ protected:
         1,
         {{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
          {"super.users", "User:admin"},
+         {"offsets.topic.num.partitions", "1"},
+         {"offsets.topic.replication.factor", "1"},
          {"delegation.token.secret.key", "key"}},
         sasl()};
     rpc::Client& admin_ = log_in("admin");
