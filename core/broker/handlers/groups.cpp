@@ -244,29 +244,37 @@ void handle_consumer_describe(Reactor& reactor, Call<protocol::ConsumerGroupDesc
                     has_consumer_protocol(reactor));
 }
 
+// A member can join while the state of a share group is deleted. NON_EMPTY_GROUP would tell the
+// operator that nothing has happened, although the group has lost its progress.
+GroupResponse after_share_work(GroupResponse response) {
+    if (std::holds_alternative<coordinator::ShareWork>(response))
+        return Failure{WireError::coordinator_not_available};
+    const Failure* const failure = std::get_if<Failure>(&response);
+    if (failure == nullptr || failure->error != WireError::non_empty_group) return response;
+    return Failure{WireError::group_deletion_failed,
+                   "The offsets were deleted, but then a member joined; stop it, and try again."};
+}
+
 // A share group is deleted after its state at the share coordinators.
 void delete_at_coordinator(Reactor& there, GroupPart part, AnswerDone<GroupResponse> done) {
-    ask_coordinator(
-        there,
-        part,
-        [&there, part, done = std::move(done)](GroupResponse first) mutable {
-            auto* const work = std::get_if<coordinator::ShareWork>(&first);
-            if (work == nullptr) return done(std::move(first));
-            do_share_work(there,
-                          part.request.group,
-                          *work,
-                          [&there, part, done = std::move(done)](auto /*errors*/) mutable {
-                              ask_coordinator(
-                                  there,
-                                  std::move(part),
-                                  [done = std::move(done)](GroupResponse second) mutable {
-                                      const bool has_state =
-                                          std::holds_alternative<coordinator::ShareWork>(second);
-                                      done(has_state ? Failure{WireError::coordinator_not_available}
-                                                     : std::move(second));
-                                  });
-                          });
-        });
+    ask_coordinator(there,
+                    part,
+                    [&there, part, done = std::move(done)](GroupResponse first) mutable {
+                        auto* const work = std::get_if<coordinator::ShareWork>(&first);
+                        if (work == nullptr) return done(std::move(first));
+                        do_share_work(
+                            there,
+                            part.request.group,
+                            *work,
+                            [&there, part, done = std::move(done)](auto /*errors*/) mutable {
+                                ask_coordinator(
+                                    there,
+                                    std::move(part),
+                                    [done = std::move(done)](GroupResponse second) mutable {
+                                        done(after_share_work(std::move(second)));
+                                    });
+                            });
+                    });
 }
 
 void handle_delete_groups(Reactor& reactor, Call<protocol::DeleteGroupsRequest> call) {

@@ -36,9 +36,12 @@ AdminAttempt::Result result_of_code(protocol::WireError code, const std::string&
     return Unexpected{client::refused(code, detail)};
 }
 
-// After any other error, the request may still take effect.
+// After any other error, the request may still take effect. A change of a share group has several
+// steps, and can fail after the first.
 bool has_had_no_effect(const client::ClientError& error) {
-    return error.cause == client::Cause::refused && !client::is_retriable(error);
+    return error.cause == client::Cause::refused && !client::is_retriable(error) &&
+           error.code != protocol::WireError::group_deletion_failed &&
+           error.code != protocol::WireError::fenced_state_epoch;
 }
 
 // Returns the bits of the float64 that equals a number from 1 to 2^53.

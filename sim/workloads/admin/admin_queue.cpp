@@ -20,8 +20,8 @@ constexpr Duration errand_pause_max = Duration::milliseconds(500);
 bool is_worth_repeating(const client::ClientError& error) {
     using enum protocol::WireError;
     return client::is_retriable(error) || error.code == non_empty_group ||
-           error.code == unknown_member_id || error.code == group_subscribed_to_topic ||
-           error.code == invalid_update_version;
+           error.code == group_deletion_failed || error.code == unknown_member_id ||
+           error.code == group_subscribed_to_topic || error.code == invalid_update_version;
 }
 
 }  // namespace
