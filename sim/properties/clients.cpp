@@ -27,7 +27,7 @@ bool is_after_audit(const History& history, const TopicPartition& partition, Off
     const auto audited = history.log().find(partition);
     if (audited != history.log().end() && offset <= audited->second.back().offset) return false;
     const std::vector<LeaderTerm>& terms = history.promises().of(partition).terms;
-    return !terms.empty() && terms.back().start <= offset && offset < terms.back().end;
+    return !terms.empty() && offset < terms.back().end;
 }
 
 // What one consumer has received from one partition, and the final log of that partition.
