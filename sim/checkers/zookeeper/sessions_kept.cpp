@@ -45,6 +45,12 @@ bool SessionsKept::is_restricted(NodeId client) const {
     });
 }
 
+void SessionsKept::see_append(NodeId node, const trace::kinds::BatchAppended& batch) {
+    if (!servers_.contains(node)) return;
+    LastAppend& last = last_appends_[batch.leader_epoch];
+    if (batch.last > last.offset) last = {batch.last, world_.now()};
+}
+
 std::optional<std::string> SessionsKept::see(const trace::kinds::SessionChanged& change) {
     if (change.change == trace::SessionChange::opened)
         timeouts_.emplace(change.session, Duration::milliseconds(change.timeout_ms));
@@ -53,10 +59,12 @@ std::optional<std::string> SessionsKept::see(const trace::kinds::SessionChanged&
     if (change.change != trace::SessionChange::expired || !is_wanted || is_restricted(client))
         return std::nullopt;
     const Duration excused = timeouts_[change.session] * 2 + look_interval;
+    const Instant decided =
+        last_appends_[LeaderEpoch(static_cast<std::int32_t>(change.zxid >> 32))].at;
     for (const FaultReport& report : world_.faults()) {
         const auto active = last_active_.find(report.id);
         const Instant end = active == last_active_.end() ? report.injected_at : active->second;
-        if (disturbs(report.fault, client) && world_.now() <= end + excused) return std::nullopt;
+        if (disturbs(report.fault, client) && decided <= end + excused) return std::nullopt;
     }
     return fmt::format("the session of {} expires, although it is running and can reach a server",
                        world_.name_of(client));

@@ -75,6 +75,7 @@ void TreeChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::SessionChanged& e) {
             report_(property::sessions_kept, sessions_kept_.see(e));
         },
+        [&](const kinds::BatchAppended& e) { sessions_kept_.see_append(node, e); },
         [&](const kinds::TokenChecked& e) { see_write(e); },
         [&](const kinds::WatchFired& e) { see_wake_up(e); });
 }
