@@ -149,6 +149,7 @@ void ScenarioCluster::add_broker_node(const std::string& name,
         stopping_.erase(*world_.find_node(name));
         outdated_.erase(*world_.find_node(name));
         broker::BrokerRules rules = rules_of(name);
+        started_levels_[name] = rules.metadata_version_max;
         check_machines(rules, name, broken_rule_);
         ServerTap& tap = new_tap(*world_.find_node(name));
         tap.attach(rules);
@@ -310,10 +311,12 @@ broker::BrokerRules ScenarioCluster::rules_of(const std::string& name) const {
     return rules;
 }
 
-// True if the cluster has finalized a metadata.version that the server's release does not support.
+// True if the cluster has finalized a metadata.version that the server's process does not support.
 bool ScenarioCluster::is_outdated(const std::string& name) {
+    const auto own = started_levels_.find(name);
+    if (own == started_levels_.end()) return false;
     return std::ranges::any_of(server_names(scenario_), [&](const std::string& other) {
-        return metadata_version(*world_.find_node(other)) > rules_of(name).metadata_version_max;
+        return metadata_version(*world_.find_node(other)) > own->second;
     });
 }
 

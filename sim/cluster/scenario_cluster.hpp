@@ -310,7 +310,8 @@ private:
     std::map<NodeId, std::set<std::string>> failed_paths_;  // of the present or last process
     std::map<NodeId, Instant> wiped_at_;
     std::map<std::string, DiskImage> backups_;
-    std::map<std::string, std::string> upgraded_;  // the release of each upgraded server
+    std::map<std::string, std::string> upgraded_;         // the release of each upgraded server
+    std::map<std::string, std::int16_t> started_levels_;  // the newest that each process supports
     std::map<std::string, broker::Config>
         configs_;  // for the next start of each broker or controller
     bool is_workshop_ = false;
