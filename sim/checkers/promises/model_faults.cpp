@@ -206,12 +206,17 @@ void PromiseModel::see_clone(NodeId copy) {
 }
 
 // A broker opens its logs when it is registered. Any other machine with its id then falls behind.
+// One without an open log still waits for its registration, and can take over later.
 void PromiseModel::supersede(NodeId node) {
     const Machine& present = machine_of(node);
     if (present.is_superseded) return;
     for (auto& [other, machine] : machines_) {
-        if (other == node || machine.broker != present.broker) continue;
-        if (!std::exchange(machine.is_superseded, true)) damage_all(other, LossReason::clone);
+        if (other == node || machine.broker != present.broker || machine.is_superseded) continue;
+        damage_all(other, LossReason::clone);
+        for (const auto& [name, partition] : partitions_) {
+            machine.is_superseded |=
+                name.topic != metadata::metadata_topic && find(other, name.topic, name.partition);
+        }
     }
 }
 
