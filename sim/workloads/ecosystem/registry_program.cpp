@@ -56,6 +56,7 @@ void RegistryProgram::add(const Version& next) {
         history_.refused_schema(load_.client);
         return reply("error " + *reason);
     }
+    if (is_finished_) return accept();  // the audit may have read the topic already
     const std::string value = fmt::format("#{} {}", versions_.size() + 1, schema_text(next.schema));
     write(load_.topic, {next.topic, value, PartitionIndex(0)}, [this, next] {
         versions_.push_back(next);

@@ -21,6 +21,8 @@ public:
 
     void start() override { read(load_.topic, client::Earliest{}); }
 
+    void finish() override { is_finished_ = true; }
+
 private:
     struct Version {
         std::string topic;
@@ -35,6 +37,7 @@ private:
     void reply(const std::string& text);
 
     std::vector<Version> versions_;  // by id, which counts from 1
+    bool is_finished_ = false;
     std::unique_ptr<runtime::Listener> listener_;
     std::optional<Exchange> exchange_;
     runtime::Timer timeout_;
