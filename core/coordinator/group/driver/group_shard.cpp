@@ -3,6 +3,7 @@
 #include "core/coordinator/group/machine/log_format.hpp"
 #include "core/trace/log.hpp"
 
+#include <set>
 #include <utility>
 
 namespace glasslog::coordinator {
@@ -48,6 +49,22 @@ std::optional<std::string> log_line_of(const GroupEvent& event) {
                        changed->members,
                        changed->reason.empty() ? "" : ": ",
                        for_log(changed->reason));
+}
+
+// The members of a classic group live in memory, so a refused write does not bring one back.
+// `restored` lists the members that the group has after the roll-back.
+std::vector<GroupEvent> lasting_removals(std::vector<GroupEvent> refused,
+                                         const std::vector<GroupEvent>& restored) {
+    std::set<std::string_view> members;
+    for (const GroupEvent& event : restored) {
+        if (const auto* joined = std::get_if<trace::kinds::MemberJoined>(&event))
+            members.insert(joined->member);
+    }
+    std::erase_if(refused, [&](const GroupEvent& event) {
+        const auto* const removed = std::get_if<trace::kinds::MemberRemoved>(&event);
+        return removed == nullptr || members.contains(removed->member);
+    });
+    return refused;
 }
 
 }  // namespace
@@ -111,7 +128,10 @@ void GroupShard::replay(const Batch&, const shard::Appended&) {
 GroupShard::Decision GroupShard::roll_back(Instant now) {
     if (std::exchange(marker_, std::nullopt)) return {.wake_at = coordinator_.wake_at()};
     const Context input = context(now);
-    return decide(coordinator_.roll_back(input), input);
+    Outcome outcome = coordinator_.roll_back(input);
+    events_ = lasting_removals(std::move(events_), outcome.events);
+    emit_events();
+    return decide(std::move(outcome), input);
 }
 
 // Clients search for the coordinator again after NOT_COORDINATOR and COORDINATOR_NOT_AVAILABLE.
