@@ -74,6 +74,10 @@ Producer::Sender::Sender(const runtime::Runtime& runtime,
             identity_ = identity;
             queues_.clear();
         };
+        batches.has_unused_sequence = [this] {
+            return std::ranges::any_of(queues_,
+                                       [](auto& one) { return one.second.can_begin_epoch(); });
+        };
         transaction_.emplace(cluster_, config_, std::move(batches));
     }
     batching_ = batching_of(config, is_idempotent());

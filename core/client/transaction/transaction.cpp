@@ -133,9 +133,12 @@ void Transaction::init(ClientDone<void> done) {
     identity_.is_known() ? request_epoch() : read_transaction_version();
 }
 
-// Decides, after a transaction has ended, whether the producer needs a new epoch.
-bool Transaction::needs_epoch() const {
-    return has_gaps_ && !bumps_epoch_ && config_.epoch_renewal != EpochRenewal::never;
+// Decides, after a transaction has ended, whether the producer needs a new epoch. After a batch
+// that was certainly not stored, it always does: the leader would refuse every later sequence
+// (KIP-360).
+bool Transaction::needs_epoch() {
+    if (!has_gaps_ || bumps_epoch_) return false;
+    return config_.epoch_renewal != EpochRenewal::never || batches_.has_unused_sequence();
 }
 
 void Transaction::read_transaction_version() {

@@ -21,6 +21,7 @@ public:
         UniqueFunction<void(UniqueFunction<void()>)> flush;
         UniqueFunction<void()> wake;                            // failure() or may_send() changed
         UniqueFunction<void(const ProducerIdentity&)> restart;  // called while there are no batches
+        UniqueFunction<bool()> has_unused_sequence;  // a partition cannot continue in this epoch
     };
 
     // Both references must outlive the transaction.
@@ -60,7 +61,7 @@ private:
     void finish_call(Result result);
     rpc::SendOptions options(std::int16_t version_max) const;
 
-    bool needs_epoch() const;
+    bool needs_epoch();
     void read_transaction_version();
     void request_epoch();
     void continue_as(const ProducerIdentity& identity);
