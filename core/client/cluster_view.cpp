@@ -25,13 +25,20 @@ TopicView view_of(const protocol::MetadataResponse::Topic& topic, std::string na
     return view;
 }
 
+// Before version 10, Metadata has no topic ids, so a topic that was created again looks like
+// outdated metadata. It is accepted when this many responses in a row have had the lower epoch.
+constexpr std::int32_t older_count_max = 50;
+
 // Keeps the partitions of `old_view` that have a newer leader epoch.
 void keep_newer(const TopicView& old_view, TopicView& view) {
     if (old_view.id != view.id) return;
     for (auto& [index, partition] : view.partitions) {
         const auto known = old_view.partitions.find(index);
         if (known == old_view.partitions.end()) continue;
-        if (known->second.leader_epoch > partition.leader_epoch) partition = known->second;
+        if (known->second.leader_epoch <= partition.leader_epoch) continue;
+        if (known->second.older_count == older_count_max) continue;
+        partition = known->second;
+        if (view.id.is_zero()) ++partition.older_count;
     }
 }
 

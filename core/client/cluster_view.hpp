@@ -32,6 +32,7 @@ struct PartitionView {
     LeaderEpoch leader_epoch = no_leader_epoch;
     std::vector<NodeId> replicas;
     std::vector<NodeId> isr;
+    std::int32_t older_count = 0;  // responses in a row that have had a lower leader epoch
 };
 
 struct TopicView {
