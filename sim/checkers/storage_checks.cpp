@@ -1,6 +1,5 @@
 #include "sim/checkers/storage_checks.hpp"
 
-#include "core/storage/checkpoints.hpp"
 #include "core/storage/compaction/swap.hpp"
 #include "sim/properties/storage.hpp"
 
@@ -17,18 +16,6 @@ using storage::SegmentFile;
 
 // A log with more batches is not inspected at each swap, but whenever it has grown by a tenth.
 constexpr std::size_t short_log_batches_max = 500;
-
-// Reads the offset from the file `kind`-offset-checkpoint. Returns 0 if the partition is not
-// listed.
-Offset saved_offset(const DiskImage& disk, std::string_view kind, const TopicPartition& partition) {
-    const storage::PartitionName name{partition.topic, partition.partition};
-    const std::string folder = folder_of(disk, storage::partition_directory_name(name));
-    const std::string root = folder.substr(0, folder.find('/'));
-    const Bytes text =
-        disk.contents(fmt::format("{}/{}-offset-checkpoint", root, kind)).value_or(Bytes());
-    const auto offsets = storage::decode_offset_checkpoint(text.view());
-    return offsets && offsets->contains(name) ? offsets->at(name) : Offset(0);
-}
 
 std::optional<std::string> unsynced(const DiskImage& disk, const std::string& path) {
     const auto file = disk.find(path);

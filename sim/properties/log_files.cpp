@@ -2,6 +2,7 @@
 
 #include "core/base/random.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/storage/checkpoints.hpp"
 
 #include <fmt/format.h>
 
@@ -65,6 +66,18 @@ std::string folder_of(const DiskImage& disk, const std::string& partition) {
         if (file && file > disk.find(folder + "/partition.metadata")) folder = other;
     }
     return folder;
+}
+
+Offset saved_offset(const DiskImage& disk,
+                    std::string_view kind,
+                    const client::TopicPartition& partition) {
+    const storage::PartitionName name{partition.topic, partition.partition};
+    const std::string folder = folder_of(disk, storage::partition_directory_name(name));
+    const std::string root = folder.substr(0, folder.find('/'));
+    const Bytes text =
+        disk.contents(fmt::format("{}/{}-offset-checkpoint", root, kind)).value_or(Bytes());
+    const auto offsets = storage::decode_offset_checkpoint(text.view());
+    return offsets && offsets->contains(name) ? offsets->at(name) : Offset(0);
 }
 
 std::vector<Offset> bases_in(const DiskImage& disk,

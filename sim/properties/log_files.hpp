@@ -2,6 +2,7 @@
 
 // Reads the segments of a partition from a simulated disk, without the broker's recovery.
 
+#include "core/client/cluster_view.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/storage/names.hpp"
 #include "sim/world/disk/disk_image.hpp"
@@ -44,6 +45,12 @@ struct FileSegment {
 // The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it. A
 // failed directory can keep that of a deleted topic, so the youngest one counts.
 std::string folder_of(const DiskImage& disk, const std::string& partition);
+
+// Reads the offset from the file `kind`-offset-checkpoint. Returns 0 if the partition is not
+// listed.
+Offset saved_offset(const DiskImage& disk,
+                    std::string_view kind,
+                    const client::TopicPartition& partition);
 
 // The base offsets of the files of this kind, ascending.
 std::vector<Offset> bases_in(const DiskImage& disk,

@@ -331,6 +331,14 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
     const std::size_t loss_count = partition.losses().size();
     if (machine_of(replica.machine).is_superseded) partition.fate.corruption = LossReason::clone;
     partition.take_over(replica, cluster_.world().now());
+    // Lost records return with a replica that has saved a high watermark above them. No event
+    // reports that value.
+    if (loss_count > 0 && replica.log.high_watermark == Offset(0)) {
+        const DiskImage& disk = cluster_.world().disk(replica.machine);
+        replica.log.high_watermark = std::min({saved_offset(disk, "replication", partition.name),
+                                               replica.opened_end,
+                                               replica.log.end});
+    }
     commit(partition, replica);
     if (partition.name.topic != metadata::remote_log_metadata_topic ||
         partition.losses().size() == loss_count)
