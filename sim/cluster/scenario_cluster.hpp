@@ -307,7 +307,7 @@ private:
     std::vector<ClusterProblem> problems_;
     std::optional<Offset> quiet_at_;
     std::set<NodeId> stopping_;
-    std::map<NodeId, std::set<std::string>> failed_paths_;  // of the present or last process
+    std::map<NodeId, std::set<std::string>> failed_paths_;  // until the node starts again
     std::map<NodeId, Instant> wiped_at_;
     std::map<std::string, DiskImage> backups_;
     std::map<std::string, std::string> upgraded_;         // the release of each upgraded server
