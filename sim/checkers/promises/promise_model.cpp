@@ -331,6 +331,10 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
     const std::size_t loss_count = partition.losses().size();
     if (machine_of(replica.machine).is_superseded) partition.fate.corruption = LossReason::clone;
     partition.take_over(replica, cluster_.world().now());
+    // The model cannot read lost records that return from the store.
+    if (loss_count > 0 &&
+        replica.log.start > std::max(partition.committed.end(), replica.log_start))
+        partition.fate.corruption = partition.losses().back().reason;
     // Lost records return with a replica that has saved a high watermark above them. No event
     // reports that value.
     if (loss_count > 0 && replica.log.high_watermark == Offset(0)) {
