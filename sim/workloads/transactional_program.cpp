@@ -173,9 +173,11 @@ void TransactionProgram::send_record(const SendStep& step) {
     if (is_waiting_) produce_next();
 }
 
-// A producer without a rate would wait for ever for the rest of its transaction.
+// A producer without a rate would wait for ever for the rest of its transaction. And a finished
+// registry accepts no new schema.
 void TransactionProgram::finish() {
     is_finished_ = true;
+    if (serializer_ && !serializer_->can_encode()) sent_.clear();
     if (is_waiting_ && !std::get<ProduceLoad>(load_.work).is_automatic()) produce_next();
 }
 
