@@ -244,6 +244,12 @@ Conflict step_conflict(const Scenario& setup, const AdminStep& step) {
         return fmt::format("{} and {} go only with each other, as in Kafka",
                            all_addresses_word,
                            address_quota_key);
+    const LoadSpec* const load = find_load(setup, step.subject);
+    if (step.kind->operation == AdminOperation::remove_member && load != nullptr) {
+        const auto* const member = std::get_if<MemberLoad>(&load->work);
+        if (member == nullptr || !member->is_static)
+            return fmt::format("{} is not a static member; add 'static' to its load", step.subject);
+    }
     if (step.kind->parameters.front().type == AdminParameter::Type::group)
         return removed_group(setup, step.subject);
     return removed_node(setup, {step.subject});

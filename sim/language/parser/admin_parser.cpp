@@ -73,8 +73,10 @@ Expected<std::string, InputError> take_admin_word(TokenReader& line,
     if (type == user) return line.take_word("the name of a user");
     if (type == group_setting) return take_group_setting(line);
     std::vector<std::string> names = admin_words(type, *words.setup);
-    if (type != broker && type != controller) return line.take_name(admin_noun(type), names);
     const std::string& next = line.peek().text;
+    // A `set` step can make a member static, which only setup_conflict() knows.
+    if (type == static_member && std::ranges::count(words.members, next) > 0) names.push_back(next);
+    if (type != broker && type != controller) return line.take_name(admin_noun(type), names);
     const bool is_variable = next == "{" || std::ranges::count(words.lets, next) > 0;
     if (is_variable || line.is_at_call()) return take_node(line, words);
     if (type == controller && !names.empty()) names.insert(names.end(), {"controller", "follower"});
