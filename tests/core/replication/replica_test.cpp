@@ -242,7 +242,8 @@ TEST_F(ReplicaTest, ADiskReadThatOutlastsItsEpochReturnsNoRecords) {
     lab_.run_until([&] { return !results.empty(); });
 
     ASSERT_EQ(results.size(), 1U);
-    EXPECT_EQ(results.front().error, WireError::fenced_leader_epoch);
+    EXPECT_EQ(results.front().error, WireError::not_leader_or_follower);
+    EXPECT_TRUE(results.front().records.empty());
 }
 
 TEST_F(ReplicaTest, AFollowerDoesNotKeepTheResponseInMemory) {

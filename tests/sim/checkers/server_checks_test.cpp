@@ -14,6 +14,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <set>
@@ -194,7 +195,11 @@ TEST(ServerChecksTest, AHealthyClusterExercisesThePropertiesAndBreaksNone) {
 
     EXPECT_THAT(cluster.violated, IsEmpty());
     for (const Property* const one : server_subject.properties) {
-        const bool is_due = one->part_of != nullptr && one->needs != Need::tiers;
+        const bool has_parts =
+            std::ranges::count(server_subject.properties, one, &Property::part_of) > 0;
+        // In a healthy cluster, no server gives up on another.
+        const bool is_due =
+            !has_parts && one->needs != Need::tiers && one != &property::timeouts_respected;
         EXPECT_EQ(cluster.compared.contains(std::string(one->name)), is_due) << one->name;
     }
 }

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <vector>
 
 namespace glasslog::sim {
 namespace {
@@ -114,7 +115,19 @@ TEST(VerdictTest, TheCheckersThatAWorkshopOmitsDoNotChangeTheRun) {
         "cluster brokers 2 controllers 1\ntopic orders replicas 2\nload p1 produce orders\n"
         "when acked(p1) >= 20\n crash b2 for 250ms\nend at 3s";
 
-    EXPECT_EQ(run(text, {.checks_only_named = true}).hash, run(text).hash);
+    const auto events_of = [&](bool checks_only_named) {
+        std::vector<trace::Event> events;
+        const auto note = [&](const trace::Event& event) { events.push_back(event); };
+        run(text, {.observe = note, .checks_only_named = checks_only_named});
+        return events;
+    };
+
+    const std::vector<trace::Event> named = events_of(true);
+    const std::vector<trace::Event> all = events_of(false);
+
+    // The last event is the verdict. It comes later if the run waits for the chores of its servers.
+    ASSERT_GT(named.size(), 1000U);
+    EXPECT_LE(named.end() - std::ranges::mismatch(named, all).in1, 1);
 }
 
 TEST(VerdictTest, OneRunThatExercisesAPropertyIsEnoughForACampaign) {
