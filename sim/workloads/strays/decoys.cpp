@@ -319,7 +319,8 @@ private:
         if (header.request_api_key == protocol::ProduceRequest::key &&
             static_cast<const protocol::ProduceRequest*>(request.get())->acks == 0)
             return;
-        (*std::next(spoilers.rows.begin(), draw(std::ssize(spoilers.rows))))(request.get());
+        const auto row = static_cast<std::ptrdiff_t>(draw(std::ssize(spoilers.rows)));
+        (*std::next(spoilers.rows.begin(), row))(request.get());
         const Bytes spoiled = encode_message(*spoilers.facts, request.get(), version).flatten();
         if (as_text(spoiled.view()) == as_text(body.view())) return;
         tag.correlation_id = ~tag.correlation_id;
