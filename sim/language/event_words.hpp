@@ -30,6 +30,9 @@ const EventWord* find_event_word(std::string_view word);
 // Returns the words that match at least one of the events.
 std::vector<std::string> event_words_in(std::span<const trace::Event> events);
 
+// After `chaos on event`, this word stands for all events that are rare in the run.
+inline constexpr std::string_view rare_event_word = "rare";
+
 // The trace has no such event, but `sometimes` and `unless` can name it: Marks finds it in the
 // metadata.
 inline constexpr std::string_view unclean_election_word = "unclean-election";

@@ -50,6 +50,7 @@ void ChaosPlay::begin(const Scenario& scenario) {
     // The end of a staged run can move, so nothing before it may depend on it.
     end_ = scenario.stage ? Instant::never() : Instant() + scenario.end;
     for (const Chaos& chaos : scenario.chaos) {
+        if (chaos.event == rare_event_word) watch_rare_events(scenario);
         counts_.injected.try_emplace(name_of(chaos));
         if (std::ranges::any_of(chaos.kinds, &ChaosKind::is_past_timeout))
             timeouts_ = timeouts_of(scenario);
@@ -59,7 +60,8 @@ void ChaosPlay::begin(const Scenario& scenario) {
                           .peers = peers_of(chaos, scenario),
                           .end = chaos.to == Duration::max() ? end_ : Instant() + chaos.to,
                           .budget = budget_of(chaos),
-                          .event = find_event_word(chaos.event)});
+                          .event = find_event_word(chaos.event),
+                          .is_of_rare_events = chaos.event == rare_event_word});
         if (chaos.event.empty() && !lines_.back().nodes.empty()) choose_kinds(lines_.back());
     }
     for (const TimedFault& fault : scenario.timed_faults) {
@@ -69,10 +71,21 @@ void ChaosPlay::begin(const Scenario& scenario) {
     }
 }
 
-// A line with an event shares the budget of the first line with the same targets.
+void ChaosPlay::watch_rare_events(const Scenario& scenario) {
+    Chaos everywhere;
+    everywhere.targets = "all";
+    names_ = targets_of(everywhere, scenario);
+    round_trip_ = scenario.latency.high * 2 + scenario.disk.sync.high;
+    rarity_.emplace();
+}
+
+// A line with a named event shares the budget of the first line with the same targets. A line of
+// rare events would leave nothing of it.
 ChaosPlay::Budget* ChaosPlay::budget_of(const Chaos& chaos) {
+    const bool is_named = find_event_word(chaos.event) != nullptr;
     for (const Line& line : lines_) {
-        if (!chaos.event.empty() && line.chaos.targets == chaos.targets) return line.budget;
+        if (is_named && !line.is_of_rare_events && line.chaos.targets == chaos.targets)
+            return line.budget;
     }
     return &budgets_.emplace_back();
 }
@@ -152,9 +165,11 @@ void ChaosPlay::plan_second(const Line& line,
 
 // The fault comes a nanosecond later, so that a `chaos at` line with its time repeats it exactly.
 void ChaosPlay::see(const trace::Event& event) {
+    const RatedEvent rated = rarity_ ? rarity_->see(event) : RatedEvent();
     for (const Line& line : lines_) {
-        if (line.event == nullptr || !line.event->matches(event)) continue;
         if (event.time < Instant() + line.chaos.from || event.time >= line.end) continue;
+        if (line.is_of_rare_events && rated.weight > 0) consider(line, event, rated);
+        if (line.event == nullptr || !line.event->matches(event)) continue;
         const ChaosKind& kind = line.chaos.kinds.front();
         const auto node = std::ranges::find(line.nodes, world_.name_of(event.node));
         if (node == line.nodes.end()) continue;
@@ -165,6 +180,63 @@ void ChaosPlay::see(const trace::Event& event) {
     }
 }
 
+// The fault strikes the node of the event or its peer, at once or within a round trip. A message
+// has a peer of its own; for another event, it is any server or none.
+void ChaosPlay::consider(const Line& line, const trace::Event& event, const RatedEvent& rated) {
+    const auto roll = [&](std::uint64_t bound) {
+        return glasslog::below(world_.draw(no_node, "rare chaos", line.key), bound);
+    };
+    if (roll(100 * rarity_weight_max) >= std::uint64_t(line.chaos.percent) * rated.weight) return;
+    std::string node = world_.name_of(event.node);
+    const auto other = std::size_t(roll(2 * line.peers.size() + 1));
+    std::string peer = other < line.peers.size() ? line.peers[other] : "";
+    if (rated.peer != no_node) peer = world_.name_of(rated.peer);
+    if (roll(rated.peer == no_node ? 3 : 2) == 0 && !peer.empty()) std::swap(node, peer);
+    if (std::ranges::count(line.nodes, node) == 0) return;
+    if (peer == node || std::ranges::count(names_, peer) == 0) peer = other_nodes_word;
+    // Two faults hardly ever get the same time, at which `chaos at` lines might change their order.
+    const std::int64_t delay_max = roll(3) == 0 ? 1'000 : round_trip_.nanoseconds() >> roll(4);
+    const auto delay = Duration::nanoseconds(1 + std::int64_t(roll(std::uint64_t(delay_max) + 1)));
+    if (event.time + delay >= line.end) return;
+    world_.at(event.time + delay,
+              [this, &line, node, peer] { strike_transition(line, node, peer); });
+}
+
+// The node counts as faulty only while the fault lasts, because its recovery is a transition too.
+void ChaosPlay::strike_transition(const Line& line,
+                                  const std::string& node,
+                                  const std::string& peer) {
+    const std::vector<ChaosKind>& kinds = line.chaos.kinds;
+    const ChaosKind& kind = kinds[std::size_t(draw(line, "kind", kinds.front(), kinds.size()))];
+    if (!has_room(line, kind, node)) return;
+    const Duration lasting = draw_lasting(line, kind);
+    FaultStep step = random_fault(*kind.fault, node, lasting);
+    step.values = drawn_values(*kind.fault, draw(line, "values", kind, UINT64_MAX));
+    aim_at_next_steps(line, kind, step);
+    if (kind.fault->has_two_nodes()) step.nodes.back() = peer;
+    if (inject(name_of(line.chaos), std::move(step))) (*line.budget)[node] = world_.now() + lasting;
+}
+
+// A fault that waits for a write or a message must take one of those that the event has caused.
+void ChaosPlay::aim_at_next_steps(const Line& line, const ChaosKind& kind, FaultStep& step) {
+    if (kind.fault->ends_by == FaultEnding::disarming) {
+        const std::uint64_t number_max = std::uint64_t{2} << draw(line, "reach", kind, 4);
+        step.values.at(1) = std::int64_t(1 + draw(line, "change", kind, number_max));
+    } else if (kind.fault == &kind_of(HoldMessage{})) {
+        step.values.at(0) = HoldMessage::any;
+        step.values.at(2) = std::int64_t{1};
+    }
+}
+
+bool ChaosPlay::has_room(const Line& line, const ChaosKind& kind, const std::string& node) {
+    const Instant now = world_.now();
+    Budget& faulty = *line.budget;
+    std::erase_if(faulty, [now](const auto& entry) { return entry.second <= now; });
+    if (!faulty.contains(node) && std::ssize(faulty) < line.chaos.at_most) return true;
+    ++counts_.skipped[std::string(kind.fault->name)][Skip::too_many];
+    return false;
+}
+
 // Returns the duration of the fault; empty if the budget does not allow it.
 std::optional<Duration> ChaosPlay::strike(const Line& line,
                                           const ChaosKind& kind,
@@ -172,14 +244,8 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     const std::string& node = line.nodes[target];
     const auto other = std::size_t(draw(line, "other", kind, line.peers.size() + 1));
     const Duration lasting = draw_lasting(line, kind);
-    const Instant now = world_.now();
-    Budget& faulty = *line.budget;
-    std::erase_if(faulty, [now](const auto& entry) { return entry.second <= now; });
-    if (faulty.contains(node) || std::ssize(faulty) >= line.chaos.at_most) {
-        ++counts_.skipped[std::string(kind.fault->name)][Skip::too_many];
-        return std::nullopt;
-    }
-    faulty[node] = now + lasting + settling_time;
+    if (!has_room(line, kind, node)) return std::nullopt;
+    (*line.budget)[node] = world_.now() + lasting + settling_time;
     FaultStep step = random_fault(*kind.fault, node, lasting);
     if (line.chaos.is_varied || kind.fault->is_always_varied())
         step.values = drawn_values(*kind.fault, draw(line, "values", kind, UINT64_MAX));
@@ -195,10 +261,12 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     return lasting;
 }
 
-void ChaosPlay::inject(const std::string& line, FaultStep step) {
+// Returns false if the fault is skipped.
+bool ChaosPlay::inject(const std::string& line, FaultStep step) {
     const std::string kind(step.kind->name);
     const std::optional<Skip> skip = happen_(std::move(step));
     ++(skip ? counts_.skipped[kind][*skip] : counts_.injected[line]);
+    return !skip;
 }
 
 std::uint64_t ChaosPlay::draw(const Line& line,

@@ -7,6 +7,7 @@
 #include "sim/language/event_words.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/run/chaos_counts.hpp"
+#include "sim/run/rarity.hpp"
 #include "sim/world/world.hpp"
 
 #include <deque>
@@ -53,8 +54,10 @@ private:
         Instant end;
         Budget* budget = nullptr;
         const EventWord* event = nullptr;
+        bool is_of_rare_events = false;
     };
 
+    void watch_rare_events(const Scenario& scenario);
     Budget* budget_of(const Chaos& chaos);
     void choose_kinds(const Line& line);
     void plan(const Line& line, const ChaosKind& kind, Instant after);
@@ -62,7 +65,11 @@ private:
     void strike_together(const Line& line, const ChaosKind& kind, std::size_t first);
     Duration draw_lasting(const Line& line, const ChaosKind& kind);
     void plan_second(const Line& line, const ChaosKind& kind, std::size_t first, Duration lasting);
-    void inject(const std::string& line, FaultStep step);
+    void consider(const Line& line, const trace::Event& event, const RatedEvent& rated);
+    void strike_transition(const Line& line, const std::string& node, const std::string& peer);
+    void aim_at_next_steps(const Line& line, const ChaosKind& kind, FaultStep& step);
+    bool has_room(const Line& line, const ChaosKind& kind, const std::string& node);
+    bool inject(const std::string& line, FaultStep step);
     std::uint64_t draw(const Line& line,
                        const char* purpose,
                        const ChaosKind& kind,
@@ -73,6 +80,9 @@ private:
     ChaosCounts counts_;
     Instant end_;
     std::vector<Duration> timeouts_;  // empty unless a line needs them
+    std::optional<Rarity> rarity_;    // empty unless a line needs it
+    std::vector<std::string> names_;  // of the nodes that a `chaos at` line can name
+    Duration round_trip_;             // a slow one, with a sync at the far end
     std::deque<Line> lines_;
     std::deque<Budget> budgets_;
 };

@@ -104,16 +104,37 @@ Read<std::int64_t> take_percent(TokenReader& line) {
     return *value;
 }
 
-Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
-    TRY(line.take_one_of({"event"}));
-    chaos.event = TRY(line.take_one_of(event_words()));
-    TRY(line.take_one_of({"chance"}));
-    chaos.percent = TRY(take_percent(line));
-    chaos.is_varied = line.skip("varied");
+// Parses "{ crash ..50ms, pause }".
+Read<void> take_kinds_without_rates(TokenReader& line, Chaos& chaos) {
+    TRY(line.take_sign("{"));
+    do {
+        ChaosKind& kind = chaos.kinds.emplace_back();
+        kind.fault = find_fault_kind(TRY(line.take_one_of(chaos_words())));
+        if (line.peek().kind == TokenKind::word) TRY(take_lasting(line, kind));
+    } while (line.skip(","));
+    TRY(line.take_sign("}"));
+    return {};
+}
+
+// Parses "crash node for ..50ms".
+Read<void> take_kind_of_event(TokenReader& line, Chaos& chaos) {
     ChaosKind& kind = chaos.kinds.emplace_back();
     kind.fault = find_fault_kind(TRY(line.take_one_of(chaos_words())));
     if (chaos.event != "vote-granted" || !line.skip("voter")) TRY(line.take_one_of({"node"}));
     if (line.skip("for")) TRY(take_lasting(line, kind));
+    return {};
+}
+
+Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
+    TRY(line.take_one_of({"event"}));
+    std::vector<std::string> events = event_words();
+    events.emplace_back(rare_event_word);
+    chaos.event = TRY(line.take_one_of(events));
+    TRY(line.take_one_of({"chance"}));
+    chaos.percent = TRY(take_percent(line));
+    const bool is_rare = chaos.event == rare_event_word;
+    chaos.is_varied = is_rare || line.skip("varied");
+    TRY(is_rare ? take_kinds_without_rates(line, chaos) : take_kind_of_event(line, chaos));
     if (line.skip("from")) TRY(take_period(line, chaos));
     if (line.skip("on")) chaos.targets = TRY(take_targets(line));
     return {};
@@ -144,6 +165,20 @@ std::string print_lasting(const ChaosKind& kind) {
     if (kind.is_past_timeout) return "past-timeout";
     const std::string low = kind.lasting_min == Duration() ? "" : duration_text(kind.lasting_min);
     return low + ".." + duration_text(kind.lasting_max);
+}
+
+// The shrinker can leave a line without kinds. Its text then does not parse.
+std::string print_kinds_of_event(const Chaos& chaos) {
+    const bool is_rare = chaos.event == rare_event_word;
+    std::vector<std::string> kinds;
+    for (const ChaosKind& kind : chaos.kinds) {
+        kinds.push_back(fmt::format("{} {}{}",
+                                    kind.fault->name,
+                                    is_rare ? "" : "node for ",
+                                    print_lasting(kind)));
+    }
+    if (is_rare) return fmt::format("{{ {} }}", fmt::join(kinds, ", "));
+    return fmt::format("{}{}", chaos.is_varied ? "varied " : "", fmt::join(kinds, ", "));
 }
 
 }  // namespace
@@ -182,12 +217,10 @@ std::string print(const Chaos& chaos) {
             : fmt::format("from {} to {} ", duration_text(chaos.from), duration_text(chaos.to));
     const std::string targets = fmt::format("on {} at-most {}", chaos.targets, chaos.at_most);
     if (!chaos.event.empty()) {
-        return fmt::format("chaos    on event {} chance {}% {}{} node for {} {}{}",
+        return fmt::format("chaos    on event {} chance {}% {} {}{}",
                            chaos.event,
                            chaos.percent,
-                           chaos.is_varied ? "varied " : "",
-                           chaos.kinds.front().fault->name,
-                           print_lasting(chaos.kinds.front()),
+                           print_kinds_of_event(chaos),
                            period,
                            targets);
     }

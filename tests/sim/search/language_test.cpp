@@ -15,6 +15,8 @@ TEST(ScenarioLanguageTest, PrintsEachFormSoThatItParsesToTheSame) {
          "paired { stall-disk 1/s ..1s }"},
         {"chaos on event vote-granted chance 5% crash voter for 50ms..500ms",
          "chance 5% crash node for 50ms..500ms on servers at-most 1"},
+        {"chaos on event rare chance 9% { crash 5ms..50ms, cut } from 1s to 2s on all",
+         "rare chance 9% { crash 5ms..50ms, cut ..1s } from 1s to 2s on all at-most 1"},
         {"chaos at 1s half-open b1 -> others for 2s", "at 1s half-open b1 -> others for 2s"},
         {"when leader(orders-0) not in {none, L} crash L", "not in {none, L}"},
         {"when isr(orders-0) == {b1, L} and hw(orders-0) > 1", "{b1, L} and high-watermark("},
@@ -39,6 +41,7 @@ TEST(ScenarioLanguageTest, NamesWhatIsWrongWithALine) {
         {"chaos on event vote-grantd", "did you mean 'vote-granted'?"},
         {"chaos on event truncation chance 0% crash node", "a chance from 1% to 100%"},
         {"chaos on event truncation chance 5% crash node for 2s..1s", "a range such as"},
+        {"chaos on event rare chance 5% { crash 1/s }", "a range such as"},
         {"chaos at 1s crash b1", "does not end by itself"},
         {"chaos at 1s restart b1 for 1s", "a kind of random fault"},
         {"always one leader per epoch of order-0", "did you mean 'orders-0'?"},
@@ -71,6 +74,31 @@ TEST(ChaosTest, AnEventStrikesItsOwnNodeWithinTheBudget) {
     ASSERT_THAT(faults, SizeIs(2));
     EXPECT_GE(*faults[0].step.lasting, Duration::milliseconds(100));
     EXPECT_GE(faults[1].time, faults[0].time + *faults[0].step.lasting + settling_time);
+}
+
+TEST(ChaosTest, TheFaultsAfterRareEventsRepeatTheirRunWhenTheyAreWrittenDown) {
+    const Scenario random = parsed(
+        three_brokers +
+        "chaos on event rare chance 20% { crash-at ..90ms, hold-message ..90ms, reset ..1ms } "
+        "from 1s to 4s on all at-most 2\nend at 4s\n");
+    Scenario written = random;
+    written.chaos.clear();
+    written.timed_faults = random_faults(random);
+
+    ASSERT_GT(written.timed_faults.size(), 5U);
+    EXPECT_EQ(run(print(written)).hash, run(print(random)).hash);
+}
+
+TEST(ChaosTest, ALineOfRareEventsStrikesAgainAsSoonAsItsLastFaultHasEnded) {
+    const auto faults = random_faults(parsed(
+        three_brokers +
+        "chaos on event rare chance 100% { crash ..50ms } from 2s to 3s on brokers\nend at 3s\n"));
+
+    ASSERT_GT(faults.size(), 5U);
+    for (std::size_t at = 1; at < faults.size(); ++at) {
+        EXPECT_GE(faults[at].time, faults[at - 1].time + *faults[at - 1].step.lasting);
+        EXPECT_THAT(faults[at].step.nodes.front(), testing::StartsWith("b"));
+    }
 }
 
 TEST(ChaosTest, TheSecondFaultOfAPairBeginsWhileTheFirstLasts) {
