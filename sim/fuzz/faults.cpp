@@ -116,6 +116,27 @@ bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::stri
     return are_servers || kind.harm != FaultHarm::data_loss;
 }
 
+FaultKinds brief_process_faults(bool may_lose_data) {
+    FaultKinds kinds{&sim::kind_of(Crash{}),
+                     &sim::kind_of(CrashAt{}),
+                     &sim::kind_of(FaultOperation::stop),
+                     &sim::kind_of(Pause{}),
+                     &sim::kind_of(Busy{})};
+    if (may_lose_data)
+        kinds.insert(kinds.end(), {&sim::kind_of(PowerLoss{}), &sim::kind_of(PowerLossAt{})});
+    return kinds;
+}
+
+FaultKinds brief_link_faults() {
+    return {&sim::kind_of(HoldMessage{}),
+            &sim::kind_of(HoldMessage{}),
+            &sim::kind_of(StallConnections{}),
+            &sim::kind_of(Clog{}),
+            &sim::kind_of(Cut{}),
+            &sim::kind_of(CutOneWay{}),
+            &sim::kind_of(Reset{})};
+}
+
 class FaultDrawer {
 public:
     FaultDrawer(const Plan& plan, Dice& dice, Scenario& scenario)
@@ -239,14 +260,7 @@ public:
 
     // A broker is away while an operator changes something, and must then make sense of the result.
     void add_absentee() {
-        std::vector<Duration> times;
-        for (const Branch& branch : scenario_.branches) {
-            const bool is_of_operator = !std::holds_alternative<FaultStep>(branch.step) &&
-                                        !std::holds_alternative<AddLoadStep>(branch.step) &&
-                                        !std::holds_alternative<SetLoadStep>(branch.step) &&
-                                        !std::holds_alternative<SendStep>(branch.step);
-            if (is_of_operator && branch.time > plan_.patience) times.push_back(branch.time);
-        }
+        const std::vector<Duration> times = times_of_operator();
         if (times.empty()) return;
         const Duration time = dice_.pick(times);
         const Duration before =
@@ -255,6 +269,49 @@ public:
         const FaultKind& kind = stop_or_crash();
         const std::string& broker = dice_.pick(scenario_.brokers);
         add_at(time - before, kind, broker, before + after);
+    }
+
+    // A transition takes a few round trips, so a fault at a random time hardly ever falls into one.
+    // These faults are short, so that many fit into a run, and each causes further transitions.
+    void add_lines_of_rare_events(const Phase& phase) {
+        const bool has_process_faults = dice_.percent(80);
+        if (has_process_faults)
+            add_rare_line(phase, "servers", brief_process_faults(may_lose_data_));
+        if (!has_process_faults || dice_.percent(70))
+            add_rare_line(phase, dice_.percent(60) ? "all" : "servers", brief_link_faults());
+        if (dice_.percent(30)) add_rare_line(phase, "clients", brief_process_faults(false));
+    }
+
+    // Whoever has a role loses it again and again, so that some terms get no record. A leader that
+    // is first cut off leaves records that it must truncate when it returns.
+    void add_short_terms() {
+        const std::vector<std::string> roles = server_roles();
+        const std::string& role = dice_.pick(roles);
+        const FaultKinds kinds = dice_.some(ending_faults(), 2);
+        const bool do_logs_diverge = dice_.percent(40);
+        const Duration term = dice_.magnitude(plan_.patience / 10, plan_.patience);
+        const Phase& phase = dice_.pick(plan_.busy);
+        Duration time = dice_.between(phase.from, phase.to - plan_.routine_time_max());
+        for (std::int64_t left = dice_.between(3, 8); left > 0; --left) {
+            const Duration lead = dice_.between(term / 2, term * 3 / 2);
+            if (time + lead >= phase.to) return;
+            if (do_logs_diverge) cut_off_from_followers(time + lead / 3, role, lead * 3 / 4);
+            time = time + lead;
+            add_at(time, *dice_.pick(kinds), role, dice_.magnitude(term / 8, term * 2));
+        }
+    }
+
+    // The server that carries out a step of the operator ends while it does so.
+    void add_failovers_amid_steps() {
+        std::vector<std::string> roles = server_roles();
+        if (!scenario_.controllers.empty()) roles.insert(roles.end(), 2, "controller");
+        const FaultKinds kinds = ending_faults();
+        for (const Duration time : dice_.some(times_of_operator(), 1 + dice_.below(3))) {
+            const Duration delay = dice_.magnitude(instant_fault_time, plan_.patience / 12);
+            const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.patience * 2);
+            const FaultKind& kind = *dice_.pick(kinds);
+            if (time + delay < plan_.end()) add_at(time + delay, kind, dice_.pick(roles), lasting);
+        }
     }
 
     // A `restore` is skipped until its server has a backup.
@@ -274,6 +331,53 @@ public:
     }
 
 private:
+    std::vector<Duration> times_of_operator() const {
+        std::vector<Duration> times;
+        for (const Branch& branch : scenario_.branches) {
+            const bool is_of_operator = !std::holds_alternative<FaultStep>(branch.step) &&
+                                        !std::holds_alternative<AddLoadStep>(branch.step) &&
+                                        !std::holds_alternative<SetLoadStep>(branch.step) &&
+                                        !std::holds_alternative<SendStep>(branch.step);
+            if (is_of_operator && branch.time > plan_.patience) times.push_back(branch.time);
+        }
+        return times;
+    }
+
+    // After a clean stop the successor takes over at once, so it is the most frequent.
+    FaultKinds ending_faults() const {
+        FaultKinds kinds(3, &sim::kind_of(FaultOperation::stop));
+        kinds.insert(kinds.end(), 2, &sim::kind_of(Crash{}));
+        if (may_lose_data_) kinds.push_back(&sim::kind_of(PowerLoss{}));
+        return kinds;
+    }
+
+    void cut_off_from_followers(Duration time, const std::string& role, Duration lasting) {
+        const bool is_of_quorum = role == "controller" || role == "ensemble-leader";
+        FaultStep step = random_fault(sim::kind_of(CutOff{}), role, lasting);
+        step.values.at(0) =
+            static_cast<std::int64_t>(is_of_quorum ? PeerRole::controllers : PeerRole::brokers);
+        scenario_.timed_faults.push_back({time, std::move(step)});
+    }
+
+    void add_rare_line(const Phase& phase, const std::string& targets, const FaultKinds& choices) {
+        Chaos line{.from = phase.from, .to = phase.to};
+        line.event = rare_event_word;
+        line.is_varied = true;
+        line.percent = dice_.magnitude(3, 24);
+        line.targets = targets;
+        line.at_most = dice_.pick({1, 2, 2, 3});
+        for (const FaultKind* const fault : dice_.some(choices, 2 + dice_.below(4))) {
+            // A few faults outlast a timeout, because only then do the others move on.
+            const Duration longest = dice_.percent(20)
+                                         ? dice_.between(plan_.patience, plan_.patience * 2)
+                                         : dice_.magnitude(plan_.patience / 32, plan_.patience / 3);
+            const bool is_instant = fault->ends_by == FaultEnding::nothing;
+            line.kinds.push_back(
+                {.fault = fault, .lasting_max = is_instant ? instant_fault_time : longest});
+        }
+        add(std::move(line));
+    }
+
     const FaultKind& stop_or_crash() {
         return dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
     }
@@ -539,6 +643,13 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
         drawer.add_absentee();
     drawer.add_paths_of_features();
     drawer.add_backups();
+    if (dice.percent(25)) drawer.add_short_terms();
+    if (plan.has_brokers && dice.percent(30)) drawer.add_failovers_amid_steps();
+    // The other scenarios keep the steady progress that some bugs need.
+    const bool strikes_transitions = dice.percent(50);
+    for (const Phase& phase : plan.busy) {
+        if (strikes_transitions) drawer.add_lines_of_rare_events(phase);
+    }
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
 }
 

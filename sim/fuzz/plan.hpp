@@ -42,6 +42,9 @@ struct Plan {
     // Few faults last longer than this.
     Duration fault_time_max() const { return patience * 3; }
 
+    // An operator repeats a step for at most this long. Every busy phase is as long.
+    Duration routine_time_max() const { return patience * 2; }
+
     // Returns a time after which something is given up. A healthy cluster stays well within it.
     Duration draw_timeout(Dice& dice) const;
 

@@ -8,6 +8,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace glasslog::sim::fuzz {
 
@@ -18,6 +19,12 @@ void draw_loads(const Plan& plan, Dice& dice, Scenario& scenario);
 void draw_security(const Plan& plan, Dice& dice, Scenario& scenario);
 void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario);
 void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario);
+
+// Returns steps that do the same to the topic many times. Their times count from 0.
+std::vector<Branch> draw_routine(const Plan& plan,
+                                 Dice& dice,
+                                 const Scenario& setup,
+                                 const TopicSpec& topic);
 
 // --- what steps need to add to a running cluster
 

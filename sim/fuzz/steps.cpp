@@ -98,6 +98,8 @@ public:
         return episode;
     }
 
+    Episode routine() { return draw_routine(plan_, dice_, setup_, any_topic()); }
+
     // --- replicas and brokers
 
     Episode reassign() {
@@ -530,6 +532,29 @@ std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
     return kinds;
 }
 
+Duration draw_routine_start(const Plan& plan, Dice& dice) {
+    const Phase& phase = dice.pick(plan.busy);
+    return dice.between(phase.from, phase.to - plan.routine_time_max() - Duration::milliseconds(1));
+}
+
+// One kind of episode comes many times in a row. Those that add nodes or logs would cost too much.
+void repeat_an_episode(const Plan& plan,
+                       Dice& dice,
+                       std::multimap<Duration, EpisodeKind>& episodes) {
+    std::vector<EpisodeKind> kinds;
+    for (const auto& [time, kind] : episodes) {
+        if (kind.admin != nullptr || kind.draw == &Operator::spread ||
+            kind.draw == &Operator::set_topic || kind.draw == &Operator::seek)
+            kinds.push_back(kind);
+    }
+    if (kinds.empty()) return;
+    const EpisodeKind kind = dice.pick(kinds);
+    const Duration begin = draw_routine_start(plan, dice);
+    const Duration length = dice.magnitude(plan.patience / 4, plan.routine_time_max());
+    for (std::int64_t left = dice.between(3, 10); left > 0; --left)
+        episodes.emplace(dice.between(begin, begin + length), kind);
+}
+
 // Returns the episodes by their beginnings. Some are aimed at a state that the others seldom reach.
 std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan,
                                                    Dice& dice,
@@ -559,6 +584,11 @@ std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan,
         if (key == settings::replica_selector_class.key && plan.has(Feature::replication))
             aim(plan.busy.front().from, &Operator::move_to_rack);
     }
+    if (dice.percent(25)) repeat_an_episode(plan, dice, episodes);
+    const bool has_routine_work =
+        plan.has_any({Feature::reassignment, Feature::deleted_records, Feature::topic_changes});
+    if (plan.has_brokers && dice.percent(has_routine_work ? 40 : 20))
+        aim(draw_routine_start(plan, dice), &Operator::routine);
     return episodes;
 }
 

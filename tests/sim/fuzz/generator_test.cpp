@@ -149,6 +149,19 @@ TEST(GeneratorTest, DrawsEveryRarePathAndEveryEventThatCanTriggerAFault) {
 
     EXPECT_EQ(std::ssize(paths), std::ssize(runtime::rare_paths()) + ForceRarePath::first_named);
     EXPECT_THAT(events, testing::IsSupersetOf(event_words()));
+    EXPECT_TRUE(events.contains(std::string(rare_event_word)));
+}
+
+TEST(GeneratorTest, AnOperatorOftenMovesOnePartitionManyTimes) {
+    const auto has_routine = [](const Scenario& scenario) {
+        std::map<std::string, int> counts;
+        return std::ranges::any_of(scenario.branches, [&](const Branch& branch) {
+            const auto* const step = std::get_if<ReassignStep>(&branch.step);
+            return step != nullptr && ++counts[step->partition] == 6;
+        });
+    };
+
+    EXPECT_GT(std::ranges::count_if(sample(), has_routine), std::ssize(sample()) / 20);
 }
 
 TEST(GeneratorTest, DrawsEveryStepThatChangesSomething) {
