@@ -351,7 +351,6 @@ void RecoveryJob::write_history(const History& history) {
     result_->epochs = history.epochs;
     must_write_epochs_ = true;
     write_epochs_if_changed();
-    must_write_epochs_ = false;
     log::load(result_->producers, history.producers);
     snapshots_.insert(history.end);
     enqueue(write_atomically(segment_path(history.end, SegmentFile::snapshot),
@@ -361,6 +360,11 @@ void RecoveryJob::write_history(const History& history) {
 
 // An empty directory gets one empty segment.
 void RecoveryJob::begin_empty(Offset base) {
+    // The epochs of removed records go first. Suppose that a log of epoch 1 is replaced by an empty
+    // one at 100, behind a snapshot of epoch 3. After a crash, the old file would claim that offset
+    // 99 is of epoch 1. The leader would name its snapshot in every response to this Raft node,
+    // which has it already. `KeepsNoEpochOfItsOldRecordsAfterAnyCrashInARestart` checks it.
+    write_epochs_if_changed();
     for (const SegmentFile kind :
          {SegmentFile::log, SegmentFile::offset_index, SegmentFile::time_index}) {
         const FileSlot slot = kind == SegmentFile::log ? active_slot : scratch_slot;
@@ -420,9 +424,10 @@ Step RecoveryJob::finish_log() {
     // An epoch that begins at or beyond the log end has lost its records. If it stayed, a Raft node
     // would claim a record of that epoch in elections, and could win against logs with committed
     // records that it lacks. `PartitionLog::State::adopt` asserts that none begins beyond the end.
-    must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
+    // The start is cut first, because that can move an epoch to the end of an empty log.
     must_write_epochs_ |=
         log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));
+    must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
     write_epochs_if_changed();
     remove_snapshots();
     // The log will count its names as durable, but a new log that is truncated before its first
@@ -455,7 +460,7 @@ Step RecoveryJob::finish_or_repeat() {
 }
 
 void RecoveryJob::write_epochs_if_changed() {
-    if (!must_write_epochs_) return;
+    if (!std::exchange(must_write_epochs_, false)) return;
     const std::string text = log::encode_epoch_checkpoint(result_->epochs);
     enqueue(write_atomically(path(std::string(epoch_file)),
                              Bytes::copy_of(as_bytes(text)),

@@ -251,6 +251,43 @@ TEST(DriverTest, FetchingASnapshotSurvivesAPowerLossAtAnyMoment) {
     EXPECT_GT(crash_count, 20);
 }
 
+// Returns a follower that is down, and whose log ends in an epoch before that of the leader's
+// snapshot.
+NodeId miss_an_epoch_and_a_snapshot(QuorumLab& lab) {
+    lab.start_all();
+    lab.write("a");
+    const NodeId first = lab.leader();
+    const NodeId away(first == NodeId(3) ? 2 : 3);
+    lab.run_for(Duration::milliseconds(100));
+    lab.world().crash(away);
+    lab.world().crash(first);
+    lab.world().restart(first);
+    lab.write("b");
+    lab.snapshot(lab.leader());
+    return away;
+}
+
+TEST(DriverTest, CatchesUpAfterACrashWhileASnapshotOfALaterEpochReplacesItsLog) {
+    for (const auto& model : {std::optional<sim::CrashModel>(), std::optional(sim::CrashModel{})}) {
+        for (std::uint64_t boundary = 0;; ++boundary) {
+            QuorumLab lab({});
+            const NodeId away = miss_an_epoch_and_a_snapshot(lab);
+            lab.world().restart(away);
+            lab.world().crash_at_boundary(away, boundary, model);
+
+            if (!lab.run_until([&] { return !lab.is_up(away); }, Duration::seconds(3))) {
+                EXPECT_THAT(lab.received(away).snapshots, SizeIs(1));
+                break;
+            }
+            lab.world().restart(away);
+            lab.propose(lab.leader(), {"c"});
+
+            const auto has_caught_up = [&] { return lab.received(away).values.size() == 3; };
+            ASSERT_TRUE(lab.run_until(has_caught_up, Duration::seconds(5))) << boundary;
+        }
+    }
+}
+
 TEST(DriverTest, StartsFromItsSnapshot) {
     QuorumLab lab({.voters = 1});
     lab.start_all();

@@ -75,6 +75,37 @@ TEST(TieredLogTest, RestartsAtTheLogStartIfATruncationGoesBelowTheLocalLog) {
     EXPECT_EQ(lab.log().log_end(), Offset(0));
 }
 
+TEST(TieredLogTest, KeepsNoEpochOfItsOldRecordsAfterAnyCrashInARestart) {
+    for (const sim::CrashModel& model : {sim::CrashModel{}, sim::all_crash_models().back()}) {
+        bool has_finished = false;
+        for (std::uint64_t k = 0; !has_finished; ++k) {
+            TieredLab lab;
+            lab.lab().crash_at(lab.lab().boundaries() + k, model);
+            const auto restart = [&](auto done) {
+                lab.log().restart_at(Offset(100), std::move(done));
+            };
+            has_finished = lab.await<void>(restart).has_value();
+            lab.crash(model);
+
+            const Loaded loaded = lab.must_open();
+
+            EXPECT_TRUE(loaded.log_end <= Offset(40) || !lab.log().epochs().latest()) << k;
+        }
+    }
+}
+
+TEST(TieredLogTest, AnEmptyLogWithoutARemotePartIgnoresEarlierEpochs) {
+    StorageLab lab;
+    lab.must_open();
+    lab.await<void>([&](auto done) { lab.log().restart_at(Offset(100), std::move(done)); });
+    lab.crash(sim::CrashModel{});
+    lab.put_file(std::string(log_folder) + "/leader-epoch-checkpoint", as_bytes("0\n1\n1 0\n"));
+
+    lab.must_open();
+
+    EXPECT_EQ(lab.log().epochs().latest(), std::nullopt);
+}
+
 TEST(TieredLogTest, HasAllOfAHistoryOrNothingOfItAfterAnyCrash) {
     for (const sim::CrashModel& model : {sim::CrashModel{}, sim::all_crash_models().back()}) {
         bool has_finished = false;
