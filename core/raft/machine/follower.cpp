@@ -42,7 +42,10 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
         if (options_.rules.follower_commit == FollowerCommitRule::any_answer) {
             update_follower_high_watermark(response.high_watermark);
         }
-        return truncate(truncation_point(state_.epochs, state_.log_end, *response.diverging));
+        truncate(truncation_point(state_.epochs, state_.log_end, *response.diverging));
+        // Whenever a response changes nothing, the same fetch would get it again at once.
+        if (!effects_.truncate) back_off(sent.to);
+        return;
     }
     if (response.snapshot) {
         // Installing a snapshot discards the whole log. That loses nothing committed, because a
@@ -54,11 +57,12 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
         // leader's rule excludes it. The property `snapshot-prefix` checks it.
         const bool is_newer = response.snapshot->end > state_.high_watermark ||
                               response.snapshot->end > state_.log_start;
-        if (is_newer && response.snapshot->epoch <= state_.epoch)
-            state_.snapshot_fetch = SnapshotFetch{.id = *response.snapshot};
+        if (!is_newer || response.snapshot->epoch > state_.epoch) return back_off(sent.to);
+        state_.snapshot_fetch = SnapshotFetch{.id = *response.snapshot};
         return;
     }
     append_fetched(sent.id, response);
+    if (!response.batches.empty() && effects_.append.empty()) back_off(sent.to);
     update_follower_high_watermark(response.high_watermark);
 }
 

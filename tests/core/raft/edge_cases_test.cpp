@@ -411,6 +411,25 @@ TEST_F(EdgeCasesTest, AFollowerFetchesNoSnapshotOfALaterEpoch) {
     EXPECT_FALSE(raft.state().snapshot_fetch);
 }
 
+TEST_F(EdgeCasesTest, AFollowerBacksOffAfterAResponseThatItCannotUse) {
+    std::vector<FetchResponse> responses(3);
+    responses[0].snapshot = SnapshotId{Offset(10), epoch_max};
+    responses[1].diverging = log::EpochEnd{LeaderEpoch(0), Offset(0)};
+    responses[2].batches = {{.base = Offset(5), .end = Offset(6), .epoch = LeaderEpoch(1)}};
+    for (FetchResponse& response : responses) {
+        Raft raft(options_, opened_);
+        step(raft, Start{});
+        response.view = {LeaderEpoch(1), NodeId(2), {}};
+        const BeginQuorumEpochRequest begin{response.view, key_of(voter(1))};
+        step(raft, Received{RequestToken(1), begin});
+
+        const Effects done = step(raft, Answered{raft.state().outstanding.back().id, response});
+
+        EXPECT_FALSE(sends_to(done, NodeId(2)));
+        EXPECT_TRUE(sends_to(tick(raft), NodeId(2)));
+    }
+}
+
 // Sends each node all requests for this epoch, in the name of each voter and of a stranger.
 void forge_requests(RaftLab& lab, LeaderEpoch epoch) {
     for (const std::int32_t to : {1, 2, 3}) {
