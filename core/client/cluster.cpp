@@ -7,6 +7,20 @@
 #include <utility>
 
 namespace glasslog::client {
+namespace {
+
+bool is_contradicted(const Cluster::Leadership& leadership,
+                     const protocol::MetadataResponse& response) {
+    ClusterView view;
+    view.apply(response);
+    const PartitionView* const other = view.find_partition(leadership.partition);
+    if (other == nullptr) return false;
+    if (other->leader_epoch == no_leader_epoch || leadership.epoch == no_leader_epoch)
+        return other->leader != leadership.leader;
+    return other->leader_epoch > leadership.epoch;
+}
+
+}  // namespace
 
 Cluster::Cluster(const runtime::Runtime& runtime, const ClusterConfig& config)
     : runtime_(runtime), config_(config) {
@@ -139,6 +153,39 @@ void Cluster::answered(Refresh& refresh,
     constexpr std::size_t refreshes_between_checks = 16;
     if (++refresh_count_ % refreshes_between_checks == 0) check_identities();
     finish(refresh, {});
+}
+
+void Cluster::confirm(Leadership leadership, UniqueFunction<void(bool)> done) {
+    confirm_with(candidates(), std::move(leadership), std::move(done));
+}
+
+void Cluster::confirm_with(std::vector<runtime::Endpoint> left,
+                           Leadership leadership,
+                           UniqueFunction<void(bool)> done) {
+    using Response = protocol::MetadataResponse;
+    const runtime::Endpoint at = std::move(left.back());
+    left.pop_back();
+    // An outdated broker may not list its successor, so the bootstrap endpoints are asked, too.
+    // They need not respond, because they can name brokers that are gone for good.
+    const bool must_respond =
+        std::ranges::any_of(view_.brokers(), [&](const auto& one) { return one.second == at; });
+    protocol::MetadataRequest request;
+    request.allow_auto_topic_creation = config_.allow_topic_creation;
+    request.topics.emplace().push_back({.topic_id = {}, .name = leadership.partition.topic});
+    auto then = [this,
+                 must_respond,
+                 left = std::move(left),
+                 leadership = std::move(leadership),
+                 done = std::move(done)](
+                    const Expected<rpc::Answered<Response>, rpc::RpcError>& answer) mutable {
+        if (answer ? is_contradicted(leadership, answer->response) : must_respond)
+            return done(false);
+        if (left.empty()) return done(true);
+        confirm_with(std::move(left), std::move(leadership), std::move(done));
+    };
+    connection_at(at).send<Response>(std::move(request),
+                                     {.timeout = config_.request_timeout},
+                                     gate_.wrap(std::move(then)));
 }
 
 // Closes connections whose address has led to another broker, as with an outdated DNS entry.

@@ -55,6 +55,17 @@ public:
     // Works like refresh(), but requests all topics.
     void refresh_all(ClientDone<void> done);
 
+    // The leader of a partition, as some metadata has named it.
+    struct Leadership {
+        TopicPartition partition;
+        NodeId leader;
+        LeaderEpoch epoch;  // none with Metadata below version 7
+    };
+
+    // Asks each known broker and bootstrap endpoint. Returns true if all known brokers respond, and
+    // no response has a later epoch or, without epochs, another leader. The view does not change.
+    void confirm(Leadership leadership, UniqueFunction<void(bool)> done);
+
     bool is_connected(NodeId node) const;
 
     // Describes the problem in a sentence if the partition has no leader, or if the connection to
@@ -105,6 +116,9 @@ private:
     void answered(Refresh& refresh,
                   std::size_t tries_left,
                   Expected<rpc::Answered<protocol::MetadataResponse>, rpc::RpcError> answer);
+    void confirm_with(std::vector<runtime::Endpoint> left,
+                      Leadership leadership,
+                      UniqueFunction<void(bool)> done);
     void check_identities();
     void finish(Refresh& refresh, const Expected<void, ClientError>& result);
 

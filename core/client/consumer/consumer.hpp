@@ -46,7 +46,8 @@ struct Assignment {
     StartAt start;
 
     // The leader epoch of the record before `start`, if known. A leader of an older epoch may lack
-    // that record, so its OFFSET_OUT_OF_RANGE does not reset the position. Source: KIP-320.
+    // that record, so its OFFSET_OUT_OF_RANGE resets the position only if no broker knows a later
+    // leader. Source: KIP-320.
     LeaderEpoch leader_epoch = no_leader_epoch;
 };
 

@@ -215,7 +215,7 @@ void Consumer::Fetcher::look_up(NodeId leader,
         leader,
         std::move(request),
         rpc::SendOptions{.timeout = cluster_.config().request_timeout},
-        gate_.wrap([this, asked = Asked{partition, position.generation, epoch}](
+        gate_.wrap([this, asked = Asked{partition, position.generation, leader, epoch}](
                        const OffsetsAnswer& answer) { looked_up(asked, answer); }));
 }
 
@@ -238,8 +238,9 @@ void Consumer::Fetcher::looked_up(const Asked& asked, const OffsetsAnswer& answe
     // Suppose that retention has passed our offset on one leader, and its successor still has the
     // older records. From its log start, we would read again what we have already returned.
     const std::optional<Refusal> refusal = std::exchange(position->refusal, std::nullopt);
-    const bool may_continue =
-        refusal && refusal->leader_epoch != asked.leader_epoch && offset < refusal->offset;
+    const bool is_successor =
+        refusal && (refusal->leader != asked.leader || refusal->leader_epoch != asked.leader_epoch);
+    const bool may_continue = is_successor && offset < refusal->offset;
     if (may_continue) position->topic_id = refusal->topic_id;
     position->looking_for.reset();
     position->consumed = position->decoded = position->fetched =
@@ -271,7 +272,7 @@ void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterat
         wanted.partition_max_bytes = config_.partition_fetch_bytes_max;
         request.topics.back().partitions.push_back(wanted);
         const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
-        asked.push_back({partition, position.generation, epoch});
+        asked.push_back({partition, position.generation, leader, epoch});
         entry->second.is_asked = true;
         entry->second.topic_id = id;
     }
@@ -328,10 +329,14 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     position->last_fetch_error = answer.error_code;
     if (answer.error_code == WireError::offset_out_of_range) {
         if (asked.leader_epoch < position->start_epoch) {
+            confirm_leader(asked, *position);
             again_later(*position);
             return want_metadata();
         }
-        const Refusal refusal{position->fetched, asked.leader_epoch, position->topic_id};
+        const Refusal refusal{position->fetched,
+                              asked.leader,
+                              asked.leader_epoch,
+                              position->topic_id};
         out_of_range(asked.partition, *position);
         if (position->looking_for.has_value()) position->refusal = refusal;
         return;
@@ -370,6 +375,22 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     }
     position->fetched = *next;
     position->chunks.push_back(std::move(chunk));
+}
+
+// A leader whose epoch is below that of the start offset may be deposed, and lack the latest
+// records. But the epoch also seems too low if the metadata has no epochs, or if the offset was
+// committed for a deleted topic of the same name. Then no later leader exists, and the consumer
+// would wait for ever. So the next refusal counts if no broker knows of a later leader.
+void Consumer::Fetcher::confirm_leader(const Asked& asked, Position& position) {
+    if (std::exchange(position.is_confirming, true)) return;
+    auto done = [this, asked](bool is_confirmed) {
+        Position* const found = find(asked);
+        if (found == nullptr) return;
+        found->is_confirming = false;
+        if (is_confirmed) found->start_epoch = no_leader_epoch;
+    };
+    cluster_.confirm({asked.partition, asked.leader, asked.leader_epoch},
+                     gate_.wrap(std::move(done)));
 }
 
 void Consumer::Fetcher::out_of_range(const TopicPartition& partition, Position& position) {

@@ -77,6 +77,7 @@ private:
     // A leader has answered a Fetch at this offset with OFFSET_OUT_OF_RANGE.
     struct Refusal {
         Offset offset;
+        NodeId leader;
         LeaderEpoch leader_epoch;
         Uuid topic_id;
     };
@@ -93,6 +94,7 @@ private:
         Offset fetched = no_offset;
         LeaderEpoch consumed_epoch = no_leader_epoch;
         LeaderEpoch start_epoch = no_leader_epoch;  // until the first Fetch succeeds
+        bool is_confirming = false;                 // see confirm_leader()
         std::uint64_t passed_over_count = 0;  // responses in a row without room for its records
         protocol::WireError last_fetch_error = protocol::WireError::none;
         std::optional<Offset> high_watermark;
@@ -106,7 +108,8 @@ private:
     struct Asked {
         TopicPartition partition;
         std::uint64_t generation = 0;
-        LeaderEpoch leader_epoch = no_leader_epoch;  // the epoch of the leader that got the request
+        NodeId leader = no_node;                     // the node that got the request
+        LeaderEpoch leader_epoch = no_leader_epoch;  // none with Metadata below version 7
     };
 
     struct Poll {
@@ -131,6 +134,7 @@ private:
     void take_topic(const protocol::FetchResponse::Topic& topic,
                     std::map<TopicPartition, Asked>& open);
     void take(const Asked& asked, const protocol::FetchResponse::Partition& answer);
+    void confirm_leader(const Asked& asked, Position& position);
     void out_of_range(const TopicPartition& partition, Position& position);
     Position* find(const Asked& asked);
     void again_later(Position& position);

@@ -42,8 +42,9 @@ void FakeBroker::handle(const rpc::ConnectionFacts&, rpc::Request request) {
 void FakeBroker::metadata(rpc::Request request) {
     ++metadata_count;
     protocol::MetadataResponse response;
-    response.brokers.push_back(
-        {.node_id = NodeId{1}, .host = endpoint_.host, .port = endpoint_.port, .rack = {}});
+    if (brokers.empty()) brokers.emplace(NodeId{1}, endpoint_);
+    for (const auto& [node, at] : brokers)
+        response.brokers.push_back({.node_id = node, .host = at.host, .port = at.port, .rack = {}});
     protocol::MetadataResponse::Topic topic;
     topic.name = "orders";
     topic.topic_id = orders_id;
@@ -51,7 +52,7 @@ void FakeBroker::metadata(rpc::Request request) {
         protocol::MetadataResponse::Partition partition;
         partition.partition_index = PartitionIndex{index};
         partition.leader_id = log.leader;
-        partition.leader_epoch = LeaderEpoch{0};
+        partition.leader_epoch = log.leader_epoch;
         topic.partitions.push_back(partition);
     }
     response.topics.push_back(std::move(topic));
@@ -185,6 +186,8 @@ void FakeBroker::list_offsets(rpc::Request request) {
             const Log& log = logs.at(partition.partition_index.value());
             protocol::ListOffsetsResponse::Partition result;
             result.partition_index = partition.partition_index;
+            if (brokers.contains(log.leader) && brokers.at(log.leader) != endpoint_)
+                result.error_code = WireError::not_leader_or_follower;
             result.offset = Offset{partition.timestamp == -2 ? log.start : log.end};
             answered.partitions.push_back(result);
         }

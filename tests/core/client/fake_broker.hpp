@@ -28,6 +28,7 @@ public:
         std::int64_t start = 0;
         std::int64_t end = 0;
         NodeId leader{1};
+        LeaderEpoch leader_epoch{0};
         std::map<std::int64_t, std::int32_t> next_sequence;  // by producer id
         std::map<std::int64_t, std::int16_t> epoch;
     };
@@ -61,7 +62,8 @@ public:
     Duration throttle_time;  // returned for each Produce and Fetch
     std::size_t batch_bytes_max = SIZE_MAX;
     int metadata_count = 0;
-    bool is_silent = false;  // keeps produce requests without an answer
+    std::map<NodeId, runtime::Endpoint> brokers;  // in Metadata; if empty, only this one as node 1
+    bool is_silent = false;                       // keeps produce requests without an answer
     std::vector<rpc::Request> unanswered;
 
 private:

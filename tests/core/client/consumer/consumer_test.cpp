@@ -97,15 +97,91 @@ TEST_F(ConsumerTest, DiscardsTheFetchedRecordsOfARemovedPartition) {
     EXPECT_TRUE(poll()->empty());
 }
 
-TEST_F(ConsumerTest, KeepsItsPositionIfAnOutdatedLeaderLacksIt) {
-    broker_.append(0, batch_of(0, 10));
+// Node 1 has the offsets 0 to 9, and the client takes its metadata from there.
+class TwoBrokersTest : public ConsumerTest {
+protected:
+    TwoBrokersTest() {
+        broker_.append(0, batch_of(0, 10));
+        broker_.brokers = {{NodeId{1}, {.host = "broker", .port = 9092}}, {NodeId{2}, second_at_}};
+        second_.brokers = broker_.brokers;
+        second_.logs[0];
+        second_server_.emplace(broker_runtimes_.front(), rpc::ServerLimits{}, second_);
+        EXPECT_TRUE(second_server_->listen({.name = "PLAINTEXT", .endpoint = second_at_}));
+    }
+
+    // Metadata below version 7 has no leader epochs.
+    void hide_epochs() {
+        broker_.logs[0].leader_epoch = second_.logs[0].leader_epoch = no_leader_epoch;
+    }
+
+    void expect_to_stay_at_20() {
+        EXPECT_TRUE(poll(1000, Duration::seconds(10))->empty());
+        EXPECT_FALSE(broker_.fetched.empty());
+        EXPECT_EQ(consumer_->position(partition_), Offset{20});
+    }
+
+    const runtime::Endpoint second_at_{.host = "broker", .port = 9093};
+    FakeBroker second_{second_at_};
+    std::optional<rpc::Server> second_server_;
+};
+
+TEST_F(TwoBrokersTest, KeepsItsPositionIfAnOutdatedLeaderLacksIt) {
+    second_.logs[0].leader_epoch = LeaderEpoch{1};
     make({});
 
     consumer_->add({partition_, Offset{20}, LeaderEpoch{1}});
 
-    EXPECT_TRUE(poll(1000, Duration::milliseconds(500))->empty());
-    EXPECT_FALSE(broker_.fetched.empty());
-    EXPECT_EQ(consumer_->position(partition_), Offset{20});
+    expect_to_stay_at_20();
+}
+
+TEST_F(TwoBrokersTest, KeepsItsPositionWithoutEpochsIfABrokerNamesAnotherLeader) {
+    hide_epochs();
+    second_.logs[0].leader = NodeId{2};
+    make({});
+
+    consumer_->add({partition_, Offset{20}, LeaderEpoch{1}});
+
+    expect_to_stay_at_20();
+}
+
+TEST_F(TwoBrokersTest, KeepsItsPositionWhileABrokerCannotConfirmTheLeader) {
+    second_server_.reset();
+    make({});
+
+    consumer_->add({partition_, Offset{20}, LeaderEpoch{1}});
+
+    expect_to_stay_at_20();
+}
+
+TEST_F(TwoBrokersTest, ResetsADeletedOffsetWithoutEpochs) {
+    hide_epochs();
+    broker_.logs[0].start = 5;
+    make({.out_of_range = OutOfRange::earliest});
+
+    consumer_->add({partition_, Offset{3}, LeaderEpoch{0}});
+
+    EXPECT_EQ(take(5), numbers(5, 10));
+}
+
+TEST_F(TwoBrokersTest, ResetsAnOffsetWhoseEpochIsFromADeletedTopic) {
+    make({.out_of_range = OutOfRange::earliest});
+
+    consumer_->add({partition_, Offset{20}, LeaderEpoch{4}});
+
+    EXPECT_EQ(take(10), numbers(0, 10));
+}
+
+TEST_F(TwoBrokersTest, DoesNotGoBackWithoutEpochsIfTheNextLeaderStillHasItsOffset) {
+    hide_epochs();
+    second_.append(0, batch_of(0, 10));
+    broker_.logs[0].start = 8;
+    make({.out_of_range = OutOfRange::earliest});
+    consumer_->add({partition_, Offset{5}});
+    ASSERT_TRUE(run_until([&] { return !broker_.fetched.empty(); }));
+
+    broker_.logs[0].leader = second_.logs[0].leader = NodeId{2};
+
+    EXPECT_EQ(take(5), numbers(5, 10));
 }
 
 TEST_F(ConsumerTest, StartsInTheMiddleOfABatch) {
