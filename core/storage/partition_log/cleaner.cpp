@@ -146,6 +146,7 @@ void PartitionLog::Cleaner::compact(const CompactionRequest& request, runtime::I
     if (must_roll(request)) log_.begin_segment(log_.log_end_);
     if (!is_due(range_of(request), request)) return log_.answer<void>(std::move(done), {});
     pass_ = std::make_unique<Pass>(log_.runtime_, plan_of(request));
+    pass_->readable_end = readable_end(request);
     pass_->done = std::move(done);
     is_cancelled_ = false;
     run_slice();
@@ -185,8 +186,10 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
             return discard({});
         case CompactionJob::Pause::over:
             blocked_.reset();
-            if (job.is_blocked())
-                blocked_.emplace(job.plan().dirty.start, readable_end(job.plan().request));
+            // A flush that has ended meanwhile can have added the marker that this pass has missed,
+            // so the end is that of the plan. With the present one, no further pass would be due.
+            // The test `GoesOnIfTheMarkerWasFlushedDuringABlockedPass` checks it.
+            if (job.is_blocked()) blocked_.emplace(job.plan().dirty.start, pass_->readable_end);
             // The range counts as clean only here, after its last swap. No later pass maps it, so
             // older values that an interrupted pass had left behind would stay for ever. The
             // property `compaction-keeps-latest` checks it.

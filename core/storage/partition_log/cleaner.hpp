@@ -38,8 +38,12 @@ public:
     void cancel();
     bool has_sealed_segment() const;
 
-    // Called when the log was opened or truncated.
-    void set_clean_end(Offset end) { clean_end_ = end; }
+    // Called when the log was opened or truncated. The batches that replace the removed ones can
+    // include the marker for which a pass waits.
+    void set_clean_end(Offset end) {
+        clean_end_ = end;
+        blocked_.reset();
+    }
 
     Offset clean_end() const { return clean_end_; }
 
@@ -92,6 +96,7 @@ private:
         CompactionJob job;
         JobRunner runner;
         std::array<std::shared_ptr<runtime::File>, CompactionJob::slots.size()> files;
+        Offset readable_end;  // when the pass began
         runtime::IoDone<void> done;
         runtime::Timer timer;
     };

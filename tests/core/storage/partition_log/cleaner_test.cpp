@@ -192,6 +192,38 @@ TEST_F(CleanerTest, GoesOnWhenTheLogStartHasPassedTheTransactionThatStoppedIt) {
     EXPECT_TRUE(lab_.log().compaction_need(lab_.request).has_value());
 }
 
+TEST_F(CleanerTest, GoesOnIfTheMarkerWasFlushedDuringABlockedPass) {
+    lab_.write({.words = {"a=1", "a=2"}, .producer = 10});
+    lab_.roll();
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    lab_.request.limits.slice_bytes = 1;
+    lab_.request.limits.bytes_per_second_max = 200;
+    lab_.begin_compaction();
+    lab_.roll();
+    ASSERT_TRUE(lab_.is_compacting());
+    compact_after(0);
+    ASSERT_EQ(lab_.log().clean_end(), Offset(0));
+
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "1:a=2 2:commit");
+}
+
+TEST_F(CleanerTest, GoesOnIfTheMarkerHasReplacedTruncatedRecords) {
+    lab_.write({.words = {"a=1", "a=2"}, .producer = 10});
+    lab_.roll();
+    segment({"b=1"});
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    compact_after(0);
+    lab_.truncate(Offset(2));
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    lab_.roll();
+
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "1:a=2 2:commit");
+}
+
 TEST_F(CleanerTest, NeedsSeveralPassesIfTheKeysDoNotFitIntoTheMap) {
     lab_.write({.words = {"a=1", "b=1", "c=1", "a=2", "b=2", "c=2", "a=3"}});
     lab_.roll();
