@@ -17,13 +17,16 @@ namespace {
 // replica has another record. The marker would never arrive, and the open transaction would hold
 // the last stable offset here for ever. And as a leader, this replica would take the retry of that
 // record for a duplicate. The properties `transactions-sound` and `producer-state-kept` check it.
-bool has_uncompared_producers(const State& state, const Replicated& response) {
+// Records without a producer must go, too. A new log start would hide them only in memory, and
+// after a crash they would be back, below the high watermark. The scenario `uncompared-records`
+// checks it.
+bool has_uncompared_records(const State& state, const Replicated& response) {
     if (state.leader_log_start != no_offset || state.log_start == state.log_end ||
         response.log_start < state.log_end)
         return false;
     const LeaderEpoch next =
         response.batches.empty() ? state.leader_epoch : response.batches.front().leader_epoch;
-    return last_fetched_epoch(state) < next && !state.producers.producers().empty();
+    return last_fetched_epoch(state) < next;
 }
 
 }  // namespace
@@ -127,8 +130,7 @@ void Stepper::on(const Replicated& event) {
     if (begins_earlier) return resume_inside(event.batches.front().base_offset);
     // The leader has deleted all of these records, so dropping them loses nothing. The planted
     // mistake UncomparedRule::kept keeps them, and with them the open transaction.
-    if (rules_.uncompared == UncomparedRule::restarts_log &&
-        has_uncompared_producers(state_, event))
+    if (rules_.uncompared == UncomparedRule::restarts_log && has_uncompared_records(state_, event))
         return restart_at(state_.log_end);
     for (const log::BatchFacts& batch : event.batches)
         record_batch(batch);

@@ -10,6 +10,22 @@
 
 namespace glasslog::replication {
 
+namespace {
+
+// True if a follower's last epoch is older than all that this log knows. That epoch can have ended
+// anywhere before the first batch here. Suppose that epoch 2 began at 5, and that this replica has
+// copied a compacted log with a start of 6 and no batch before 9. It knows epoch 2 only from 9 on,
+// so a follower would keep its uncommitted records of epoch 1 below 9. A member of the ISR has no
+// such records, because only committed ones are compacted. The scenario `uncompared-in-a-gap`
+// checks it.
+bool is_before_known_epochs(const State& state, const Fetch& event) {
+    const auto epochs = state.epochs.entries();
+    return event.reader.is_follower() && !is_member(state.isr, event.reader.node) &&
+           !epochs.empty() && event.last_fetched_epoch < epochs.front().epoch;
+}
+
+}  // namespace
+
 // ------------------------------------------------------------------------------------------ errors
 
 // Whichever side has the older epoch has missed an election. Suppose that a consumer has read up to
@@ -122,8 +138,9 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
     // reader without an epoch has no record to compare, or is too old to send one. The property
     // `prefix-after-reconcile` checks it.
     if (event.last_fetched_epoch.value() >= 0) {
-        const log::EpochEnd end = end_of(event.last_fetched_epoch);
+        log::EpochEnd end = end_of(event.last_fetched_epoch);
         if (end.epoch == no_leader_epoch) return {.error = WireError::offset_out_of_range};
+        if (is_before_known_epochs(state_, event)) end.end = std::min(end.end, state_.log_start);
         // Either this log lacks the reader's last epoch, or that epoch ends earlier here. In both
         // cases the reader's last record is not in this log.
         if (end.epoch < event.last_fetched_epoch || end.end < event.offset) {
