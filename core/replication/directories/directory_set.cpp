@@ -17,7 +17,12 @@ DirectorySet::DirectorySet(const runtime::Runtime& runtime,
     for (std::size_t index = 0; index < directories.size(); ++index) {
         const storage::OpenedDirectory& opened = directories.opened(index);
         paths_.push_back(directories.at(index).path());
-        members_.push_back({std::make_unique<DirectoryHost>(directories.at(index), opened)});
+        auto everywhere = [this, index](const storage::PartitionName& name,
+                                        runtime::IoDone<void> done) {
+            unlist(name, index, 0, std::move(done));
+        };
+        members_.push_back(
+            {std::make_unique<DirectoryHost>(directories.at(index), opened, everywhere)});
         for (const storage::FoundPartition& found : opened.partitions) {
             if (!found.topic_id || found.name.topic == "__cluster_metadata") continue;
             members_.back().replicas.insert(found.name);
@@ -52,8 +57,32 @@ void DirectorySet::report_place(const PartitionId& id) {
         hooks_.placed(id, directories_.opened(place->second).meta.directory_id);
 }
 
+// Unlists a replica of the directory `home` in all directories from `index` on: the first one lists
+// all replicas, and another one can still list a replica that has moved away. Where another topic
+// has a folder with this name, the line is that topic's. A full disk does not keep the folder,
+// because its deletion makes room.
+void DirectorySet::unlist(const storage::PartitionName& name,
+                          std::size_t home,
+                          std::size_t index,
+                          runtime::IoDone<void> done) {
+    while (index < members_.size() && index != home && members_[index].host->has_folder(name))
+        ++index;
+    if (index == members_.size()) return done({});
+    auto next =
+        [this, name, home, index, done = std::move(done)](Expected<void, IoError> outcome) mutable {
+            if (!outcome && index == 0 && outcome.error().code != IoCode::full) {
+                first_failure_ = outcome.error();
+                return done(std::move(outcome));
+            }
+            if (!outcome && index > 0) fail(index, outcome.error());
+            unlist(name, home, index + 1, std::move(done));
+        };
+    members_[index].host->unlist(name, std::move(next));
+}
+
 runtime::IoDone<void> DirectorySet::reply_of(std::size_t directory, Done done) {
     return [this, directory, done = std::move(done)](Expected<void, IoError> outcome) mutable {
+        if (first_failure_) return done({Unexpected{*first_failure_}});
         if (outcome || directory == 0) return done({std::move(outcome)});
         fail(directory, outcome.error());
         done({});

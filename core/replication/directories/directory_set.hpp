@@ -97,6 +97,10 @@ private:
 
     std::size_t directory_for(const storage::PartitionName& name) const;
     void place(const ReplicaFolder& folder, std::size_t directory);
+    void unlist(const storage::PartitionName& name,
+                std::size_t home,
+                std::size_t index,
+                runtime::IoDone<void> done);
     runtime::IoDone<void> reply_of(std::size_t directory, Done done);
 
     runtime::Runtime runtime_;
@@ -108,6 +112,7 @@ private:
     std::map<PartitionId, std::size_t> places_;
     std::map<PartitionId, std::size_t> futures_;  // where replicas are moving to
     std::map<ReactorId, Failed> subscribers_;
+    std::optional<IoError> first_failure_;  // of unlist() in the first directory; the node stops
     Outbox outbox_;
 };
 

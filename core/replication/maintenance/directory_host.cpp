@@ -15,8 +15,9 @@ constexpr ReactorId at_start{INT32_MAX};
 }  // namespace
 
 DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
-                             const storage::OpenedDirectory& opened)
-    : directory_(directory) {
+                             const storage::OpenedDirectory& opened,
+                             Unlist unlist_everywhere)
+    : directory_(directory), unlist_everywhere_(std::move(unlist_everywhere)) {
     for (const storage::FoundPartition& found : opened.partitions) {
         Folder& folder = folders_[found.name];
         folder.topic_id = found.topic_id;
@@ -123,12 +124,53 @@ void DirectoryHost::remove(const storage::PartitionName& name,
         cancel_create(folder->second, topic_id);
         return done({});
     }
-    directory_.delete_partition(
-        name,
-        gate_.wrap([this, name, done = std::move(done)](Expected<void, IoError> gone) mutable {
-            removed(name, gone);
-            done(std::move(gone));
-        }));
+    give_up_folder(name, &storage::LogDirectory::delete_partition, std::move(done));
+}
+
+// A start takes a recovery point without a folder for a replica that was lost, and keeps it from
+// being elected. If the line of a deleted topic outlived its folder, that would strike a new topic
+// of this name, which may have no other replica to elect. So the line goes first. The log start
+// stays until the folder is gone, because after a crash the replica can be in use again. The test
+// `NoCheckpointListsAFolderThatWasGivenUp` checks it.
+void DirectoryHost::give_up_folder(const storage::PartitionName& name,
+                                   Rename rename,
+                                   runtime::IoDone<void> done) {
+    auto finish = [this, name, done = std::move(done)](Expected<void, IoError> gone) mutable {
+        removed(name, gone);
+        done(std::move(gone));
+    };
+    auto unlisted =
+        [this, name, rename, finish = std::move(finish)](Expected<void, IoError> outcome) mutable {
+            if (!outcome) return finish(std::move(outcome));
+            (directory_.*rename)(name, gate_.wrap(std::move(finish)));
+        };
+    unlist_everywhere_(name, gate_.wrap(std::move(unlisted)));
+}
+
+void DirectoryHost::unlist(const storage::PartitionName& name, runtime::IoDone<void> done) {
+    constexpr auto kind = storage::CheckpointKind::recovery_point;
+    if (!has_folder(name)) forget(name);
+    for (auto& [reactor, offsets] : of(kind))
+        offsets.erase(name);
+    const auto has_line = [&](const auto& content) { return content.contains(name); };
+    if (std::ranges::none_of(in_files_.at(static_cast<std::size_t>(kind)), has_line))
+        return done({});
+    unlisted_.push_back(std::move(done));
+    if (!is_unlisting_) write_unlisted();
+}
+
+// Calls that arrive during a write share the next one. A write for each partition of a large topic
+// would take quadratic time.
+void DirectoryHost::write_unlisted() {
+    is_unlisting_ = !unlisted_.empty();
+    if (!is_unlisting_) return;
+    auto written = [this,
+                    calls = std::exchange(unlisted_, {})](Expected<void, IoError> outcome) mutable {
+        for (runtime::IoDone<void>& done : calls)
+            done(outcome);
+        write_unlisted();
+    };
+    write(storage::CheckpointKind::recovery_point, std::move(written));
 }
 
 void DirectoryHost::cancel_create(Folder& folder, const Uuid& topic_id) {
@@ -143,12 +185,7 @@ void DirectoryHost::mark_stray(const storage::PartitionName& name, runtime::IoDo
     // No topic may use this folder from now on.
     Folder& folder = folders_[name];
     folder.topic_id = folder.topic_id.value_or(Uuid{});
-    directory_.mark_stray(
-        name,
-        gate_.wrap([this, name, done = std::move(done)](Expected<void, IoError> moved) mutable {
-            removed(name, moved);
-            done(std::move(moved));
-        }));
+    give_up_folder(name, &storage::LogDirectory::mark_stray, std::move(done));
 }
 
 void DirectoryHost::forget(const storage::PartitionName& name) {

@@ -18,8 +18,14 @@ namespace glasslog::replication {
 
 class DirectoryHost {
 public:
+    // Is called before a folder is deleted or renamed, and calls unlist() in all directories. After
+    // an error, the folder stays.
+    using Unlist = UniqueFunction<void(const storage::PartitionName&, runtime::IoDone<void>)>;
+
     // The directory must be open.
-    DirectoryHost(storage::LogDirectory& directory, const storage::OpenedDirectory& opened);
+    DirectoryHost(storage::LogDirectory& directory,
+                  const storage::OpenedDirectory& opened,
+                  Unlist unlist_everywhere);
 
     DirectoryHost(const DirectoryHost&) = delete;
     DirectoryHost& operator=(const DirectoryHost&) = delete;
@@ -38,6 +44,10 @@ public:
                 const Uuid& topic_id,
                 runtime::IoDone<void> done);
     void mark_stray(const storage::PartitionName& name, runtime::IoDone<void> done);
+
+    // Removes the recovery point of a partition from its file, durably. `done` is called at once if
+    // the file does not have it. Without a folder here, the other offsets are forgotten, too.
+    void unlist(const storage::PartitionName& name, runtime::IoDone<void> done);
 
     // Replaces the offsets that `reactor` has reported before, and writes the file with the offsets
     // of all reactors.
@@ -69,6 +79,13 @@ private:
         std::optional<IoError> failure;  // its removal failed, so it may have the old records
     };
 
+    using Rename = void (storage::LogDirectory::*)(const storage::PartitionName&,
+                                                   runtime::IoDone<void>);
+
+    void give_up_folder(const storage::PartitionName& name,
+                        Rename rename,
+                        runtime::IoDone<void> done);
+    void write_unlisted();
     void cancel_create(Folder& folder, const Uuid& topic_id);
     void removed(const storage::PartitionName& name, const Expected<void, IoError>& outcome);
     void forget(const storage::PartitionName& name);
@@ -78,6 +95,9 @@ private:
     ByReactor& of(storage::CheckpointKind kind);
 
     storage::LogDirectory& directory_;
+    Unlist unlist_everywhere_;
+    std::vector<runtime::IoDone<void>> unlisted_;  // calls of unlist() that wait for the next write
+    bool is_unlisting_ = false;                    // a write for earlier calls is running
     std::map<storage::PartitionName, Folder> folders_;
     std::array<ByReactor, storage::checkpoint_kind_count> reported_;
     // Possible contents of the files: last written, and being written.

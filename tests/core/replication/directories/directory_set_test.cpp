@@ -155,6 +155,64 @@ TEST(DirectorySetTest, DeletesATopicAlsoInAFailedDirectory) {
     EXPECT_THAT(lab.folders("data2"), IsEmpty());
 }
 
+// True if a start would take orders-`index` for a replica that was lost.
+bool is_listed_without_folder(TwoDirectories& lab, int index) {
+    const sim::DiskImage& disk = lab.lab().image();
+    bool is_listed = false;
+    for (const std::string& directory : lab.log_directories) {
+        if (disk.list(directory + "/orders-" + std::to_string(index))) return false;
+        const Bytes file =
+            disk.contents(directory + "/recovery-point-offset-checkpoint").value_or(Bytes());
+        const std::string line = "orders " + std::to_string(index);
+        is_listed = is_listed || as_text(file.view()).find(line) != std::string_view::npos;
+    }
+    return is_listed;
+}
+
+// Both directories list orders-0, which has moved to the first one, and orders-1 in the second.
+void list_two_replicas(TwoDirectories& lab) {
+    ASSERT_TRUE(lab.start());
+    lab.create("orders", 2);
+    lab.pass();
+    for (const std::size_t directory : {1U, 0U}) {
+        ASSERT_EQ(lab.manager().move(lab.id("orders"), directory), WireError::none);
+        lab.pass();
+    }
+}
+
+TEST(DirectorySetTest, NoCheckpointListsAFolderThatWasGivenUp) {
+    for (const bool is_stray : {false, true}) {
+        bool has_crashed = true;
+        for (std::uint64_t k = 0; has_crashed; ++k) {
+            TwoDirectories lab;
+            list_two_replicas(lab);
+            if (is_stray) lab.crash(std::nullopt);
+            if (is_stray) lab.lose_metadata();
+
+            lab.lab().crash_at(lab.lab().boundaries() + k, std::nullopt);
+            is_stray ? void(lab.start()) : lab.remove("orders");
+            lab.pass();
+            has_crashed = lab.lab().has_crashed();
+            lab.crash(std::nullopt);
+
+            ASSERT_FALSE(is_listed_without_folder(lab, 0)) << is_stray << " " << k;
+            ASSERT_FALSE(is_listed_without_folder(lab, 1)) << is_stray << " " << k;
+        }
+    }
+}
+
+TEST(DirectorySetTest, DeletesATopicOnAFullDisk) {
+    TwoDirectories lab;
+    list_two_replicas(lab);
+    lab.lab().world().inject(sim::FullDisk{NodeId(1), 0});
+
+    lab.remove("orders");
+    lab.pass();
+
+    EXPECT_THAT(lab.folders("data"), testing::Each(testing::EndsWith("-delete")));
+    EXPECT_THAT(lab.folders("data2"), testing::Each(testing::EndsWith("-delete")));
+}
+
 TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
     TwoDirectories lab;
     ASSERT_TRUE(lab.start());
