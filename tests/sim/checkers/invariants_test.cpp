@@ -249,6 +249,18 @@ TEST_F(HistoryTest, ReportsAConsumedRecordThatTheLogDoesNotHold) {
     EXPECT_THAT(consumed_is_in_log(history_), says("which is not in the log"));
 }
 
+TEST_F(HistoryTest, AConsumerMayBeAheadOfTheAuditOnlyByWhatTheLeaderHasAppended) {
+    history_.promises().edit(orders_).terms = {{LeaderEpoch(0), Offset(0), Offset(2)}};
+    history_.audited(record(0, 0));
+    history_.consumed("c1", record(0, 0));
+    history_.consumed("c1", record(1, 1));
+    EXPECT_EQ(consumed_is_in_log(history_), std::nullopt);
+
+    history_.consumed("c1", record(2, 2));
+
+    EXPECT_THAT(consumed_is_in_log(history_), says("which is not in the log"));
+}
+
 TEST(CommittedRecordsRecoveredTest, ReportsALogThatEndsBelowItsHighWatermark) {
     EXPECT_EQ(committed_records_recovered(Offset(5), opened(5)), std::nullopt);
     EXPECT_THAT(committed_records_recovered(Offset(5), opened(4)),

@@ -88,6 +88,26 @@ TEST_F(StoragePropertiesTest, ARetryMayBeStoredAgainOnlyAfterItsProducerHasExpir
     EXPECT_EQ(judgement_of(no_duplicate_record(log_)), Judgement::is_violated);
 }
 
+TEST_F(StoragePropertiesTest, AProducerAgesFromTheAppendOfItsBatchAndNoEarlier) {
+    const auto age_of_late_commit = [&](LeaderEpoch appended_in) {
+        log_.see_append(log_.end(), appended_in, now_);
+        wait(300);
+        commit({.facts = {.leader_epoch = LeaderEpoch(2)}});
+        return log_.batches().back().age_ms(now_);
+    };
+
+    EXPECT_EQ(age_of_late_commit(LeaderEpoch(2)), 300);
+    EXPECT_EQ(age_of_late_commit(LeaderEpoch(1)), 0);
+}
+
+TEST_F(StoragePropertiesTest, ACleanLogMayHaveAKeyTwiceOnlyBelowTheLogStart) {
+    write(0, 10);
+    write(1, 11);
+
+    EXPECT_FALSE(clean_keys_unique(files_with({0, 1}), Offset(2), log_.end()));
+    EXPECT_TRUE(clean_keys_unique(files_with({0, 1}), Offset(1), log_.end()));
+}
+
 TEST_F(StoragePropertiesTest, ATableMayMissOnlyATombstoneThatHasExpired) {
     write(0, 10);
     wait(100);
