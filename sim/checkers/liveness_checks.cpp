@@ -137,6 +137,8 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
             metadata::topic_value(layers, name, settings::min_insync_replicas);
         report_.compared(property::partitions_available, std::ssize(topic->partitions));
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
+            const PartitionIndex own(static_cast<std::int32_t>(index));
+            if (conditions_.history().promises().why_unavailable({name, own})) continue;
             const metadata::PartitionState& state = topic->partitions[index];
             const std::string partition = fmt::format("{}-{}", name, index);
             const PartitionValues log = conditions_.partition(partition);

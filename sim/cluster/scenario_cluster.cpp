@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/broker/cluster/registrar.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/metadata/driver/service.hpp"
@@ -20,6 +21,10 @@
 
 namespace glasslog::sim {
 namespace {
+
+bool is_of_quorum(const std::string& path) {
+    return path.find(metadata::metadata_topic) != std::string::npos;
+}
 
 WorldConfig world_config(const Scenario& scenario, std::uint64_t seed, Chooser choose) {
     WorldConfig config;
@@ -326,20 +331,54 @@ const broker::Config* ScenarioCluster::config_of(NodeId node) const {
 }
 
 bool ScenarioCluster::has_damaged_server() {
-    if (history_.promises().any_outage()) return true;
+    if (history_.promises().cluster_outage()) return true;
     return std::ranges::any_of(all_server_names(scenario_), [this](const std::string& name) {
         const NodeId node = *world_.find_node(name);
-        return has_disk_error(node) || has_rotten_file(node) || has_running_copy(name);
+        return has_disk_error(node) || !rotten_paths(node).empty() || has_running_copy(name);
     });
 }
 
-bool ScenarioCluster::has_rotten_file(NodeId node) {
+std::vector<std::string> ScenarioCluster::rotten_paths(NodeId node) {
     const auto wiped = wiped_at_.find(node);
-    return std::ranges::any_of(world_.faults(), [&](const FaultReport& report) {
+    std::vector<std::string> paths;
+    for (const FaultReport& report : world_.faults()) {
         const auto* const rot = std::get_if<BitRot>(&report.fault);
-        return rot != nullptr && rot->node == node && report.effects > 0 &&
-               (wiped == wiped_at_.end() || report.injected_at >= wiped->second);
+        if (rot != nullptr && rot->node == node && report.effects > 0 &&
+            (wiped == wiped_at_.end() || report.injected_at >= wiped->second))
+            paths.push_back(rot->path);
+    }
+    return paths;
+}
+
+// A damaged file of an ordinary partition explains only an error about that partition. What a
+// server reads from any other file can mislead it in any way. A copy has the bits of its original.
+bool ScenarioCluster::is_ended_by_rot(const std::string& name, const IoError& error) {
+    const std::string original =
+        name.ends_with(copy_suffix) ? name.substr(0, name.rfind(copy_suffix)) : name;
+    const NodeId node = *world_.find_node(original);
+    const broker::Config* const config = config_of(node);
+    return std::ranges::any_of(rotten_paths(node), [&](const std::string& path) {
+        const std::string folder = path.substr(0, path.rfind('/'));
+        if (config == nullptr || folder.find('/') == std::string::npos || is_of_quorum(folder))
+            return true;
+        return error.subject == folder || error.subject.starts_with(folder + "/") ||
+               (config->zookeeper && error.subject == config->log_directory);
     });
+}
+
+// The controller registers one process for each node.id (KIP-631), and a voter can find that the
+// leader lacks what only one of the two machines has confirmed. A copy runs the first release.
+bool ScenarioCluster::is_rejected_rightly(const std::string& name, const IoError& error) {
+    const broker::Config* const config = config_of(*world_.find_node(name));
+    if (config == nullptr) return false;
+    const auto is_rejected = [&](protocol::WireError why) {
+        return error.detail == broker::registration_failure(why, *config, Uuid());
+    };
+    const bool is_copy = name.ends_with(copy_suffix);
+    if (is_rejected(protocol::WireError::unsupported_version)) return is_copy || is_outdated(name);
+    return (is_copy || has_running_copy(name)) &&
+           (is_rejected(protocol::WireError::duplicate_broker_registration) ||
+            is_rejected(protocol::WireError::request_timed_out) || is_of_quorum(error.subject));
 }
 
 // True if the process ends with an error that its disk has returned. A running broker outlives all
@@ -366,13 +405,8 @@ bool ScenarioCluster::is_ended_by_disk(NodeId node, BrokerEnd end, const IoError
 // or if the controllers have lost their metadata. Any other end is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
     const NodeId node = *world_.find_node(name);
-    if (name.ends_with(copy_suffix)) {
-        world_.at(world_.now(), [this, node] { world_.crash(node); });
-        return;
-    }
-    const bool may_end = is_ended_by_disk(node, end, error) || has_rotten_file(node) ||
-                         has_running_copy(name) || is_outdated(name) ||
-                         history_.promises().is_metadata_lost();
+    const bool may_end = is_ended_by_disk(node, end, error) || is_ended_by_rot(name, error) ||
+                         is_rejected_rightly(name, error) || history_.promises().is_metadata_lost();
     if (!may_end) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
         const std::string complaint =
@@ -382,6 +416,10 @@ void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const I
                                              : "although its disk has no fault");
         problems_.push_back(
             {"a server " + complaint, fmt::format("{} {}: {}", name, complaint, error.text())});
+    }
+    if (name.ends_with(copy_suffix)) {
+        world_.at(world_.now(), [this, node] { world_.crash(node); });
+        return;
     }
     end_process(name, ensemble_.has_server(node) ? "zookeeper" : "broker", error.text());
 }

@@ -106,7 +106,7 @@ public:
     bool has_disk_error(NodeId node) const { return failed_paths_.contains(node); }
 
     // True if a server may be unable to work: its process has had an error of its disk, its files
-    // are damaged, a copy has its place, or Kafka waits for data that is gone.
+    // are damaged, a copy has its place, or the whole cluster waits for data that is gone.
     bool has_damaged_server();
 
     // `replaced` is called after a `wipe` or a `restore`, and before a `clone` starts, with the
@@ -248,7 +248,9 @@ private:
     const std::vector<std::string>& candidates() const;
     bool has_same_partitions(const metadata::Image& image, const std::string& name);
     bool is_outdated(const std::string& name);
-    bool has_rotten_file(NodeId node);
+    std::vector<std::string> rotten_paths(NodeId node);
+    bool is_ended_by_rot(const std::string& name, const IoError& error);
+    bool is_rejected_rightly(const std::string& name, const IoError& error);
     bool is_ended_by_disk(NodeId node, BrokerEnd end, const IoError& error) const;
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
     void end_process(const std::string& name, const char* room, const std::string& reason);

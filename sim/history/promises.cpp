@@ -1,6 +1,8 @@
 #include "sim/history/promises.hpp"
 
 #include "core/base/check.hpp"
+#include "core/metadata/configs/configs.hpp"
+#include "core/metadata/image/image.hpp"
 #include "sim/specification/replication.hpp"
 #include "sim/specification/servers.hpp"
 #include "sim/specification/storage.hpp"
@@ -12,9 +14,15 @@ namespace {
 
 // Each server keeps these by itself, whatever the rest of the cluster has forgotten.
 constexpr const Property* properties_of_one_server[]{&property::log_contiguous,
+                                                     &property::high_watermark_sound,
                                                      &property::checkpoints_complete,
                                                      &property::recovery_matches_files,
-                                                     &property::responses_well_formed};
+                                                     &property::responses_well_formed,
+                                                     &property::errors_legal,
+                                                     &property::produce_matches_log,
+                                                     &property::fetch_matches_log,
+                                                     &property::offsets_match_log,
+                                                     &property::metadata_matches_image};
 
 // True if a leader has appended at this offset, and a later one has taken over without that record
 // before it was committed. A deposed leader can go on appending, so the time does not matter.
@@ -190,6 +198,17 @@ std::optional<LossReason> Promises::why_unavailable(const TopicPartition& partit
 std::optional<LossReason> Promises::any_outage() const {
     for (const auto& [partition, fate] : partitions_) {
         if (const auto reason = why_unavailable(partition)) return reason;
+    }
+    return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
+}
+
+// Damaged files can keep a server from starting, and every read of the store needs its metadata.
+std::optional<LossReason> Promises::cluster_outage() const {
+    for (const auto& [partition, fate] : partitions_) {
+        const auto reason = why_unavailable(partition);
+        const bool is_needed_by_all = partition.topic == metadata::metadata_topic ||
+                                      partition.topic == metadata::remote_log_metadata_topic;
+        if (reason == LossReason::bit_rot || (reason && is_needed_by_all)) return reason;
     }
     return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
 }

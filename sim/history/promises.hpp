@@ -168,6 +168,9 @@ public:
     // Like why_unavailable(), for any partition.
     std::optional<LossReason> any_outage() const;
 
+    // Says why all partitions may stay unavailable, and not only those with an outage of their own.
+    std::optional<LossReason> cluster_outage() const;
+
     // True once the controllers or the ensemble have lost committed metadata, or the majority that
     // could elect a leader. From then on no record is promised, and all functions above say so.
     bool is_metadata_lost() const { return is_metadata_lost_; }

@@ -78,6 +78,22 @@ bool can_hold_up(const LoadSpec& other, const LoadSpec& load) {
            (member != nullptr && !member->output.empty() && member->output == load.topic);
 }
 
+// A marker can go to any partition, also for an earlier producer with the transactional id. A group
+// also needs the internal topics, and the one for dead letters that any of its workers has set.
+bool needs_topic(const Scenario& scenario, const LoadSpec& load, const std::string& topic) {
+    if (topic == load.topic || transactions_of(load) != nullptr) return true;
+    const std::string group = group_of_load(load);
+    if (group.empty()) {
+        return !std::holds_alternative<ProduceLoad>(load.work) &&
+               !std::holds_alternative<ConsumeLoad>(load.work);
+    }
+    return find_topic(scenario, topic) == nullptr ||
+           std::ranges::any_of(scenario.loads, [&](const LoadSpec& other) {
+               const auto* const worker = std::get_if<WorkerLoad>(&other.work);
+               return worker != nullptr && worker->group == group && worker->dead_letters == topic;
+           });
+}
+
 }  // namespace
 
 Settling::Settling(Context context)
@@ -159,35 +175,35 @@ void Settling::help() {
 // --- waiting ------------------------------------------------------------------------------------
 
 // If Kafka allows that the cluster never settles, it gets only the time until the second help.
-bool Settling::wait(const Condition& is_done, Duration limit) {
+bool Settling::wait(const Condition& is_done, Duration limit, Scope scope) {
     for (Duration left = limit;;) {
         const Duration slice = std::clamp(next_help_ - world_.now(), Duration(), left);
         if (context_.run_until(is_done, slice)) return true;
         left = left - slice;
         if (left == Duration()) return false;
         help();
-        if (help_count_ <= 1 || !promises_.any_outage()) continue;
+        if (help_count_ <= 1 || !outage_of(scope)) continue;
         next_help_ = world_.now() + outage_patience;
         return false;
     }
 }
 
 // Works like wait(), but does not test the condition after every event.
-bool Settling::poll(const Condition& is_done, Duration limit) {
+bool Settling::poll(const Condition& is_done, Duration limit, Scope scope) {
     Instant next = world_.now();
     const auto is_due_and_done = [&] {
         if (world_.now() < next) return false;
         next = world_.now() + settling_step;
         return is_done();
     };
-    return is_done() || wait(is_due_and_done, limit) || is_done();
+    return is_done() || wait(is_due_and_done, limit, scope) || is_done();
 }
 
-bool Settling::poll_while_reading(const Condition& is_done, Duration limit) {
+bool Settling::poll_while_reading(const Condition& is_done, Duration limit, Scope scope) {
     for (std::int64_t round = 0; round < reading_rounds_max; ++round) {
         const std::int64_t before = read_count();
-        if (poll(is_done, limit)) return true;
-        if (read_count() == before || !obstacle_of_readers().empty()) break;
+        if (poll(is_done, limit, scope)) return true;
+        if (read_count() == before || outage_of(scope) || !obstacle_of_readers().empty()) break;
     }
     return false;
 }
@@ -195,12 +211,14 @@ bool Settling::poll_while_reading(const Condition& is_done, Duration limit) {
 // Groups with an obstacle get a short time. The others then get all of theirs.
 void Settling::poll_groups(const Condition& have_all_settled,
                            const AreGroupsDone& are_others_done) {
-    if (obstacles_of_groups().is_empty()) {
-        poll_while_reading(have_all_settled, patience_.groups);
-    } else if (!poll(have_all_settled, help_interval)) {
-        poll_while_reading([&] { return are_others_done(obstacles_of_groups()); },
-                           patience_.groups);
-    }
+    const bool has_obstacle = promises_.any_outage() || !obstacles_of_groups().is_empty();
+    if (has_obstacle ? poll(have_all_settled, help_interval)
+                     : poll_while_reading(have_all_settled, patience_.groups))
+        return;
+    if (!has_obstacle && !promises_.any_outage()) return;
+    poll_while_reading([&] { return are_others_done(obstacles_of_groups()); },
+                       patience_.groups,
+                       Scope::unaffected);
 }
 
 std::int64_t Settling::read_count() const {
@@ -219,7 +237,7 @@ void Settling::demand(bool has_settled,
                       const std::string& name,
                       Duration limit,
                       std::string detail) {
-    if (has_settled || context_.is_aborted || promises_.any_outage()) return;
+    if (has_settled || context_.is_aborted || outage_of(Scope::unaffected)) return;
     if (!detail.empty()) detail.insert(0, ": ");
     context_.expectations.problem(
         {.text = fmt::format("{} {} after the end{}", name, limit, detail), .name = name});
@@ -227,7 +245,21 @@ void Settling::demand(bool has_settled,
 
 // --- obstacles ----------------------------------------------------------------------------------
 
+// The operator makes one change after the other, so one that waits for an unavailable partition can
+// leave any topic uncreated, and any server down.
+std::optional<LossReason> Settling::outage_of(Scope scope) const {
+    const std::optional<LossReason> any = promises_.any_outage();
+    if (!any || scope == Scope::all) return any;
+    const bool is_operator_done =
+        cluster_.are_topics_created() && cluster_.open_change_count() == 0;
+    return is_operator_done ? promises_.cluster_outage() : any;
+}
+
 std::string Settling::own_obstacle(const LoadSpec& load) const {
+    for (const auto& [name, partition] : checkers_.promises->partitions()) {
+        const auto outage = promises_.why_unavailable(name);
+        if (outage && needs_topic(context_.scenario, load, name.topic)) return excuse_for(outage);
+    }
     if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
         return load.client + " lacks a permission";
     return lacks_its_registry(world_, load) ? "the registry of " + load.client + " is down" : "";
@@ -242,7 +274,7 @@ std::string Settling::obstacle_of(const LoadSpec& load) const {
 }
 
 std::string Settling::obstacle_of_readers() const {
-    if (const auto outage = promises_.any_outage()) return excuse_for(outage);
+    if (const auto outage = outage_of(Scope::unaffected)) return excuse_for(outage);
     return context_.conditions.history().transactions().obstacle();
 }
 
@@ -279,14 +311,16 @@ void Settling::wait_for_servers() {
     BrokerFacts& brokers = context_.conditions.group_history().brokers();
     patience_ = patience_for(context_.scenario, cluster_, brokers);
     wait([this] { return cluster_.are_brokers_ready() && cluster_.are_topics_created(); },
-         patience_.readers);
+         patience_.readers,
+         Scope::unaffected);
     patience_ = patience_for(context_.scenario, cluster_, brokers);
     if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes))
         demand(false, "a change is unfinished", patience_.changes, cluster_.oldest_change_text());
     wait_for_responses();
-    demand(wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers),
-           "controllers and brokers have different metadata",
-           patience_.servers);
+    demand(
+        wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers, Scope::unaffected),
+        "controllers and brokers have different metadata",
+        patience_.servers);
     if (checkers_.quorum)
         wait([this] { return checkers_.quorum->has_common_leader(); }, leader_limit);
     if (checkers_.zookeeper)
@@ -296,8 +330,9 @@ void Settling::wait_for_servers() {
 // Loads with an obstacle may be busy at all times, and the others may be so now and then.
 void Settling::wait_for_responses() {
     if (wait([this] { return cluster_.are_loads_idle(); }, patience_.requests)) return;
-    if (promises_.any_outage()) return;
-    if (poll([this] { return waiting_load() == nullptr; }, help_interval)) return;
+    if (outage_of(Scope::unaffected)) return;
+    const Duration limit = promises_.any_outage() ? patience_.requests : help_interval;
+    if (poll([this] { return waiting_load() == nullptr; }, limit, Scope::unaffected)) return;
     demand(false, "clients still wait for responses", patience_.requests, waiting_load()->client);
 }
 
@@ -308,7 +343,23 @@ void Settling::wait_for_replicas() {
         return;
     wait([this] { return cluster_.are_replicas_in_sync() && are_records_committed(false); },
          patience_.servers);
-    demand(cluster_.are_replicas_in_sync(), "some replicas are not in sync", patience_.servers);
+    const auto are_in_sync = [this] { return are_available_partitions_in_sync(); };
+    if (promises_.any_outage()) poll(are_in_sync, patience_.servers, Scope::unaffected);
+    demand(are_in_sync(), "some replicas are not in sync", patience_.servers);
+}
+
+bool Settling::are_available_partitions_in_sync() const {
+    const metadata::ImagePtr image = cluster_.latest_image();
+    if (image == nullptr) return false;
+    bool are_all = true;
+    image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+        std::int32_t index = 0;
+        for (const metadata::PartitionState& state : topic->partitions) {
+            if (promises_.why_unavailable({name, PartitionIndex(index++)})) continue;
+            are_all &= state.leader != no_node && state.isr.size() == state.replicas.size();
+        }
+    });
+    return are_all;
 }
 
 // The auditor reads up to the high watermark. A record with acks=1 can be above it for as long as a
@@ -368,7 +419,8 @@ void Settling::wait_for_consumers() {
     if (!context_.scenario.expects.empty()) wait([&] { return have_all(true); }, help_interval);
     const bool is_blocked = !obstacle_of_readers().empty();
     if (poll_while_reading([&] { return have_all(false); },
-                           is_blocked ? help_interval : patience_.readers))
+                           is_blocked ? help_interval : patience_.readers,
+                           Scope::unaffected))
         return;
     if (!obstacle_of_readers().empty() || !late_problems_.empty() ||
         !context_.expectations.violations().empty())
@@ -429,8 +481,17 @@ void Settling::audit() {
 bool Settling::are_chores_owed() const {
     const Expectations& so_far = context_.expectations;
     return context_.scenario.expects.empty() && !context_.is_aborted && late_problems_.empty() &&
-           so_far.problems().empty() && so_far.violations().empty() && !promises_.any_outage() &&
-           (context_.scenario.brokers.size() < 2 || cluster_.are_replicas_in_sync());
+           so_far.problems().empty() && so_far.violations().empty() &&
+           !outage_of(Scope::unaffected) &&
+           (context_.scenario.brokers.size() < 2 || are_available_partitions_in_sync());
+}
+
+// A chore that names no partition can need any of them.
+bool Settling::is_held_up(const Chore& chore) const {
+    return std::ranges::any_of(checkers_.promises->partitions(), [&](const auto& entry) {
+        return promises_.why_unavailable(entry.first) &&
+               (chore.partition.empty() || chore.partition == entry.second.text);
+    });
 }
 
 // This comes after the audit, which would otherwise find fewer records to compare. Chores that
@@ -442,7 +503,7 @@ void Settling::wait_for_chores() {
     const bool is_store_known =
         !promises_.topic_damage(std::string(metadata::remote_log_metadata_topic));
     std::erase_if(open, [&](const Chore& one) {
-        return one.within > chore_delay_max ||
+        return one.within > chore_delay_max || is_held_up(one) ||
                (one.property == &property::tiers_advance && !is_store_known);
     });
     for (const Chore& chore : open)

@@ -48,13 +48,19 @@ public:
 private:
     using AreGroupsDone = std::function<bool(const GroupObstacles&)>;
 
+    // What a condition is about: the whole cluster, or only what needs no unavailable partition.
+    enum class Scope : std::uint8_t { all, unaffected };
+
     void heal();
     void help();
-    bool wait(const Condition& is_done, Duration limit);
-    bool poll(const Condition& is_done, Duration limit);
-    bool poll_while_reading(const Condition& is_done, Duration limit);
+    bool wait(const Condition& is_done, Duration limit, Scope scope = Scope::all);
+    bool poll(const Condition& is_done, Duration limit, Scope scope = Scope::all);
+    bool poll_while_reading(const Condition& is_done, Duration limit, Scope scope = Scope::all);
     void demand(bool has_settled, const std::string& name, Duration limit, std::string detail = {});
     void poll_groups(const Condition& have_all_settled, const AreGroupsDone& are_others_done);
+
+    // Says why Kafka allows that nothing in the scope settles.
+    std::optional<LossReason> outage_of(Scope scope) const;
 
     // Each says why Kafka allows that clients never complete their work; empty if it does not.
     std::string own_obstacle(const LoadSpec& load) const;
@@ -75,6 +81,8 @@ private:
 
     bool are_chores_owed() const;
     const LoadSpec* waiting_load() const;
+    bool are_available_partitions_in_sync() const;
+    bool is_held_up(const Chore& chore) const;
     bool has_caught_up(const LoadSpec& consumer) const;
     bool are_records_committed(bool of_internal_topics) const;
     std::int64_t read_count() const;

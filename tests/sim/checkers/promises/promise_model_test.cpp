@@ -1,8 +1,10 @@
 // Each loss that Kafka allows leaves a run green, and the nearest real mistake makes it red. The
 // scenarios have no `always` line, so only the model of the promises decides.
 
+#include "sim/checkers/basic_checks.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/checkers/promises/guardians.hpp"
+#include "sim/checkers/promises/tracked_partition.hpp"
 #include "sim/checkers/promises/voter_memory.hpp"
 #include "sim/history/promises.hpp"
 #include "sim/run/run.hpp"
@@ -271,6 +273,70 @@ TEST_F(PromisesTest, LostMetadataDoesNotExcuseWhatOneServerKeepsByItself) {
 
     EXPECT_EQ(promises_.why_not_promised(property::replicas_equal), LossReason::metadata_lost);
     EXPECT_EQ(promises_.why_not_promised(property::log_contiguous), std::nullopt);
+    EXPECT_EQ(promises_.why_not_promised(property::fetch_matches_log), std::nullopt);
+}
+
+TEST_F(PromisesTest, LostMetadataExcusesAGapOnlyInTheMetadataLog) {
+    const auto is_gap_excused = [&](const std::string& topic) {
+        std::optional<bool> is_excused;
+        const auto checks =
+            make_basic_log_checks(promises_, Reporter([&](const Property&, const Evidence& gap) {
+                                      is_excused = !gap.excuse.empty();
+                                  }));
+        for (const Offset at : {Offset(0), Offset(2)})
+            checks->see(NodeId(1),
+                        trace::kinds::BatchAppended{.topic = topic, .base = at, .last = at});
+        return is_excused;
+    };
+    EXPECT_EQ(is_gap_excused("__cluster_metadata"), false);
+
+    promises_.lose_metadata();
+
+    EXPECT_EQ(is_gap_excused("__cluster_metadata"), true);
+    EXPECT_EQ(is_gap_excused("orders"), false);
+}
+
+// The model voids a partition in this way when lost records return from the store.
+TEST_F(PromisesTest, APartitionWithoutPromisesExcusesNoOtherUnlessAllNeedIt) {
+    fate_.corruption = LossReason::unclean_election;
+
+    EXPECT_EQ(promises_.why_unavailable(orders_), LossReason::unclean_election);
+    EXPECT_EQ(promises_.why_unavailable({"orders", PartitionIndex(1)}), std::nullopt);
+    EXPECT_EQ(promises_.cluster_outage(), std::nullopt);
+
+    promises_.edit({"__remote_log_metadata", PartitionIndex(0)}).outage = LossReason::disk_replaced;
+
+    EXPECT_EQ(promises_.cluster_outage(), LossReason::disk_replaced);
+}
+
+TEST_F(PromisesTest, ARestoredDiskCountsAsReplacedOnlyAfterAWipe) {
+    const TrackedPartition partition(orders_, fate_, false);
+    const auto after_restore = [&](LossReason earlier) {
+        TrackedReplica replica;
+        partition.damage(replica, earlier);
+        partition.damage(replica, LossReason::disk_restored);
+        return replica.damage;
+    };
+
+    EXPECT_EQ(after_restore(LossReason::disk_replaced), LossReason::disk_replaced);
+    EXPECT_EQ(after_restore(LossReason::power_loss), LossReason::disk_restored);
+}
+
+TEST_F(PromisesTest, ADamagedReplicaMayLeadOnlyIfNoOtherGuardianIsLeft) {
+    TrackedPartition partition(orders_, fate_, false);
+    TrackedReplica replica{.machine = NodeId(1), .broker = NodeId(1)};
+    for (const LossReason reason : {LossReason::power_loss,
+                                    LossReason::failed_sync,
+                                    LossReason::disk_replaced,
+                                    LossReason::disk_restored,
+                                    LossReason::clone}) {
+        replica.shortage = {.reason = reason};
+
+        partition.guardians = {NodeId(1)};
+        EXPECT_EQ(partition.why_incomplete(replica), reason);
+        partition.guardians = {NodeId(1), NodeId(2)};
+        EXPECT_EQ(partition.why_incomplete(replica), std::nullopt);
+    }
 }
 
 TEST(GuardiansTest, OnlyAnInSyncBrokerThatNoRecordHasChangedIsASteadyCandidate) {
