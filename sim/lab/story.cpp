@@ -20,12 +20,13 @@ std::vector<std::string> only_in(const Log& log, const Log& other) {
     return names;
 }
 
-std::string choice_sentence(const Rulings::Choice& choice) {
+std::string choice_sentence(const Rulings::Choice& choice, bool has_rule) {
     const auto& [election, id] = choice;
     const bool is_replica = id >= 1 && id <= election.replicas.size();
     if (!is_replica && id != nobody) return fmt::format("The rule returns {}.", id);
-    const std::string own = id == nobody ? "The rule waits, so nobody leads"
-                                         : "The rule elects " + name_of(Arena::partition, id);
+    const std::string rule = has_rule ? "The rule" : "Kafka's rule";
+    const std::string own = id == nobody ? rule + " waits, so nobody leads"
+                                         : rule + " elects " + name_of(Arena::partition, id);
     if (id == election.kafka_choice) return own + ".";
     if (election.kafka_choice == nobody) return own + "; Kafka would wait.";
     return fmt::format("{}; Kafka would elect {}.",
@@ -42,11 +43,11 @@ std::string answer_sentence(const Rulings::Answer& answer) {
                        answer.is_granted == answer.vote.raft_answer ? "" : difference);
 }
 
-std::vector<std::string> election_lines(const Rulings& rulings) {
+std::vector<std::string> election_lines(const Rulings& rulings, bool has_rule) {
     std::vector<std::string> lines;
     if (rulings.choice) {
         lines = table_of(rulings.choice->election);
-        lines.push_back(choice_sentence(*rulings.choice));
+        lines.push_back(choice_sentence(*rulings.choice, has_rule));
     }
     for (const Rulings::Answer& answer : rulings.answers) {
         for (const std::string& line : table_of(answer.vote))
@@ -60,7 +61,8 @@ std::vector<std::string> election_lines(const Rulings& rulings) {
 std::string consequences(Arena arena,
                          const Cluster& before,
                          const Rulings& rulings,
-                         const Cluster& after) {
+                         const Cluster& after,
+                         bool has_rule) {
     std::string out;
     for (const Replica& replica : after.replicas) {
         const Replica& earlier = before.replica(replica.id);
@@ -79,7 +81,7 @@ std::string consequences(Arena arena,
                            joined(committed),
                            committed.size() == 1 ? "is" : "are");
     }
-    if (rulings.choice) out += " " + choice_sentence(*rulings.choice);
+    if (rulings.choice) out += " " + choice_sentence(*rulings.choice, has_rule);
     for (const Rulings::Answer& answer : rulings.answers)
         out += " " + answer_sentence(answer);
     if (rulings.answers.empty()) return out;
@@ -107,6 +109,7 @@ std::string wrapped(std::string first, std::string_view words) {
 
 Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps, trace::Sink* sink) {
     const Arena arena = probe_.arena;
+    const bool has_rule = experiment_.choose_leader != nullptr;
     Trial trial = start_;
     Story story;
     story.opening = {fmt::format("At first {} leads, and all logs are equal.", name_of(arena, 1)),
@@ -124,12 +127,12 @@ Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps, trace::Si
         trial.take(step);
         const Rulings& rulings = referee_.rulings();
         story.steps.push_back({sentence_of(arena, trial.steps()) +
-                                   consequences(arena, before, rulings, trial.cluster()),
+                                   consequences(arena, before, rulings, trial.cluster(), has_rule),
                                state_line(arena, trial.cluster())});
         if (stage) stage->emit(no_node, trace::kinds::Said{story.steps.back().text, {}});
         if (rulings.empty()) continue;
         story.election_step = story.steps.size();
-        story.election = election_lines(rulings);
+        story.election = election_lines(rulings, has_rule);
     }
     story.finding = trial.finding();
     if (!stage) return story;

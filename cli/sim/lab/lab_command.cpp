@@ -32,7 +32,7 @@ struct LabFlags {
     std::vector<std::string> without;
     std::vector<std::string> watched;
     std::optional<int> depth;
-    std::uint64_t runs = 200;
+    std::uint64_t runs = 2000;  // Some unsafe rules fail in only one of several hundred runs.
     std::uint64_t seed = 1;
     std::vector<std::string> libraries;
     std::string trace;
@@ -149,16 +149,22 @@ std::string coverage_text(const LabReport& report) {
     if (report.arena == lab::Arena::partition)
         out += "               (no faults beyond those that Kafka promises to survive)\n";
     out += fmt::format("  held:        {}\n", fmt::join(report.properties, ", "));
-    if (!report.has_rule) return out;
-    return out + fmt::format("  your rule:   gave {}, of which {} differ from {}'s\n",
-                             counted(coverage.questions, "answer"),
-                             coverage.deviations,
-                             report.arena == lab::Arena::quorum ? "Raft" : "Kafka");
+    if (report.has_rule) {
+        out += fmt::format("  your rule:   gave {}, of which {} differ from {}'s\n",
+                           counted(coverage.questions, "answer"),
+                           coverage.deviations,
+                           report.arena == lab::Arena::quorum ? "Raft" : "Kafka");
+    }
+    out += "This is no proof: a run that was not tried may fail.\n";
+    if (!report.has_own_search)
+        out += "Search further with more --runs, another --seed, or a greater --depth.\n";
+    return out + "'glasslog sim lab --help' explains the steps and properties.\n";
 }
 
 std::string lab_json(const LabReport& report) {
     const char* const without_violation = report.is_vacuous() ? "inconclusive" : "holds";
     Json json{{"verdict", report.story ? "violated" : without_violation},
+              {"has_rule", report.has_rule},
               {"nodes", report.setup.nodes},
               {"actions", action_names(report)},
               {"properties", report.properties},
@@ -183,7 +189,9 @@ LabOutcome outcome_of_report(const LabReport& report, bool is_json) {
     if (is_json) {
         outcome.output = lab_json(report);
     } else if (!report.is_vacuous()) {
-        outcome.output = report.story ? counter_example_text(report) : coverage_text(report);
+        if (!report.has_rule)
+            outcome.output = "my_experiment sets no .choose_leader, so Kafka's rule is used.\n";
+        outcome.output += report.story ? counter_example_text(report) : coverage_text(report);
     }
     if (!report.is_vacuous()) return outcome;
     outcome.code = ExitCode::false_green;
@@ -302,6 +310,21 @@ void add_lab_search_flags(CLI::App& command, LabFlags& flags) {
     command.add_option("--seed N", flags.seed, "Seed of the random runs")->capture_default_str();
 }
 
+std::string lab_glossary() {
+    std::string out = "Steps, in which X and Y are nodes:\n";
+    for (const lab::ActionKind& kind : lab::action_kinds) {
+        out += fmt::format("  {:<12}{}\n",
+                           kind.name,
+                           fmt::format(fmt::runtime(kind.sentence), "X", "Y", "a record"));
+    }
+    return out +
+           "Properties:\n"
+           "  leader-completeness     Every leader has all committed records.\n"
+           "  partitions-available    There is a leader when all brokers are alive.\n"
+           "  leader-is-live-replica  The rule returns the id of a live replica, or nobody.\n"
+           "  eventual-leader         In a quorum, some node wins each contest.\n";
+}
+
 }  // namespace
 
 void add_lab_command(CLI::App& sim, Action& action) {
@@ -323,11 +346,12 @@ void add_lab_command(CLI::App& sim, Action& action) {
     command->add_flag("--json", flags->is_json, "Print the result as a JSON object");
     command->footer(
         "The compiler in CXX, or else c++, builds the file. Its rule then chooses the\n"
-        "leaders of the real controller, or grants the votes of the real Raft machines.\n"
+        "leaders of the real controller, or grants the votes of the real Raft machines.\n" +
+        lab_glossary() +
         "Examples:\n"
         "  glasslog sim lab mine.cpp --new\n"
         "  glasslog sim lab mine.cpp\n"
-        "  glasslog sim lab mine.cpp --without power-loss --depth 7 --runs 5000\n"
+        "  glasslog sim lab mine.cpp --without power-loss --depth 7 --runs 20000\n"
         "  glasslog sim lab votes.cpp --new-vote\n"
         "Exit codes: 0 all properties hold, 1 one is violated, 2 the file does not\n"
         "compile, crashes or loops, 3 its answers vary, 4 no election was held.");

@@ -61,6 +61,19 @@ TEST(LaboratoryTest, FindsAShortestCounterExampleAndShowsItsElection) {
     EXPECT_THAT(story.election, Contains(HasSubstr("Kafka would elect")));
 }
 
+TEST(LaboratoryTest, NamesKafkasRuleIfTheExperimentHasNone) {
+    const auto keeps_leader = [](const Cluster& before, const Cluster& after) {
+        return before.leader == after.leader;
+    };
+    LabBench bench({.properties = {{"same-leader", keeps_leader}}});
+
+    const Story story = bench.search({.depth = 1});
+
+    ASSERT_EQ(story.steps.size(), 1U);
+    EXPECT_EQ(story.steps.back().text, "b1 crashes. Kafka's rule elects b2.");
+    EXPECT_THAT(story.election, Contains("Kafka's rule elects b2."));
+}
+
 TEST(LaboratoryTest, ShrinksARandomRunUntilItNeedsEachStep) {
     LabBench bench({.grant_vote = by_length});
 

@@ -1,6 +1,7 @@
 """`glasslog sim lab`: the examples, and files that a user might write by mistake."""
 import json
 import os
+import re
 import shutil
 
 import pytest
@@ -38,7 +39,7 @@ def test_every_example_is_tested():
 def test_an_example_has_its_verdict(terminal, name):
     expected = VERDICTS[name]
 
-    report = json.loads(terminal.stdout("sim lab --json", EXAMPLES / f"{name}.cpp",
+    report = json.loads(terminal.stdout("sim lab --json --runs 200", EXAMPLES / f"{name}.cpp",
                                         code=1 if expected else 0))
 
     if expected:
@@ -47,6 +48,41 @@ def test_an_example_has_its_verdict(terminal, name):
     else:
         assert report["exhaustive_depth"] >= 4 and report["random_runs"] == 200
         assert report["answers"] > 0 and report["deviations"] == 0
+
+
+def test_the_default_search_finds_a_rare_loss(terminal, tmp_path):
+    (tmp_path / "mine.cpp").write_text(with_rule("""
+        for (auto& r : election.replicas) if (r.is_alive && r.is_in_sync) return r.id;
+        for (auto& r : election.replicas) if (r.is_alive && r.is_eligible) return r.id;
+        for (auto& r : election.replicas) if (!r.is_alive) return nobody;
+        int best = 1;
+        for (auto& r : election.replicas)
+            if (r.log_end > election.replica(best).log_end) best = r.id;
+        return best;"""))
+
+    # The exhaustive search finds neither loss, so the test saves its time.
+    for output in (terminal("sim lab --depth 0 mine.cpp", code=1),
+                   terminal("sim lab --depth 0 --without power-loss",
+                            EXAMPLES / "newest-of-a-majority.cpp", code=1)):
+        assert "violated: leader-completeness" in output
+
+
+@pytest.mark.parametrize("name", ["kafka", "raft-vote"])
+def test_a_pass_claims_no_proof_and_the_help_explains_its_words(terminal, name):
+    output = terminal("sim lab --depth 1 --runs 5", EXAMPLES / f"{name}.cpp")
+
+    assert "no proof" in output and "more --runs" in output and "sets no" not in output
+    steps, held = re.findall(r"^  (?:steps|held): +(.*)", output, re.M)
+    explained = re.findall(r"^  ([a-z-]+)  +[A-Z]", terminal("sim lab --help"), re.M)
+    assert {*steps.split(", "), *held.split(", "), "leader-is-live-replica"} <= {*explained}
+
+
+@pytest.mark.parametrize("depth, code", [(1, 0), (3, 1)])
+def test_an_experiment_without_a_rule_is_told_so(terminal, depth, code):
+    output = terminal(f"sim lab --depth {depth} --runs 0", EXAMPLES / "own-property.cpp", code=code)
+
+    assert "sets no .choose_leader, so Kafka's rule is used" in output
+    assert "The rule" not in output
 
 
 @pytest.mark.parametrize("flag", ["--new", "--new-vote"])
