@@ -19,7 +19,7 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     // defence. It is the only one for a fetch that merely asked who leads, and for a response that
     // has itself just changed the epoch. `append_fetched` asserts the epoch.
     if (!was_following || state_.role != Role::follower || state_.epoch != sent.epoch) {
-        if (response.error != WireError::none) back_off(sent.to);
+        if (response.error != WireError::none || state_.is_leader_gone) back_off(sent.to);
         return;
     }
     // With an error, or from another epoch, the response shows neither that the logs were compared
