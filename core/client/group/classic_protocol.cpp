@@ -13,6 +13,8 @@ using protocol::WireError;
 
 namespace {
 
+constexpr std::int64_t join_patience_max = 1024;
+
 // True for a static leader that has restarted while its group stays stable (KIP-814). Before
 // version 9, the response names its former id as the leader, which differs only in the UUID.
 bool is_returning_leader(const protocol::JoinGroupResponse& response, const GroupConfig& config) {
@@ -119,15 +121,24 @@ void ClassicProtocol::join() {
     state_.is_joining = true;
     counts_.clear();
     follow_up_at_ = Instant::never();
-    // A rebalance can take longer than this timeout. Repeating the request is harmless, and
-    // reveals a dead coordinator.
+    // A rebalance can take longer than this timeout. Repeating a request that names its member is
+    // harmless, and reveals a dead coordinator.
     group_.link.send(std::move(request),
-                     {.timeout = group_.request_timeout},
+                     {.timeout = group_.request_timeout * join_patience_},
                      gate_.wrap([this](const auto& response) { joined(response); }));
 }
 
 void ClassicProtocol::joined(const Expected<protocol::JoinGroupResponse, ClientError>& response) {
+    // Before version 4, a new member learns its id only when the rebalance ends (KIP-394). Each
+    // repetition adds another member, whom the group awaits, so one request must outlast it.
+    const bool may_have_left_member = !response && response.error().cause == Cause::timed_out &&
+                                      state_.member_id.empty() && !is_id_given_first_ &&
+                                      !group_.config.instance_id.has_value();
+    if (may_have_left_member) join_patience_ = std::min(join_patience_ * 2, join_patience_max);
+    if (response && response->error_code == WireError::none) join_patience_ = 1;
     if (response && response->error_code == WireError::member_id_required) {
+        is_id_given_first_ = true;
+        join_patience_ = 1;
         state_.member_id = response->member_id;
         return finish({});
     }

@@ -48,6 +48,8 @@ private:
     bool is_cooperative_;
     bool is_waiting_ = false;  // a request is in flight
     bool is_id_unknown_ = false;
+    bool is_id_given_first_ = false;  // a coordinator has answered MEMBER_ID_REQUIRED
+    std::int64_t join_patience_ = 1;  // JoinGroup waits for this many request timeouts
     Instant not_before_;
     Instant heartbeat_at_ = Instant::never();
     std::uint64_t metadata_version_ = 0;
