@@ -137,6 +137,25 @@ void note_uncommitted_aborts(TrackedPartition& partition,
     }
 }
 
+// A move between directories renames the old folder before its complete copy takes the name. The
+// high watermark can advance in between.
+std::string served_folder_of(const DiskImage& disk, const std::string& partition) {
+    const std::string folder = folder_of(disk, partition);
+    if (disk.find(folder)) return folder;
+    for (char number = '1'; number <= '9'; ++number) {
+        const std::string root = number == '1' ? "data" : std::string("data") + number;
+        const auto entries = disk.list(root);
+        if (!entries) continue;
+        for (const runtime::DirectoryEntry& entry : *entries) {
+            const std::string copy = root + "/" + entry.name;
+            if (entry.name.starts_with(partition + ".") && entry.name.ends_with("-future") &&
+                disk.find(copy + "/partition.metadata"))
+                return copy;
+        }
+    }
+    return folder;
+}
+
 }  // namespace
 
 PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool reads_records)
@@ -376,7 +395,7 @@ void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& lea
     if (reads_records_) {
         const DiskImage& disk = world.disk(leader.machine);
         partition.records.read(disk,
-                               folder_of(disk, partition.text),
+                               served_folder_of(disk, partition.text),
                                leader.log.high_watermark,
                                {world.now(), producer_expiration_ms()});
         for (const auto& [machine, replica] : partition.replicas)
