@@ -25,6 +25,24 @@ AuditedRecord identify(const client::ConsumedRecord& record) {
     return {record.offset, hash_of(record.value), std::move(name.producer), name.number};
 }
 
+// Before version 13, a Fetch names its topic without an id (KIP-516), so a consumer can read a new
+// topic while it takes it for the deleted one. When it learns of the deletion, it cannot tell whose
+// records it has read. It may therefore return to the first record, once for each deletion.
+bool may_start_over(const Promises& promises,
+                    const ConsumerHistory& consumer,
+                    const TopicPartition& partition,
+                    Offset to) {
+    if (promises.first_due(partition, Offset(0), to, consumer.is_read_committed)) return false;
+    auto left =
+        std::ranges::count(promises.of(partition).losses, LossReason::topic_deleted, &Loss::reason);
+    if (const auto seen = consumer.seen.find(partition); seen != consumer.seen.end()) {
+        for (std::size_t i = 1; i < seen->second.size(); ++i) {
+            if (seen->second[i].offset <= seen->second[i - 1].offset) --left;
+        }
+    }
+    return left > 0;
+}
+
 }  // namespace
 
 RecordName record_name_in(std::string_view text) {
@@ -135,13 +153,16 @@ void History::move_consumer(const std::string& name,
     const auto reason = promises_.loss_since(partition, since);
     if (reason && is_intended(*reason)) return;
     if (due) ++consumer.gaps;
+    std::string excuse = is_rewind ? name + " forgets its position" : excuse_for(reason);
+    if (excuse.empty() && to < from && may_start_over(promises_, consumer, partition, to))
+        excuse = excuse_for(LossReason::topic_deleted);
     keep_worse(consumer.misstep,
                Evidence{.text = fmt::format("{}: received offset {}, expected {}",
                                             partition.text(),
                                             to,
                                             due.value_or(from)),
                         .affected = {.partition = partition.text(), .offset = to, .client = name},
-                        .excuse = is_rewind ? name + " forgets its position" : excuse_for(reason)});
+                        .excuse = std::move(excuse)});
 }
 
 void History::consumed(const std::string& name, const client::ConsumedRecord& record) {

@@ -206,6 +206,26 @@ TEST_F(HistoryChecksTest, AGapMayOnlyHaveMarkersAndAbortedRecords) {
     EXPECT_THAT(consumed_is_in_log(history_), says("skipped in-0 offset 6"));
 }
 
+TEST_F(HistoryChecksTest, AConsumerMayStartOverOnceForEachDeletionOfItsTopic) {
+    const auto excuse_of = [&](const std::string& name, std::initializer_list<int> offsets) {
+        for (const int offset : offsets) {
+            const std::string at = std::to_string(offset);
+            read({("consumed " + name + " out 0 " + at + " q/" + at + " ").c_str()});
+        }
+        return history_.consumers().at(name).misstep.value().excuse;
+    };
+    EXPECT_EQ(excuse_of("early", {0, 1, 0}), "");
+
+    // All records were sent after the deletion.
+    const Loss deletion{.reason = LossReason::topic_deleted,
+                        .at = Instant() - Duration::seconds(1)};
+    history_.promises().edit({"out", PartitionIndex(0)}).losses.push_back(deletion);
+
+    EXPECT_EQ(excuse_of("once", {0, 1, 0, 1}), "the topic was deleted");
+    EXPECT_EQ(excuse_of("twice", {0, 1, 0, 1, 0}), "");
+    EXPECT_EQ(excuse_of("halfway", {0, 1, 2, 1}), "");
+}
+
 TEST_F(HistoryChecksTest, RejectsATransactionWithUnknownRecords) {
     EXPECT_THAT(reader_.line("transaction p 1 3 committed").error().text(),
                 testing::HasSubstr("[1, 3)"));
