@@ -449,8 +449,15 @@ void Settling::wait_for_groups() {
 void Settling::wait_for_queues() {
     if (context_.conditions.share_history().is_empty()) return;
     const QueueChecks queues(cluster_, context_.conditions, context_.expectations.reporter());
-    poll_groups([&] { return queues.have_drained(); },
-                [&](const GroupObstacles& obstacles) { return queues.have_drained(obstacles); });
+    // A share partition whose state is lost may stay uninitialized until an operator resets it.
+    const auto have_drained = [&] { return queues.have_drained(); };
+    if (context_.conditions.share_history().state_loss()) {
+        poll(have_drained, help_interval);
+    } else {
+        poll_groups(have_drained, [&](const GroupObstacles& obstacles) {
+            return queues.have_drained(obstacles);
+        });
+    }
     if (!context_.is_aborted) queues.conclude(obstacles_of_groups());
 }
 
