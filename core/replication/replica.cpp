@@ -716,9 +716,15 @@ void Replica::delete_records(Offset offset, Duration timeout, Answer<DeleteRecor
 // would skip them if the leader deleted them. `move_log_start` asserts it.
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
+    // A follower keeps its last record until its leader has compared it. Suppose that an unclean
+    // election has replaced 0 to 6. With an empty log at 7, this replica could join the ISR without
+    // the new records below 7. The scenario `retention-before-comparison` checks it.
+    const State& own = partition_->state();
+    const bool is_uncompared = own.role == Role::follower && own.leader != no_node &&
+                               own.leader_log_start == no_offset && own.log_start < own.log_end;
     log_.apply_retention(
         now,
-        partition_->state().high_watermark,
+        is_uncompared ? std::min(own.high_watermark, own.log_end - 1) : own.high_watermark,
         gate_.wrap([this, done = std::move(done)](
                        Expected<storage::RetentionResult, IoError> result) mutable {
             if (!result) {
