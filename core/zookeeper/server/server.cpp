@@ -128,7 +128,8 @@ public:
     }
 
     void stop(UniqueFunction<void()> done) {
-        is_stopping_ = true;
+        // As with a broker, a second call is ignored: the log can be closed only once.
+        if (std::exchange(is_stopping_, true)) return;
         timer_.cancel();
         resubmit_timer_.cancel();
         forwarder_.reset();
