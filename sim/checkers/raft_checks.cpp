@@ -19,6 +19,17 @@ Offset end_of(std::span<const LoggedBatch> log) {
     return log.empty() ? Offset(0) : log.back().end;
 }
 
+// The only voter leads before its new epoch is durable. If a power loss takes that epoch and its
+// batches, the node leads the epoch again and writes others. This is safe because it sends no batch
+// before the first sync of the epoch (`Stepper::serve_parked_fetches`). If it did, the copy on the
+// other node would still be compared with the committed log.
+bool can_repeat_epoch_of(const LoggedBatch& batch, const raft::State& state) {
+    const bool is_alone = state.is_voter() && state.voters().size() == 1;
+    if (!is_alone || state.role == raft::Role::follower || batch.end <= state.synced_end)
+        return false;
+    return state.epochs.epoch_at(state.synced_end - 1) != batch.epoch;
+}
+
 }  // namespace
 
 void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -70,6 +81,7 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     const std::size_t known = files.read(world_.disk(node), committed_);
     const std::span<const LoggedBatch> log = files.batches();
     for (const LoggedBatch& batch : log.subspan(known)) {
+        if (can_repeat_epoch_of(batch, state)) continue;
         const auto mismatch = logs_.see_copied(node, batch);
         if (mismatch || state.role != raft::Role::leader) report_(property::log_matching, mismatch);
     }

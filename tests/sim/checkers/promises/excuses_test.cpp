@@ -67,6 +67,10 @@ const Excuse excuses[]{
      regression("vote-repeated-after-restart"),
      "mistake vote-not-persisted\n",
      "a vote is granted before its file is synced"},
+    {"AnEpochThatTheOnlyVoterRepeats",
+     regression("quorum/only-voter-repeats-an-epoch"),
+     "mistake kraft-no-flush\n",
+     "log-matching violated"},
     {"ATimestampInTheFuture",
      "cluster brokers 1" + quick_store +
          "topic t remote.storage.enable=true segment.ms=100 retention.bytes=3000\n"
