@@ -63,6 +63,31 @@ bool has_lost_start(const GroupRecord& group,
            promises.loss_since(group.offsets_partition, committed_at).has_value();
 }
 
+// An offset beyond the end of a recreated topic is one of the former topic, and shows no progress:
+// its member must get OFFSET_OUT_OF_RANGE and read from the start (auto.offset.reset). A member
+// that goes to the end instead leaves no sign of that, and lost records explain such an offset,
+// too.
+Offset reached_by(const GroupRecord& group,
+                  const ApplicationView& owner,
+                  const std::string& name,
+                  Offset log_end,
+                  const Promises& promises) {
+    const GroupPartition& partition = group.partitions.at(name);
+    const Ownership& ownership = owner.owned.at(name);
+    const Offset own = owner.commits ? ownership.committed : ownership.next;
+    const Offset highest = std::max({group.position(name), own, Offset(0)});
+    if (highest <= log_end || !partition.has_mixed_topics || owner.has_started_at_latest ||
+        promises.damage(partition.name))
+        return highest;
+    // The late commit may have replaced the one at which the owner has started.
+    Offset reached = own <= log_end ? std::max(own, Offset(0)) : Offset(0);
+    const std::size_t first = std::max(ownership.first_commit, partition.first_of_topic);
+    for (const AppendedCommit& commit : partition.commits_since(first)) {
+        if (commit.offset <= log_end) reached = std::max(reached, commit.offset);
+    }
+    return reached;
+}
+
 std::int64_t partition_count_of(const GroupRecord& group, const std::string& internal_topic) {
     return std::ranges::count(group.internal_partitions, internal_topic, &TopicPartition::topic);
 }
@@ -302,8 +327,7 @@ std::optional<std::string> partition_converges(const GroupRecord& group,
     const ApplicationView& owner = std::ranges::find_if(group.applications, owns)->second;
     const Ownership& ownership = owner.owned.at(name);
     const GroupPartition& partition = group.partitions.at(name);
-    const Offset own = owner.commits ? ownership.committed : ownership.next;
-    const Offset reached = std::max({group.position(name), own, Offset(0)});
+    const Offset reached = reached_by(group, owner, name, log_end, promises);
     if (!promises.first_due(partition.name, reached, log_end, owner.has_read_committed))
         return std::nullopt;
     if (reached >= ownership.next && may_be_at_latest(owner, partition, ownership, promises))

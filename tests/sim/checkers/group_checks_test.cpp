@@ -418,6 +418,23 @@ TEST_F(GroupChecksTest, ACommitMustSurviveAlthoughTheTopicWasRecreatedUnderItsMe
     EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
 }
 
+TEST_F(GroupChecksTest, AnOffsetBeyondTheEndOfARecreatedTopicIsNoProgress) {
+    recreate_topic();
+    commit(old_, "", no_offset);
+    commit_with_response(Offset(7));
+    see(old_, kinds::BatchAppended{.topic = "t", .partition = zero_, .last = Offset(2)});
+    see(old_, kinds::LeaderChanged{"t", zero_, old_, LeaderEpoch(0)});
+    EXPECT_FALSE(checks_.have_converged());
+
+    process(a_, {0, 1, 2});
+    commit_with_response(Offset(3));
+    EXPECT_TRUE(checks_.have_converged());
+
+    commit(old_, "a", Offset(7));
+    see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
+    EXPECT_TRUE(checks_.have_converged());
+}
+
 TEST_F(GroupChecksTest, AResetOfTheOffsetsDoesNotExcuseTheirDeletion) {
     history_.operations().changing_offsets({"g", "t", {{zero_, Offset(2)}}});
     commit(old_, "", no_offset);
