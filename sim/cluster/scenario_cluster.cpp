@@ -50,6 +50,30 @@ NodeConfig node_config(const std::string& name, trace::NodeRole role) {
     return config;
 }
 
+// A partition that may stay without a leader would keep the audit from reading the others. So it is
+// taken from the list, and its records count as lost for the reason of its outage.
+void write_off_leaderless(std::vector<TopicPartition>& partitions,
+                          const metadata::ImagePtr& image,
+                          Promises& promises) {
+    if (image == nullptr || promises.is_metadata_lost()) return;
+    const auto is_out = [&](const TopicPartition& name) {
+        const metadata::Topic* const topic = image->find_topic(name.topic);
+        if (topic == nullptr || !promises.why_unavailable(name)) return false;
+        const auto* const state = image->find_partition(topic->id, name.partition);
+        return state != nullptr && state->leader == no_node;
+    };
+    if (std::ranges::all_of(partitions, is_out)) return;  // then there is nothing to judge
+    for (const TopicPartition& name : partitions) {
+        if (!is_out(name)) continue;
+        PartitionFate& fate = promises.edit(name);
+        Offset end(std::ssize(fate.offsets));
+        for (const LeaderTerm& term : fate.terms)
+            end = std::max(end, term.end);
+        fate.losses.push_back({*promises.why_unavailable(name), Offset(0), end, promises.now()});
+    }
+    std::erase_if(partitions, is_out);
+}
+
 }  // namespace
 
 PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group) {
@@ -495,6 +519,7 @@ void ScenarioCluster::add_auditor() {
                 for (std::int32_t i = 0; i < (known > 0 ? known : topic.partitions); ++i)
                     partitions.push_back({topic.name, PartitionIndex(i)});
             }
+            write_off_leaderless(partitions, latest_image(), history_.promises());
             return std::make_unique<AuditProgram>(security_.secured("auditor", reactors.front()),
                                                   client_config_,
                                                   std::move(partitions),

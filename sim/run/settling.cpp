@@ -461,21 +461,33 @@ void Settling::wait_for_queues() {
     if (!context_.is_aborted) queues.conclude(obstacles_of_groups());
 }
 
+// The auditor writes off an unavailable partition that has no leader, and reads all others.
 void Settling::audit() {
+    const auto holds_up = [this, start = world_.now()](const auto& entry) {
+        const std::vector<Loss>& losses = promises_.of(entry.first).losses;
+        return promises_.why_unavailable(entry.first) &&
+               find_topic(context_.scenario, entry.first.topic) != nullptr &&
+               (losses.empty() || losses.back().at < start);
+    };
+    const auto has_obstacle = [&] {
+        return outage_of(Scope::unaffected) ||
+               std::ranges::any_of(checkers_.promises->partitions(), holds_up);
+    };
     bool is_done = false;
     std::optional<std::string> problem;
     cluster_.audit([&](std::optional<std::string> found) {
         is_done = true;
         problem = std::move(found);
     });
-    wait([&] { return is_done; }, patience_.readers);
+    if (!wait([&] { return is_done; }, patience_.readers) && promises_.any_outage())
+        wait([&] { return is_done || has_obstacle(); }, patience_.readers, Scope::unaffected);
     if (!is_done) {
         problem = fmt::format("the log could not be read within {}: {}",
                               patience_.readers,
                               cluster_.audit_progress());
         world_.crash(*world_.find_node("auditor"));  // its callback refers to this call
     }
-    if (!problem || promises_.any_outage()) return;
+    if (!problem || has_obstacle()) return;
     const Phrase summary = phrase("the log cannot be read");
     late_problems_.insert(late_problems_.begin(),
                           {.text = *problem, .name = summary.text(), .summary = summary});

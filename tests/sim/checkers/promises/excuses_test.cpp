@@ -95,6 +95,12 @@ const Excuse excuses[]{
      one_outage,
      "mistake share-no-delivery-limit\n",
      "queue-drains violated"},
+    {"AnOutageDuringTheAudit",
+     one_outage + "load d produce t rate 20/s count 10 idempotent\n"
+                  "branch at 300ms cut leader(t-0) -> d for 200ms\n"
+                  "branch at 450ms reset leader(t-0) | d\n",
+     "mistake retry-stored-twice\n",
+     "acked-records-kept violated"},
     {"LostMetadata",
      "cluster brokers 1 controllers 1\ntopic t\n"
      "load p produce t rate 0/s transaction 1 hold 500ms\nload c consume t read-committed\n"
