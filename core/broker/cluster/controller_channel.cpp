@@ -39,6 +39,8 @@ rpc::Client* ControllerChannel::find_controller(Link& link) {
         rpc::ClientConfig config;
         config.client_id = fmt::format("broker-{}{}", config_.node_id, client_id_suffix);
         config.in_flight_count_max = 16;
+        // A silent handshake would otherwise hold the heartbeats for longer than a default session.
+        config.connect_timeout = ask_timeout;
         link = std::make_unique<rpc::Client>(runtime_, *endpoint, config);
     }
     return link.get();

@@ -48,6 +48,9 @@ ReplicaFetcher::ReplicaFetcher(const runtime::Runtime& runtime,
     config.client_id = fmt::format("broker-{}-fetcher-{}", peers_.self, runtime_.reactor);
     config.in_flight_count_max = in_flight_count_max + 1;
     config.reconnect_backoff = first_backoff;
+    // A leader that falls silent during the handshake must not cost more time than one that falls
+    // silent during a Fetch. The scenario `silent-during-handshake` checks it.
+    config.connect_timeout = std::min(config.connect_timeout, options_.request_timeout);
     config.expected = {peers_.cluster_id, peers_.leader};
     client_ = std::make_unique<rpc::Client>(runtime_, peers_.endpoint, config);
 }
