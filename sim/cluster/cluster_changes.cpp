@@ -278,6 +278,10 @@ void ScenarioCluster::see(NodeId node, const trace::AnyKind& kind) {
 void ScenarioCluster::see_end(NodeId node, bool has_stopped) {
     if (restarting_.erase(node) > 0 && has_stopped) world_.restart(node);
     if (leaving_.erase(node) == 0) return;
+    // A topic that was created during the stop can have its only replica here. The operator starts
+    // the broker again to drain it. The scenario `topic-on-a-leaving-broker` checks it.
+    const metadata::ImagePtr image = latest_image();
+    if (image != nullptr && assigns_replicas_to(*image, node)) return;
     world_.emit(node, trace::kinds::NodeRemoved{});
     if (!configs_.contains(world_.name_of(node))) return;
     retired_.insert(node);
