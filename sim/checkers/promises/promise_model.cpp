@@ -156,6 +156,14 @@ std::string served_folder_of(const DiskImage& disk, const std::string& partition
     return folder;
 }
 
+// A truncation that empties a log reports its old start again. After a loss, that can lie above the
+// new leader's, as in Kafka (UnifiedLog.truncateTo). Retention has deleted nothing by this event.
+void move_or_repeat_log_start(TrackedPartition& partition, TrackedReplica& replica, Offset to) {
+    const bool is_repeated = to == replica.log_start && !partition.losses().empty();
+    partition.move_log_start(replica, to);
+    if (is_repeated) partition.previous_log_start = partition.fate.log_start;
+}
+
 }  // namespace
 
 PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool reads_records)
@@ -281,7 +289,7 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LogStartMoved& e) {
             if (!is_open(e)) return;
             replica->log.start_at(e.to);
-            partition->move_log_start(*replica, e.to);
+            move_or_repeat_log_start(*partition, *replica, e.to);
         },
         [&](const kinds::StartedFromStore& e) {
             if (!is_open(e)) return;
