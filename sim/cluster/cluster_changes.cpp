@@ -234,8 +234,12 @@ bool ScenarioCluster::is_voter(NodeId server) {
     return !is_removal_committed;
 }
 
+// A topic that is created while the broker stops, or before it is unregistered, can get its only
+// replica there. So even a broker that has gone must return.
 void ScenarioCluster::wake(NodeId broker) {
     world_.at(world_.now(), [this, broker] {
+        const metadata::ImagePtr image = latest_image();
+        if (image != nullptr && assigns_replicas_to(*image, broker)) retired_.erase(broker);
         if (!retired_.contains(broker) && !leaving_.contains(broker)) world_.restart(broker);
     });
 }
@@ -243,13 +247,13 @@ void ScenarioCluster::wake(NodeId broker) {
 // The controller may know of replicas that Metadata responses lack: in ZooKeeper mode, a deleted
 // topic exists until each of its brokers has deleted its files.
 bool ScenarioCluster::retire(NodeId broker) {
-    if (retired_.contains(broker)) return true;
     const metadata::ImagePtr image = latest_image();
     if (image == nullptr || leaving_.contains(broker)) return false;
     if (assigns_replicas_to(*image, broker)) {
         wake(broker);
         return false;
     }
+    if (retired_.contains(broker)) return true;
     leaving_.insert(broker);
     world_.at(world_.now(), [this, broker] {
         if (!world_.is_running(broker)) return see_end(broker, false);
