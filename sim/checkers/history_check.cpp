@@ -69,6 +69,7 @@ public:
         if (anomaly.kind == aborted_read || anomaly.kind == precommitted_read)
             return excuse_of_record(anomaly.value, why_not_atomic);
         const auto damage = history_.promises().damage(partitions_.at(std::size_t(anomaly.key)));
+        if (has_started_over(anomaly)) return excuse_for(LossReason::topic_deleted);
         // A record with two places, or with one that it has lost, confuses the order of its key.
         // The checker reports such records before it compares that order.
         if (anomaly.kind >= int_poll_skip)
@@ -175,6 +176,20 @@ private:
         if (const auto gone = history_.why_gone(producer, number)) return excuse_for(gone);
         if (history_.transactions().find(producer, number) == nullptr) return {};
         return of_transaction(history_, producer, number);
+    }
+
+    // A consumer that fetches by name can read a recreated topic twice (KIP-516). History has
+    // judged each of its steps back, and keeps one without an excuse before all others.
+    bool has_started_over(const jepsen::Anomaly& anomaly) const {
+        using enum jepsen::AnomalyKind;
+        if (anomaly.kind != nonmonotonic_poll && anomaly.kind != int_nonmonotonic_poll)
+            return false;
+        const auto consumer = history_.consumers().find(load_of(anomaly.process));
+        if (consumer == history_.consumers().end()) return false;
+        const std::optional<Evidence>& misstep = consumer->second.misstep;
+        const auto& fate = history_.promises().of(partitions_.at(std::size_t(anomaly.key)));
+        return misstep && !misstep->excuse.empty() &&
+               std::ranges::count(fate.losses, LossReason::topic_deleted, &Loss::reason) > 0;
     }
 
     // True if the log has the record, but read_committed consumers do not get that far.

@@ -28,6 +28,8 @@ AuditedRecord identify(const client::ConsumedRecord& record) {
 // Before version 13, a Fetch names its topic without an id (KIP-516), so a consumer can read a new
 // topic while it takes it for the deleted one. When it learns of the deletion, it cannot tell whose
 // records it has read. It may therefore return to the first record, once for each deletion.
+// That comes on top of the step back that the loss of the old records causes: OFFSET_OUT_OF_RANGE
+// can lead the consumer to the start of the new topic before any metadata shows the new id.
 bool may_start_over(const Promises& promises,
                     const ConsumerHistory& consumer,
                     const TopicPartition& partition,
@@ -37,7 +39,10 @@ bool may_start_over(const Promises& promises,
         std::ranges::count(promises.of(partition).losses, LossReason::topic_deleted, &Loss::reason);
     if (const auto seen = consumer.seen.find(partition); seen != consumer.seen.end()) {
         for (std::size_t i = 1; i < seen->second.size(); ++i) {
-            if (seen->second[i].offset <= seen->second[i - 1].offset) --left;
+            const auto& before = seen->second[i - 1];
+            const auto& after = seen->second[i];
+            if (after.offset > before.offset) continue;
+            if (!promises.loss_since(partition, std::min(before.sent_at, after.sent_at))) --left;
         }
     }
     return left > 0;

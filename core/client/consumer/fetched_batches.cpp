@@ -72,6 +72,17 @@ std::optional<Offset> FetchedBatches::next_offset() const {
     return next;
 }
 
+LeaderEpoch FetchedBatches::last_epoch() const {
+    LeaderEpoch epoch = no_leader_epoch;
+    ByteView rest = bytes_.view();
+    for (auto batch = protocol::BatchView::read(rest); batch;
+         batch = protocol::BatchView::read(rest)) {
+        epoch = batch->leader_epoch();
+        rest = rest.subspan(batch->size());
+    }
+    return epoch;
+}
+
 Expected<bool, ClientError> FetchedBatches::decode_next(const TopicPartition& partition,
                                                         std::size_t bytes_max,
                                                         Offset& position,

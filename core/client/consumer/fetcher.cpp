@@ -14,6 +14,8 @@ namespace {
 // Per partition: one that poll() reads, and one that is fetched meanwhile.
 constexpr std::size_t chunks_max = 2;
 
+constexpr std::size_t bookmarks_max = 8;  // per partition
+
 std::int64_t timestamp_of(const StartAt& start) {
     return std::visit(overloaded{[](Offset) { return protocol::latest_timestamp; },
                                  [](Earliest) { return protocol::earliest_timestamp; },
@@ -41,7 +43,7 @@ void Consumer::Fetcher::add(const Assignment& assignment) {
     cluster_.watch(assignment.partition.topic);
     Position& added = positions_[assignment.partition];
     start_at(added, assignment.start);
-    added.consumed_epoch = added.start_epoch = assignment.leader_epoch;
+    added.consumed_epoch = added.fetched_epoch = assignment.leader_epoch;
     pump_soon();
 }
 
@@ -69,7 +71,11 @@ void Consumer::Fetcher::start_at(Position& position, const StartAt& start) {
 std::optional<Offset> Consumer::Fetcher::position(const TopicPartition& partition) const {
     const auto found = positions_.find(partition);
     if (found == positions_.end() || found->second.looking_for.has_value()) return std::nullopt;
-    return found->second.consumed;
+    // Until a leader responds, a bookmark may belong to a deleted topic. Nobody may commit it.
+    const Position& own = found->second;
+    if (std::ranges::count(own.bookmarks, own.topic_id, &Bookmark::topic_id) > 0)
+        return std::nullopt;
+    return own.consumed;
 }
 
 LeaderEpoch Consumer::Fetcher::leader_epoch(const TopicPartition& partition) const {
@@ -129,6 +135,28 @@ bool Consumer::Fetcher::is_recreated(const TopicPartition& partition,
     return !id.is_zero() && !position.topic_id.is_zero() && id != position.topic_id;
 }
 
+// Topic ids have no order, so a broker with outdated metadata makes a deleted topic look like a new
+// one. When the present id returns, the consumer continues where it has left that topic; a reset
+// would repeat or skip its records. Offsets that were fetched by name may belong to either topic.
+void Consumer::Fetcher::follow_topic(const TopicPartition& partition, Position& position) {
+    const Uuid id = cluster_.view().find_topic(partition.topic)->id;
+    if (id.is_zero() || id == position.topic_id) return;
+    if (!position.chunks.empty() || !position.records.empty()) return;
+    if (config_.out_of_range == OutOfRange::fail) return;
+    std::deque<Bookmark>& bookmarks = position.bookmarks;
+    if (std::exchange(position.is_read_by_id, false)) {
+        if (bookmarks.size() == bookmarks_max) bookmarks.pop_front();
+        bookmarks.push_back({position.topic_id, position.consumed, position.consumed_epoch});
+    }
+    const auto known = std::ranges::find(bookmarks, id, &Bookmark::topic_id);
+    if (known == bookmarks.end()) return;
+    position.looking_for.reset();
+    position.refusal.reset();
+    position.topic_id = id;
+    position.consumed = position.decoded = position.fetched = known->offset;
+    position.consumed_epoch = position.fetched_epoch = known->leader_epoch;
+}
+
 void Consumer::Fetcher::pump() {
     const Instant now = runtime_.clock.now();
     std::map<NodeId, std::vector<Positions::iterator>> wanted;
@@ -141,6 +169,7 @@ void Consumer::Fetcher::pump() {
         }
         const std::optional<NodeId> leader = cluster_.view().leader_of(entry->first);
         position.asked_leader = leader;
+        if (leader.has_value()) follow_topic(entry->first, position);
         if (!leader.has_value()) {
             again_later(position);
             want_metadata();
@@ -317,6 +346,14 @@ void Consumer::Fetcher::take_topic(const protocol::FetchResponse::Topic& topic,
     for (const auto& partition : topic.partitions) {
         const auto one = open.find(TopicPartition{name, partition.partition_index});
         if (one == open.end()) continue;
+        Position* const position = find(one->second);
+        const bool has_topic = partition.error_code == protocol::WireError::none ||
+                               partition.error_code == protocol::WireError::offset_out_of_range;
+        if (position != nullptr && has_topic) {
+            position->is_read_by_id = known != nullptr;
+            std::erase_if(position->bookmarks,
+                          [&](const Bookmark& one) { return one.topic_id == position->topic_id; });
+        }
         take(one->second, partition);
         open.erase(one);
     }
@@ -328,7 +365,7 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     if (position == nullptr) return;
     position->last_fetch_error = answer.error_code;
     if (answer.error_code == WireError::offset_out_of_range) {
-        if (asked.leader_epoch < position->start_epoch) {
+        if (asked.leader_epoch < position->fetched_epoch) {
             confirm_leader(asked, *position);
             again_later(*position);
             return want_metadata();
@@ -349,7 +386,6 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
         error_ = error;
         return;
     }
-    position->start_epoch = no_leader_epoch;
     position->high_watermark = answer.high_watermark;
     position->last_stable_offset = answer.last_stable_offset;
     const bool is_empty = !answer.records.has_value() || answer.records->empty();
@@ -374,10 +410,11 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
         return again_later(*position);
     }
     position->fetched = *next;
+    position->fetched_epoch = chunk.last_epoch();
     position->chunks.push_back(std::move(chunk));
 }
 
-// A leader whose epoch is below that of the start offset may be deposed, and lack the latest
+// A leader whose epoch is below that of our position may be deposed, and lack the latest
 // records. But the epoch also seems too low if the metadata has no epochs, or if the offset was
 // committed for a deleted topic of the same name. Then no later leader exists, and the consumer
 // would wait for ever. So the next refusal counts if no broker knows of a later leader.
@@ -387,7 +424,7 @@ void Consumer::Fetcher::confirm_leader(const Asked& asked, Position& position) {
         Position* const found = find(asked);
         if (found == nullptr) return;
         found->is_confirming = false;
-        if (is_confirmed) found->start_epoch = no_leader_epoch;
+        if (is_confirmed) found->fetched_epoch = no_leader_epoch;
     };
     cluster_.confirm({asked.partition, asked.leader, asked.leader_epoch},
                      gate_.wrap(std::move(done)));
@@ -406,7 +443,8 @@ void Consumer::Fetcher::out_of_range(const TopicPartition& partition, Position& 
     }
     ++counters_.reset_count;
     position.topic_id = {};
-    position.consumed_epoch = no_leader_epoch;
+    position.is_read_by_id = false;
+    position.consumed_epoch = position.fetched_epoch = no_leader_epoch;
     if (config_.out_of_range == OutOfRange::latest) {
         position.looking_for = Latest{};
     } else {

@@ -29,6 +29,9 @@ public:
     // The offset after the last complete batch; empty without a complete batch.
     std::optional<Offset> next_offset() const;
 
+    // The leader epoch of the last complete batch.
+    LeaderEpoch last_epoch() const;
+
     // Decodes the next batch: appends its records from `position` on, and advances `position`.
     // Returns false at the end. Control batches have no records for the application.
     Expected<bool, ClientError> decode_next(const TopicPartition& partition,
@@ -82,19 +85,28 @@ private:
         Uuid topic_id;
     };
 
+    // How far the consumer has read another topic of the same name.
+    struct Bookmark {
+        Uuid topic_id;
+        Offset offset;
+        LeaderEpoch leader_epoch;
+    };
+
     // An assigned partition. consumed <= decoded <= fetched; each is the offset of a next record.
     struct Position {
         std::optional<StartAt> looking_for;  // until ListOffsets returns
         std::optional<Refusal> refusal;      // if that has caused the search
         bool is_asked = false;               // a Fetch or ListOffsets is in flight
         std::uint64_t generation = 0;        // ignores responses to requests from before a seek
-        Uuid topic_id;  // the topic of these offsets; zero until the first Fetch
+        Uuid topic_id;                   // the topic of these offsets; zero until the first Fetch
+        bool is_read_by_id = false;      // a response has confirmed `topic_id`
+        std::deque<Bookmark> bookmarks;  // see follow_topic()
         Offset consumed = no_offset;
         Offset decoded = no_offset;
         Offset fetched = no_offset;
         LeaderEpoch consumed_epoch = no_leader_epoch;
-        LeaderEpoch start_epoch = no_leader_epoch;  // until the first Fetch succeeds
-        bool is_confirming = false;                 // see confirm_leader()
+        LeaderEpoch fetched_epoch = no_leader_epoch;  // of the batch before `fetched`
+        bool is_confirming = false;                   // see confirm_leader()
         std::uint64_t passed_over_count = 0;  // responses in a row without room for its records
         protocol::WireError last_fetch_error = protocol::WireError::none;
         std::optional<Offset> high_watermark;
@@ -125,6 +137,7 @@ private:
     void pump_soon();
     void pump();
     bool is_recreated(const TopicPartition& partition, const Position& position) const;
+    void follow_topic(const TopicPartition& partition, Position& position);
     bool may_fetch(const Position& position) const;
 
     void look_up(NodeId leader, const TopicPartition& partition, Position& position);

@@ -1,15 +1,11 @@
 #include "tests/core/client/fake_broker.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::client {
-namespace {
 
 using protocol::WireError;
-
-constexpr Uuid orders_id{7, 7};
-
-}  // namespace
 
 void FakeBroker::handle(const rpc::ConnectionFacts&, rpc::Request request) {
     switch (request.header.request_api_key) {
@@ -126,11 +122,12 @@ WireError FakeBroker::keep(std::int32_t partition, const Payload& records, std::
 void FakeBroker::append(std::int32_t partition, const Bytes& batch) {
     Log& log = logs[partition];
     const auto view = protocol::BatchView::read(batch.view());
-    log.batches.push_back(protocol::assigned_copy(*view,
-                                                  {.base_offset = Offset{log.end},
-                                                   .leader_epoch = LeaderEpoch{0},
-                                                   .timestamp_type = view->timestamp_type(),
-                                                   .max_timestamp = view->max_timestamp()}));
+    log.batches.push_back(
+        protocol::assigned_copy(*view,
+                                {.base_offset = Offset{log.end},
+                                 .leader_epoch = std::max(log.leader_epoch, LeaderEpoch{0}),
+                                 .timestamp_type = view->timestamp_type(),
+                                 .max_timestamp = view->max_timestamp()}));
     log.end += view->last_offset_delta() + 1;
 }
 

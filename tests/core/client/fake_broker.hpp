@@ -44,6 +44,7 @@ public:
     void append(std::int32_t partition, const Bytes& batch);
 
     std::map<std::int32_t, Log> logs;  // partitions of the topic "orders"
+    Uuid orders_id{7, 7};
 
     // Responses for the next Produce requests, one each. `drop` stores the records, then closes the
     // connection; `lose` does not store them. `garble` stores them, then sends an empty response.

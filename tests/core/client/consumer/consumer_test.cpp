@@ -97,6 +97,23 @@ TEST_F(ConsumerTest, DiscardsTheFetchedRecordsOfARemovedPartition) {
     EXPECT_TRUE(poll()->empty());
 }
 
+TEST_F(ConsumerTest, KeepsItsPlaceIfOutdatedMetadataShowsADeletedTopic) {
+    broker_.append(0, batch_of(0, 10));
+    make({.out_of_range = OutOfRange::earliest});
+    consumer_->add({partition_, Earliest{}});
+    ASSERT_EQ(take(10), numbers(0, 10));
+
+    const Uuid present_id = std::exchange(broker_.orders_id, Uuid{6, 6});
+    broker_.fetch_errors.assign(1000, WireError::unknown_topic_id);
+    ASSERT_TRUE(run_until(
+        [&] { return broker_.fetched.back().topics.front().topic_id == broker_.orders_id; }));
+    broker_.orders_id = present_id;
+    broker_.fetch_errors.assign(1, WireError::unknown_topic_id);
+    broker_.append(0, batch_of(10, 5));
+
+    EXPECT_EQ(take(5), numbers(10, 15));
+}
+
 // Node 1 has the offsets 0 to 9, and the client takes its metadata from there.
 class TwoBrokersTest : public ConsumerTest {
 protected:
@@ -130,6 +147,20 @@ TEST_F(TwoBrokersTest, KeepsItsPositionIfAnOutdatedLeaderLacksIt) {
     make({});
 
     consumer_->add({partition_, Offset{20}, LeaderEpoch{1}});
+
+    expect_to_stay_at_20();
+}
+
+TEST_F(TwoBrokersTest, KeepsItsPositionIfALeaderIsOlderThanTheRecordsThatItHasRead) {
+    const FakeBroker::Log outdated = broker_.logs[0];
+    broker_.logs[0].leader_epoch = second_.logs[0].leader_epoch = LeaderEpoch{1};
+    broker_.append(0, batch_of(10, 10));
+    broker_.logs[0].leader_epoch = LeaderEpoch{0};
+    make({.out_of_range = OutOfRange::earliest});
+    consumer_->add({partition_, Earliest{}});
+    ASSERT_EQ(take(20), numbers(0, 20));
+
+    broker_.logs[0] = outdated;
 
     expect_to_stay_at_20();
 }
