@@ -712,29 +712,57 @@ void Replica::delete_records(Offset offset, Duration timeout, Answer<DeleteRecor
     run({DeleteRecords{token, offset, timeout}});
 }
 
+namespace {
+
+// A follower keeps its last record until its leader has compared it. Suppose that an unclean
+// election has replaced 0 to 6. With an empty log at 7, this replica could join the ISR without the
+// new records below 7. The scenario `retention-before-comparison` checks it.
+Offset retention_limit(const State& state) {
+    const bool is_uncompared = state.role == Role::follower && state.leader != no_node &&
+                               state.leader_log_start == no_offset &&
+                               state.log_start < state.log_end;
+    return is_uncompared ? std::min(state.high_watermark, state.log_end - 1) : state.high_watermark;
+}
+
+bool has_uncopied_below_start(const State& state, const storage::PartitionLog& log) {
+    return std::ranges::any_of(log.segments(), [&](const storage::SegmentSummary& one) {
+        return one.size_bytes > 0 && one.end > state.copied_end && one.end <= state.log_start;
+    });
+}
+
+}  // namespace
+
 // Retention stops at the high watermark. Followers may not have fetched the records above it, and
 // would skip them if the leader deleted them. `move_log_start` asserts it.
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
-    // A follower keeps its last record until its leader has compared it. Suppose that an unclean
-    // election has replaced 0 to 6. With an empty log at 7, this replica could join the ISR without
-    // the new records below 7. The scenario `retention-before-comparison` checks it.
-    const State& own = partition_->state();
-    const bool is_uncompared = own.role == Role::follower && own.leader != no_node &&
-                               own.leader_log_start == no_offset && own.log_start < own.log_end;
-    log_.apply_retention(
-        now,
-        is_uncompared ? std::min(own.high_watermark, own.log_end - 1) : own.high_watermark,
-        gate_.wrap([this, done = std::move(done)](
-                       Expected<storage::RetentionResult, IoError> result) mutable {
-            if (!result) {
-                fail(result.error());
-            } else {
-                run({LogStartMoved{result->log_start}});
-                if (setup_.settings.is_tiered) report_local_start();
-            }
-            done();
-        }));
+    const auto apply = [this, now](Offset limit, UniqueFunction<void()> applied) {
+        log_.apply_retention(
+            now,
+            limit,
+            gate_.wrap([this, applied = std::move(applied)](
+                           Expected<storage::RetentionResult, IoError> result) mutable {
+                if (!result) {
+                    fail(result.error());
+                } else {
+                    run({LogStartMoved{result->log_start}});
+                    if (setup_.settings.is_tiered) report_local_start();
+                }
+                applied();
+            }));
+    };
+    if (!setup_.settings.is_tiered || !has_uncopied_below_start(*state(), log_))
+        return apply(retention_limit(*state()), std::move(done));
+    // Suppose that the store has 0 to 5, and that the segments up to 13 go with a log start of 14.
+    // If a crash brought the old start back, consumers would get stuck at 6. The scenario
+    // `hole-between-the-tiers` checks it.
+    auto saved = [this, apply, start = state()->log_start] {
+        if (is_closing_ || has_failed_) return;
+        const Offset limit = retention_limit(*state());
+        apply(state()->log_start == start ? limit : std::min(limit, start), [] {});
+    };
+    listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(std::move(saved)));
+    done();
 }
 
 void Replica::expire_producers(WallTime now) {
