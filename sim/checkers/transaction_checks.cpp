@@ -5,6 +5,7 @@
 #include "core/trace/kinds/transaction.hpp"
 #include "sim/properties/groups.hpp"
 #include "sim/properties/transactions.hpp"
+#include "sim/properties/uncompacted_log.hpp"
 
 #include <fmt/format.h>
 
@@ -122,8 +123,12 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::TransactionChanged& e) {
             const auto open = states_.find(e.transactional_id);
-            if (open != states_.end() && e.reason == coordinator::transaction::timeout_reason)
-                timeouts_[open->first] = {{e.producer_id, e.producer_epoch}, open->second.started};
+            if (open == states_.end() || e.reason != coordinator::transaction::timeout_reason)
+                return;
+            const WallTime time = conditions_.group_history().are_clocks_exact()
+                                      ? WallTime::from_milliseconds(wall_ms(world_.now()))
+                                      : open->second.started;
+            timeouts_[open->first] = {{e.producer_id, e.producer_epoch}, time};
         },
         [&](const kinds::MarkerAppended& e) { see_appended(of(e), e); });
 }
@@ -176,9 +181,12 @@ void TransactionChecks::see_states(const Partition& log, const CommittedBatch& b
         const auto* const next = found == states_.end() ? nullptr : &found->second;
         if (next != nullptr && *next == earlier) continue;
         if (next == nullptr) history_.transactions().expired(id);
-        const bool has_timed_out = next != nullptr &&
-                                   next->phase == coordinator::transaction::Phase::prepare_abort &&
-                                   timeouts_[id] == std::pair(next->producer, earlier.started);
+        // A deposed coordinator's timer can propose the abort that its successor has just written
+        // for an InitProducerId. Only the time tells the two records apart.
+        const auto [aborted, time] = timeouts_[id];
+        const bool has_timed_out =
+            next != nullptr && next->phase == coordinator::transaction::Phase::prepare_abort &&
+            aborted == next->producer && (time == earlier.started || time == next->updated);
         const bool are_clocks_exact = conditions_.group_history().are_clocks_exact();
         note_of_coordinator(property::transaction_state_follows,
                             log,

@@ -105,8 +105,8 @@ private:
     ProducerLedgers producers_;
     coordinator::transaction::Transactions states_;  // as committed, by transactional id
 
-    // The last abort that a timer has proposed for each id: its producer, and the start of the
-    // transaction. A fail-over can lose it.
+    // The last abort that a timer has proposed for each id: its producer, and its time. If the
+    // clocks are inexact, the time is the start of the transaction. A fail-over can lose the abort.
     std::map<std::string, std::pair<coordinator::transaction::Producer, WallTime>> timeouts_;
     std::map<TopicPartition, Partition> partitions_;
 };
