@@ -716,9 +716,10 @@ namespace {
 
 // A follower keeps its last record until its leader has compared it. Suppose that an unclean
 // election has replaced 0 to 6. With an empty log at 7, this replica could join the ISR without the
-// new records below 7. The scenario `retention-before-comparison` checks it.
+// new records below 7. Without a leader, that election may still come. The scenarios
+// `retention-before-comparison` and `retention-without-a-leader` check it.
 Offset retention_limit(const State& state) {
-    const bool is_uncompared = state.role == Role::follower && state.leader != no_node &&
+    const bool is_uncompared = state.role == Role::follower &&
                                state.leader_log_start == no_offset &&
                                state.log_start < state.log_end;
     return is_uncompared ? std::min(state.high_watermark, state.log_end - 1) : state.high_watermark;
