@@ -282,7 +282,7 @@ public:
         if (dice_.percent(30)) add_rare_line(phase, "clients", brief_process_faults(false));
     }
 
-    // Whoever has a role loses it again and again, so that some terms get no record. A leader that
+    // The holder of a role loses it again and again, so some terms get no record. A leader that
     // is first cut off leaves records that it must truncate when it returns.
     void add_short_terms() {
         const std::vector<std::string> roles = server_roles();

@@ -108,7 +108,7 @@ private:
     std::int32_t index_ = 0;
     std::vector<std::string> replicas_;
     Duration gap_;   // about the time between two rounds
-    Duration time_;  // of the present round
+    Duration time_;  // when the present round begins
     std::vector<Branch> steps_;
 };
 

@@ -81,7 +81,7 @@ private:
     Instant end_;
     std::vector<Duration> timeouts_;  // empty unless a line needs them
     std::optional<Rarity> rarity_;    // empty unless a line needs it
-    std::vector<std::string> names_;  // of the nodes that a `chaos at` line can name
+    std::vector<std::string> names_;  // the nodes that a `chaos at` line can name
     Duration round_trip_;             // a slow one, with a sync at the far end
     std::deque<Line> lines_;
     std::deque<Budget> budgets_;

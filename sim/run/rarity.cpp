@@ -31,7 +31,7 @@ void add_words_and_flags(trace::AnyKind kind, StableHash& sort) {
         if (meaning == trace::FieldSort::word || meaning == trace::FieldSort::boolean)
             sort.add(trace::field_of(kind, fields.encoding.fields[at].name)->value);
     }
-    // The same change means something else in the log of a coordinator or of the quorum.
+    // A change means something else in the log of a coordinator or of the quorum.
     const std::string* const topic = kind.field<std::string>("topic");
     if (topic != nullptr && topic->starts_with("__")) sort.add(*topic);
 }

@@ -105,7 +105,7 @@ private:
         Offset decoded = no_offset;
         Offset fetched = no_offset;
         LeaderEpoch consumed_epoch = no_leader_epoch;
-        LeaderEpoch fetched_epoch = no_leader_epoch;  // of the batch before `fetched`
+        LeaderEpoch fetched_epoch = no_leader_epoch;  // the batch before `fetched` has it
         bool is_confirming = false;                   // see confirm_leader()
         std::uint64_t passed_over_count = 0;  // responses in a row without room for its records
         protocol::WireError last_fetch_error = protocol::WireError::none;

@@ -112,7 +112,7 @@ private:
     std::map<PartitionId, std::size_t> places_;
     std::map<PartitionId, std::size_t> futures_;  // where replicas are moving to
     std::map<ReactorId, Failed> subscribers_;
-    std::optional<IoError> first_failure_;  // of unlist() in the first directory; the node stops
+    std::optional<IoError> first_failure_;  // unlist() has failed in the first directory
     Outbox outbox_;
 };
 
