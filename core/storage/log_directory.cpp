@@ -557,8 +557,17 @@ void LogDirectory::State::remove_listed(const std::string& folder,
 void LogDirectory::State::write_checkpoint(CheckpointKind kind,
                                            const OffsetCheckpoint& offsets,
                                            runtime::IoDone<void> done) {
-    checkpoints_[static_cast<std::size_t>(kind)]->write(bytes_of(encode_offset_checkpoint(offsets)),
-                                                        gate_.wrap(std::move(done)));
+    std::unique_ptr<AtomicFile>& file = checkpoints_[static_cast<std::size_t>(kind)];
+    // The deletion of a topic writes a checkpoint, and goes on if the disk is full. If that error
+    // stayed with the file, the next checkpoint would stop the broker although it has room again.
+    auto written = [this, kind, &file, done = std::move(done)](
+                       Expected<void, IoError> outcome) mutable {
+        if (!outcome && outcome.error().code == IoCode::full && file->is_idle())
+            file =
+                std::make_unique<AtomicFile>(runtime_.executor, runtime_.disk, in(file_of(kind)));
+        done(std::move(outcome));
+    };
+    file->write(bytes_of(encode_offset_checkpoint(offsets)), gate_.wrap(std::move(written)));
 }
 
 // The lock is released last. Otherwise another process could begin to write, and this marker would

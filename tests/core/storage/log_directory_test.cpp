@@ -240,6 +240,19 @@ TEST_F(LogDirectoryTest, MergesConcurrentWritesOfACheckpoint) {
     EXPECT_EQ(as_text(file->view()), "0\n1\norders 0 50\n");
 }
 
+TEST_F(LogDirectoryTest, WritesACheckpointAgainOnceAFullDiskHasRoom) {
+    must_open();
+    const sim::FaultId full = lab_.lab().world().inject(sim::FullDisk{NodeId(1), 0});
+    ASSERT_FALSE(checkpoint(CheckpointKind::recovery_point, {{orders, Offset(1)}}));
+    lab_.lab().world().heal(full);
+
+    EXPECT_TRUE(checkpoint(CheckpointKind::recovery_point, {{orders, Offset(2)}}));
+
+    const auto file = lab_.lab().image().contents("node/data/recovery-point-offset-checkpoint");
+    ASSERT_TRUE(file);
+    EXPECT_EQ(as_text(file->view()), "0\n1\norders 0 2\n");
+}
+
 // At each boundary of opening, creating, checkpointing and deleting: changes that were reported as
 // finished survive a loss of power, and the directory opens again.
 TEST_F(LogDirectoryTest, SurvivesAPowerLossAtEveryBoundary) {
