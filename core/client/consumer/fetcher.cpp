@@ -536,8 +536,9 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
             position.records.clear();
             position.chunks.clear();
             position.fetched = position.decoded = position.consumed;
+            position.fetched_epoch = position.consumed_epoch;
             position.generation = ++last_generation_;
-            position.is_asked = false;
+            position.is_asked = position.is_confirming = false;
             again_later(position);
             break;
         }
