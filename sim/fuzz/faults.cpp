@@ -297,7 +297,8 @@ public:
             if (time + lead >= phase.to) return;
             if (do_logs_diverge) cut_off_from_followers(time + lead / 3, role, lead * 3 / 4);
             time = time + lead;
-            add_at(time, *dice_.pick(kinds), role, dice_.magnitude(term / 8, term * 2));
+            const FaultKind& kind = *dice_.pick(kinds);
+            add_at(time, kind, role, dice_.magnitude(term / 8, term * 2));
         }
     }
 
