@@ -74,8 +74,9 @@ void FollowerFeeds::set_position(FeedId id, Feed& feed, const PartitionRead& rea
         feed.outside.insert(read.partition);
     }
     Entry& entry = at->second;
-    // The follower ignores responses to outdated requests, and then needs these offsets again.
-    if (read.offset <= entry.read.offset) entry.high_watermark = no_offset;
+    // The follower ignores responses to its earlier positions, whether it has moved forwards or
+    // backwards. An idle partition would never repeat the high watermark that it has missed.
+    entry.high_watermark = no_offset;
     entry.log_start = std::min(entry.log_start, read.log_start);
     entry.read = read;
     entry.is_compared = false;

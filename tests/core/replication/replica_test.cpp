@@ -259,6 +259,39 @@ TEST_F(ReplicaTest, AFollowerDoesNotKeepTheResponseInMemory) {
     EXPECT_EQ(response.use_count(), 1);
 }
 
+// A follower drops the response to a position from which it has moved on.
+TEST_F(ReplicaTest, AFeedRepeatsTheHighWatermarkForEachNewPosition) {
+    append_and_wait(0);
+    lead(1);
+    replica_->lead({LeaderEpoch(1), {NodeId(1), NodeId(2)}, {NodeId(1)}, NodeId(1), 1});
+    const auto find = [this](const PartitionId&) { return replica_.get(); };
+    MetadataTopic remote_metadata(runtime_, "PLAINTEXT");
+    RemoteReads remote(runtime_, remote_metadata, TieringRule::correct, find, {});
+    FetchJoin fetches(runtime_, {find, {}}, remote);
+    Throttle throttle;
+    FollowerFeeds feeds(runtime_, NodeId(1), fetches, throttle, find);
+    const auto high_watermarks_at = [&](Offset offset) {
+        std::vector<Offset> sent;
+        feeds.start({.feed = FeedId(1),
+                     .follower = {.node = NodeId(2)},
+                     .reads = {{.partition = {},
+                                .offset = offset,
+                                .current_leader_epoch = LeaderEpoch(1),
+                                .log_start = Offset(0)}},
+                     .forgotten = {},
+                     .max_wait = Duration::seconds(2)},
+                    [&](const std::vector<FeedResult>& results) {
+                        for (const auto& [partition, result] : results)
+                            sent.push_back(result.high_watermark);
+                    });
+        lab_.run();
+        return sent;
+    };
+
+    EXPECT_THAT(high_watermarks_at(Offset(0)), ElementsAre(Offset(1)));
+    EXPECT_THAT(high_watermarks_at(Offset(1)), ElementsAre(Offset(1)));
+}
+
 // One replica stands for all partitions of the feed.
 TEST_F(ReplicaTest, AnIdleFeedLooksOnlyAtPartitionsWhoseIsrLacksTheFollower) {
     const std::vector<NodeId> both{NodeId(1), NodeId(2)};
