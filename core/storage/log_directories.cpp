@@ -160,6 +160,12 @@ void LogDirectories::merge() {
             sorted.emplace(found.name, found)->second.directory = index;
         }
     }
+    // These lines are of folders that were given up, not lost (LogDirectory::note_still_listed).
+    auto& listed = all.checkpoints[static_cast<std::size_t>(CheckpointKind::recovery_point)];
+    for (const auto& directory : directories_) {
+        for (const auto& [path, folder] : directory->marked_folders())
+            listed.erase(folder.name);
+    }
     for (auto& [name, found] : sorted)
         all.partitions.push_back(std::move(found));
     std::exchange(done_, {})(std::move(all));

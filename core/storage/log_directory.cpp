@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <deque>
+#include <set>
 #include <utility>
 
 namespace glasslog::storage {
@@ -53,6 +54,12 @@ bool is_file_of_partition(const runtime::DirectoryEntry& entry) {
     return entry.name.find_first_not_of("0123456789") == 20 ||
            entry.name.starts_with("partition.metadata") ||
            entry.name.starts_with("leader-epoch-checkpoint");
+}
+
+// The unique part of a marked folder begins with 16 zeros, which no random UUID does.
+bool is_marked(std::string_view folder) {
+    const std::size_t dot = folder.rfind('.');
+    return dot != std::string_view::npos && folder.substr(dot).starts_with(".0000000000000000");
 }
 
 Bytes bytes_of(const std::string& text) {
@@ -111,6 +118,7 @@ public:
                           runtime::IoDone<std::string> done);
     void delete_partition(const PartitionName& name, runtime::IoDone<void> done);
     void mark_stray(const PartitionName& name, runtime::IoDone<void> done);
+    void unmark(const std::string& folder);
     void remove_later(const std::string& folder);
     void discard_copy(const std::string& folder, runtime::IoDone<void> done);
     void write_checkpoint(CheckpointKind kind,
@@ -125,6 +133,8 @@ public:
     std::string in(std::string_view name) const { return path_ + "/" + std::string(name); }
 
     const std::string path_;
+    std::set<PartitionName> still_listed_;  // their folders are about to be marked
+    MarkedFolders marked_;
 
 private:
     struct Opening {
@@ -172,6 +182,7 @@ private:
     void remove_listed(const std::string& folder, std::vector<runtime::DirectoryEntry> entries);
     void arm_remover();
     Uuid draw_unique();
+    std::string draw_path(const PartitionDirectoryName& folder, bool must_mark);
     Job rename_folder(const PartitionName& name, const std::string& to) const;
 
     runtime::Runtime runtime_;
@@ -364,6 +375,8 @@ void LogDirectory::State::sort_folders() {
     for (const runtime::DirectoryEntry& entry : opening_->entries) {
         if (!entry.is_directory) continue;
         auto folder = parse_partition_directory_name(entry.name);
+        if (folder && folder->kind != DirectoryKind::partition && is_marked(entry.name))
+            marked_.emplace(in(entry.name), *folder);
         if (folder && folder->kind == DirectoryKind::deleted) {
             remove_later(in(entry.name));
         } else if (!folder || folder->kind != DirectoryKind::partition) {
@@ -473,6 +486,28 @@ Uuid LogDirectory::State::draw_unique() {
     return Uuid::version_4(high, low);
 }
 
+// Returns a new path for a deleted or a stray folder.
+std::string LogDirectory::State::draw_path(const PartitionDirectoryName& folder, bool must_mark) {
+    Uuid unique = draw_unique();
+    if (must_mark) unique.high = 0;
+    std::string path =
+        in(folder.kind == DirectoryKind::deleted ? deleted_directory_name(folder.name, unique)
+                                                 : stray_directory_name(folder.name, unique));
+    if (must_mark) marked_.emplace(path, folder);
+    return path;
+}
+
+// After an error the folder keeps its mark, and the next start retries.
+void LogDirectory::State::unmark(const std::string& folder) {
+    const auto marked = marked_.extract(folder);
+    if (marked.empty()) return;
+    const std::string to = draw_path(marked.mapped(), false);
+    run(run_in_order({RenamePath{folder, to}, SyncDirectory{path_}}),
+        [this, to, kind = marked.mapped().kind](const Expected<void, IoError>& renamed) {
+            if (renamed && kind == DirectoryKind::deleted) remove_later(to);
+        });
+}
+
 Job LogDirectory::State::rename_folder(const PartitionName& name, const std::string& to) const {
     std::vector<DiskOp> operations;
     operations.emplace_back(RenamePath{in(partition_directory_name(name)), to, IfMissing::go_on});
@@ -481,7 +516,7 @@ Job LogDirectory::State::rename_folder(const PartitionName& name, const std::str
 }
 
 void LogDirectory::State::mark_stray(const PartitionName& name, runtime::IoDone<void> done) {
-    const std::string to = in(stray_directory_name(name, draw_unique()));
+    const std::string to = draw_path({name, DirectoryKind::stray}, still_listed_.erase(name) > 0);
     trace::log(runtime_.trace,
                trace::LogLevel::warning,
                "storage",
@@ -493,7 +528,7 @@ void LogDirectory::State::mark_stray(const PartitionName& name, runtime::IoDone<
 }
 
 void LogDirectory::State::delete_partition(const PartitionName& name, runtime::IoDone<void> done) {
-    const std::string to = in(deleted_directory_name(name, draw_unique()));
+    const std::string to = draw_path({name, DirectoryKind::deleted}, still_listed_.erase(name) > 0);
     run(rename_folder(name, to),
         [this, to, done = std::move(done)](Expected<void, IoError> renamed) mutable {
             if (renamed) remove_later(to);
@@ -540,7 +575,7 @@ void LogDirectory::State::remove_listed(const std::string& folder,
     std::vector<DiskOp> operations;
     for (const runtime::DirectoryEntry& entry : entries)
         operations.emplace_back(RemovePath{folder + "/" + entry.name, IfMissing::go_on});
-    operations.emplace_back(RemovePath{folder, IfMissing::go_on});
+    if (!marked_.contains(folder)) operations.emplace_back(RemovePath{folder, IfMissing::go_on});
     run(run_in_order(std::move(operations)),
         [this, folder](const Expected<void, IoError>& removed) {
             if (removed) return;
@@ -615,6 +650,18 @@ void LogDirectory::set_file_delete_delay(Duration delay) {
 
 void LogDirectory::mark_stray(const PartitionName& name, runtime::IoDone<void> done) {
     state_->mark_stray(name, std::move(done));
+}
+
+void LogDirectory::note_still_listed(const PartitionName& name) {
+    state_->still_listed_.insert(name);
+}
+
+const MarkedFolders& LogDirectory::marked_folders() const {
+    return state_->marked_;
+}
+
+void LogDirectory::unmark(const std::string& folder) {
+    state_->unmark(folder);
 }
 
 void LogDirectory::write_checkpoint(CheckpointKind kind,

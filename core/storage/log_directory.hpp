@@ -16,6 +16,7 @@
 #include "core/storage/names.hpp"
 
 #include <array>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -75,6 +76,8 @@ struct OpenedDirectory {
     FoundPartition partition_in(const PartitionName& name, std::string path) const;
 };
 
+using MarkedFolders = std::map<std::string, PartitionDirectoryName>;
+
 class LogDirectory {
 public:
     LogDirectory(const runtime::Runtime& runtime, std::string path);
@@ -109,6 +112,17 @@ public:
     // Renames the directory to `…-stray`, durably. It is kept until an operator removes it.
     // Succeeds if the directory does not exist.
     void mark_stray(const PartitionName& name, runtime::IoDone<void> done);
+
+    // The recovery point of this partition could not be removed from a checkpoint, so a start would
+    // take the replica for lost. The next delete_partition() or mark_stray() therefore marks the
+    // name of its folder, which needs no room on the disk. A marked folder is emptied, but stays.
+    void note_still_listed(const PartitionName& name);
+
+    // Returns the marked folders by their paths, including those of earlier processes.
+    const MarkedFolders& marked_folders() const;
+
+    // Gives the folder an ordinary name. Called when no checkpoint has its old line.
+    void unmark(const std::string& folder);
 
     // Replaces the whole checkpoint; durable when `done` runs.
     void write_checkpoint(CheckpointKind kind,

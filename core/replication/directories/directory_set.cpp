@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::replication {
@@ -60,7 +61,8 @@ void DirectorySet::report_place(const PartitionId& id) {
 // Unlists a replica of the directory `home` in all directories from `index` on: the first one lists
 // all replicas, and another one can still list a replica that has moved away. Where another topic
 // has a folder with this name, the line is that topic's. A full disk does not keep the folder,
-// because its deletion makes room.
+// because its deletion makes room; the new name of the folder then voids the line. The test
+// `AFolderThatWasGivenUpOnAFullDiskDoesNotCountAsLost` checks it.
 void DirectorySet::unlist(const storage::PartitionName& name,
                           std::size_t home,
                           std::size_t index,
@@ -74,6 +76,7 @@ void DirectorySet::unlist(const storage::PartitionName& name,
                 first_failure_ = outcome.error();
                 return done(std::move(outcome));
             }
+            if (!outcome) directories_.at(home).note_still_listed(name);
             if (!outcome && index > 0) fail(index, outcome.error());
             unlist(name, home, index + 1, std::move(done));
         };
@@ -129,6 +132,25 @@ void DirectorySet::mark_stray(const ReplicaFolder& folder, Done done) {
     member.host->mark_stray(folder.name, reply_of(*folder.directory, std::move(done)));
 }
 
+// A checkpoint that begins after a folder was marked lacks its line. Once all directories have it,
+// the mark must go, or it would hide the loss of a later folder with that name.
+DirectorySet::Done DirectorySet::unmark_before(Done done) {
+    std::vector<std::pair<std::size_t, std::string>> marked;
+    for (std::size_t index = 0; index < members_.size(); ++index) {
+        for (const auto& [path, folder] : directories_.at(index).marked_folders())
+            marked.emplace_back(index, path);
+    }
+    return
+        [this, marked = std::move(marked), done = std::move(done)](DirectoryReply reply) mutable {
+            const auto has_failed = [](const Member& one) { return one.failure.has_value(); };
+            if (reply.outcome && std::ranges::none_of(members_, has_failed)) {
+                for (const auto& [index, path] : marked)
+                    directories_.at(index).unmark(path);
+            }
+            done(std::move(reply));
+        };
+}
+
 void DirectorySet::checkpoint(ReactorId reactor,
                               storage::CheckpointKind kind,
                               std::vector<storage::OffsetCheckpoint> offsets,
@@ -139,6 +161,7 @@ void DirectorySet::checkpoint(ReactorId reactor,
         Done done;
     };
 
+    if (kind == storage::CheckpointKind::recovery_point) done = unmark_before(std::move(done));
     const auto progress =
         std::make_shared<Progress>(Progress{members_.size(), {}, std::move(done)});
     const auto written = [progress](DirectoryReply reply) {

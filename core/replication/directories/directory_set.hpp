@@ -102,6 +102,7 @@ private:
                 std::size_t index,
                 runtime::IoDone<void> done);
     runtime::IoDone<void> reply_of(std::size_t directory, Done done);
+    Done unmark_before(Done done);
 
     runtime::Runtime runtime_;
     storage::LogDirectories& directories_;

@@ -213,6 +213,54 @@ TEST(DirectorySetTest, DeletesATopicOnAFullDisk) {
     EXPECT_THAT(lab.folders("data2"), testing::Each(testing::EndsWith("-delete")));
 }
 
+// Restarts after a crash. Returns how many replicas the start takes for lost.
+std::size_t count_lost_at_start(TwoDirectories& lab) {
+    lab.crash(sim::CrashModel{});
+    EXPECT_TRUE(lab.start()) << lab.open_error;
+    storage::OffsetCheckpoint listed = lab.options.opened->checkpoints.at(
+        static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
+    for (const storage::FoundPartition& found : lab.options.opened->partitions)
+        listed.erase(found.name);
+    return listed.size();
+}
+
+TEST(DirectorySetTest, AFolderThatWasGivenUpOnAFullDiskDoesNotCountAsLost) {
+    for (const bool is_stray : {false, true}) {
+        TwoDirectories lab;
+        list_two_replicas(lab);
+        if (is_stray) lab.crash(std::nullopt);
+        if (is_stray) lab.lose_metadata();
+        const sim::FaultId fault = lab.lab().world().inject(sim::FullDisk{NodeId(1), 0});
+        is_stray ? void(lab.start()) : lab.remove("orders");
+        lab.manager().on_failure([](const IoError&) {});
+        lab.pass(Duration::seconds(61));
+        lab.lab().world().heal(fault);
+
+        EXPECT_EQ(count_lost_at_start(lab), 0U) << is_stray;
+    }
+}
+
+TEST(DirectorySetTest, ALaterFolderOfThatNameCountsAsLostAgain) {
+    TwoDirectories lab;
+    lab.log_directories.pop_back();
+    lab.create("orders");
+    ASSERT_TRUE(lab.start() && lab.stop() && lab.start());
+    const sim::FaultId fault = lab.lab().world().inject(sim::FullDisk{NodeId(1), 0});
+    lab.remove("orders");
+    lab.pass();
+    lab.lab().world().heal(fault);
+    lab.create("orders");
+    lab.append(lab.id("orders"), {});
+    lab.pass(Duration::seconds(125));
+    EXPECT_THAT(lab.folders("data"), ElementsAre("orders-0"));
+    ASSERT_TRUE(lab.stop());
+
+    ASSERT_TRUE(lab.lab().image().rename("data/orders-0", "orders-0").has_value());
+    ASSERT_TRUE(lab.lab().image().sync_directory("data").has_value());
+
+    EXPECT_EQ(count_lost_at_start(lab), 1U);
+}
+
 TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
     TwoDirectories lab;
     ASSERT_TRUE(lab.start());
