@@ -25,6 +25,24 @@ PartitionName name_of(const std::string& directory) {
     return parsed ? std::move(parsed->name) : PartitionName{last, PartitionIndex(0)};
 }
 
+// If a segment at `base` could hold only the first batches of `request`, removes and returns these.
+std::optional<AppendRequest> take_near_batches(AppendRequest& request, Offset base) {
+    const auto is_near = [base](const log::BatchFacts& facts) {
+        return facts.last_offset - base <= INT32_MAX;
+    };
+    if (is_near(request.facts.back()) || !is_near(request.facts.front())) return std::nullopt;
+    std::size_t count = 0;
+    std::size_t size = 0;
+    for (; is_near(request.facts[count]); ++count)
+        size += request.facts[count].size_bytes;
+    AppendRequest near{request.batches.slice(0, size),
+                       request.facts.first(count),
+                       request.kept_bytes};
+    request.batches = request.batches.slice(size, request.batches.size() - size);
+    request.facts = request.facts.subspan(count);
+    return near;
+}
+
 }  // namespace
 
 PartitionLog::State::State(const runtime::Runtime& runtime,
@@ -202,9 +220,19 @@ void PartitionLog::State::append(const AppendRequest& request, runtime::IoDone<v
         });
         return;
     }
+    // Recovery takes a narrow gap between two segments for damage (RecoveryJob::has_hole). So the
+    // batches within reach are appended first, and only a wide gap is left between segments. A
+    // failure of their write fails the log, and with it the rest.
+    AppendRequest rest = request;
+    while (const auto near = take_near_batches(rest, log_end_))
+        roll_and_write(*near, [](const Expected<void, IoError>&) {});
+    roll_and_write(rest, std::move(done));
+}
+
+void PartitionLog::State::roll_and_write(const AppendRequest& request, runtime::IoDone<void> done) {
     if (must_roll(request)) {
         const bool is_far = request.facts.back().last_offset - log_end_ > INT32_MAX;
-        begin_segment(is_far ? first : log_end_);
+        begin_segment(is_far ? request.facts.front().base_offset : log_end_);
     }
     unwritten_.push_back(log_end_);
     record(request);

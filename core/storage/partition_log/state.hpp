@@ -101,6 +101,7 @@ private:
     void adopt(RecoveredLog& recovered);
     void trace_recovery(const OpenLog& how, const RecoveryReport& report);
     bool must_roll(const AppendRequest& request) const;
+    void roll_and_write(const AppendRequest& request, runtime::IoDone<void> done);
     void record(const AppendRequest& request);
     void write(Bytes batches, Written what, runtime::IoDone<void> done);
     void resume_reads();

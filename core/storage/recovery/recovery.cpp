@@ -5,6 +5,8 @@
 #include "core/storage/compaction/swap.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -14,6 +16,22 @@ namespace {
 
 constexpr std::string_view epoch_file = "leader-epoch-checkpoint";
 constexpr std::size_t small_file_bytes_max = 256U << 20;
+
+// The marker of a restart ends like a deleted file, so that Kafka removes it. If it outlived the
+// time under Kafka, it would delete the records that were appended meanwhile.
+constexpr std::string_view restart_suffix = ".restart.deleted";
+
+std::string restart_marker_name(Offset start) {
+    return fmt::format("{:020}{}", start.value(), restart_suffix);
+}
+
+std::optional<Offset> parse_restart_marker(std::string_view name) {
+    if (!name.ends_with(restart_suffix)) return std::nullopt;
+    name.remove_suffix(restart_suffix.size());
+    const auto segment =
+        parse_segment_file_name(fmt::format("{}{}", name, suffix(SegmentFile::log)));
+    return segment ? std::optional(segment->base) : std::nullopt;
+}
 
 bool is_junk(std::string_view name) {
     return name.ends_with(deleted_suffix) || name.ends_with(temporary_suffix) ||
@@ -159,8 +177,12 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
     const bool is_opening = !plan_.cut_at && !plan_.restart_at;
     for (const runtime::DirectoryEntry& entry : completion.entries) {
         if (entry.is_directory) continue;
-        if (is_opening && is_junk(entry.name))
+        if (const auto start = parse_restart_marker(entry.name)) {
+            plan_.restart_at = start;
+            result_->report.reason = "a restart of the log at this offset was interrupted";
+        } else if (is_opening && is_junk(entry.name)) {
             queue_.emplace_back(RemovePath{path(entry.name), {}});
+        }
         if (entry.name == epoch_file) has_epochs_ = true;
         if (const auto name = parse_segment_file_name(entry.name))
             files.emplace_back(*name, entry.size);
@@ -302,6 +324,8 @@ bool RecoveryJob::may_lack_markers() const {
 // asserts that no segment beyond the recovery point is skipped.
 Step RecoveryJob::make_plan() {
     if (plan_.restart_at) {
+        // A crash would leave the marker without the history, so write_history has its own order.
+        if (!plan_.history) mark_restart(*plan_.restart_at);
         forget_everything();
         plan_.open.log_start = *plan_.restart_at;
     }
@@ -325,6 +349,20 @@ Step RecoveryJob::make_plan() {
     if (!candidate_) producers_end_ = Offset(0);
     current_ = 0;
     return next_segment();
+}
+
+// The new start is durable before anything is deleted, and the next recovery completes the restart.
+// Suppose that a log of [7, 10) restarts at 10. After a crash, it could otherwise end below its
+// high watermark, or begin at a saved log start of 0, and would give these offsets to other records
+// if it led. The test `HasItsOldRecordsOrItsNewStartAfterAnyCrashInARestart` checks it.
+void RecoveryJob::mark_restart(Offset start) {
+    is_restart_marked_ = true;
+    queue_.emplace_back(OpenFile{scratch_slot,
+                                 path(restart_marker_name(start)),
+                                 runtime::OpenMode::create_or_append,
+                                 IfMissing::fail});
+    queue_.emplace_back(CloseFile{scratch_slot});
+    queue_.emplace_back(SyncDirectory{plan_.directory});
 }
 
 void RecoveryJob::forget_everything() {
@@ -365,6 +403,11 @@ void RecoveryJob::begin_empty(Offset base) {
     // 99 is of epoch 1. The leader would name its snapshot in every response to this Raft node,
     // which has it already. `KeepsNoEpochOfItsOldRecordsAfterAnyCrashInARestart` checks it.
     write_epochs_if_changed();
+    // The marker becomes the segment in one step, so that it can never delete new records.
+    if (is_restart_marked_) {
+        queue_.emplace_back(
+            RenamePath{path(restart_marker_name(base)), segment_path(base, SegmentFile::log)});
+    }
     for (const SegmentFile kind :
          {SegmentFile::log, SegmentFile::offset_index, SegmentFile::time_index}) {
         const FileSlot slot = kind == SegmentFile::log ? active_slot : scratch_slot;
@@ -417,6 +460,8 @@ Step RecoveryJob::finish_log() {
         found_.clear();
         for (const Segment& segment : log.segments)
             found_.push_back({.base = segment.base});
+        // An opened log has its start from the checkpoint, but a truncation from memory.
+        if (plan_.cut_at) mark_restart(log.log_start);
         forget_everything();
         begin_empty(log.log_start);
         log.log_end = log.log_start;

@@ -32,6 +32,7 @@
 // 5. Snapshots and epochs of records that are gone are neither used nor kept (next_snapshot,
 //    accept, remove_snapshots).
 // 6. What is kept is synced before the log is used (scan_ended, finish_log).
+// 7. A log that is emptied saves its new start before it deletes anything (mark_restart).
 //
 // Rule 1 relies on the recovery point, which PartitionLog advances only over durable segments
 // (partition_log/state.hpp).

@@ -81,6 +81,7 @@ private:
     Step load_snapshot();
     bool may_lack_markers() const;
     Step make_plan();
+    void mark_restart(Offset start);
     void forget_everything();
     void write_history(const History& history);
     void begin_empty(Offset base);
@@ -131,6 +132,7 @@ private:
     std::set<Offset> snapshots_;
     bool has_epochs_ = false;
     bool must_write_epochs_ = false;
+    bool is_restart_marked_ = false;
     std::optional<Offset> candidate_;  // snapshot being read
     bool has_damaged_file_ = false;    // a snapshot, a .txnindex or the epoch checkpoint
     Offset producers_end_{0};          // where the snapshot in use ends; later batches are replayed

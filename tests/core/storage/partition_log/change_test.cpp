@@ -259,6 +259,64 @@ TEST(PartitionLogChangeTest, KeepsABatchThatEndsJustBeyondTheReachOfASegment) {
     EXPECT_EQ(lab.must_open().log_end, Offset(far + 2));
 }
 
+// One append spans more than 2^30 offsets, and follows a gap that is narrower than that.
+TEST(PartitionLogChangeTest, KeepsAWideAppendBehindANarrowGap) {
+    StorageLab lab;
+    lab.must_open();
+    const std::int64_t far = std::int64_t{INT32_MAX} + 5;
+    ASSERT_TRUE(lab.append({.base = 0}));
+    std::string wide(as_text(make_batch({.base = 10}).view()));
+    wide += as_text(make_batch({.base = far}).view());
+    const Bytes batches = Bytes::copy_of(as_bytes(wide));
+    lab.await<void>(
+        [&](auto done) { lab.log().append({batches, facts_of(batches)}, std::move(done)); });
+    ASSERT_TRUE(lab.sync());
+
+    lab.crash(sim::CrashModel{});
+
+    EXPECT_EQ(lab.must_open().log_end, Offset(far + 1));
+    EXPECT_EQ(lab.read_all(Offset(1)), wide);
+}
+
+// Restarts a log of [20, 50) at `start`, and crashes at boundary `k`. Returns false if the restart
+// has finished before.
+bool crash_in_restart(Offset start, std::optional<sim::CrashModel> model, std::uint64_t k) {
+    StorageLab lab({.segment_bytes = 400}, k + 1);
+    lab.must_open({.log_start = Offset(20)});
+    for (int i = 0; i < 3; ++i)
+        lab.append({.base = 20 + 10 * i, .count = 10, .producer = 7, .sequence = 10 * i});
+    lab.sync();
+    lab.lab().crash_at(lab.lab().boundaries() + k, model);
+    const auto restart = [&](auto done) { lab.log().restart_at(start, std::move(done)); };
+    const bool has_finished = lab.await<void>(restart).has_value();
+    lab.crash(model);
+
+    const Loaded loaded = lab.must_open();
+
+    const bool is_old = !has_finished && loaded.log_start == Offset(20);
+    EXPECT_EQ(loaded.log_start, is_old ? Offset(20) : start);
+    EXPECT_EQ(loaded.log_end, is_old ? Offset(50) : start);
+    EXPECT_EQ(lab.log().producers().find(ProducerId(7)) != nullptr, is_old);
+    const Offset end = loaded.log_end;
+    EXPECT_TRUE(lab.append({.base = end.value()}) && lab.sync());
+    lab.crash(sim::CrashModel{});
+    EXPECT_EQ(lab.must_open().log_end, end + 1) << "the restart is not repeated";
+    return !has_finished;
+}
+
+TEST(PartitionLogChangeTest, HasItsOldRecordsOrItsNewStartAfterAnyCrashInARestart) {
+    const std::vector<std::optional<sim::CrashModel>> models{
+        std::nullopt,
+        sim::CrashModel{},
+        sim::CrashModel{sim::Unsynced::suffix_lost, sim::Unsynced::subset_lost, 512}};
+    for (const int start : {5, 30, 50, 100}) {
+        for (const auto& model : models) {
+            for (std::uint64_t k = 0; crash_in_restart(Offset(start), model, k); ++k)
+                ASSERT_FALSE(HasFailure()) << "start " << start << ", boundary " << k;
+        }
+    }
+}
+
 // The process must report the error and end, also when calls wait for the truncation.
 TEST(PartitionLogChangeTest, AFailedTruncationFailsTheCallsThatWaitForIt) {
     StorageLab lab;
