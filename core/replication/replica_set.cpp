@@ -127,6 +127,13 @@ void ReplicaSet::change_topic(TopicChange before, TopicChange after) {
             if (!settings) settings = metadata::topic_settings(layers(), topic.name);
             add(topic, id.index, *settings);
         } else {
+            // A higher min.insync.replicas applies before the new ISR, which could otherwise commit
+            // without an eligible replica. A lower one applies after it, or a deposed leader could
+            // commit alone. The test `CommitsNothingBetweenANewIsrAndANewMinimumOfOneImage` checks
+            // it.
+            if (!settings) settings = metadata::topic_settings(layers(), topic.name);
+            if (settings->min_insync_replicas > replica->settings().min_insync_replicas)
+                replica->configure(*settings);
             assign_role(*replica, *is);
             if (has_forgotten_directory(was, *is, options_.node))
                 directory_.send([id](DirectorySet& set) { set.report_place(id); });

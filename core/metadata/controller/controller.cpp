@@ -116,6 +116,8 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
                                           options_.records_per_request_max));
     }
     if (is_validation(request)) decision.records.clear();
+    // These do not count towards the limit, or a large cluster could never raise its minimum.
+    add_min_isr_fences(cluster_layers(), decision.records);
     decision.replies.push_back({token, std::move(response)});
     if (!decision.records.empty()) soft_.no_op_at = at.now + options_.no_op_interval;
     decision.wake_at = soft_.next_deadline();

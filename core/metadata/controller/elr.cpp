@@ -14,8 +14,8 @@ std::vector<NodeId> next_elr(const ElrStep& step) {
     // A smaller ISR commits nothing, so each replica that leaves it now, or was eligible before,
     // keeps all committed records. A leader that has not learnt of the change still waits for the
     // replica, so it commits nothing without it either. The exception is one that has restarted
-    // uncleanly, and may have lost its unsynced ones. This assumes that the leader knows the
-    // present minimum, which it may not just after a raise (docs/reference/limitations.md).
+    // uncleanly, and may have lost its unsynced ones. A leader that has learnt of the change also
+    // knows the present minimum (add_min_isr_fences).
     std::vector<NodeId> eligible = step.elr;
     eligible.insert(eligible.end(), step.isr_before.begin(), step.isr_before.end());
     std::sort(eligible.begin(), eligible.end());

@@ -4,6 +4,8 @@
 #include "core/metadata/controller/elr.hpp"
 #include "core/metadata/controller/leader_chooser.hpp"
 #include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/image_delta.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
@@ -263,6 +265,23 @@ bool is_empty(const protocol::PartitionChangeRecord& record) {
     return record == nothing;
 }
 
+bool may_raise_min_isr(const Image& before, const Record& record) {
+    if (const auto* level = std::get_if<protocol::FeatureLevelRecord>(&record))
+        return level->name == elr_version;
+    const auto* config = std::get_if<protocol::ConfigRecord>(&record);
+    return config != nullptr && config->name == settings::min_insync_replicas.key &&
+           (config->resource_type != ConfigResourceType::topic ||
+            before.find_topic(config->resource_name) != nullptr);
+}
+
+// Returns the minimum on which the ELR of a topic relies. Without the feature, nothing is eligible,
+// as with a minimum of 1.
+std::int64_t elr_min_isr(const ConfigLayers& layers, const std::string& topic) {
+    const auto level = layers.image.features.find(std::string(elr_version));
+    if (level == layers.image.features.end() || level->second == 0) return 1;
+    return topic_value(layers, topic, settings::min_insync_replicas);
+}
+
 }  // namespace
 
 std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionRef& which,
@@ -272,6 +291,39 @@ std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionR
     auto record = PartitionEditor(before, target, scope).record(which);
     if (is_empty(record)) return std::nullopt;
     return record;
+}
+
+// A leader learns the ISR from the response to AlterPartition, but the minimum from its metadata.
+// After a raise from 2 to 3, it could shrink the ISR to {A, B} and commit under the old minimum,
+// while C stays eligible. With a new partition epoch, its request is refused until it has the image
+// with the new minimum, and until then it waits for C. The test
+// `RejectsAnIsrFromALeaderThatHasNotSeenAHigherMinInsyncReplicas` checks it.
+void add_min_isr_fences(const ConfigLayers& before, std::vector<Record>& records) {
+    const auto may_raise = [&](const Record& one) { return may_raise_min_isr(before.image, one); };
+    if (std::ranges::none_of(records, may_raise)) return;
+    ImageDelta delta(before.image);
+    for (const Record& record : records)
+        delta.apply(record);
+    const Image after = delta.finish();
+    before.image.topics.for_each([&](const std::string& name, const TopicPtr& topic) {
+        const std::int64_t former = elr_min_isr(before, name);
+        if (elr_min_isr({after, before.file, before.broker}, name) <= former) return;
+        for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
+            // The minimum is capped at the number of replicas. A change of that number raises the
+            // partition epoch by itself, and so does an election.
+            const PartitionState& partition = topic->partitions[at];
+            if (partition.leader == no_node || std::ssize(partition.replicas) <= former) continue;
+            protocol::PartitionChangeRecord fence;
+            fence.topic_id = topic->id;
+            fence.partition_id = PartitionIndex(static_cast<std::int32_t>(at));
+            records.emplace_back(std::move(fence));
+        }
+    });
+}
+
+bool is_min_isr_fence(const Record& record) {
+    const auto* change = std::get_if<protocol::PartitionChangeRecord>(&record);
+    return change != nullptr && is_empty(*change);
 }
 
 }  // namespace glasslog::metadata

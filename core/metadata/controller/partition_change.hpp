@@ -4,9 +4,11 @@
 // reassignment, make replicas eligible, elect a leader, and raise the leader epoch. The functions
 // are pure. Sources: KIP-455, KIP-631, KIP-858, KIP-966; docs/explanation/controller.md.
 
+#include "core/metadata/configs/configs.hpp"
 #include "core/metadata/controller/choose_leader.hpp"
 #include "core/metadata/controller/rules.hpp"
 #include "core/metadata/image/image.hpp"
+#include "core/metadata/image/records.hpp"
 #include "core/protocol/messages/metadata_log/topic_records.hpp"
 
 #include <optional>
@@ -58,6 +60,12 @@ std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionR
                                                                 const PartitionState& before,
                                                                 const PartitionTarget& target,
                                                                 const ChangeScope& scope);
+
+// Appends a record that only raises the partition epoch, for each partition whose leader must learn
+// a higher min.insync.replicas from `records` before it changes the ISR again.
+void add_min_isr_fences(const ConfigLayers& before, std::vector<Record>& records);
+
+bool is_min_isr_fence(const Record& record);
 
 constexpr bool is_reassigning(const PartitionState& partition) {
     return !partition.adding_replicas.empty() || !partition.removing_replicas.empty();

@@ -398,7 +398,6 @@ void PromiseModel::see_deleted(NodeId node, const kinds::PartitionDeleted& delet
 void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& leader) {
     World& world = cluster_.world();
     if (!partition.accepts_commit(leader, world.now())) return;
-    const Offset before = partition.committed.end();
     partition.committed.add(leader.log);
     if (reads_records_) {
         const DiskImage& disk = world.disk(leader.machine);
@@ -411,14 +410,6 @@ void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& lea
     } else {
         partition.fate.offsets.resize(static_cast<std::size_t>(partition.committed.end().value()));
     }
-    // The controller keeps replicas eligible by a minimum that the leader does not know yet
-    // (docs/reference/limitations.md).
-    const metadata::PartitionState& state = partition.state;
-    if (partition.committed.end() == before || state.eligible_leader_replicas.empty() ||
-        leader.limits.loosest().min_isr >= min_isr_in(*image_, partition.name.topic, state))
-        return;
-    for (const NodeId node : state.eligible_leader_replicas)
-        replica_of(partition, node).shortage = {LossReason::min_isr_raised, state.leader_epoch};
 }
 
 }  // namespace glasslog::sim

@@ -13,7 +13,6 @@ void TopicLimits::loosen(const TopicLimits& other) {
     retention_ms = std::min(retention_ms, other.retention_ms);
     retention_bytes = std::min(retention_bytes, other.retention_bytes);
     delete_retention_ms = std::min(delete_retention_ms, other.delete_retention_ms);
-    min_isr = std::min(min_isr, other.min_isr);
     flush_messages = std::max(flush_messages, other.flush_messages);
     is_compacting = is_compacting || other.is_compacting;
     is_tiered = is_tiered || other.is_tiered;
@@ -29,7 +28,6 @@ TopicLimits limits_of(const metadata::ConfigLayers& layers, std::string_view top
         .retention_ms = if_deleting(all.retention_ms),
         .retention_bytes = if_deleting(all.retention_bytes),
         .delete_retention_ms = metadata::topic_value(layers, topic, settings::delete_retention_ms),
-        .min_isr = all.min_insync_replicas,
         .flush_messages = all.flush_messages,
         .is_compacting = all.is_compacting,
         .is_tiered = all.is_tiered,

@@ -10,8 +10,7 @@ namespace {
 
 // True if the controller has chosen to elect such a replica, or cannot know of the damage.
 bool is_beyond_protection(LossReason reason) {
-    return reason == LossReason::unclean_election || reason == LossReason::min_isr_raised ||
-           reason == LossReason::bit_rot;
+    return reason == LossReason::unclean_election || reason == LossReason::bit_rot;
 }
 
 }  // namespace

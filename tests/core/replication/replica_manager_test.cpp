@@ -329,6 +329,37 @@ metadata::ImagePtr image_with_replicas(std::vector<NodeId> replicas) {
     return std::make_shared<const metadata::Image>(delta.finish());
 }
 
+// The metadata with one partition on brokers 1 and 2. Its leader is the first one in sync.
+metadata::ImagePtr image_with_isr(std::vector<NodeId> isr, int min_isr, int epoch) {
+    metadata::ImageDelta delta({});
+    delta.apply(protocol::TopicRecord{"safe", Uuid{7, 7}});
+    delta.apply(protocol::ConfigRecord{metadata::ConfigResourceType::topic,
+                                       "safe",
+                                       "min.insync.replicas",
+                                       std::to_string(min_isr)});
+    delta.apply(protocol::PartitionRecord{.partition_id = PartitionIndex(0),
+                                          .topic_id = Uuid{7, 7},
+                                          .replicas = {NodeId(1), NodeId(2)},
+                                          .isr = isr,
+                                          .leader = isr.front(),
+                                          .leader_epoch = LeaderEpoch(isr.front().value()),
+                                          .partition_epoch = epoch});
+    return std::make_shared<const metadata::Image>(delta.finish());
+}
+
+TEST_F(ReplicaManagerTest, CommitsNothingBetweenANewIsrAndANewMinimumOfOneImage) {
+    ASSERT_TRUE(lab.start());
+    const PartitionId safe{Uuid{7, 7}, PartitionIndex(0)};
+    lab.manager().apply(image_with_isr({NodeId(1), NodeId(2)}, 1, 0));
+    ASSERT_EQ(lab.append(safe, {}, 1)->error, WireError::none);
+
+    lab.manager().apply(image_with_isr({NodeId(1)}, 2, 2));
+    EXPECT_EQ(lab.manager().find(safe)->high_watermark, Offset(0)) << "broker 2 is eligible";
+
+    lab.manager().apply(image_with_isr({NodeId(2)}, 1, 3));
+    EXPECT_EQ(lab.manager().find(safe)->high_watermark, Offset(0)) << "broker 2 leads";
+}
+
 // A reassignment that is cancelled and started again, before the first folder is created, and
 // before the first log is closed.
 TEST_F(ReplicaManagerTest, APartitionCanLeaveAndReturnBeforeItsFolderIsDeleted) {

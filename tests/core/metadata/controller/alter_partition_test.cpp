@@ -1,5 +1,6 @@
 // AlterPartition, ElectLeaders, reassignment and periodic elections, with three brokers.
 
+#include "core/metadata/driver/controller_shard.hpp"
 #include "tests/core/metadata/cluster_lab.hpp"
 
 #include <gmock/gmock.h>
@@ -395,6 +396,52 @@ TEST_F(PartitionsTest, ANewMinInsyncReplicasClearsTheElr) {
     lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr("safe", "1"));
 
     EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas, IsEmpty());
+}
+
+// Its leader would commit with two replicas, while the third stays eligible.
+TEST_F(PartitionsTest, RejectsAnIsrFromALeaderThatHasNotSeenAHigherMinInsyncReplicas) {
+    for (const std::string changed : {"t", ""}) {
+        const std::string name = changed.empty() ? "other" : changed;
+        if (changed.empty()) lab_.create(name, {{1, 2, 3}});
+        const auto unaware = lab_.in_sync(name, {1, 2});
+
+        lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr(changed, "3"));
+
+        EXPECT_EQ(lab_.alter_error(unaware), WireError::invalid_update_version);
+        EXPECT_EQ(lab_.alter_error(lab_.in_sync(name, {1, 2})), WireError::none);
+        EXPECT_THAT(lab_.partition(name).eligible_leader_replicas, ElementsAre(three));
+    }
+}
+
+TEST_F(PartitionsTest, RejectsAnIsrFromALeaderThatHasNotSeenTheElrEnabled) {
+    const std::string elr = "eligible.leader.replicas.version";
+    lab_.replay({protocol::FeatureLevelRecord{elr, 0}});
+    const auto unaware = lab_.in_sync("t", {1, 2});
+    lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr("t", "3"));
+    UpdateFeatures request{{}, protocol::Version(2)};
+    request.body.feature_updates.push_back({.feature = elr, .max_version_level = 1});
+
+    lab_.ask<protocol::UpdateFeaturesResponse>(request);
+
+    EXPECT_EQ(lab_.alter_error(unaware), WireError::invalid_update_version);
+}
+
+TEST_F(PartitionsTest, AHigherMinInsyncReplicasMayChangeMorePartitionsThanFitABatch) {
+    lab_.create("wide", ClusterLab::Assignments(5, {1, 2}));
+    lab_.create("single", {{1}});
+    lab_.create("own", {{1, 2}}, {{"min.insync.replicas", "1"}});
+    ControllerShard::Options options{ClusterLab::options({}), {.records_max = 3}, {}};
+    options.controller.records_per_request_max = 3;
+    ControllerShard shard(options, {.image = lab_.image()});
+
+    const auto decision =
+        shard.handle(new_min_isr("", "2"), RequestToken(1), lab_.now, lab_.image().offset + 1);
+
+    std::vector<Record> records;
+    for (const DecisionBatch& batch : decision.batches)
+        records.insert(records.end(), batch.records.begin(), batch.records.end());
+    ASSERT_EQ(records.size(), 10U) << "the value, ClearElr and six partitions, in a transaction";
+    EXPECT_TRUE(std::holds_alternative<protocol::BeginTransactionRecord>(records.front()));
 }
 
 // Otherwise it could never elect a leader again.
