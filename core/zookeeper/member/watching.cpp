@@ -53,15 +53,20 @@ Error Member::remove_watches(const Client& client, const Request& request) {
 // it has seen, and a watch whose znode is newer fires at once. A setData stamps its znode with its
 // zxid, and a creation or deletion the parent, so the comparison finds them. The property
 // `watch-before-value` checks it. As in ZooKeeper, a znode that was created and deleted in between
-// goes unnoticed, and persistent watches report nothing. Unlike fire_watches(), this checks no ACL:
-// a client that knows the path of a protected znode can learn when it has changed, but not its
-// data.
+// goes unnoticed, and persistent watches report nothing. The client chooses paths and zxid, so
+// a znode that it may not read reports nothing either; clients log in before they restore watches.
+// That a znode is missing is no secret, because every read shows it. The test
+// `RestoredWatchesRevealNoChangeOfAZnodeThatTheClientMayNotRead` checks it.
 void Member::restore_watches(const Client& client, const Request& request) {
     for (std::size_t index = 0; index < request.watches.size(); ++index) {
         const auto type = static_cast<WatchType>(index);
         for (const std::string& path : request.watches[index]) {
-            const auto missed = missed_event(type, tree_.state().znodes.find(path), request.zxid);
-            if (missed) {
+            const Znode* const znode = tree_.state().znodes.find(path);
+            const auto missed = missed_event(type, znode, request.zxid);
+            const bool is_visible =
+                znode == nullptr || options_.policy.skips_acl ||
+                permits(znode->acl, Permission::read, client.connection.identities);
+            if (missed && is_visible) {
                 const WatchEvent event{*missed, path, Zxid(-1)};
                 notify(client, event, encode(notification(event)));
             } else {
@@ -98,14 +103,14 @@ void Member::fire_watches(const Change& change, const std::vector<Acl>* deleted_
     std::optional<ConnectionId> notified;
     for (const WatchEntry& watch : fired) {
         const Client client = *find(watch.connection);
-        if (fires_once(watch.type)) remove_watch(watch, client.connection.session);
-        if (std::exchange(notified, client.id) == client.id) continue;
         const std::vector<Identity>& identities = client.connection.identities;
         // Anyone can set a recursive watch on the root. Without this test, its events would reveal
         // the name and every change of znodes that the client may not read (CVE-2024-23944). The
-        // test `ReportsNoChangeOfAZnodeThatTheClientMayNotRead` checks it.
-        if (options_.policy.skips_acl || permits(acl, Permission::read, identities))
-            notify(client, event, frame);
+        // test `ReportsNoChangeOfAZnodeThatTheClientMayNotRead` checks it. The watch stays, or
+        // checkWatches would reveal the change.
+        if (!options_.policy.skips_acl && !permits(acl, Permission::read, identities)) continue;
+        if (fires_once(watch.type)) remove_watch(watch, client.connection.session);
+        if (std::exchange(notified, client.id) != client.id) notify(client, event, frame);
     }
 }
 

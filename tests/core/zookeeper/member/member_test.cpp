@@ -101,6 +101,34 @@ TEST_F(MemberTest, ReportsNoChangeOfAZnodeThatTheClientMayNotRead) {
     EXPECT_THAT(seen, testing::ElementsAre("1 create", "1 delete"));
 }
 
+TEST_F(MemberTest, RestoredWatchesRevealNoChangeOfAZnodeThatTheClientMayNotRead) {
+    connect(1);
+    Request secret = create("/secret", "");
+    secret.acl = {{all_permissions, {"digest", "ana:x"}}};
+    send(1, secret);
+    commit();
+    const Request restore{.op = OpCode::set_watches,
+                          .watches = {{"/secret"}, {"/secret"}, {"/secret"}}};
+    connect(2);
+    send(2, {.op = OpCode::auth, .data = "ana:x", .texts = {"digest"}});
+    seen.clear();
+
+    send(1, restore);
+    send(2, restore);
+    send(2, set_data("/secret", "x"));
+    commit();
+
+    EXPECT_THAT(seen,
+                testing::ElementsAre("1 setWatches",
+                                     "2 notification",
+                                     "2 notification",
+                                     "2 notification",
+                                     "2 setWatches",
+                                     "2 setData"));
+    EXPECT_EQ(member.state().watches.of(ConnectionId(1)).size(), 3U)
+        << "checkWatches would show that one is missing";
+}
+
 TEST_F(MemberTest, ChecksTheAclThatAZnodeHadAtThatPartOfAMulti) {
     connect(1);
     send(1, add_watch("/", WatchType::recursive));
