@@ -19,6 +19,9 @@ void auto_create_topic(Reactor& reactor, const std::string& name);
 // Asks the controller in the background to create the topic of a dead-letter queue.
 void create_dead_letter_topic(Reactor& reactor, const std::string& name);
 
+// Creates __consumer_offsets, or logs why it cannot.
+void prepare_offsets_topic(Reactor& reactor);
+
 // Creates __share_group_state, or logs why it cannot.
 void prepare_share_state_topic(Reactor& reactor);
 

@@ -131,6 +131,10 @@ void handle_find_coordinator(Reactor& reactor, FindCall call) {
 
 }  // namespace
 
+void prepare_offsets_topic(Reactor& reactor) {
+    prepare_topic(reactor, *coordinator_topic(reactor, KeyType::group));
+}
+
 void prepare_share_state_topic(Reactor& reactor) {
     prepare_topic(reactor, *coordinator_topic(reactor, KeyType::share));
 }

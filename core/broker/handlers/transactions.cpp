@@ -3,6 +3,7 @@
 // __transaction_state, and converts between versions.
 
 #include "core/base/text/pattern.hpp"
+#include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/scatter.hpp"
 #include "core/coordinator/group/driver/service.hpp"
@@ -149,13 +150,14 @@ void handle_end_txn(Reactor& reactor, Call<protocol::EndTxnRequest> call) {
 
 void handle_add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call) {
     const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
-    const auto configured =
-        static_cast<std::size_t>(reactor.config().groups.offsets.partition_count);
-    const std::size_t count = topic == nullptr ? configured : topic->partitions.size();
+    // A producer looks up the group only after this request, so nobody else may create the topic.
+    // Until it exists, the coordinator refuses the unknown partition, and the producer tries again.
+    if (topic == nullptr) prepare_offsets_topic(reactor);
     transaction::AddPartitions add{.producer = {call.body.producer_id, call.body.producer_epoch},
                                    .addition = Addition::for_offsets};
     add.partitions[std::string(coordinator::offsets_topic)] = {
-        coordinator::partition_of(call.body.group_id, count)};
+        topic == nullptr ? PartitionIndex(-1)
+                         : coordinator::partition_of(call.body.group_id, topic->partitions.size())};
     transaction::Request request{call.body.transactional_id, std::move(add)};
     ask_transaction(
         reactor,

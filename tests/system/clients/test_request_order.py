@@ -65,6 +65,7 @@ class Site:
         return response
 
     def prepare_transaction(self):
+        self.prepare_coordinator()
         self.settled(("FindCoordinator", 3, {"Key": self.name, "KeyType": 1}))
         given = self.settled(init_producer(self))
         self.producer = {"TransactionalId": self.name, "ProducerId": given["ProducerId"],

@@ -90,7 +90,7 @@ void MarkerSender::send(const Origin& origin, transaction::Markers markers) {
 }
 
 // The coordinator adds only partitions that are in its image, and any later coordinator has a later
-// image. So a missing partition was deleted, or is in __consumer_offsets and never had a record.
+// image. So a missing partition was deleted.
 void MarkerSender::route(const Job& job) {
     if (!callbacks_.is_active(job.origin)) return;
     std::map<NodeId, transaction::Partitions> by_leader;

@@ -23,7 +23,7 @@ struct InitProducer {
 // Who adds partitions, and how.
 enum class Addition : std::uint8_t {
     by_producer,  // AddPartitionsToTxn up to version 3
-    for_offsets,  // AddOffsetsToTxn; __consumer_offsets need not exist yet
+    for_offsets,  // AddOffsetsToTxn
     by_leader,    // for the first write to a partition (KIP-890)
     verify_only,  // by the leader, if the producer adds its partitions itself
 };

@@ -103,11 +103,6 @@ std::optional<PartitionErrors> errors_of(const Partitions& partitions,
 // partition that it does not find as deleted, so one that is merely too new would get no marker.
 // The transaction would stay open there. The test `AddsNoPartitionIfOneIsUnknown` checks it.
 std::optional<PartitionErrors> invalid_partitions(const Step& step, const AddPartitions& request) {
-    // __consumer_offsets may be created only after this request, when the group is looked up.
-    // Before the group's coordinator writes the offsets, it has the partition verified or added,
-    // and that request is not exempt. Turning transaction.partition.verification.enable off gives
-    // this up.
-    if (request.addition == Addition::for_offsets) return std::nullopt;
     const auto error_of = [&](const std::string& name, PartitionIndex index) {
         if (request.addition == Addition::by_producer && metadata::is_internal_topic(name))
             return WireError::topic_authorization_failed;
@@ -276,9 +271,12 @@ Outcome decide(const Step& step, const InitProducer& request) {
 }
 
 Outcome decide(const Step& step, const AddPartitions& request) {
-    if (auto errors = invalid_partitions(step, request)) return {std::move(*errors)};
+    auto invalid = invalid_partitions(step, request);
+    if (invalid && request.addition != Addition::for_offsets) return {std::move(*invalid)};
     if (const WireError error = check_producer(step, request.producer); error != WireError::none)
         return {error};
+    // __consumer_offsets is being created. Clients repeat AddOffsetsToTxn after this error.
+    if (invalid) return {WireError::coordinator_load_in_progress};
     const Transaction& stored = step.entry->stored;
     const auto error_of = [&](const std::string& topic, PartitionIndex index) {
         return contains(stored.partitions, topic, index) ? WireError::none

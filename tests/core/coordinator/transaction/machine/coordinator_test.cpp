@@ -101,6 +101,17 @@ TEST_F(TransactionCoordinatorTest, AddsNoPartitionIfOneIsUnknown) {
     EXPECT_EQ(described().partitions, orders({0, 1}));
 }
 
+TEST_F(TransactionCoordinatorTest, AddsAPartitionForOffsetsOnlyWhenItIsKnown) {
+    const Producer producer = begin();
+
+    EXPECT_EQ(error_of(add(producer, orders({3}), Addition::for_offsets)),
+              WireError::coordinator_load_in_progress);
+    EXPECT_EQ(error_of(add(bumped(producer), orders({3}), Addition::for_offsets)),
+              WireError::producer_fenced);
+    EXPECT_EQ(error_of(add(producer, orders({2}), Addition::for_offsets)), WireError::none);
+    EXPECT_EQ(described().partitions, orders({0, 1, 2}));
+}
+
 TEST_F(TransactionCoordinatorTest, VerifiesEachPartitionWithoutAddingIt) {
     const Response response = add(begin(), orders({1, 2}), Addition::verify_only);
 
