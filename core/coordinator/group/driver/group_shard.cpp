@@ -79,6 +79,7 @@ GroupShard::GroupShard(Surroundings& surroundings)
 
 void GroupShard::end_load(Offset) {
     const Instant now = surroundings_.runtime.clock.now();
+    coordinator_.load_share_epoch(loaded_.share_epoch());
     for (auto& [id, stored] : std::exchange(loaded_, {}).take_groups()) {
         events_ = coordinator_.load(id, std::move(stored), context(now)).events;
         emit_events();
@@ -177,7 +178,11 @@ GroupShard::Decision GroupShard::decide(Outcome outcome,
     Decision decision{.replies = std::move(outcome.replies), .wake_at = coordinator_.wake_at()};
     if (outcome.records.empty()) {
         emit_events();
-    } else if (auto batch = encode_batch(outcome.group, outcome.records, input.wall, producer)) {
+    } else if (auto batch = encode_batch(outcome.group,
+                                         outcome.records,
+                                         input.wall,
+                                         producer,
+                                         coordinator_.state().share_epoch)) {
         decision.batches.push_back({std::move(*batch)});
     } else {
         decision.is_too_large = true;

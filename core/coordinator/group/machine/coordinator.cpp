@@ -199,6 +199,10 @@ Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Conte
     return finish_step(step);
 }
 
+void Coordinator::load_share_epoch(std::int32_t epoch) {
+    state_.share_epoch = std::max(state_.share_epoch, epoch);
+}
+
 Outcome Coordinator::handle(const Request& request, Token token, const Context& context) {
     if (std::holds_alternative<ListGroups>(request.body))
         return {.replies = {{token, list_groups(state_)}}};

@@ -84,11 +84,11 @@ struct State {
     std::set<std::string> with_pending;  // the groups that have offsets of open transactions
     std::int64_t memory_bytes = 0;       // an estimate
 
-    // The highest epoch of any share group since loading. A new group continues from it. Otherwise
+    // The highest epoch of any share group. A new group continues from it. Otherwise
     // a leader that still has the state of a deleted group with that name would have the higher
     // state epoch, and its next write would make the new group skip records. The test
-    // `AGroupWithTheNameOfADeletedOneHasHigherStateEpochs` checks it. A fail-over forgets the
-    // epochs of deleted groups.
+    // `AGroupWithTheNameOfADeletedOneHasHigherStateEpochs` checks it. The tombstone of a group
+    // keeps it for the next coordinator.
     std::int32_t share_epoch = 1;
 };
 
@@ -102,6 +102,9 @@ public:
     // timeout, because their last heartbeats went to the previous coordinator. Any of its rows may
     // be missing.
     Outcome load(const std::string& id, StoredGroup stored, const Context& context);
+
+    // Takes over the highest epoch of the deleted share groups.
+    void load_share_epoch(std::int32_t epoch);
 
     // Every request gets one reply; that of JoinGroup or SyncGroup can come in a later step.
     Outcome handle(const Request& request, Token token, const Context& context);

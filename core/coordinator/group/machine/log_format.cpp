@@ -21,6 +21,16 @@ using RegexKey = protocol::ConsumerGroupRegularExpressionKey;
 // the size of a group in Kafka.
 constexpr std::size_t uncompressed_bytes_max = 256 << 10;
 
+// The tombstone of a share group has this header, with State::share_epoch as an int32. Kafka has no
+// record for it, but ignores headers. Compaction keeps a tombstone for delete.retention.ms, by
+// default a day, which is far longer than a request or an idle connection of the old group lasts.
+constexpr std::string_view share_epoch_header = "glasslog.share.epoch";
+
+bool is_share_tombstone(const Record& record) {
+    const auto* epoch = std::get_if<Single<ShareEpoch>>(&record);
+    return epoch != nullptr && !epoch->value;
+}
+
 // ---------------------------------------------------------------------------------------- encoding
 
 std::vector<AssignmentValue::TopicPartitions> with_epochs(const PartitionEpochs& owned) {
@@ -251,12 +261,27 @@ Decoded decode_record(const protocol::RecordView& record) {
     }
 }
 
+// Returns 0 without the header, as in a log that Kafka has written.
+std::int32_t share_epoch_in(const protocol::RecordView& record) {
+    protocol::HeaderIterator headers(record);
+    for (protocol::HeaderView header; headers.next(header);) {
+        const ByteView value = header.value.value_or(ByteView());
+        if (header.key == share_epoch_header && value.size() == sizeof(std::int32_t))
+            return load_be<std::int32_t>(value.data());
+    }
+    return 0;
+}
+
 }  // namespace
 
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
                                   WallTime timestamp,
-                                  const BatchProducer& producer) {
+                                  const BatchProducer& producer,
+                                  std::int32_t share_epoch) {
+    std::vector<std::uint8_t> epoch_bytes;
+    append_be(epoch_bytes, share_epoch);
+    const protocol::HeaderView header{share_epoch_header, ByteView(epoch_bytes)};
     std::vector<RecordBytes> encoded;
     std::vector<protocol::NewRecord> views;
     std::size_t size = 0;
@@ -264,6 +289,7 @@ std::optional<Bytes> encode_batch(const std::string& group,
         const RecordBytes& bytes = encoded.emplace_back(encode_record(group, record));
         views.push_back({.timestamp = timestamp.milliseconds(), .key = bytes.key.view()});
         if (!bytes.value.empty()) views.back().value = bytes.value.view();
+        if (is_share_tombstone(record)) views.back().headers = std::span(&header, 1);
         size += protocol::BatchBuilder::size_bound(views.back());
         if (size > batch_content_bytes_max) return std::nullopt;
     }
@@ -293,6 +319,8 @@ Expected<void, DecodeError> LogReplay::add(const protocol::BatchView& batch,
     }
     const auto decoded = TRY(decode_record(record));
     if (!decoded) return {};
+    if (is_share_tombstone(decoded->record))
+        share_epoch_ = std::max(share_epoch_, share_epoch_in(record));
     const auto* offset = std::get_if<OffsetRecord>(&decoded->record);
     StoredGroup& stored = groups_[decoded->group];
     // The transaction may still abort, so its offset stays pending, as at the previous coordinator.

@@ -21,7 +21,7 @@ struct BatchProducer {
 
 // Returns one batch with the base offset 0, compressed if it is large, or nullopt if the records
 // exceed batch_content_bytes_max. There must be at least one record. PendingRecords need the
-// producer of their transaction.
+// producer of their transaction. The tombstone of a share group keeps `share_epoch`.
 //
 // A step is one batch so that it survives a crash entirely or not at all. Half of a step could, for
 // example, hold the tombstone of a restarted static member without its replacement.
@@ -29,7 +29,8 @@ struct BatchProducer {
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
                                   WallTime timestamp,
-                                  const BatchProducer& producer = {});
+                                  const BatchProducer& producer = {},
+                                  std::int32_t share_epoch = 1);
 
 // Builds the groups from the batches of a partition, in the order of the log. It skips records of
 // unknown types. Offsets in a transaction count when it commits, unless a later record has replaced
@@ -43,6 +44,9 @@ public:
 
     StoredGroups take_groups() { return std::move(groups_); }
 
+    // The highest epoch that the tombstone of a share group has kept.
+    std::int32_t share_epoch() const { return share_epoch_; }
+
 private:
     Expected<void, DecodeError> add(const protocol::BatchView& batch,
                                     const protocol::RecordView& record);
@@ -50,6 +54,7 @@ private:
 
     StoredGroups groups_;
     std::set<std::string> with_pending_;  // groups that may have pending offsets
+    std::int32_t share_epoch_ = 1;
 };
 
 }  // namespace glasslog::coordinator

@@ -15,8 +15,8 @@ bool StateCheck::hold(SessionId session) {
 
 bool StateCheck::on_summary(const StateResult& stored) {
     CHECK(sent_ > passed_);
-    // After a fail-over of its coordinator, a group that was deleted and created again can have the
-    // same epoch, but has no start yet. If an operator has already set one, this check misses it.
+    // Under a group coordinator of Kafka, a group that was deleted and created again can have the
+    // same epoch, but has no start yet.
     // With the planted mistake `start_unwritten`, a missing start is normal and proves nothing.
     const bool has_lost_start =
         stored.progress.start == no_offset && mistake_ != ShareMistake::start_unwritten;

@@ -98,8 +98,7 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     // Only `initialize` creates a state. Otherwise a late write would bring a deleted one back, and
     // a new group with the same name would skip the records that the old one has finished. The test
     // `RejectsAWriteWithoutAStateOrAPartition` checks it. A write that is so late that the new
-    // group has its state is fenced by its state epoch, unless a fail-over has made the group
-    // coordinator forget the epochs of the deleted group (coordinator::State::share_epoch).
+    // group has its state is fenced by its state epoch (coordinator::State::share_epoch).
     if (!exists) return {{WireError::invalid_request}};
     const Stored& stored = found->second;
     if (const WireError error = fencing_error(request, stored); error != WireError::none)

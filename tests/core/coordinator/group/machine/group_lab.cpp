@@ -169,15 +169,17 @@ void GroupLab::fail_over() {
     for (std::uint64_t token = 1; token <= last_token_; ++token)
         replies_.try_emplace(Token(token), Failure{WireError::not_coordinator});
     coordinator_ = Coordinator(options_);
+    coordinator_.load_share_epoch(log_.share_epoch());
     for (auto& [id, stored] : LogReplay(log_).take_groups())
         take(coordinator_.load(id, std::move(stored), context()), {});
 }
 
 void GroupLab::fail_over_without(const std::function<bool(const Record&)>& is_lost) {
     std::erase_if(written_, is_lost);
-    log_ = {};
+    const std::int32_t share_epoch = std::exchange(log_, {}).share_epoch();
     for (const Record& record : written_) {
-        const Bytes batch = *encode_batch("g", std::span(&record, 1), context().wall);
+        const Bytes batch =
+            *encode_batch("g", std::span(&record, 1), context().wall, {}, share_epoch);
         CHECK(log_.add(*protocol::BatchView::read(batch.view())).has_value());
     }
     fail_over();
@@ -195,7 +197,11 @@ void GroupLab::take(Outcome outcome, const State& before, const BatchProducer& p
             reply.response = Failure{WireError::coordinator_not_available};
         deliver(coordinator_.roll_back(context()).replies);
     } else if (!outcome.records.empty()) {
-        const Bytes batch = *encode_batch(outcome.group, outcome.records, context().wall, producer);
+        const Bytes batch = *encode_batch(outcome.group,
+                                          outcome.records,
+                                          context().wall,
+                                          producer,
+                                          state().share_epoch);
         if (!log_.add(*protocol::BatchView::read(batch.view()))) note("records-decode");
         for (Record& record : outcome.records)
             written_.push_back(std::move(record));

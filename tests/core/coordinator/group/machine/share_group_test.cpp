@@ -108,6 +108,21 @@ TEST_F(ShareGroupTest, AGroupWithTheNameOfADeletedOneHasHigherStateEpochs) {
     EXPECT_GT(join("a").work.state_epoch, epoch);
 }
 
+TEST_F(ShareGroupTest, TheEpochOfADeletedGroupSurvivesCompactionAndAFailOver) {
+    const std::int32_t epoch = join("a").work.state_epoch;
+    lab.send(ShareWorkDone{});
+    lab.send(share_beat("a", -1));
+    lab.send(DeleteGroup{});
+    lab.send(ShareWorkDone{.removed = {orders_id}});
+    lab.result<GroupDeleted>(lab.send(DeleteGroup{}));
+
+    lab.fail_over_without([](const Record& record) {
+        return std::visit([](const auto& row) { return row.value.has_value(); }, record);
+    });
+
+    EXPECT_GT(join("a").work.state_epoch, epoch);
+}
+
 TEST_F(ShareGroupTest, RejectsOtherProtocolsAndCommits) {
     form("a");
 
