@@ -21,6 +21,17 @@ client::Assignor classic_assignor(const std::string& name) {
     return client::Assignor::range;
 }
 
+// No coordinator accepts such an offset again, so it would make all later commits fail.
+void drop_offsets_of_former_topics(client::GroupOffsets& offsets,
+                                   const client::Consumer& consumer) {
+    std::erase_if(offsets, [&](const auto& entry) {
+        const auto& [partition, offset] = entry;
+        const std::optional<Offset> position = consumer.position(partition);
+        return position &&
+               consumer.topic_id(partition, *position) != consumer.topic_id(partition, offset);
+    });
+}
+
 }  // namespace
 
 client::GroupConfig member_config(const LoadSpec& spec) {
@@ -281,6 +292,8 @@ void MemberProgram::commit(UniqueFunction<void(bool is_committed)> then) {
             for (const auto& [partition, offset] : uncommitted_)
                 report_commit(partition, offset, result);
             if (result) uncommitted_.clear();
+            if (!result && result.error().code == protocol::WireError::unknown_topic_id)
+                drop_offsets_of_former_topics(uncommitted_, consumer_.consumer());
             then(result.has_value());
         };
     consumer_.commit(uncommitted_, gate_.wrap(std::move(answered)));

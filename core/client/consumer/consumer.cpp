@@ -43,6 +43,10 @@ LeaderEpoch Consumer::leader_epoch(const TopicPartition& partition) const {
     return fetcher_->leader_epoch(partition);
 }
 
+Uuid Consumer::topic_id(const TopicPartition& partition, Offset offset) const {
+    return fetcher_->topic_id(partition, offset);
+}
+
 std::optional<Offset> Consumer::high_watermark(const TopicPartition& partition) const {
     return fetcher_->high_watermark(partition);
 }

@@ -91,6 +91,11 @@ public:
     // Assignment.
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
 
+    // Returns the id of the topic to which an offset belongs: the position, or one among the
+    // records that poll() has returned last. It is zero unless a Fetch has named that topic by its
+    // id.
+    Uuid topic_id(const TopicPartition& partition, Offset offset) const;
+
     // From the last Fetch response.
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
     std::optional<Offset> last_stable_offset(const TopicPartition& partition) const;

@@ -83,6 +83,15 @@ LeaderEpoch Consumer::Fetcher::leader_epoch(const TopicPartition& partition) con
     return found == positions_.end() ? no_leader_epoch : found->second.consumed_epoch;
 }
 
+// The position can move to a new topic while the application still processes the deleted one.
+Uuid Consumer::Fetcher::topic_id(const TopicPartition& partition, Offset offset) const {
+    const auto found = positions_.find(partition);
+    if (found == positions_.end()) return {};
+    const Position& own = found->second;
+    if (position(partition) != offset) return own.returned_topic_id;
+    return own.is_read_by_id ? own.topic_id : Uuid();
+}
+
 std::optional<Offset> Consumer::Fetcher::high_watermark(const TopicPartition& partition) const {
     const auto found = positions_.find(partition);
     return found == positions_.end() ? std::nullopt : found->second.high_watermark;
@@ -547,7 +556,10 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
     const std::size_t taken = records.size() - before;
     // Markers and aborted records move the position, too.
     if (taken == 0 && position.consumed == start) return;
-    if (taken > 0) position.consumed_epoch = records.back().leader_epoch;
+    if (taken > 0) {
+        position.consumed_epoch = records.back().leader_epoch;
+        position.returned_topic_id = position.is_read_by_id ? position.topic_id : Uuid();
+    }
     counters_.record_count += taken;
     trace::emit(runtime_.trace,
                 trace::kinds::RecordConsumed{.topic = partition.topic,

@@ -65,6 +65,7 @@ public:
 
     std::optional<Offset> position(const TopicPartition& partition) const;
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
+    Uuid topic_id(const TopicPartition& partition, Offset offset) const;
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
     std::optional<Offset> last_stable_offset(const TopicPartition& partition) const;
     std::optional<std::string> outage() const;
@@ -100,6 +101,7 @@ private:
         std::uint64_t generation = 0;        // ignores responses to requests from before a seek
         Uuid topic_id;                   // the topic of these offsets; zero until the first Fetch
         bool is_read_by_id = false;      // a response has confirmed `topic_id`
+        Uuid returned_topic_id;          // the topic of the last returned record, if read by id
         std::deque<Bookmark> bookmarks;  // see follow_topic()
         Offset consumed = no_offset;
         Offset decoded = no_offset;

@@ -3,6 +3,8 @@
 #include "core/protocol/messages/groups/offset_commit.hpp"
 #include "core/protocol/messages/groups/offset_fetch.hpp"
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 namespace glasslog::client {
@@ -57,30 +59,65 @@ Expected<CommittedOffsets, ClientError> offsets_in(CoordinatorLink& link, const 
     return offsets;
 }
 
+// Either all offsets have the id of their topic, or none has.
+void send_commit(CoordinatorLink& link,
+                 const Committer& committer,
+                 const CommittedOffsets& offsets,
+                 Duration timeout,
+                 ClientDone<void> done) {
+    protocol::OffsetCommitRequest request{.group_id = link.key(),
+                                          .generation_id_or_member_epoch = committer.generation,
+                                          .member_id = committer.member_id,
+                                          .group_instance_id = committer.instance_id};
+    std::map<Uuid, std::string> names;
+    for (const auto& entry : offsets) {
+        const TopicPartition& partition = entry.first;
+        const CommittedOffset& committed = entry.second;
+        auto topic = std::ranges::find_if(request.topics, [&](const auto& one) {
+            return one.name == partition.topic && one.topic_id == committed.topic_id;
+        });
+        if (topic == request.topics.end())
+            topic = request.topics.insert(topic, {partition.topic, committed.topic_id, {}});
+        topic->partitions.push_back(
+            {partition.partition, committed.offset, committed.leader_epoch, std::string()});
+        if (!committed.topic_id.is_zero()) names[committed.topic_id] = partition.topic;
+    }
+    rpc::SendOptions options{.timeout = timeout};
+    if (names.empty()) options.version_max = last_version_with_names;
+    link.send(std::move(request),
+              options,
+              [&link, names, done = std::move(done)](
+                  Expected<OffsetCommitResponse, ClientError> response) mutable {
+                  if (!response) return done(Unexpected{response.error()});
+                  for (OffsetCommitResponse::Topic& topic : response->topics) {
+                      if (topic.name.empty()) topic.name = names[topic.topic_id];
+                  }
+                  done(check_partitions(link, response->topics));
+              });
+}
+
 }  // namespace
 
+// Suppose that a commit of offset 50 arrives after its topic was deleted and created again. By
+// name, it would make the group skip 50 records of the new topic; by id, it is refused (KIP-848). A
+// request has either names or ids, so offsets without an id need one of their own.
 void commit_offsets(CoordinatorLink& link,
                     const Committer& committer,
                     const CommittedOffsets& offsets,
                     Duration timeout,
                     ClientDone<void> done) {
-    protocol::OffsetCommitRequest request{.group_id = link.key(),
-                                          .generation_id_or_member_epoch = committer.generation,
-                                          .member_id = committer.member_id,
-                                          .group_instance_id = committer.instance_id};
-    for (const auto& [partition, committed] : offsets) {
-        if (request.topics.empty() || request.topics.back().name != partition.topic)
-            request.topics.push_back({.name = partition.topic});
-        request.topics.back().partitions.push_back(
-            {partition.partition, committed.offset, committed.leader_epoch, std::string()});
-    }
-    link.send(std::move(request),
-              {.timeout = timeout, .version_max = last_version_with_names},
-              [&link, done = std::move(done)](
-                  const Expected<OffsetCommitResponse, ClientError>& response) mutable {
-                  if (!response) return done(Unexpected{response.error()});
-                  done(check_partitions(link, response->topics));
-              });
+    CommittedOffsets by_name;
+    CommittedOffsets by_id;
+    for (const auto& entry : offsets)
+        (entry.second.topic_id.is_zero() ? by_name : by_id).insert(entry);
+    if (by_name.empty() || by_id.empty())
+        return send_commit(link, committer, offsets, timeout, std::move(done));
+    auto send_rest = [&link, committer, by_id, timeout, done = std::move(done)](
+                         const Expected<void, ClientError>& first) mutable {
+        if (!first) return done(first);
+        send_commit(link, committer, by_id, timeout, std::move(done));
+    };
+    send_commit(link, committer, by_name, timeout, std::move(send_rest));
 }
 
 void fetch_offsets(CoordinatorLink& link,

@@ -24,6 +24,7 @@ using GroupOffsets = std::map<TopicPartition, Offset>;
 struct CommittedOffset {
     Offset offset;
     LeaderEpoch leader_epoch = no_leader_epoch;  // the epoch of the record before `offset`
+    Uuid topic_id = {};  // the topic that has this offset; zero if only its name is known
 };
 
 using CommittedOffsets = std::map<TopicPartition, CommittedOffset>;

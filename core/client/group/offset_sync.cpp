@@ -20,7 +20,7 @@ void OffsetSync::commit(const GroupOffsets& offsets, ClientDone<void> done) {
     const auto admitted = admit(offsets);
     if (!admitted || offsets.empty()) return report(admitted, std::move(done));
     commits_.push_back(
-        {with_leader_epochs(offsets), group_.now() + group_.request_timeout, std::move(done)});
+        {with_origins(offsets), group_.now() + group_.request_timeout, std::move(done)});
     group_.wake();
 }
 
@@ -34,15 +34,16 @@ Expected<GroupCommit, ClientError> OffsetSync::prepare_commit(const GroupOffsets
         return Unexpected{refused(WireError::illegal_generation,
                                   "this member was removed from " + group_.link.subject())};
     }
-    return GroupCommit{group_.config.group_id, committer(), with_leader_epochs(offsets)};
+    return GroupCommit{group_.config.group_id, committer(), with_origins(offsets)};
 }
 
-CommittedOffsets OffsetSync::with_leader_epochs(const GroupOffsets& offsets) const {
+CommittedOffsets OffsetSync::with_origins(const GroupOffsets& offsets) const {
     CommittedOffsets result;
     for (const auto& [partition, offset] : offsets) {
         const bool was_read = offset <= consumer_.position(partition).value_or(no_offset);
         result[partition] = {offset,
-                             was_read ? consumer_.leader_epoch(partition) : no_leader_epoch};
+                             was_read ? consumer_.leader_epoch(partition) : no_leader_epoch,
+                             consumer_.topic_id(partition, offset)};
     }
     return result;
 }
@@ -101,7 +102,8 @@ bool OffsetSync::should_retry(const ClientError& error) const {
     // The response that has the new epoch is on its way, or the next heartbeat gets it.
     if (error.code == WireError::stale_member_epoch)
         return group_.state.standing == Standing::active;
-    return is_retriable(error) && error.code != WireError::unknown_topic_or_partition;
+    return is_retriable(error) && error.code != WireError::unknown_topic_or_partition &&
+           error.code != WireError::unknown_topic_id;
 }
 
 // --- start offsets ------------------------------------------------------------------------------

@@ -41,7 +41,7 @@ private:
     };
 
     Expected<void, ClientError> admit(const GroupOffsets& offsets) const;
-    CommittedOffsets with_leader_epochs(const GroupOffsets& offsets) const;
+    CommittedOffsets with_origins(const GroupOffsets& offsets) const;
     Committer committer() const;
     void report(Expected<void, ClientError> result, ClientDone<void> done);
     void send_commit();
