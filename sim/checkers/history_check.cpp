@@ -185,7 +185,8 @@ private:
         if (anomaly.kind != nonmonotonic_poll && anomaly.kind != int_nonmonotonic_poll)
             return false;
         const auto consumer = history_.consumers().find(load_of(anomaly.process));
-        if (consumer == history_.consumers().end()) return false;
+        if (consumer == history_.consumers().end() || !consumer->second.fetches_by_name)
+            return false;
         const std::optional<Evidence>& misstep = consumer->second.misstep;
         const auto& fate = history_.promises().of(partitions_.at(std::size_t(anomaly.key)));
         return misstep && !misstep->excuse.empty() &&

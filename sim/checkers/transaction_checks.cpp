@@ -210,6 +210,7 @@ void TransactionChecks::see_state(const Partition& log,
         producers_[state.previous_id].advance(state);
     ProducerLedger& producer = producers_[state.producer.id];
     producer.transactional_id = id;
+    coordinator_logs_[id] = log.name;
     if (is_prepared(producer.stored.phase))
         note_of_coordinator(property::decision_durable, log, decision_is_kept(producer, state));
     producer.advance(state);
@@ -285,27 +286,62 @@ void TransactionChecks::see_history() {
 
 // --- at the end ---------------------------------------------------------------------------------
 
-std::vector<Evidence> TransactionChecks::unfinished() const {
+// The coordinator ends a transaction with its own log, and with a marker in each partition of that
+// transaction (KIP-98). It needs no other partition.
+std::optional<LossReason> TransactionChecks::outage_of(const ProducerLedger& producer) const {
     const Promises& promises = history_.promises();
-    std::vector<Evidence> found;
+    for (const auto& [topic, indexes] : producer.stored.partitions) {
+        for (const PartitionIndex index : indexes) {
+            if (const auto outage = promises.why_unavailable({topic, index})) return outage;
+        }
+    }
+    const auto log = coordinator_logs_.find(producer.transactional_id);
+    return log == coordinator_logs_.end() ? std::nullopt : promises.why_unavailable(log->second);
+}
+
+std::vector<TransactionChecks::Unfinished> TransactionChecks::unfinished() const {
+    const Promises& promises = history_.promises();
+    std::vector<Unfinished> found;
+    const auto add = [&](Evidence evidence, std::optional<LossReason> outage, bool is_due) {
+        if (evidence.excuse.empty()) evidence.excuse = excuse_for(outage);
+        found.push_back({std::move(evidence), is_due});
+    };
+    const auto is_due = [this](ProducerId id, std::int64_t number) {
+        return last_due_.contains(id) && number <= last_due_.at(id);
+    };
     for (const auto& [name, one] : partitions_) {
         if (one.incarnation != promises.of_topic(name.topic).incarnation) continue;
-        for (const auto& [id, open] : one.ledger.open)
-            found.push_back(evidence_in(one, id, hanging_text(producers_.at(id), open)));
+        const std::optional<LossReason> outage = promises.why_unavailable(name);
+        for (const auto& [id, open] : one.ledger.open) {
+            add(evidence_in(one, id, hanging_text(producers_.at(id), open)),
+                outage ? outage : outage_of(producers_.at(id)),
+                is_due(id, open.number));
+        }
         // The ledger has every marker that was committed, also one that an unclean election lost.
         for (const auto& [node, replica] : one.replicas) {
             if (!replica.held_at || !is_leading(node, one) || !one.ledger.open.empty()) continue;
             const std::string text =
                 fmt::format("the last stable offset of the leader stays at {}", *replica.held_at);
-            found.push_back(evidence_in(one, no_producer_id, text));
+            add(evidence_in(one, no_producer_id, text), outage, true);
         }
     }
     const auto loss = promises.topic_damage(std::string(coordinator::transaction_topic));
     for (const auto& [id, producer] : producers_) {
         if (const auto text = no_hanging_transaction(producer))
-            found.push_back({.text = *text, .excuse = excuse_for(loss)});
+            add({.text = *text}, loss ? loss : outage_of(producer), is_due(id, producer.number));
     }
     return found;
+}
+
+void TransactionChecks::make_due() {
+    for (const auto& [id, producer] : producers_)
+        last_due_[id] = producer.number;
+}
+
+bool TransactionChecks::have_due_ended() const {
+    return std::ranges::none_of(unfinished(), [](const Unfinished& one) {
+        return one.is_due && one.evidence.excuse.empty();
+    });
 }
 
 // Only a leader that has committed its whole log shows whether a loss has taken a marker.
@@ -325,11 +361,12 @@ bool TransactionChecks::have_all_ended() const {
            std::ranges::all_of(partitions_, [&](const auto& one) { return is_known(one.second); });
 }
 
-void TransactionChecks::check_hanging(const std::string& obstacle) {
+void TransactionChecks::check_hanging(const Obstacles& obstacles) {
     for (const auto& [id, producer] : producers_)
         report_.compared(property::no_hanging_transaction, producer.number);
-    for (Evidence& evidence : unfinished()) {
-        if (evidence.excuse.empty()) evidence.excuse = obstacle;
+    for (auto& [evidence, is_due] : unfinished()) {
+        if (evidence.excuse.empty()) evidence.excuse = obstacles.of_all;
+        if (evidence.excuse.empty() && !is_due) evidence.excuse = obstacles.of_later;
         if (!evidence.excuse.empty()) history_.transactions().set_obstacle(evidence.excuse);
         report_(property::no_hanging_transaction, evidence);
     }

@@ -40,9 +40,21 @@ public:
     // True if every transaction has ended everywhere.
     bool have_all_ended() const;
 
-    // Called when all transactions have had enough time to end. obstacle: why Kafka allows that any
-    // of them hangs; empty if it does not.
-    void check_hanging(const std::string& obstacle);
+    // Makes the transactions due that have begun so far. Each must end, at the latest by its
+    // timeout, even if its producer cannot do its work and keeps beginning others.
+    void make_due();
+
+    // True if every transaction that is due has ended, or has an excuse of its own.
+    bool have_due_ended() const;
+
+    // Why Kafka allows that transactions are open at the end; each is empty if it does not.
+    struct Obstacles {
+        std::string of_all;
+        std::string of_later;  // for those that are not due
+    };
+
+    // Called when all transactions have had enough time to end.
+    void check_hanging(const Obstacles& obstacles);
 
     void conclude() override;
 
@@ -69,6 +81,11 @@ private:
         bool is_check_planned = false;
     };
 
+    struct Unfinished {
+        Evidence evidence;
+        bool is_due = false;
+    };
+
     Partition& partition(const TopicPartition& name);
     bool is_leading(NodeId node, const Partition& where) const;
     void see_high_watermark(NodeId node, Partition& where, Offset to);
@@ -80,7 +97,8 @@ private:
     void see_batch(Partition& where, const log::BatchFacts& facts);
     void see_marker(Partition& where, const log::BatchFacts& facts, const UncompactedLog& records);
     void check_stable_offsets(Partition& where);
-    std::vector<Evidence> unfinished() const;
+    std::vector<Unfinished> unfinished() const;
+    std::optional<LossReason> outage_of(const ProducerLedger& producer) const;
     GroupExcuses excuses_of(const std::string& group, const TopicPartition& partition) const;
 
     // producer: no_producer_id if the comparison is about all transactions of the partition.
@@ -109,6 +127,8 @@ private:
     // clocks are inexact, the time is the start of the transaction. A fail-over can lose the abort.
     std::map<std::string, std::pair<coordinator::transaction::Producer, WallTime>> timeouts_;
     std::map<TopicPartition, Partition> partitions_;
+    std::map<std::string, TopicPartition> coordinator_logs_;  // by transactional id
+    std::map<ProducerId, std::int64_t> last_due_;  // the numbers are as in ProducerLedger
 };
 
 }  // namespace glasslog::sim

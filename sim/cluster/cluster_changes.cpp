@@ -80,6 +80,12 @@ std::size_t ScenarioCluster::open_change_count() {
            client.errands().open_count();
 }
 
+bool ScenarioCluster::is_changing(const std::string& topic) {
+    if (!world_.find_node("operator")) return false;
+    OperatorProgram& client = operator_client();
+    return client.topics().is_changing(topic) || client.changes().is_changing(topic);
+}
+
 std::string ScenarioCluster::oldest_change_text() {
     if (!restarts_.empty()) return "the restart of " + world_.name_of(restarts_.front());
     OperatorProgram& client = operator_client();

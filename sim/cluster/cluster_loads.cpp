@@ -130,6 +130,8 @@ std::unique_ptr<LoadProgram> producing_program(const runtime::Runtime& runtime,
 runtime::Runtime ScenarioCluster::runtime_of(const LoadSpec& load, const runtime::Runtime& plain) {
     const runtime::Runtime secured = security_.secured(load.client, plain);
     const VersionLimits limits = version_limits_of(load, scenario_, plain.random);
+    if (std::holds_alternative<ConsumeLoad>(load.work) && !can_fetch_by_id(limits))
+        history_.consumer(load.client).fetches_by_name = true;
     const std::int64_t decoy_weight = load.tuning.decoy_weight;
     if (limits.empty() && decoy_weight == 0) return secured;
     const auto wrap = [secured, limits, decoy_weight](ConnectionPtr inner) {

@@ -145,6 +145,7 @@ public:
 
     // The changes that the cluster has not completed yet.
     std::size_t open_change_count();
+    bool is_changing(const std::string& topic);
     std::string oldest_change_text();
 
     // The producer must be running, or wait for the topics.

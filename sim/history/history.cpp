@@ -34,6 +34,7 @@ bool may_start_over(const Promises& promises,
                     const ConsumerHistory& consumer,
                     const TopicPartition& partition,
                     Offset to) {
+    if (!consumer.fetches_by_name) return false;
     if (promises.first_due(partition, Offset(0), to, consumer.is_read_committed)) return false;
     auto left =
         std::ranges::count(promises.of(partition).losses, LossReason::topic_deleted, &Loss::reason);

@@ -66,6 +66,7 @@ struct SeenRecord {
 // The records that one consumer received, by partition. next: the offset after the last one.
 struct ConsumerHistory {
     bool is_read_committed = false;
+    bool fetches_by_name = false;  // one of its processes had no Fetch with topic ids (KIP-516)
     std::map<TopicPartition, std::vector<SeenRecord>> seen;
     std::map<TopicPartition, Offset> next;
     std::int64_t consumed = 0;

@@ -202,13 +202,13 @@ std::optional<LossReason> Promises::any_outage() const {
     return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
 }
 
-// Damaged files can keep a server from starting, and every read of the store needs its metadata.
+// Every server needs the metadata log, and every read of the store needs its metadata.
 std::optional<LossReason> Promises::cluster_outage() const {
     for (const auto& [partition, fate] : partitions_) {
         const auto reason = why_unavailable(partition);
         const bool is_needed_by_all = partition.topic == metadata::metadata_topic ||
                                       partition.topic == metadata::remote_log_metadata_topic;
-        if (reason == LossReason::bit_rot || (reason && is_needed_by_all)) return reason;
+        if (reason && is_needed_by_all) return reason;
     }
     return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
 }

@@ -245,14 +245,32 @@ void Settling::demand(bool has_settled,
 
 // --- obstacles ----------------------------------------------------------------------------------
 
-// The operator makes one change after the other, so one that waits for an unavailable partition can
-// leave any topic uncreated, and any server down.
+// No load starts before the topics of the scenario have leaders. And servers that may end hold up
+// everything only if the others are no majority of the voters, or if no broker is among the others.
 std::optional<LossReason> Settling::outage_of(Scope scope) const {
-    const std::optional<LossReason> any = promises_.any_outage();
-    if (!any || scope == Scope::all) return any;
-    const bool is_operator_done =
-        cluster_.are_topics_created() && cluster_.open_change_count() == 0;
-    return is_operator_done ? promises_.cluster_outage() : any;
+    const Scenario& setup = cluster_.setup();
+    std::optional<LossReason> any = promises_.any_outage();
+    if (!any && rotten_count(all_server_names(setup)) > 0) any = LossReason::bit_rot;
+    if (!any || scope == Scope::all || !cluster_.are_topics_created()) return any;
+    const auto lacks = [this](const std::vector<std::string>& servers, std::size_t needed) {
+        return !servers.empty() && servers.size() - rotten_count(servers) < needed;
+    };
+    if (lacks(setup.brokers, 1) || lacks(setup.controllers, setup.controllers.size() / 2 + 1) ||
+        lacks(setup.ensemble, setup.ensemble.size() / 2 + 1))
+        return LossReason::bit_rot;
+    return promises_.cluster_outage();
+}
+
+// The operator makes some changes one after the other, so any outage can hold up any of them.
+std::optional<LossReason> Settling::why_unchanged(const std::string& topic) const {
+    return cluster_.is_changing(topic) ? outage_of(Scope::all) : std::nullopt;
+}
+
+std::size_t Settling::rotten_count(const std::vector<std::string>& servers) const {
+    return static_cast<std::size_t>(std::ranges::count_if(servers, [this](const std::string& name) {
+        const std::optional<NodeId> node = world_.find_node(name);
+        return node && checkers_.promises->is_rotten(*node);
+    }));
 }
 
 std::string Settling::own_obstacle(const LoadSpec& load) const {
@@ -260,6 +278,14 @@ std::string Settling::own_obstacle(const LoadSpec& load) const {
         const auto outage = promises_.why_unavailable(name);
         if (outage && needs_topic(context_.scenario, load, name.topic)) return excuse_for(outage);
     }
+    for (const TopicSpec& topic : cluster_.setup().topics) {
+        const auto outage = why_unchanged(topic.name);
+        if (outage && needs_topic(context_.scenario, load, topic.name)) return excuse_for(outage);
+    }
+    // The internal topics are created at their first use, and only if enough brokers are running.
+    if (rotten_count(cluster_.setup().brokers) > 0 &&
+        needs_topic(context_.scenario, load, std::string(offsets_topic)))
+        return excuse_for(LossReason::bit_rot);
     if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
         return load.client + " lacks a permission";
     return lacks_its_registry(world_, load) ? "the registry of " + load.client + " is down" : "";
@@ -279,7 +305,7 @@ std::string Settling::obstacle_of_readers() const {
 }
 
 std::string Settling::obstacle_of_transactions() const {
-    std::string obstacle = excuse_for(promises_.any_outage());
+    std::string obstacle;
     for (const LoadSpec& load : cluster_.setup().loads) {
         if (obstacle.empty() && transactions_of(load) != nullptr) obstacle = obstacle_of(load);
     }
@@ -310,17 +336,20 @@ const LoadSpec* Settling::waiting_load() const {
 void Settling::wait_for_servers() {
     BrokerFacts& brokers = context_.conditions.group_history().brokers();
     patience_ = patience_for(context_.scenario, cluster_, brokers);
+    const bool may_lack_a_server = rotten_count(all_server_names(cluster_.setup())) > 0;
+    const Scope scope = may_lack_a_server ? Scope::all : Scope::unaffected;
     wait([this] { return cluster_.are_brokers_ready() && cluster_.are_topics_created(); },
          patience_.readers,
-         Scope::unaffected);
+         scope);
     patience_ = patience_for(context_.scenario, cluster_, brokers);
-    if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes))
+    if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes) &&
+        !outage_of(Scope::all))
         demand(false, "a change is unfinished", patience_.changes, cluster_.oldest_change_text());
     wait_for_responses();
-    demand(
-        wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers, Scope::unaffected),
-        "controllers and brokers have different metadata",
-        patience_.servers);
+    demand(wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers, scope) ||
+               may_lack_a_server,
+           "controllers and brokers have different metadata",
+           patience_.servers);
     if (checkers_.quorum)
         wait([this] { return checkers_.quorum->has_common_leader(); }, leader_limit);
     if (checkers_.zookeeper)
@@ -383,9 +412,17 @@ void Settling::wait_for_transactions() {
     TransactionChecks* const transactions = checkers_.transactions;
     if (transactions == nullptr) return;
     const bool is_blocked = !context_.conditions.history().transactions().obstacle().empty();
-    poll_while_reading([&] { return transactions->have_all_ended(); },
-                       is_blocked ? help_interval : patience_.transactions);
-    if (!context_.is_aborted) transactions->check_hanging(obstacle_of_transactions());
+    const bool have_ended = poll_while_reading([&] { return transactions->have_all_ended(); },
+                                               is_blocked ? help_interval : patience_.transactions);
+    if (!have_ended && (outage_of(Scope::all) || !obstacle_of_transactions().empty())) {
+        transactions->make_due();
+        poll([&] { return transactions->have_due_ended(); },
+             patience_.transactions,
+             Scope::unaffected);
+    }
+    if (context_.is_aborted) return;
+    transactions->check_hanging({.of_all = excuse_for(outage_of(Scope::unaffected)),
+                                 .of_later = obstacle_of_transactions()});
 }
 
 bool Settling::has_caught_up(const LoadSpec& consumer) const {
@@ -469,8 +506,12 @@ void Settling::audit() {
                find_topic(context_.scenario, entry.first.topic) != nullptr &&
                (losses.empty() || losses.back().at < start);
     };
+    const auto may_be_missing = [this](const TopicSpec& topic) {
+        return why_unchanged(topic.name).has_value();
+    };
     const auto has_obstacle = [&] {
         return outage_of(Scope::unaffected) ||
+               std::ranges::any_of(context_.scenario.topics, may_be_missing) ||
                std::ranges::any_of(checkers_.promises->partitions(), holds_up);
     };
     bool is_done = false;
@@ -496,8 +537,9 @@ void Settling::audit() {
 // --- chores -------------------------------------------------------------------------------------
 
 // An `expect` describes the state at the end, which further chores would change. And many chores
-// need a healthy cluster, whose absence is reported elsewhere.
+// need a healthy cluster, whose absence is reported elsewhere, with all its servers.
 bool Settling::are_chores_owed() const {
+    if (rotten_count(all_server_names(cluster_.setup())) > 0) return false;
     const Expectations& so_far = context_.expectations;
     return context_.scenario.expects.empty() && !context_.is_aborted && late_problems_.empty() &&
            so_far.problems().empty() && so_far.violations().empty() &&
@@ -508,7 +550,7 @@ bool Settling::are_chores_owed() const {
 // A chore that names no partition can need any of them.
 bool Settling::is_held_up(const Chore& chore) const {
     return std::ranges::any_of(checkers_.promises->partitions(), [&](const auto& entry) {
-        return promises_.why_unavailable(entry.first) &&
+        return (promises_.why_unavailable(entry.first) || why_unchanged(entry.first.topic)) &&
                (chore.partition.empty() || chore.partition == entry.second.text);
     });
 }

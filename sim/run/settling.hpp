@@ -62,6 +62,12 @@ private:
     // Says why Kafka allows that nothing in the scope settles.
     std::optional<LossReason> outage_of(Scope scope) const;
 
+    // Says why the operator may never complete an open change of the topic.
+    std::optional<LossReason> why_unchanged(const std::string& topic) const;
+
+    // Counts the servers that have damaged files. Each of them may end whenever it reads these.
+    std::size_t rotten_count(const std::vector<std::string>& servers) const;
+
     // Each says why Kafka allows that clients never complete their work; empty if it does not.
     std::string own_obstacle(const LoadSpec& load) const;
     std::string obstacle_of(const LoadSpec& load) const;

@@ -183,6 +183,13 @@ VersionLimits version_limits_of(const LoadSpec& load,
     return limits;
 }
 
+bool can_fetch_by_id(const VersionLimits& limits) {
+    const auto has = [&](protocol::ApiKey key, std::int16_t version) {
+        return !limits.contains(key) || limits.at(key) >= version;
+    };
+    return has(protocol::FetchRequest::key, 13) && has(protocol::MetadataRequest::key, 10);
+}
+
 ConnectionPtr limit_versions(ConnectionPtr inner,
                              runtime::Executor& executor,
                              VersionLimits limits) {

@@ -23,6 +23,10 @@ VersionLimits version_limits_of(const LoadSpec& load,
                                 const Scenario& setup,
                                 runtime::Random& random);
 
+// True if a Fetch can name its topics by their ids: it has version 13, and Metadata returns the
+// ids, which it does from version 10 on. Source: KIP-516.
+bool can_fetch_by_id(const VersionLimits& limits);
+
 // Adds the layer to a connection to a broker.
 ConnectionPtr limit_versions(ConnectionPtr inner,
                              runtime::Executor& executor,

@@ -154,10 +154,9 @@ void PromiseModel::see_rot(NodeId node, const std::string& path) {
         check_majorities();
     }
     for (auto& [name, partition] : partitions_) {
-        const auto found = partition.replicas.find(node);
-        if (found == partition.replicas.end()) continue;
         update_outage(partition);
-        if (struck && *struck != name) continue;
+        const auto found = partition.replicas.find(node);
+        if (found == partition.replicas.end() || (struck && *struck != name)) continue;
         found->second.is_rotten = true;
         partition.damage(found->second, LossReason::bit_rot);
         if (found->second.leads()) partition.fate.corruption = LossReason::bit_rot;

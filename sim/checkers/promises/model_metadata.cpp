@@ -155,6 +155,10 @@ bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
 void PromiseModel::update_outage(TrackedPartition& partition) const {
     const metadata::PartitionState& state = partition.state;
     partition.fate.outage.reset();
+    // Damaged files can keep a broker from starting, so it may never open a new replica either.
+    for (const NodeId broker : state.replicas) {
+        if (is_rotten(broker)) partition.fate.outage = LossReason::bit_rot;
+    }
     for (const auto& [machine, replica] : partition.replicas) {
         if (!metadata::contains(state.replicas, replica.broker)) continue;
         if (is_rotten(machine)) partition.fate.outage = LossReason::bit_rot;

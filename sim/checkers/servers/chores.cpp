@@ -58,6 +58,11 @@ Chore server_chore(const ServerView& server,
     return {&property, fmt::format("{}: {}", server.world.name_of(server.node), what), within};
 }
 
+bool has_uncompared_record(const replication::State& state, Offset segment_end) {
+    return state.role == replication::Role::follower && state.leader_log_start == no_offset &&
+           segment_end == state.log_end && state.log_start < segment_end;
+}
+
 bool KeptReplica::is_older(WallTime time, std::int64_t age_ms) const {
     return now && age_ms >= 0 && log::elapsed_ms(time, *now) > age_ms;
 }
@@ -65,12 +70,7 @@ bool KeptReplica::is_older(WallTime time, std::int64_t age_ms) const {
 bool KeptReplica::exceeds(std::int64_t retention_ms, std::int64_t retention_bytes) const {
     const storage::SegmentSummary& oldest = segments.front();
     if (oldest.size_bytes == 0 || oldest.end > state().high_watermark) return false;
-    // A follower keeps its last record until a leader has compared it, as in the scenario
-    // `retention-without-a-leader`. Only the segment with that record may stay.
-    const bool is_uncompared =
-        state().role == replication::Role::follower && state().leader_log_start == no_offset;
-    if (is_uncompared && oldest.end == state().log_end && state().log_start < oldest.end)
-        return false;
+    if (has_uncompared_record(state(), oldest.end)) return false;
     const auto other_bytes = static_cast<std::int64_t>(log().size_bytes() - oldest.size_bytes);
     return is_older(oldest.largest_timestamp, retention_ms) ||
            (retention_bytes >= 0 && other_bytes >= retention_bytes);

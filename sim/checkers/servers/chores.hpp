@@ -25,6 +25,10 @@ Chore server_chore(const ServerView& server,
                    Duration within,
                    const std::string& what);
 
+// A follower keeps its last record until a leader has compared it, as in the scenario
+// `retention-without-a-leader`. Only the segment with that record may stay.
+bool has_uncompared_record(const replication::State& state, Offset segment_end);
+
 // An open replica that the metadata assigns to its broker.
 struct KeptReplica {
     const ServerView& server;

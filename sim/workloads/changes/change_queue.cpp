@@ -119,6 +119,12 @@ void ChangeQueue::drop_outdated(const changes::Any& newer) {
     }
 }
 
+bool ChangeQueue::is_changing(const std::string& topic) const {
+    return std::ranges::any_of(open_, [&](const auto& entry) {
+        return topic_changed_by(entry.second.change) == topic;
+    });
+}
+
 std::string ChangeQueue::oldest_text() const {
     const Open& oldest = open_.begin()->second;
     return oldest.error.empty() ? oldest.text : oldest.text + ": " + oldest.error;

@@ -21,6 +21,10 @@ void TopicChanges::grow(const GrowStep& step, std::function<void()> done) {
     push({"grow " + step.topic, {step.topic, step.partitions}, std::move(done)});
 }
 
+bool TopicChanges::is_changing(const std::string& topic) const {
+    return std::ranges::any_of(open_, [&](const Open& step) { return step.topic.name == topic; });
+}
+
 std::string TopicChanges::oldest_text() const {
     const Open& oldest = open_.front();
     return oldest.error.empty() ? oldest.text : oldest.text + ": " + oldest.error;

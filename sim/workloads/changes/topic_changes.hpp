@@ -33,6 +33,8 @@ public:
 
     std::size_t open_count() const { return open_.size(); }
 
+    bool is_changing(const std::string& topic) const;
+
     // Describes the oldest open step, with its last error. There must be one.
     std::string oldest_text() const;
 

@@ -2,6 +2,8 @@
 // which that checker must object.
 
 #include "sim/checkers/parse.hpp"
+#include "sim/checkers/servers/chores.hpp"
+#include "sim/history/history.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>
@@ -53,6 +55,13 @@ const std::string one_outage = "cluster brokers 3 controllers 1" + quick_session
                                "at 1s let L = leader(gone-0)\n stop follower(gone-0) for 2s\n"
                                "at 1500ms wipe {L} for 100ms\n"
                                "expect leader(gone-0) < 0\nend at 5s\n";
+
+// The leader of t-0 is its only replica in sync, and then ends, while a follower returns.
+const std::string lagging_follower =
+    "at 4s let L = leader(t-0)\n crash followers(t-0) for 2s\n"
+    "after 1900ms crash {L} for 3s\n";
+
+const std::string two_brokers = "cluster brokers 2 controllers 1" + quick_sessions;
 
 const Excuse excuses[]{
     {"AnAbortAboveTheHighWatermark",
@@ -107,6 +116,72 @@ const Excuse excuses[]{
      "at 1s wipe c1 for 100ms\nat 1200ms send p\nend at 2s\n",
      "mistake read-past-lso\n",
      "fetch-matches-log violated"},
+    {"AnOutageOutsideOfATransaction",
+     "cluster brokers 3 controllers 1" + quick_sessions +
+         "\ntopic gone replicas 2\ntopic t replicas 3\nload p0 produce gone rate 20/s count 10\n"
+         "load x0 produce gone rate 0/s transaction 1\nload x produce t rate 0/s transaction 1\n"
+         "at 1s let L = leader(gone-0)\n stop follower(gone-0) for 2s\n"
+         "at 1500ms wipe {L} for 100ms\nat 4s send x0\n send x\n"
+         "when markers(t-0) == 1 crash transaction-coordinator(x) for 100ms\n"
+         "expect leader(gone-0) < 0\nend at 5s\n",
+     "mistake markers-not-resumed\n",
+     "no-hanging-transaction violated"},
+    {"AStepOfTheOperatorThatWaitsForAnotherTopic",
+     one_outage + "branch at 4s spread gone replicas 3\n",
+     "mistake share-no-delivery-limit\n",
+     "queue-drains violated"},
+    {"BitRotOnABrokerWithoutTheTransaction",
+     two_brokers +
+         "transaction.state.log.num.partitions=1 transaction.state.log.replication.factor=1 "
+         "transaction.state.log.min.isr=1\ntopic t\nload x produce t rate 0/s transaction 1\n"
+         "at 500ms send x\nat 1s add broker b3\nat 2s add topic bad replicas 3\n"
+         "at 3s crash b3\n bit-rot b3 data/meta.properties byte 70 bit 3\n restart b3\n send x\n"
+         "when markers(t-0) == 2 crash b1 for 100ms\n crash b2 for 100ms\nend at 4s\n",
+     "mistake markers-not-resumed\n",
+     "no-hanging-transaction violated"},
+    {"ARegistryThatIsDown",
+     "cluster brokers 1 controllers 1\ntopic t\ntopic u\ntopic _schemas cleanup.policy=compact\n"
+     "load r registry _schemas\nload s produce u rate 5/s count 2 fields price registry r\n"
+     "load c consume u needs price registry r\n"
+     "load p produce t count 3\nload w consume t share q poison 1 work 500ms\n"
+     "at 1s stop r\n crash c for 100ms\n send s\nend at 2s\n",
+     "mistake share-no-delivery-limit\n",
+     "queue-drains violated"},
+    {"ASnapshotOfABusyLog",
+     "cluster ensemble 1\ndisk fsync 4ms..8ms\nload x random /shop every 10ms\n"
+     "chaos at 0s rare-path early-snapshot every 1 for 500ms\n"
+     "chaos at 0s rare-path early-segment-roll every 1 for 500ms\n"
+     "at 700ms power-loss z1 for 100ms\nend at 1s\n",
+     "mistake kraft-no-flush\n",
+     "ensemble-log-matching violated"},
+    {"ANewProducerIdInARecordOfVersionZero",
+     "cluster brokers 1 controllers 1\ntopic t\nload p produce t rate 10/s count 5 transaction 1\n"
+     "chaos at 0s rare-path last-epochs every 1 for 2s\n"
+     "branch at 150ms feature transaction.version to 0\n"
+     "when markers(t-0) == 5 crash b1 for 100ms\nend at 2s\n",
+     "mistake markers-not-resumed\n",
+     "no-hanging-transaction violated"},
+    {"AReplicaThatIsPlacedOnAWipedDisk",
+     two_brokers +
+         "\ntopic old\nat 500ms wipe b2 for 100ms\n add topic t replicas 2\n"
+         " add load p produce t rate 20/s idempotent\n" +
+         lagging_follower + "end at 8s\n",
+     "mistake unclean-election\n",
+     "leader-candidate-complete violated"},
+    {"CopiesThatHaveNeverOpenedALog",
+     two_brokers + "\ntopic t replicas 2\nload p produce t rate 20/s idempotent\n" +
+         lagging_follower +
+         "branch at 500ms clone b1 for 500ms\nbranch at 500ms clone b2 for 500ms\nend at 9s\n",
+     "mistake unclean-election\n",
+     "leader-candidate-complete violated"},
+    {"ALogStartThatMovesAfterALoss",
+     two_brokers + quick_store +
+         "topic t replicas 2 unclean.leader.election.enable=true remote.storage.enable=true "
+         "segment.ms=100 retention.bytes=6000\nload p produce t rate 10/s\n"
+         "at 300ms let L = leader(t-0)\n crash followers(t-0) for 2s\n"
+         "after 1900ms crash {L} for 2s\nend at 9s\n",
+     "mistake tier-counts-twice\n",
+     "retention-legal violated"},
 };
 
 class ExcusesTest : public testing::TestWithParam<Excuse> {};
@@ -123,6 +198,56 @@ INSTANTIATE_TEST_SUITE_P(,
                          ExcusesTest,
                          testing::ValuesIn(excuses),
                          testing::PrintToStringParamName());
+
+TEST(UncleanElectionTest, OnlyTheSettingExcusesAWinnerThatLeavesOrRecordsThatReturn) {
+    const std::string setting = "unclean.leader.election.enable=true";
+    const std::string winner_leaves =
+        two_brokers + "\ntopic t replicas 2 " + setting +
+        "\nload p produce t rate 20/s idempotent\n" + lagging_follower +
+        "when leader(t-0) != {L} and leader(t-0) >= 0 stop leader(t-0) for 100ms\nend at 9s\n";
+
+    for (std::string text : {winner_leaves, regression("replication/log-start-repeated")}) {
+        EXPECT_EQ(run_excused(text).code, RunCode::holds) << text;
+
+        text.erase(text.find(setting), setting.size());
+
+        EXPECT_THAT(report_text(run_excused("mistake unclean-election\n" + text)),
+                    testing::HasSubstr("leader-candidate-complete violated"));
+    }
+}
+
+TEST(RecreatedTopicTest, OnlyAConsumerThatFetchesByNameMayStartOver) {
+    const TopicPartition partition{"t", PartitionIndex(0)};
+    History history;
+    history.promises().edit(partition).losses.push_back(
+        {.reason = LossReason::topic_deleted, .at = Instant() - Duration::seconds(1)});
+    history.consumer("by-name").fetches_by_name = true;
+
+    for (const char* const name : {"by-name", "by-id"}) {
+        for (const int offset : {0, 1, 0})
+            history.consumed(name, {.partition = partition, .offset = Offset(offset)});
+    }
+
+    EXPECT_EQ(history.consumer("by-name").misstep.value().excuse, "the topic was deleted");
+    EXPECT_EQ(history.consumer("by-id").misstep.value().excuse, "");
+}
+
+TEST(RetentionTest, MaySpareOnlyTheLastSegmentOfAFollowerThatNoLeaderHasCompared) {
+    replication::State waiting;
+    waiting.role = replication::Role::follower;
+    waiting.leader_log_start = no_offset;
+    waiting.log_start = Offset(0);
+    waiting.log_end = Offset(9);
+    replication::State compared = waiting;
+    compared.leader_log_start = Offset(0);
+    replication::State leading = waiting;
+    leading.role = replication::Role::leader;
+
+    EXPECT_TRUE(servers::has_uncompared_record(waiting, Offset(9)));
+    EXPECT_FALSE(servers::has_uncompared_record(waiting, Offset(8)));
+    EXPECT_FALSE(servers::has_uncompared_record(compared, Offset(9)));
+    EXPECT_FALSE(servers::has_uncompared_record(leading, Offset(9)));
+}
 
 TEST(EndOfAServerTest, ADamagedFileExcusesItOnlyIfThatFileCanBeTheCause) {
     const auto with_rot = [](const std::string& path, const std::string& steps) {

@@ -208,6 +208,7 @@ TEST_F(HistoryChecksTest, AGapMayOnlyHaveMarkersAndAbortedRecords) {
 
 TEST_F(HistoryChecksTest, AConsumerMayStartOverOnceForEachDeletionOfItsTopic) {
     const auto excuse_of = [&](const std::string& name, std::initializer_list<int> offsets) {
+        history_.consumer(name).fetches_by_name = true;
         for (const int offset : offsets) {
             const std::string at = std::to_string(offset);
             read({("consumed " + name + " out 0 " + at + " q/" + at + " ").c_str()});
