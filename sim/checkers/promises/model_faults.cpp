@@ -1,6 +1,7 @@
 // Follows the processes, and the faults of their disks and clocks; a part of PromiseModel.
 
 #include "core/metadata/image/node_sets.hpp"
+#include "core/storage/checkpoints.hpp"
 #include "core/storage/names.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 
@@ -60,6 +61,23 @@ std::int64_t PromiseModel::timestamp_lead_ms() const {
 
 VoterMemory& PromiseModel::quorum_of(NodeId node) {
     return cluster_.ensemble().has_server(node) ? ensemble_ : controllers_;
+}
+
+Uuid PromiseModel::directory_of(NodeId node) const {
+    const auto text = cluster_.world().disk(node).contents("data/meta.properties");
+    if (!text) return {};
+    const auto meta = storage::decode_meta_properties(text->view());
+    return meta ? meta->directory_id : Uuid();
+}
+
+// The trace names no directory ids, so the voters among the controllers come from their leader.
+void PromiseModel::see_quorum(NodeId node, const trace::AnyKind& kind) {
+    if (cluster_.ensemble().has_server(node) || kind.is<trace::kinds::QuorumCommitted>())
+        quorum_of(node).see(node, kind);
+    const raft::State* const state = cluster_.quorum_state(node);
+    if (state != nullptr && state->role == raft::Role::leader)
+        controllers_.see_leader(state->epoch, state->voters());
+    check_majorities();
 }
 
 void PromiseModel::check_majorities() {
@@ -170,6 +188,7 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     // The directory id of a ZooKeeper server follows from its number, so an empty one still votes.
     const bool has_new_id = is_empty && !cluster_.ensemble().has_server(node);
     has_new_id ? quorum.see_wipe(node) : quorum.see_rollback(node);
+    quorum.see_directory(node, directory_of(node));
     promises_.note_forgotten(node, quorum.forgotten_end(node));
     check_majorities();
     if (is_empty) {

@@ -174,6 +174,10 @@ PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool read
       image_(std::make_shared<const metadata::Image>()),
       controllers_(nodes_named(cluster.world(), first_voters(cluster.setup()))),
       ensemble_(nodes_named(cluster.world(), cluster.setup().ensemble)) {
+    for (const NodeId node : nodes_named(cluster.world(), cluster.setup().controllers)) {
+        if (!cluster.setup().is_quorum_static)
+            controllers_.name_directory({node, directory_of(node)});
+    }
     promises_.set_clock([&world = cluster.world()] { return world.now(); });
     cluster.on_new_disk([this](NodeId node, FaultOperation how) { see_new_disk(node, how); });
     add_partition({std::string(metadata::metadata_topic), PartitionIndex(0)}, Uuid());
@@ -219,10 +223,9 @@ PromiseModel::Found PromiseModel::find(NodeId machine,
 }
 
 void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
-    if (kind.is<kinds::QuorumCommitted>() || kind.is<kinds::QuorumVotersChanged>()) {
-        quorum_of(node).see(node, kind);
-        return check_majorities();
-    }
+    if (kind.is<kinds::QuorumCommitted>() || kind.is<kinds::QuorumVotersChanged>() ||
+        kind.is<kinds::QuorumRoleChanged>())
+        return see_quorum(node, kind);
     if (cluster_.ensemble().has_server(node)) {
         if (const auto* const e = kind.as<kinds::BatchAppended>())
             ensemble_.see_append(e->last + 1);

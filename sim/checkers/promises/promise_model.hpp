@@ -118,7 +118,9 @@ private:
     void see_clone(NodeId copy);
     void supersede(NodeId node);
     void damage_all(NodeId machine, LossReason reason);
+    void see_quorum(NodeId node, const trace::AnyKind& kind);
     void check_majorities();
+    Uuid directory_of(NodeId node) const;
     VoterMemory& quorum_of(NodeId node);
 
     ScenarioCluster& cluster_;

@@ -11,8 +11,7 @@ void VoterMemory::see(NodeId node, const trace::AnyKind& kind) {
         [&](const trace::kinds::QuorumVotersChanged& e) {
             if (e.offset < voters_offset_ || e.voters.empty()) return;
             voters_offset_ = e.offset;
-            voters_ = e.voters.items();
-            std::erase_if(absent_, [&](NodeId one) { return !metadata::contains(voters_, one); });
+            set_voters(e.voters.items());
         },
         [&](const trace::kinds::QuorumCommitted& e) {
             if (e.to > forgotten_end(node)) forgetful_.erase(node);
@@ -23,23 +22,54 @@ void VoterMemory::see_append(Offset end) {
     log_end_ = std::max(log_end_, end);
 }
 
+void VoterMemory::name_directory(const raft::ReplicaKey& voter) {
+    if (!voter.directory.is_zero()) voting_directories_[voter.id] = voter.directory;
+}
+
+void VoterMemory::see_leader(LeaderEpoch epoch, const raft::VoterSet& voters) {
+    if (epoch < epoch_) return;
+    epoch_ = epoch;
+    voting_directories_.clear();
+    std::vector<NodeId> ids;
+    for (const raft::Voter& voter : voters.all()) {
+        ids.push_back(voter.voter_id);
+        name_directory(raft::key_of(voter));
+    }
+    set_voters(std::move(ids));
+}
+
+void VoterMemory::set_voters(std::vector<NodeId> voters) {
+    voters_ = std::move(voters);
+    std::erase_if(distrusted_, [&](NodeId one) { return !metadata::contains(voters_, one); });
+}
+
+void VoterMemory::see_directory(NodeId node, const Uuid& directory) {
+    directories_[node] = directory;
+}
+
 void VoterMemory::see_wipe(NodeId node) {
-    if (voters_offset_ == no_offset) return see_rollback(node);
-    forgotten_ends_[node] = log_end_;
-    forgetful_.erase(node);
-    if (metadata::contains(voters_, node)) absent_.insert(node);
+    see_rollback(node);
+    if (!voting_directories_.empty()) forgetful_.erase(node);
 }
 
 void VoterMemory::see_rollback(NodeId node) {
     forgotten_ends_[node] = log_end_;
     forgetful_.insert(node);
-    absent_.erase(node);
+    distrusted_.erase(node);
 }
 
 void VoterMemory::distrust(NodeId node) {
     forgotten_ends_[node] = Offset(INT64_MAX);
     forgetful_.insert(node);
-    if (metadata::contains(voters_, node)) absent_.insert(node);
+    if (metadata::contains(voters_, node)) distrusted_.insert(node);
+}
+
+bool VoterMemory::is_absent(NodeId voter) const {
+    if (distrusted_.contains(voter)) return true;
+    const auto voting = voting_directories_.find(voter);
+    const auto present = directories_.find(voter);
+    return voting != voting_directories_.end() && present != directories_.end() &&
+           voting->second != present->second;
 }
 
 Offset VoterMemory::forgotten_end(NodeId node) const {
@@ -53,10 +83,12 @@ bool VoterMemory::has_forgetful_voter() const {
 
 bool VoterMemory::has_lost_majority() const {
     const auto unsound_count = std::ranges::count_if(voters_, [this](NodeId node) {
-        return absent_.contains(node) || forgetful_.contains(node);
+        return is_absent(node) || forgetful_.contains(node);
     });
+    const auto absent_count =
+        std::ranges::count_if(voters_, [this](NodeId node) { return is_absent(node); });
     const auto majority = std::ssize(voters_) / 2 + 1;
-    const bool is_blocked = std::ssize(voters_) - std::ssize(absent_) < majority;
+    const bool is_blocked = std::ssize(voters_) - absent_count < majority;
     return unsound_count >= majority || (is_blocked && !voters_.empty());
 }
 

@@ -8,6 +8,7 @@
 // empty disk has a new directory id, so that its node is safe, but no longer a voter.
 
 #include "core/base/ids.hpp"
+#include "core/raft/types.hpp"
 #include "core/trace/kinds.hpp"
 
 #include <map>
@@ -21,9 +22,18 @@ class VoterMemory {
 public:
     explicit VoterMemory(std::vector<NodeId> voters) : voters_(std::move(voters)) {}
 
+    // A voter of a dynamic quorum votes only with this directory.
+    void name_directory(const raft::ReplicaKey& voter);
+
     // Must receive only the events of nodes that have the log of this quorum.
     void see(NodeId node, const trace::AnyKind& kind);
     void see_append(Offset end);
+
+    // The set of the latest leader counts, because it truncates the uncommitted sets of others.
+    void see_leader(LeaderEpoch epoch, const raft::VoterSet& voters);
+
+    // The node has got a disk with this directory id, which is zero if the disk names no id.
+    void see_directory(NodeId node, const Uuid& directory);
 
     // The node has got an empty disk, or an older one.
     void see_wipe(NodeId node);
@@ -45,12 +55,18 @@ public:
     bool has_lost_majority() const;
 
 private:
+    void set_voters(std::vector<NodeId> voters);
+    bool is_absent(NodeId voter) const;
+
     std::vector<NodeId> voters_;
-    Offset voters_offset_ = no_offset;  // locates their VotersRecord, if they have one
-    Offset log_end_{0};                 // the highest of all nodes
+    LeaderEpoch epoch_{0};                       // the latest that has had a leader
+    std::map<NodeId, Uuid> voting_directories_;  // empty for a static quorum
+    std::map<NodeId, Uuid> directories_;         // on the disks that have replaced others
+    Offset voters_offset_ = no_offset;           // locates their VotersRecord, if they have one
+    Offset log_end_{0};                          // the highest of all nodes
     std::map<NodeId, Offset> forgotten_ends_;
     std::set<NodeId> forgetful_;
-    std::set<NodeId> absent_;  // their directory ids are gone, or they may never start again
+    std::set<NodeId> distrusted_;  // voters that may never start again
 };
 
 }  // namespace glasslog::sim

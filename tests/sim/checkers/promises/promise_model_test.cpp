@@ -380,5 +380,29 @@ TEST(VoterMemoryTest, AQuorumSurvivesTheDisksOfAMinority) {
     EXPECT_TRUE(memory.has_lost_majority());
 }
 
+// Each voter is given as its node id and its directory id.
+raft::VoterSet voter_set(std::initializer_list<std::pair<std::int32_t, std::uint64_t>> keys) {
+    std::vector<raft::Voter> voters;
+    for (const auto& [id, directory] : keys)
+        voters.push_back({NodeId(id), Uuid{0, directory}});
+    return raft::VoterSet(std::move(voters));
+}
+
+TEST(VoterMemoryTest, AWipedNodeVotesOnlyWithItsNewDirectory) {
+    VoterMemory memory({});
+    memory.see_leader(LeaderEpoch(1), voter_set({{2, 2}, {3, 3}}));
+    memory.see_wipe(NodeId(1));
+    memory.see_directory(NodeId(1), Uuid{0, 9});
+
+    memory.see_leader(LeaderEpoch(2), voter_set({{1, 9}, {3, 3}}));
+    EXPECT_FALSE(memory.has_lost_majority());
+    memory.see_leader(LeaderEpoch(3), voter_set({{1, 1}, {2, 2}, {3, 3}}));
+    EXPECT_FALSE(memory.has_lost_majority());
+    memory.see_leader(LeaderEpoch(2), voter_set({{1, 1}, {3, 3}}));
+    EXPECT_FALSE(memory.has_lost_majority());
+    memory.see_leader(LeaderEpoch(3), voter_set({{1, 1}, {3, 3}}));
+    EXPECT_TRUE(memory.has_lost_majority());
+}
+
 }  // namespace
 }  // namespace glasslog::sim
