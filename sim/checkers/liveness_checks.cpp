@@ -1,8 +1,11 @@
 #include "sim/checkers/liveness_checks.hpp"
 
+#include "core/broker/quotas/connection_limits.hpp"
+#include "core/broker/reactor.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/properties/replication.hpp"
+#include "sim/workloads/workload.hpp"
 
 #include <fmt/format.h>
 
@@ -29,6 +32,12 @@ Duration recovery_time_max(const broker::Config& config) {
            std::max({config.get(settings::replica_lag_time_max),
                      config.get(settings::replica_socket_timeout),
                      heartbeat_response_timeout});
+}
+
+// The ISR stays, because its other members can still be elected.
+metadata::PartitionState without_followers(metadata::PartitionState state) {
+    state.replicas = {state.leader};
+    return state;
 }
 
 }  // namespace
@@ -146,12 +155,37 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
                 .high_watermark = std::max(log.high_watermark, log.log_start),
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
-            if (const auto text = partition_available(topology_, controller, state, leader))
+            auto text = partition_available(topology_, controller, state, leader);
+            if (text && is_filled_by_hog(state.leader))
+                text = partition_available(topology_, controller, without_followers(state), leader);
+            if (text)
                 found.push_back(
                     {&property::partitions_available, partition + ": " + *text, partition});
         }
     });
     return found;
+}
+
+// Kafka exempts the listener for other brokers from max.connections only if it is not the only
+// listener (KIP-402, ConnectionQuotas.protectedListener). Otherwise a hog keeps followers out.
+bool LivenessChecks::is_filled_by_hog(NodeId node) {
+    if (node == no_node) return false;
+    auto* const program = dynamic_cast<BrokerProgram*>(cluster_.world().program(node));
+    if (program == nullptr || cluster_.metadata(node) == nullptr) return false;
+    broker::Reactor& first = program->reactor(0);
+    const broker::Config& config = first.config();
+    const bool has_hog = std::ranges::any_of(cluster_.setup().loads, [&](const LoadSpec& load) {
+        return std::holds_alternative<HogLoad>(load.work) &&
+               first.connection_count_from(load.client) > 0;
+    });
+    if (!has_hog || first.server().is_protected(config.replication_listener)) return false;
+    const std::int64_t limit =
+        metadata::broker_value({first.image(), config.properties, node}, settings::max_connections);
+    for (std::size_t i = 0; i < static_cast<std::size_t>(config.reactor_count); ++i) {
+        if (program->reactor(i).server().member_count() >= broker::share_of_reactor(config, limit))
+            return true;
+    }
+    return false;
 }
 
 // A node whose disk was replaced is no longer the voter with its id.

@@ -42,6 +42,7 @@ private:
     std::vector<Shortfall> shortfalls();
     void add_stalls(std::vector<Shortfall>& found);
     std::vector<Shortfall> partition_shortfalls(NodeId controller);
+    bool is_filled_by_hog(NodeId node);
     std::vector<NodeId> running_voters(const raft::VoterSet& voters);
     bool can_elect_controller();
     bool is_linked_to_majority(NodeId controller);
