@@ -21,15 +21,6 @@ Evidence loss_of(const ProducerAudit& audit, std::int64_t acked_count) {
     return loss;
 }
 
-// A request that has no response, as with acks=0, can arrive after the audit has taken the end of
-// the log. True if the present leader has this offset beyond all that the audit has read.
-bool is_after_audit(const History& history, const TopicPartition& partition, Offset offset) {
-    const auto audited = history.log().find(partition);
-    if (audited != history.log().end() && offset <= audited->second.back().offset) return false;
-    const std::vector<LeaderTerm>& terms = history.promises().of(partition).terms;
-    return !terms.empty() && offset < terms.back().end;
-}
-
 // What one consumer has received from one partition, and the final log of that partition.
 struct ConsumedLog {
     const Promises& promises;
@@ -164,6 +155,13 @@ std::optional<Evidence> consumed_in_order(const History& history) {
     for (const auto& [name, consumer] : history.consumers())
         keep_worse(worst, consumed_in_order(name, consumer));
     return worst;
+}
+
+bool is_after_audit(const History& history, const TopicPartition& partition, Offset offset) {
+    const auto audited = history.log().find(partition);
+    if (audited != history.log().end() && offset <= audited->second.back().offset) return false;
+    const std::vector<LeaderTerm>& terms = history.promises().of(partition).terms;
+    return !terms.empty() && offset < terms.back().end;
 }
 
 std::optional<Evidence> consumed_is_in_log(const History& history) {

@@ -36,6 +36,10 @@ std::optional<Evidence> acked_records_kept(const History& history);
 std::optional<Evidence> consumed_in_order(const History& history);
 std::optional<Evidence> consumed_is_in_log(const History& history);
 
+// A request that has no response, as with acks=0, can arrive after the audit has taken the end of
+// the log. True if the present leader has this offset beyond all that the audit has read.
+bool is_after_audit(const History& history, const TopicPartition& partition, Offset offset);
+
 // --- acls-respected
 
 // This reference shares no code with metadata::Authorizer: it visits every ACL.

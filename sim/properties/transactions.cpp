@@ -1,5 +1,6 @@
 #include "sim/properties/transactions.hpp"
 
+#include "sim/properties/clients.hpp"
 #include "sim/specification/transactions.hpp"
 
 #include <fmt/format.h>
@@ -87,7 +88,8 @@ std::optional<Evidence> all_or_nothing(const History& history,
 }
 
 // Up to its last record, the visible log is the log without some records of transactions. The two
-// were read at different times, so either can lack a record that was removed.
+// were read at different times, so either can lack a record that was removed, and the log, which
+// was read first, can lack one that arrived late.
 std::optional<Evidence> only_transactions_are_hidden(const History& history,
                                                      const TopicPartition& partition,
                                                      const std::vector<AuditedRecord>& log,
@@ -107,6 +109,7 @@ std::optional<Evidence> only_transactions_are_hidden(const History& history,
                 is_due(*next))
                 return evidence(*next, "in no transaction, but hidden");
         }
+        if (is_after_audit(history, partition, record.offset)) continue;
         const bool is_there = next != log.end() && next->offset == record.offset;
         if (is_there ? next->value_hash != record.value_hash : is_due(record))
             return evidence(record, "visible, but not in the log");

@@ -135,6 +135,17 @@ TEST_F(HistoryChecksTest, FindsAVisibleRecordThatIsNotInTheLog) {
     EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
 }
 
+TEST_F(HistoryChecksTest, ALateRecordMayBeVisibleOnlyIfTheLeaderHasIt) {
+    commit_inputs();
+    history_.promises().edit({"in", PartitionIndex(0)}).terms.emplace_back().end = Offset(2);
+    read({"visible in 0 1 q/0 "});
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read({"visible in 0 2 q/1 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
 TEST_F(HistoryChecksTest, FindsAHiddenRecordWithoutATransaction) {
     commit_inputs();
     read({"log in 0 2 q/0 ", "log in 0 3 q/1 ", "visible in 0 3 q/1 "});
