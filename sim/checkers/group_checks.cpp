@@ -75,7 +75,9 @@ void GroupChecks::see_commit(NodeId node, const trace::kinds::OffsetCommitted& c
     const GroupRecord& group = groups_.groups().at(commit.group);
     if (!group.partitions.contains(name)) return;
     if (view.committed(name) != no_offset && !has_mixed_topics(group, name))
-        note(property::committed_no_regress, commit.group, committed_no_regress(view, commit));
+        note(property::committed_no_regress,
+             commit.group,
+             committed_no_regress(group, view, commit));
     check_offset(commit.group, name, {});
 }
 

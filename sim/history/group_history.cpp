@@ -189,6 +189,8 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::MemberAssigned& e) {
             edit_view(node, e.group).members[e.member] = {e.generation, e.partitions.items()};
+            for (const std::string& partition : e.partitions.items())
+                groups_.at(e.group).last_assignees[partition] = e.member;
         },
         [&](const kinds::MemberRemoved& e) {
             CoordinatorView& view = edit_view(node, e.group);

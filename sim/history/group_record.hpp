@@ -144,8 +144,9 @@ struct GroupRecord {
     std::int64_t repeated = 0;                         // records that were processed again
     std::int64_t refused = 0;                          // commits that were refused
     bool is_streams = false;
-    bool is_removed = false;                       // by a `remove` step
-    std::set<TopicPartition> internal_partitions;  // a streams group's, as brokers open them
+    bool is_removed = false;                            // by a `remove` step
+    std::set<TopicPartition> internal_partitions;       // a streams group's, as brokers open them
+    std::map<std::string, std::string> last_assignees;  // member ids, by partition
 
     // The following are kept for static members, by their member ids.
     Duration rebalance_timeout_min = Duration::max();

@@ -151,7 +151,8 @@ std::optional<std::string> commit_fenced(const CoordinatorView& view,
                        current);
 }
 
-std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
+std::optional<Evidence> committed_no_regress(const GroupRecord& group,
+                                             const CoordinatorView& view,
                                              const trace::kinds::OffsetCommitted& commit) {
     const std::string partition = partition_text(commit);
     const auto last = view.commits.find(partition);
@@ -159,7 +160,11 @@ std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
         commit.member == last->second.member)
         return std::nullopt;
     const auto member = view.members.find(commit.member);
-    if (member != view.members.end() && member->second.has(partition)) return std::nullopt;
+    const auto assignee = group.last_assignees.find(partition);
+    const bool is_last =
+        assignee != group.last_assignees.end() && assignee->second == commit.member;
+    if (member != view.members.end() && (is_last || member->second.has(partition)))
+        return std::nullopt;
     return Evidence{fmt::format("the committed offset of {} goes back from {} to {}",
                                 partition,
                                 last->second.offset,

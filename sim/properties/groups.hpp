@@ -31,8 +31,11 @@ std::optional<std::string> commit_fenced(const CoordinatorView& view,
 // --- committed-no-regress
 
 // The member that has committed the offset is exempt: a request that timed out can arrive late.
-// view: before the commit.
-std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
+// A member commits while it revokes a partition, which has left its assignment by then (KIP-429,
+// KIP-848). So it counts as the owner until it leaves the group, or another member is assigned the
+// partition. view: before the commit.
+std::optional<Evidence> committed_no_regress(const GroupRecord& group,
+                                             const CoordinatorView& view,
                                              const trace::kinds::OffsetCommitted& commit);
 
 // --- offsets-survive-failover

@@ -169,6 +169,20 @@ TEST_F(GroupChecksTest, FindsALowerCommitOfAnotherMember) {
     EXPECT_THAT(broken_, ElementsAre("committed-no-regress"));
 }
 
+TEST_F(GroupChecksTest, AMemberThatRevokesIsTheOwnerUntilAnotherHasThePartition) {
+    see(old_, kinds::MemberAssigned{"g", "a", 2, ""});
+    see(old_, kinds::MemberAssigned{"g", "b", 2, "t-0"});
+    see(old_, kinds::MemberAssigned{"g", "b", 2, ""});
+    commit(old_, "b", Offset(4));
+    EXPECT_THAT(broken_, IsEmpty());
+
+    see(old_, kinds::MemberAssigned{"g", "a", 2, "t-0"});
+    commit(old_, "a", Offset(5));
+    commit(old_, "b", Offset(4));
+
+    EXPECT_THAT(broken_, ElementsAre("committed-no-regress"));
+}
+
 TEST_F(GroupChecksTest, FindsAGenerationThatGoesBack) {
     see(old_, kinds::GroupChanged{"g", "classic", "Stable", 1, 2, ""});
 
