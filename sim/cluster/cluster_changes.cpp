@@ -111,11 +111,8 @@ void ScenarioCluster::update_bootstrap() {
     client_config_.bootstrap.push_back({any_broker_host, broker_port});
     client_config_.metadata_age_max = workshop_metadata_age;
     world_.set_alias(any_broker_host, nodes);
-    for (const NodeId gone : retired_) {
-        // A voter that has missed the removal of another would send its requests to itself.
-        const std::string& name = world_.name_of(gone);
-        if (std::ranges::count(first_.controllers, name) == 0) world_.set_alias(name, nodes);
-    }
+    for (const NodeId gone : retired_)
+        world_.set_alias(world_.name_of(gone), nodes);
 }
 
 std::vector<Machines::Broker> ScenarioCluster::servers_at(const std::vector<std::string>& names,

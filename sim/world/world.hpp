@@ -64,6 +64,8 @@ public:
     std::int32_t node_count() const;
 
     // From now on, connections to `host` lead to these nodes in turn, even if a node has that name.
+    // Only its controller port stays: a voter that has missed the removal of another would
+    // otherwise send its requests to itself.
     void set_alias(const std::string& host, std::vector<NodeId> nodes);
 
     // Creates and starts the program. The node must not be running.

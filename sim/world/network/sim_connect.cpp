@@ -232,7 +232,10 @@ void SimNetwork::connect(Owner owner,
     Machine& machine = machines_[static_cast<std::size_t>(owner.node.value()) - 1];
     attempt.local = {machine.name, machine.next_port++};
     std::optional<NodeId> to = find_host(endpoint.host, owner.node);
-    if (const auto alias = aliases_.find(endpoint.host); alias != aliases_.end()) {
+    const auto alias = aliases_.find(endpoint.host);
+    const bool is_for_controller =
+        to && machines_[static_cast<std::size_t>(to->value()) - 1].controller_port == endpoint.port;
+    if (alias != aliases_.end() && !is_for_controller) {
         to = alias->second.front();
         std::ranges::rotate(alias->second, alias->second.begin() + 1);
     }
