@@ -192,7 +192,8 @@ void ReplicaSet::assign_role(Replica& replica, const PartitionState& partition) 
                              .self = options_.node,
                              .partition_epoch = partition.partition_epoch,
                              .is_recovering = partition.leader_recovery_state != 0,
-                             .offline = std::move(offline)});
+                             .offline = std::move(offline),
+                             .eligible_leader_replicas = partition.eligible_leader_replicas});
     }
     replica.follow({.leader = partition.leader,
                     .epoch = partition.leader_epoch,

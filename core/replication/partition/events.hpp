@@ -33,6 +33,7 @@ struct Lead {
     std::int32_t partition_epoch = 0;
     bool is_recovering = false;
     std::vector<NodeId> offline = {};  // replicas whose log directory has failed
+    std::vector<NodeId> eligible_leader_replicas = {};
 };
 
 // According to the metadata, `leader` leads. With no_node, the partition has no leader.

@@ -29,6 +29,8 @@ void Stepper::adopt_followers(const Lead& event) {
         Follower& added = followers.emplace_back(known == nullptr ? Follower() : *known);
         added.node = node;
         added.is_offline = is_member(event.offline, node);
+        added.was_electable |=
+            is_member(event.isr, node) || is_member(event.eligible_leader_replicas, node);
         if (known == nullptr && is_member(event.isr, node)) added.caught_up_at = now_;
     }
     state_.followers = std::move(followers);

@@ -24,6 +24,21 @@ bool is_before_known_epochs(const State& state, const Fetch& event) {
            !epochs.empty() && event.last_fetched_epoch < epochs.front().epoch;
 }
 
+// True if a follower has deleted offsets that this log still has, and has no record left to
+// compare. Suppose that its empty log is at 10, and that an unclean election has replaced 2 to 9.
+// It would join the ISR without the new records, which would be lost if it led. So it goes back to
+// this log's start. A replica that can be elected must not, or it could lead with a log that ends
+// too early. Nor does it need to, because an unclean election leaves no such replica. The scenario
+// `empty-after-unclean-election` checks it.
+bool may_skip_new_records(const State& state, const Fetch& event) {
+    if (event.last_fetched_epoch.value() >= 0 || event.log_start != event.offset ||
+        event.offset <= state.log_start)
+        return false;
+    const auto follower = std::ranges::find(state.followers, event.reader.node, &Follower::node);
+    return follower != state.followers.end() && !follower->was_electable &&
+           follower->log_end == no_offset;
+}
+
 }  // namespace
 
 // ------------------------------------------------------------------------------------------ errors
@@ -133,6 +148,11 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
     CHECK(
         event.reader.is_follower() || event.reader.is_tool() || reply.upto <= state_.high_watermark,
         "a consumer would read uncommitted records");
+    if (may_skip_new_records(state_, event)) {
+        reply.diverging = log::EpochEnd{state_.leader_epoch, state_.log_start};
+        reply.upto = reply.offset;
+        return reply;
+    }
     // An epoch has one leader, which never truncates. So if the reader's last record has the same
     // epoch here, the two logs are equal up to it, and comparing that one record is enough. A
     // reader without an epoch has no record to compare, or is too old to send one. The property

@@ -73,6 +73,7 @@ struct Follower {
     Instant fetched_at;                   // the time of its last Fetch
     Offset end_then = no_offset;          // the leader's local_end at fetched_at
     bool is_offline = false;              // in the metadata, its log directory has failed
+    bool was_electable = false;           // in this epoch, as a member of the ISR or the ELR
 
     friend bool operator==(const Follower&, const Follower&) = default;
 };

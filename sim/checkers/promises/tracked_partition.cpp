@@ -85,6 +85,9 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     }
     if (replica.is_unassigned || former.end < std::max(fate.log_start, local_start_max))
         owed = Offset(0);
+    // An empty replica that cannot be elected may be on its way back to the leader's log start.
+    if (replica.log_start >= former.end && std::ranges::count(guardians, replica.broker) == 0)
+        owed = Offset(0);
     replica.recovery = {replica.damage, owed, replica.synced};
     const bool may_lack =
         replica.damage && (recovered.end < former.end || !spares_synced_data(replica.damage));

@@ -162,12 +162,19 @@ private:
         return "the batches of the leader call for another diverging epoch";
     }
 
+    // An empty follower cannot be compared, so a leader may send it back to its own log start.
+    bool is_sent_back(const FetchResponse::EpochEndOffset& diverging, const Stance& stance) const {
+        return is_follower() && asked_.log_start_offset == asked_.fetch_offset &&
+               asked_.fetch_offset > stance.log_start && diverging.epoch == stance.epoch &&
+               diverging.end_offset == stance.log_start;
+    }
+
     // The reader's log diverges if this one lacks its last epoch, or ends it earlier (KIP-595).
     bool is_compared_rightly(const FetchResponse::EpochEndOffset& diverging,
                              const Stance& stance) const {
         const LeaderEpoch last = asked_.last_fetched_epoch;
         const bool diverges = diverging.end_offset != no_offset;
-        if (last == no_leader_epoch) return !diverges;
+        if (last == no_leader_epoch) return !diverges || is_sent_back(diverging, stance);
         if (!stance.leads()) return true;
         const EpochEnds ends = mirror_.ends_of(last, stance);
         if (!diverges) return ends.epoch_max == last && ends.end_max >= asked_.fetch_offset;

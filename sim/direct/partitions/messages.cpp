@@ -203,7 +203,8 @@ void World::take_role(const Place& place, const metadata::PartitionState& state)
                                .isr = state.isr,
                                .self = self,
                                .partition_epoch = state.partition_epoch,
-                               .is_recovering = state.leader_recovery_state != 0};
+                               .is_recovering = state.leader_recovery_state != 0,
+                               .eligible_leader_replicas = state.eligible_leader_replicas};
         if (!must_wait) return step(place, lead);
         replica.due_role = std::move(lead);
         return;

@@ -76,6 +76,29 @@ TEST(PartitionTest, RejectsProducesAboveUnwrittenBytesMax) {
     EXPECT_EQ(partition.state().log_end, Offset(3));
 }
 
+// Broker 2 is in the ISR, 3 is an eligible leader replica, and 4 is neither.
+TEST(PartitionTest, SendsAnEmptyFollowerBackOnlyIfItCannotBeElected) {
+    Partition partition({.log_start = Offset(2), .log_end = Offset(10)}, {});
+    const Lead lead{.epoch = LeaderEpoch(3),
+                    .replicas = {NodeId(1), NodeId(2), NodeId(3), NodeId(4)},
+                    .isr = {NodeId(1), NodeId(2)},
+                    .self = NodeId(1),
+                    .eligible_leader_replicas = {NodeId(3)}};
+    ignore(partition.step({}, lead), "only the state matters");
+    const auto end_for_empty = [&](std::int32_t node, Offset at) {
+        const Fetch fetch{.offset = at, .reader = {.node = NodeId(node)}, .log_start = at};
+        const auto reply = std::get<FetchReply>(partition.step({}, fetch).reply.at(0).reply);
+        return reply.diverging ? reply.diverging->end : no_offset;
+    };
+
+    EXPECT_EQ(end_for_empty(2, Offset(8)), no_offset);
+    EXPECT_EQ(end_for_empty(3, Offset(8)), no_offset);
+    EXPECT_EQ(end_for_empty(4, Offset(8)), Offset(2));
+    EXPECT_EQ(end_for_empty(4, Offset(12)), Offset(2));
+    EXPECT_EQ(end_for_empty(4, Offset(2)), no_offset);
+    EXPECT_EQ(end_for_empty(4, Offset(8)), no_offset) << "it was compared in this epoch";
+}
+
 // Broker 1 leads with ten records, of which seven are committed. Broker 2 has five.
 State leader_with_lagging_follower() {
     State state;
