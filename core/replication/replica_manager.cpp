@@ -290,7 +290,7 @@ public:
     void on_following(const Replica& replica) override { fetchers_.update(replica.id()); }
 
     void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) override {
-        maintenance_.write(kind, std::move(done));
+        maintenance_.save(kind, std::move(done));
     }
 
     void on_alter_isr(const Replica& replica, AlterIsr change) override {

@@ -51,6 +51,8 @@ LogMaintenance::LogMaintenance(const runtime::Runtime& runtime,
 void LogMaintenance::start() {
     for (const CheckpointKind kind : storage::checkpoint_kinds)
         arm_checkpoint(kind);
+    for (std::size_t at = 0; at < saving_.size(); ++at)
+        save_waiting(static_cast<CheckpointKind>(at));
     arm_retention();
     ignore(clock_.read(runtime_.clock.now(), runtime_.clock.wall()), "the first time is believed");
 }
@@ -173,6 +175,23 @@ void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
                               if (kind == CheckpointKind::recovery_point) note_saved(points);
                               done();
                           });
+}
+
+void LogMaintenance::save(CheckpointKind kind, UniqueFunction<void()> done) {
+    Saving& saving = saving_.at(static_cast<std::size_t>(kind));
+    saving.waiting.push_back(std::move(done));
+    if (!saving.is_held) save_waiting(kind);
+}
+
+void LogMaintenance::save_waiting(CheckpointKind kind) {
+    Saving& saving = saving_.at(static_cast<std::size_t>(kind));
+    saving.is_held = !saving.waiting.empty();
+    if (!saving.is_held) return;
+    write(kind, gate_.wrap([this, kind, calls = std::exchange(saving.waiting, {})]() mutable {
+        for (UniqueFunction<void()>& done : calls)
+            done();
+        save_waiting(kind);
+    }));
 }
 
 void LogMaintenance::write_all(UniqueFunction<void(bool is_written)> done) {

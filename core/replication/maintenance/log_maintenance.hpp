@@ -16,6 +16,7 @@
 #include <array>
 #include <map>
 #include <set>
+#include <vector>
 
 namespace glasslog::replication {
 
@@ -26,12 +27,16 @@ public:
                    ReplicaSet& replicas,
                    ReplicaListener& listener);
 
-    // Starts the timers.
+    // Starts the timers. Called when the logs of the start are open.
     void start();
     void stop();
 
     // Writes one checkpoint now. An error goes to the listener, and `done` is not called.
     void write(storage::CheckpointKind kind, UniqueFunction<void()> done);
+
+    // Like write(), but calls that arrive before start() or during such a write share the next one.
+    // A write for each replica would take quadratic time. After stop(), `done` is not called.
+    void save(storage::CheckpointKind kind, UniqueFunction<void()> done);
 
     // Writes the three periodic checkpoints now. Called after stop().
     void write_all(UniqueFunction<void(bool is_written)> done);
@@ -44,6 +49,12 @@ public:
     void reconsider(const metadata::Image& before) { cleaner_.reconsider(before); }
 
 private:
+    struct Saving {
+        std::vector<UniqueFunction<void()>> waiting;  // for the next write
+        bool is_held = true;                          // before start(), and during a write
+    };
+
+    void save_waiting(storage::CheckpointKind kind);
     void arm_checkpoint(storage::CheckpointKind kind);
     Duration interval_of(storage::CheckpointKind kind) const;
     storage::OffsetCheckpoint collect(storage::CheckpointKind kind) const;
@@ -64,6 +75,7 @@ private:
     std::array<runtime::Timer, 3> checkpoint_timers_;
     // Says for each kind of checkpoint whether a replica has changed since it was collected.
     std::array<bool, storage::checkpoint_kind_count> is_outdated_{true, true, true, true};
+    std::array<Saving, storage::checkpoint_kind_count> saving_;
     std::map<PartitionId, Offset> flushing_;  // their saved recovery points, which will advance
     Agenda agenda_;                           // for retention and the expiry of producers
     std::set<PartitionId> to_clean_;          // in the current pass
