@@ -27,6 +27,7 @@ DirectorySet::DirectorySet(const runtime::Runtime& runtime,
         for (const storage::FoundPartition& found : opened.partitions) {
             if (!found.topic_id || found.name.topic == "__cluster_metadata") continue;
             members_.back().replicas.insert(found.name);
+            members_.front().host->keep_listed(found.name);
             places_[{*found.topic_id, found.name.index}] = index;
         }
     }
@@ -72,12 +73,13 @@ void DirectorySet::unlist(const storage::PartitionName& name,
     if (index == members_.size()) return done({});
     auto next =
         [this, name, home, index, done = std::move(done)](Expected<void, IoError> outcome) mutable {
-            if (!outcome && index == 0 && outcome.error().code != IoCode::full) {
+            const bool is_broken = !outcome && outcome.error().code != IoCode::full;
+            if (is_broken && index == 0) {
                 first_failure_ = outcome.error();
                 return done(std::move(outcome));
             }
             if (!outcome) directories_.at(home).note_still_listed(name);
-            if (!outcome && index > 0) fail(index, outcome.error());
+            if (is_broken) fail(index, outcome.error());
             unlist(name, home, index + 1, std::move(done));
         };
     members_[index].host->unlist(name, std::move(next));

@@ -36,6 +36,12 @@ DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
         in_files_.at(at).push_back(opened.checkpoints.at(at));
 }
 
+void DirectoryHost::keep_listed(const storage::PartitionName& name) {
+    constexpr auto kind = storage::CheckpointKind::recovery_point;
+    const storage::OffsetCheckpoint& file = in_files_.at(static_cast<std::size_t>(kind)).front();
+    if (const auto line = file.find(name); line != file.end()) of(kind)[at_start].insert(*line);
+}
+
 DirectoryHost::ByReactor& DirectoryHost::of(storage::CheckpointKind kind) {
     return reported_.at(static_cast<std::size_t>(kind));
 }
@@ -237,7 +243,9 @@ void DirectoryHost::write(storage::CheckpointKind kind, runtime::IoDone<void> do
         kind,
         contents.back(),
         gate_.wrap([&contents, done = std::move(done)](Expected<void, IoError> written) mutable {
-            if (written) contents.erase(contents.begin());
+            // After an error, the file can have the lines of either content.
+            if (!written) contents.at(1).merge(contents.front());
+            contents.erase(contents.begin());
             done(std::move(written));
         }));
 }

@@ -1,7 +1,8 @@
 #pragma once
 
 // DirectoryHost creates and deletes the partition directories of one log directory, and writes its
-// checkpoint files, which contain the partitions of all reactors. It runs on reactor 0.
+// checkpoint files, which contain the partitions of all reactors. It runs on reactor 0. A call with
+// nothing to wait for completes at once; DirectorySet passes each answer on in a later task.
 
 #include "core/base/unique_function.hpp"
 #include "core/runtime/gate.hpp"
@@ -30,6 +31,10 @@ public:
     DirectoryHost(const DirectoryHost&) = delete;
     DirectoryHost& operator=(const DirectoryHost&) = delete;
 
+    // Keeps the recovery point of a replica in another directory in the file until its reactor
+    // reports, so that a start notices the loss of that directory. Called before the first write.
+    void keep_listed(const storage::PartitionName& name);
+
     // Creates the directory of a partition, or keeps an existing one. If a deleted topic had the
     // same name, its directory and its lines in the checkpoint files are removed first. Otherwise,
     // after a crash, the old log start would delete records of the new topic. If that directory
@@ -45,8 +50,8 @@ public:
                 runtime::IoDone<void> done);
     void mark_stray(const storage::PartitionName& name, runtime::IoDone<void> done);
 
-    // Removes the recovery point of a partition from its file, durably. `done` is called at once if
-    // the file does not have it. Without a folder here, the other offsets are forgotten, too.
+    // Removes the recovery point of a partition from its file, durably. Without a folder here, the
+    // other offsets are forgotten, too.
     void unlist(const storage::PartitionName& name, runtime::IoDone<void> done);
 
     // Replaces the offsets that `reactor` has reported before, and writes the file with the offsets
@@ -100,7 +105,7 @@ private:
     bool is_unlisting_ = false;                    // a write for earlier calls is running
     std::map<storage::PartitionName, Folder> folders_;
     std::array<ByReactor, storage::checkpoint_kind_count> reported_;
-    // Possible contents of the files: last written, and being written.
+    // The lines that each file may have, followed by the contents that are being written.
     std::array<std::vector<storage::OffsetCheckpoint>, storage::checkpoint_kind_count> in_files_;
     bool is_cleaning_ = false;                 // lines of a deleted topic are being removed
     std::deque<UniqueFunction<void()>> held_;  // calls that wait for that, in order

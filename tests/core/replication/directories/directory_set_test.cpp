@@ -211,6 +211,75 @@ TEST(DirectorySetTest, DeletesATopicOnAFullDisk) {
 
     EXPECT_THAT(lab.folders("data"), testing::Each(testing::EndsWith("-delete")));
     EXPECT_THAT(lab.folders("data2"), testing::Each(testing::EndsWith("-delete")));
+    EXPECT_THAT(lab.failed, IsEmpty());
+}
+
+// Deletes topics on a full disk. Returns the changes of the disk when the last is created again.
+std::uint64_t count_changes_after_failed_writes(int topic_count) {
+    TwoDirectories lab;
+    lab.log_directories.pop_back();
+    for (int topic = 0; topic < topic_count; ++topic)
+        lab.create("t" + std::to_string(topic));
+    EXPECT_TRUE(lab.start() && lab.stop() && lab.start());
+    const sim::FaultId fault = lab.lab().world().inject(sim::FullDisk{NodeId(1), 0});
+    for (int topic = topic_count - 1; topic >= 0; --topic) {
+        lab.remove("t" + std::to_string(topic));
+        lab.pass(Duration::milliseconds(200));
+    }
+    lab.lab().world().heal(fault);
+    const std::uint64_t before = lab.lab().boundaries();
+    lab.create("t0");
+    lab.pass();
+    return lab.lab().boundaries() - before;
+}
+
+TEST(DirectorySetTest, OneWriteMakesUpForAllFailedWritesOfACheckpoint) {
+    EXPECT_EQ(count_changes_after_failed_writes(5), count_changes_after_failed_writes(1));
+}
+
+TEST(DirectorySetTest, AnEarlyDeletionLeavesTheOtherDirectoriesListedInTheFirst) {
+    TwoDirectories lab;
+    lab.create("orders", 2);
+    lab.create("other");
+    ASSERT_TRUE(lab.start() && lab.stop() && lab.start());
+    ASSERT_THAT(lab.folders("data2"), ElementsAre("orders-1"));
+
+    lab.remove("other");
+    lab.pass();
+
+    const Bytes file = *lab.lab().image().contents("data/recovery-point-offset-checkpoint");
+    EXPECT_EQ(as_text(file.view()), "0\n2\norders 0 0\norders 1 0\n");
+}
+
+// Returns the changes of the disk that a start needs to lower the saved high watermarks.
+std::uint64_t count_changes_to_lower(int partition_count) {
+    std::vector<std::uint64_t> counts;
+    for (const char* const saved : {" 0\n", " 5\n"}) {
+        TwoDirectories lab;
+        lab.log_directories.pop_back();
+        lab.options.opening_logs_max = 1;
+        lab.create("orders", partition_count);
+        EXPECT_TRUE(lab.start() && lab.stop());
+        std::string text = "0\n" + std::to_string(partition_count) + "\n";
+        for (int index = 0; index < partition_count; ++index)
+            text += "orders " + std::to_string(index) + saved;
+        const std::string path = "data/replication-offset-checkpoint";
+        EXPECT_TRUE(lab.lab().image().remove(path).has_value());
+        lab.lab().image().put(path, Bytes::copy_of(as_bytes(text)));
+        const std::uint64_t before = lab.lab().boundaries();
+        EXPECT_TRUE(lab.start());
+        lab.pass();
+        counts.push_back(lab.lab().boundaries() - before);
+        EXPECT_EQ(lab.append(lab.id("orders"), {})->error, WireError::none);
+    }
+    return counts.back() - counts.front();
+}
+
+TEST(DirectorySetTest, AStartLowersAllSavedHighWatermarksInOneWrite) {
+    const std::uint64_t for_one = count_changes_to_lower(1);
+
+    EXPECT_GT(for_one, 0U);
+    EXPECT_EQ(count_changes_to_lower(20), for_one);
 }
 
 // Restarts after a crash. Returns how many replicas the start takes for lost.
