@@ -12,6 +12,9 @@
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
+#include "core/trace/log.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -128,7 +131,11 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
                            setup_.options.rules);
         if (observer_ != nullptr) observer_->on_recovered(*this);
         report_local_start();
-        setup_.high_watermark > loaded->log_end ? lower_saved_high_watermark() : take_due_role();
+        if (setup_.high_watermark > loaded->log_end) {
+            lower_saved_high_watermark();
+        } else {
+            take_due_role();
+        }
     }
     release_waiting();
     if (opened_) std::exchange(opened_, {})();
@@ -206,16 +213,16 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
 // log end, and assign offsets above records that are about to be removed. `check_invariants`
 // asserts it.
 void Replica::lead(Lead lead) {
-    if (may_change_role()) return run({std::move(lead)});
     due_role_ = std::move(lead);
+    if (may_change_role()) take_due_role();
 }
 
 // This role waits, too, so that it replaces a waiting Lead. Otherwise that older role would be
 // taken after the truncation, although another broker leads. `on(Lead)` asserts the order of
 // epochs.
 void Replica::follow(Follow follow) {
-    if (may_change_role()) return run({std::move(follow)});
     due_role_ = std::move(follow);
+    if (may_change_role()) take_due_role();
 }
 
 bool Replica::may_change_role() const {
@@ -224,9 +231,37 @@ bool Replica::may_change_role() const {
 
 void Replica::take_due_role() {
     std::visit(overloaded{[](std::monostate) {},
-                          [this](const Lead& lead) { run({lead}); },
-                          [this](const Follow& follow) { run({follow}); }},
+                          [this](const Lead& lead) {
+                              if (admit_epoch(lead.epoch, lead.self)) run({lead});
+                          },
+                          [this](const Follow& follow) {
+                              if (admit_epoch(follow.epoch, follow.leader)) run({follow});
+                          }},
                std::exchange(due_role_, {}));
+}
+
+// Controllers that are restored from a backup go back to earlier epochs. An epoch would then have
+// two leaders, whose records no follower could tell apart. So the replica resigns until the
+// controllers have passed the epoch that they forgot. After a restart only the last record shows
+// that epoch, and an equal one must be accepted. The scenario `leader-epoch-goes-back` and the test
+// `TakesNoRoleInAnEpochBelowThatOfItsLastRecord` check it.
+bool Replica::admit_epoch(LeaderEpoch epoch, NodeId leader) {
+    if (epoch < leader_epoch()) forgotten_epoch_ = leader_epoch();
+    const bool is_forgotten = forgotten_epoch_ && epoch <= *forgotten_epoch_;
+    // In ZooKeeper mode, a partition has neither a leader nor an epoch until the controller's call.
+    const LeaderEpoch in_log = last_fetched_epoch(*state());
+    if (!is_forgotten && (epoch >= in_log || leader == no_node)) return true;
+    trace::log(runtime_.trace,
+               trace::LogLevel::error,
+               "replication",
+               fmt::format("partition {0} is not served here: the controllers have lost metadata, "
+                           "and give it the leader epoch {1} after {2}; restore their latest "
+                           "metadata, or change the leader until the epoch is above {2}",
+                           storage::partition_directory_name(name()),
+                           epoch,
+                           std::max(leader_epoch(), in_log)));
+    resign();
+    return false;
 }
 
 void Replica::resign() {
@@ -299,8 +334,11 @@ Effects Replica::step(const Event& event) {
     Effects effects = partition_->step(now, event);
     if (observe) observe(setup_.name.topic, setup_.name.index, before, partition_->state());
     if (observer_ == nullptr) return effects;
-    std::holds_alternative<Truncated>(event) ? observer_->on_recovered(*this)
-                                             : observer_->on_step(*this);
+    if (std::holds_alternative<Truncated>(event)) {
+        observer_->on_recovered(*this);
+    } else {
+        observer_->on_step(*this);
+    }
     return effects;
 }
 
@@ -737,33 +775,34 @@ bool has_uncopied_below_start(const State& state, const storage::PartitionLog& l
 // would skip them if the leader deleted them. `move_log_start` asserts it.
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
-    const auto apply = [this, now](Offset limit, UniqueFunction<void()> applied) {
-        log_.apply_retention(
-            now,
-            limit,
-            gate_.wrap([this, applied = std::move(applied)](
-                           Expected<storage::RetentionResult, IoError> result) mutable {
-                if (!result) {
-                    fail(result.error());
-                } else {
-                    run({LogStartMoved{result->log_start}});
-                    if (setup_.settings.is_tiered) report_local_start();
-                }
-                applied();
-            }));
-    };
     if (!setup_.settings.is_tiered || !has_uncopied_below_start(*state(), log_))
-        return apply(retention_limit(*state()), std::move(done));
+        return delete_expired(now, retention_limit(*state()), std::move(done));
     // Suppose that the store has 0 to 5, and that the segments up to 13 go with a log start of 14.
     // If a crash brought the old start back, consumers would get stuck at 6. The scenario
     // `hole-between-the-tiers` checks it.
-    auto saved = [this, apply, start = state()->log_start] {
+    auto saved = [this, now, start = state()->log_start] {
         if (is_closing_ || has_failed_) return;
         const Offset limit = retention_limit(*state());
-        apply(state()->log_start == start ? limit : std::min(limit, start), [] {});
+        delete_expired(now, state()->log_start == start ? limit : std::min(limit, start), [] {});
     };
     listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(std::move(saved)));
+    // The pass goes on, so that its replicas share a checkpoint, and the removal of this one cannot
+    // stall it. The next pass visits this replica again.
     done();
+}
+
+void Replica::delete_expired(WallTime now, Offset limit, UniqueFunction<void()> done) {
+    using Result = Expected<storage::RetentionResult, IoError>;
+    auto deleted = [this, done = std::move(done)](Result result) mutable {
+        if (!result) {
+            fail(result.error());
+        } else {
+            run({LogStartMoved{result->log_start}});
+            if (setup_.settings.is_tiered) report_local_start();
+        }
+        done();
+    };
+    log_.apply_retention(now, limit, gate_.wrap(std::move(deleted)));
 }
 
 void Replica::expire_producers(WallTime now) {

@@ -236,6 +236,8 @@ private:
     void lower_saved_high_watermark();
     bool may_change_role() const;
     void take_due_role();
+    bool admit_epoch(LeaderEpoch epoch, NodeId leader);
+    void delete_expired(WallTime now, Offset limit, UniqueFunction<void()> done);
     WireError error_before_batch(const AppendRequest& request) const;
     void run(Input&& input);
     Effects step(const Event& event);
@@ -289,6 +291,7 @@ private:
     std::optional<Offset> cut_at_;             // while the log is cut below the high watermark
     std::optional<storage::History> history_;  // during start_from_store()
     std::array<runtime::Timer, 3> timers_;
+    std::optional<LeaderEpoch> forgotten_epoch_;  // the controllers have gone back from it
     runtime::Gate gate_;
 };
 

@@ -166,21 +166,6 @@ void ReplicaSet::configure_topic(const Topic& topic) {
 }
 
 void ReplicaSet::assign_role(Replica& replica, const PartitionState& partition) {
-    // Controllers that are restored from a backup go back to earlier epochs. An epoch would then
-    // have two leaders, whose records no follower could tell apart. The scenario
-    // `leader-epoch-goes-back` checks it.
-    if (partition.leader_epoch < replica.leader_epoch()) {
-        trace::log(runtime_.trace,
-                   trace::LogLevel::error,
-                   "replication",
-                   fmt::format("partition {} is not served here: its leader epoch went back from "
-                               "{} to {}, so the controllers have lost metadata; check them, then "
-                               "restart this broker",
-                               storage::partition_directory_name(replica.name()),
-                               replica.leader_epoch(),
-                               partition.leader_epoch));
-        return replica.resign();
-    }
     if (partition.leader == options_.node) {
         std::vector<NodeId> offline = partition.replicas;
         std::erase_if(offline, [&](NodeId node) {

@@ -316,6 +316,9 @@ void ReplicaFetcher::ask_range(const PartitionId& id, const Requested& requested
     ask_offset(id, earliest_timestamp, [this, id, requested](Listed start) {
         ask_offset(id, latest_timestamp, [this, id, requested, start](Listed end) {
             if (!start || !end) return void(resume(id, "the range of the leader's log is unknown"));
+            // Such a range changes nothing, so the same Fetch could be refused again at once.
+            if (start->start <= requested.offset && requested.offset <= end->start)
+                return void(resume(id, "the leader refuses an offset within its log"));
             if (Replica* const replica = resume(id, {}))
                 replica->leader_range({requested, start->start, end->start});
         });

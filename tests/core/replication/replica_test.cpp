@@ -220,6 +220,30 @@ TEST_F(ReplicaTest, ARecoveredLogLowersTheSavedHighWatermarkFirst) {
     EXPECT_EQ(state().role, Role::leader);
 }
 
+TEST_F(ReplicaTest, TakesNoRoleInAnEpochBelowThatOfItsLastRecord) {
+    lead(3);
+    append_and_wait(0);
+
+    open({});
+
+    EXPECT_EQ(state().role, Role::none);
+    follow(2);
+    EXPECT_EQ(state().role, Role::none);
+    follow(3);
+    EXPECT_EQ(state().role, Role::follower);
+}
+
+TEST_F(ReplicaTest, TakesNoRoleInAnEpochThatTheControllersReachASecondTime) {
+    lead(3);
+
+    follow(2);
+    follow(3);
+
+    EXPECT_EQ(state().role, Role::none);
+    follow(4);
+    EXPECT_EQ(state().role, Role::follower);
+}
+
 // What a replica has fetched as a follower is only on its disk.
 TEST_F(ReplicaTest, ADiskReadThatOutlastsItsEpochReturnsNoRecords) {
     follow(1);
