@@ -90,12 +90,11 @@ Answer<Response> after_upgrade(std::int16_t level, Answer<Response> done) {
     };
 }
 
-// A node starts with the end of its snapshot as its high watermark, and only a leader raises it.
-// If the leader has nothing to add, a successful fetch confirms it.
+// A node's own high watermark says nothing about how far it is behind: it may be the end of an old
+// snapshot, or of the first of many fetches.
 bool is_high_watermark_confirmed(const raft::State& state) {
-    if (state.high_watermark > state.log_start) return true;
-    return state.high_watermark == state.log_end && state.has_live_leader() &&
-           !state.snapshot_fetch;
+    return state.has_reached_leader ||
+           (state.role == raft::Role::leader && state.leading.has_committed);
 }
 
 }  // namespace

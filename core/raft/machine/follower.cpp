@@ -64,6 +64,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     append_fetched(sent.id, response);
     if (!response.batches.empty() && effects_.append.empty()) back_off(sent.to);
     update_follower_high_watermark(response.high_watermark);
+    if (response.high_watermark != no_offset && state_.high_watermark >= response.high_watermark)
+        state_.has_reached_leader = true;
 }
 
 // Correct nodes ignore a response without an outstanding request. Suppose that the duplicate of a

@@ -108,6 +108,8 @@ struct State {
     ReplicaKey voted;             // the vote in this epoch; its id is no_node without one
     bool has_fetched = false;     // follower: a fetch from this leader has succeeded
     bool is_leader_gone = false;  // follower: the leader refuses connections, or has resigned
+    // Since the start, the high watermark has once been as high as that in a leader's response.
+    bool has_reached_leader = false;
 
     Offset log_start{0};
     Offset log_end{0};

@@ -411,6 +411,25 @@ TEST_F(EdgeCasesTest, AFollowerFetchesNoSnapshotOfALaterEpoch) {
     EXPECT_FALSE(raft.state().snapshot_fetch);
 }
 
+TEST_F(EdgeCasesTest, AFollowerHasReachedItsLeaderOnlyWithTheLeadersHighWatermark) {
+    Raft raft(options_, opened_);
+    step(raft, Start{});
+    FetchResponse response;
+    response.view = {LeaderEpoch(1), NodeId(2), {}};
+    step(raft, Received{RequestToken(1), BeginQuorumEpochRequest{response.view, key_of(voter(1))}});
+    const auto fetch = [&](Offset base, Offset high_watermark) {
+        response.batches = {{.base = base, .end = base + 1, .epoch = LeaderEpoch(1)}};
+        response.high_watermark = high_watermark;
+        step(raft, Answered{raft.state().outstanding.at(0).id, response});
+        step(raft, Synced{base + 1});
+        return raft.state().has_reached_leader;
+    };
+
+    EXPECT_FALSE(fetch(Offset(0), no_offset));
+    EXPECT_FALSE(fetch(Offset(1), Offset(3)));
+    EXPECT_TRUE(fetch(Offset(2), Offset(3)));
+}
+
 TEST_F(EdgeCasesTest, AFollowerBacksOffAfterAResponseThatItCannotUse) {
     std::vector<FetchResponse> responses(3);
     responses[0].snapshot = SnapshotId{Offset(10), epoch_max};
