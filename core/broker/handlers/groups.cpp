@@ -138,7 +138,11 @@ void respond_all(Call<protocol::DeleteGroupsRequest>& call, GroupResponses& resu
         const Failure* failure = std::get_if<Failure>(&results[i]);
         response.results.push_back({call.body.groups_names[i]});
         if (failure == nullptr) continue;
-        response.results.back().error_code = failure->error;
+        // Before version 3, clients do not know this code, and get no message. They try again.
+        const bool is_unknown =
+            failure->error == WireError::group_deletion_failed && call.version < Version(3);
+        response.results.back().error_code =
+            is_unknown ? WireError::coordinator_not_available : failure->error;
         response.results.back().error_message = failure->message;
     }
     call.answer(response);
@@ -255,26 +259,23 @@ GroupResponse after_share_work(GroupResponse response) {
                    "The offsets were deleted, but then a member joined; stop it, and try again."};
 }
 
+void delete_after_share_work(Reactor& there, GroupPart part, AnswerDone<GroupResponse> done) {
+    ask_coordinator(there, std::move(part), [done = std::move(done)](GroupResponse second) mutable {
+        done(after_share_work(std::move(second)));
+    });
+}
+
 // A share group is deleted after its state at the share coordinators.
 void delete_at_coordinator(Reactor& there, GroupPart part, AnswerDone<GroupResponse> done) {
-    ask_coordinator(there,
-                    part,
-                    [&there, part, done = std::move(done)](GroupResponse first) mutable {
-                        auto* const work = std::get_if<coordinator::ShareWork>(&first);
-                        if (work == nullptr) return done(std::move(first));
-                        do_share_work(
-                            there,
-                            part.request.group,
-                            *work,
-                            [&there, part, done = std::move(done)](auto /*errors*/) mutable {
-                                ask_coordinator(
-                                    there,
-                                    std::move(part),
-                                    [done = std::move(done)](GroupResponse second) mutable {
-                                        done(after_share_work(std::move(second)));
-                                    });
-                            });
-                    });
+    auto answered = [&there, part, done = std::move(done)](GroupResponse first) mutable {
+        auto* const work = std::get_if<coordinator::ShareWork>(&first);
+        if (work == nullptr) return done(std::move(first));
+        auto worked = [&there, part, done = std::move(done)](auto /*errors*/) mutable {
+            delete_after_share_work(there, std::move(part), std::move(done));
+        };
+        do_share_work(there, part.request.group, *work, std::move(worked));
+    };
+    ask_coordinator(there, std::move(part), std::move(answered));
 }
 
 void handle_delete_groups(Reactor& reactor, Call<protocol::DeleteGroupsRequest> call) {
