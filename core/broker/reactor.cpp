@@ -21,6 +21,7 @@
 #include "core/trace/log.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace glasslog::broker {
@@ -189,13 +190,17 @@ void Reactor::handle_as_controller(const rpc::ConnectionFacts& from, rpc::Reques
     const protocol::ApiKey key = request.header.request_api_key;
     const Access access({apis_->authorizer(), &runtime_.trace, from.id, key}, requester(from));
     if (!apis_->can_authorize(key, access.requester())) {
+        // Clients retry for as long as the quorum is down, so ever fewer refusals are logged.
+        if (!std::has_single_bit(++refused_count_)) return request.responder.close_connection();
         trace::log(runtime_.trace,
                    trace::LogLevel::info,
                    "authorizer",
                    fmt::format("closing the connection from {}: until this controller has caught "
-                               "up with the metadata log, only super users may send {}",
+                               "up with the metadata log, only super users may send {} ({} "
+                               "closed so far)",
                                from.peer.text(),
-                               protocol::api_name(key)));
+                               protocol::api_name(key),
+                               refused_count_));
         return request.responder.close_connection();
     }
     if (watch_ != nullptr && key == protocol::BrokerHeartbeatRequest::key &&

@@ -264,6 +264,7 @@ private:
     zookeeper::kafka::Coordination* zookeeper_mode_ = nullptr;
     bool is_ready_ = false;
     bool is_stopping_ = false;
+    std::uint32_t refused_count_ = 0;  // connections closed while the controller catches up
     std::deque<EarlyRequest> early_;
 
     struct Outgoing {
