@@ -142,8 +142,10 @@ private:
             }
         }
         cache_.emplace(self_, std::move(topics));
-        for (const std::string& topic : deletions)
-            cache_->note_deletion(topic);
+        // With delete.topic.enable=false, the controller discards these requests.
+        for (const std::string& topic : deletions) {
+            if (options_.deletes_topics) cache_->note_deletion(topic);
+        }
         configs_.load([this] { take_configs(); });
     }
 
