@@ -429,11 +429,12 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
 // would wait for ever. So the next refusal counts if no broker knows of a later leader.
 void Consumer::Fetcher::confirm_leader(const Asked& asked, Position& position) {
     if (std::exchange(position.is_confirming, true)) return;
-    auto done = [this, asked](bool is_confirmed) {
+    auto done = [this, asked, doubted = position.fetched_epoch](bool is_confirmed) {
         Position* const found = find(asked);
         if (found == nullptr) return;
         found->is_confirming = false;
-        if (is_confirmed) found->fetched_epoch = no_leader_epoch;
+        // Records that have arrived meanwhile may be from a later leader.
+        if (is_confirmed && found->fetched_epoch == doubted) found->fetched_epoch = no_leader_epoch;
     };
     cluster_.confirm({asked.partition, asked.leader, asked.leader_epoch},
                      gate_.wrap(std::move(done)));
