@@ -192,7 +192,8 @@ void ClassicProtocol::resume_leading(Assignor assignor) {
             adopt_counts(group, assignor);
         }
         group_.refresh(gate_.wrap([this, assignor](const Expected<void, ClientError>& result) {
-            result ? sync(assignor, {}) : finish(result);
+            if (!result) return finish(result);
+            sync(assignor, {});
         }));
     };
     // From version 6 on, a group that has just ended is an error. SyncGroup deals with that case.

@@ -48,7 +48,8 @@ void ReplicaMoves::begin_next() {
         return directory_.ask(&DirectorySet::begin_move,
                               *running_,
                               gate_.wrap([this](const DirectoryReply& reply) {
-                                  reply.outcome ? save_offsets(0) : end(reply.outcome);
+                                  if (!reply.outcome) return end(reply.outcome);
+                                  save_offsets(0);
                               }));
     }
 }

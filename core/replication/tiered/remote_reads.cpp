@@ -323,7 +323,8 @@ void RemoteReads::search_local(const OffsetRequest& request,
             const Replica* const replica = find_(request.partition);
             const bool has_moved = replica != nullptr && replica->has_remote_part() &&
                                    replica->log().local_start() != local_start;
-            has_moved ? list_offset(request, std::move(done)) : done(reply);
+            if (has_moved) return list_offset(request, std::move(done));
+            done(reply);
         };
     list_local_(request, gate_.wrap(std::move(searched)));
 }

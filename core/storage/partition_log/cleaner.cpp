@@ -69,7 +69,7 @@ bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
     // it.
     if (range.start > readable_end(request)) return false;
     if (horizon_ && *horizon_ <= request.now) return true;
-    if (range.end == range.start || blocked_ == std::pair(range.start, readable_end(request)))
+    if (range.end == range.start || blocked_ == Extent{range.start, readable_end(request)})
         return false;
     // The first timestamp is unknown if recovery has not read the segment: it counts as old.
     const Segment& oldest = log_.segments_[log_.segment_holding(range.start)];
@@ -189,7 +189,7 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
             // A flush that has ended meanwhile can have added the marker that this pass has missed,
             // so the end is that of the plan. With the present one, no further pass would be due.
             // The test `GoesOnIfTheMarkerWasFlushedDuringABlockedPass` checks it.
-            if (job.is_blocked()) blocked_.emplace(job.plan().dirty.start, pass_->readable_end);
+            if (job.is_blocked()) blocked_ = Extent{job.plan().dirty.start, pass_->readable_end};
             // The range counts as clean only here, after its last swap. No later pass maps it, so
             // older values that an interrupted pass had left behind would stay for ever. The
             // property `compaction-keeps-latest` checks it.

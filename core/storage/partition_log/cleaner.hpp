@@ -80,6 +80,13 @@ public:
     bool is_busy() const { return is_swapping() || (stage_ != Stage::idle && is_cancelled_); }
 
 private:
+    struct Extent {
+        Offset start;
+        Offset readable_end;
+
+        friend bool operator==(const Extent&, const Extent&) = default;
+    };
+
     enum class Stage : std::uint8_t {
         idle,
         working,   // the runner has a slice, or removes `.cleaned` files
@@ -121,9 +128,8 @@ private:
     State& log_;
     Offset clean_end_{0};
     std::optional<WallTime> horizon_;  // the latest delete horizon that the last pass has left
-    // The start and the readable_end() of a pass that an open transaction has stopped.
-    std::optional<std::pair<Offset, Offset>> blocked_;
-    bool is_uncleanable_ = false;  // until the log is opened again
+    std::optional<Extent> blocked_;    // of a pass that an open transaction has stopped
+    bool is_uncleanable_ = false;      // until the log is opened again
     Stage stage_ = Stage::idle;
     bool is_cancelled_ = false;
     std::unique_ptr<Pass> pass_;
