@@ -50,8 +50,6 @@ std::string excuse_for(std::optional<LossReason> reason) {
             return "with acks=1, a record is acknowledged before it is committed";
         case LossReason::unclean_election:
             return "an unclean election was allowed";
-        case LossReason::min_isr_raised:
-            return "min.insync.replicas was raised while a follower fell behind";
         case LossReason::power_loss:
             return "a replica that Kafka had to trust has lost unsynced records with its power";
         case LossReason::failed_sync:

@@ -32,7 +32,6 @@ enum class LossReason : std::uint8_t {
     // With these, Kafka gives up records that an application may still want.
     uncommitted,  // acknowledged with acks=1, and then the leader changed
     unclean_election,
-    min_isr_raised,
     power_loss,
     failed_sync,
     disk_replaced,

@@ -16,7 +16,6 @@ struct TopicLimits {
     std::int64_t retention_ms = INT64_MAX;  // only with cleanup.policy=delete, as the next one
     std::int64_t retention_bytes = INT64_MAX;
     std::int64_t delete_retention_ms = INT64_MAX;
-    std::int64_t min_isr = INT64_MAX;
     std::int64_t flush_messages = 1;
     bool is_compacting = false;
     bool is_tiered = false;
