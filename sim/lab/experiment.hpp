@@ -169,8 +169,9 @@ struct Experiment {
 
     OwnProperty properties[properties_max] = {};
 
-    // If this is set, it replaces the laboratory's own search.
-    void (*search)(Bench&) = nullptr;
+    // If this is set, it replaces the laboratory's own search. It returns false if an assertion of
+    // its own has failed, as rc::check() does, and it must call Bench::holds() every few seconds.
+    bool (*search)(Bench&) = nullptr;
 };
 
 }  // namespace glasslog::sim::lab

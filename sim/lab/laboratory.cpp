@@ -58,8 +58,8 @@ std::vector<std::vector<Step>> shortenings_of(const std::vector<Step>& path) {
 }
 
 // An exception of the user's code ends the process here, as in Referee::ask().
-void call_search(const Experiment& experiment, Bench& bench) noexcept {
-    experiment.search(bench);
+bool call_search(const Experiment& experiment, Bench& bench) noexcept {
+    return experiment.search(bench);
 }
 
 }  // namespace
@@ -84,16 +84,18 @@ Laboratory::Laboratory(const Experiment& experiment, const Setup& setup, Probe& 
       steps_(all_steps(arena_of(experiment), setup)),
       start_(arena_of(experiment), setup, referee_) {}
 
-void Laboratory::search(const Effort& effort) {
+bool Laboratory::search(const Effort& effort) {
     if (experiment_.search != nullptr) {
         probe_.call = Probe::Call::search;
-        call_search(experiment_, *this);
+        ++probe_.call_count;
+        const bool has_passed = call_search(experiment_, *this);
         probe_.call = Probe::Call::none;
-        return;
+        return has_passed;
     }
     search_all(effort);
     for (std::uint64_t run = 0; run < effort.runs && !is_over(); ++run)
         run_randomly(StableHash().add(effort.seed).add(run).value());
+    return true;
 }
 
 // Searches breadth first, so the first violation has the fewest steps. Every step out of every
@@ -114,7 +116,8 @@ void Laboratory::search_all(const Effort& effort) {
     };
     for (int depth = 1; depth <= effort.depth; ++depth) {
         for (const Path& path : std::exchange(frontier, {})) {
-            if (seen.size() >= effort.states_max) return;
+            probe_.coverage.has_too_many_states = seen.size() >= effort.states_max;
+            if (probe_.coverage.has_too_many_states) return;
             expand(cursor.seek(path), frontier);
             probe_.coverage.states = seen.size();
             if (is_over()) return;
@@ -146,6 +149,7 @@ void Laboratory::run_randomly(std::uint64_t seed) {
 
 bool Laboratory::holds(std::span<const std::uint8_t> steps) {
     const Probe::Call outer = std::exchange(probe_.call, Probe::Call::none);
+    ++probe_.call_count;
     Path path;
     for (const std::uint8_t number : steps)
         path.push_back(steps_[number % steps_.size()]);

@@ -56,8 +56,9 @@ public:
     Laboratory(const Laboratory&) = delete;
     Laboratory& operator=(const Laboratory&) = delete;
 
-    // Calls Experiment::search instead, if the experiment has one.
-    void search(const Effort& effort);
+    // Calls Experiment::search instead, if the experiment has one. Returns false if that one has
+    // failed, which it may do without a counter-example.
+    bool search(const Effort& effort);
 
     bool holds(std::span<const std::uint8_t> steps) override;
 

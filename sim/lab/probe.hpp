@@ -13,12 +13,13 @@ namespace glasslog::sim::lab {
 
 // How much a search has covered.
 struct Coverage {
-    int depth = 0;                 // All runs of up to this many steps hold.
-    std::uint64_t states = 0;      // different states that the exhaustive search has reached
-    std::uint64_t runs = 0;        // random runs, or those of Experiment::search
-    std::uint64_t checks = 0;      // steps after which the properties were checked
-    std::uint64_t questions = 0;   // to the rule
-    std::uint64_t deviations = 0;  // answers that differ from those of Kafka or Raft
+    int depth = 0;                     // All runs of up to this many steps hold.
+    std::uint64_t states = 0;          // different states that the exhaustive search has reached
+    std::uint64_t runs = 0;            // random runs, or those of Experiment::search
+    std::uint64_t elections = 0;       // choices of a leader, and requests for a vote
+    std::uint64_t questions = 0;       // to the rule
+    std::uint64_t deviations = 0;      // answers that differ from those of Kafka or Raft
+    bool has_too_many_states = false;  // The exhaustive search has stopped at Effort::states_max.
 };
 
 struct Probe {

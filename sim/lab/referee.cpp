@@ -102,6 +102,7 @@ metadata::Election Referee::choose(const metadata::Ballot& ballot, const metadat
     const bool keeps_leader = ballot.leader != no_node && own.leader == ballot.leader;
     if (!is_in_step_ || keeps_leader) return own;
     if (invalid_choice()) return {};
+    ++probe_.coverage.elections;
     probe_.election = election_of(ballot, own.leader);
     const int winner = experiment_.choose_leader == nullptr
                            ? own.leader.value()
@@ -127,6 +128,7 @@ bool Referee::grants(const raft::VoteRequest& request,
                     .epoch = request.epoch.value() + (request.is_pre_vote ? 1 : 0),
                     .is_pre_vote = request.is_pre_vote,
                     .raft_answer = is_up_to_date};
+    ++probe_.coverage.elections;
     probe_.vote = vote;
     const bool is_granted = ask_rule(Probe::Call::grant_vote, is_up_to_date ? 1 : 0) != 0;
     std::erase_if(rulings_.answers, [&](const Rulings::Answer& earlier) {
@@ -151,7 +153,6 @@ void Referee::begin_step(const Cluster& before, std::span<const Step> steps) {
 std::optional<Finding> Referee::end_step(const Cluster& after) {
     is_in_step_ = false;
     probe_.after = after;
-    ++probe_.coverage.checks;
     const auto found = [&](const Property& property, std::string text) {
         return Finding{&property, std::move(text), static_cast<std::uint64_t>(probe_.steps.size())};
     };

@@ -25,6 +25,10 @@ namespace lab = sim::lab;
 
 constexpr const char* lab_path = "sim lab";
 
+// Some unsafe rules fail in only one of several hundred runs.
+constexpr std::uint64_t default_lab_runs = 2000;
+constexpr int lab_runs_max = 1'000'000'000;
+
 struct LabFlags {
     std::string file;
     int nodes = 3;
@@ -32,8 +36,8 @@ struct LabFlags {
     std::vector<std::string> without;
     std::vector<std::string> watched;
     std::optional<int> depth;
-    std::uint64_t runs = 2000;  // Some unsafe rules fail in only one of several hundred runs.
-    std::uint64_t seed = 1;
+    std::optional<std::uint64_t> runs;
+    std::optional<std::uint64_t> seed;
     std::vector<std::string> libraries;
     std::string trace;
     bool is_new = false;
@@ -72,6 +76,20 @@ Expected<lab::Setup, InputError> lab_setup(const LabFlags& flags, lab::Arena are
     return setup;
 }
 
+Expected<lab::Effort, InputError> lab_effort(const LabFlags& flags,
+                                             const lab::Experiment& experiment) {
+    if (experiment.search != nullptr && (flags.depth || flags.runs || flags.seed)) {
+        return Unexpected{InputError{
+            .where = flags.file,
+            .what = "it has a search of its own, which --depth, --runs and --seed do not control",
+            .hint = "RapidCheck takes such settings as in RC_PARAMS='seed=3 max_success=1000'"}};
+    }
+    return lab::Effort{
+        .depth = flags.depth.value_or(default_lab_depth(lab::arena_of(experiment), flags.nodes)),
+        .runs = flags.runs.value_or(default_lab_runs),
+        .seed = flags.seed.value_or(1)};
+}
+
 // Returns the names of the properties that the search checks.
 Expected<std::vector<std::string>, InputError> watched_in_lab(const LabFlags& flags,
                                                               const lab::Referee& referee) {
@@ -92,6 +110,7 @@ struct LabReport {
     lab::Setup setup;
     bool has_rule = false;
     bool has_own_search = false;
+    bool has_search_failed = false;  // The experiment's own search has returned false.
     std::vector<std::string> properties;
     lab::Coverage coverage;
     std::optional<lab::Story> story = {};  // tells the counter-example
@@ -99,10 +118,10 @@ struct LabReport {
 
     bool is_shortest() const { return std::ssize(story->steps) <= coverage.depth + 1; }
 
+    bool is_failure() const { return story || has_search_failed; }
+
     // A search that has never held an election says nothing about the rule.
-    bool is_vacuous() const {
-        return !story && (has_rule ? coverage.questions : coverage.checks) == 0;
-    }
+    bool is_vacuous() const { return !is_failure() && coverage.elections == 0; }
 };
 
 std::string cluster_text(const LabReport& report) {
@@ -141,6 +160,8 @@ std::string coverage_text(const LabReport& report) {
                            counted(unsigned(coverage.depth), "step"),
                            coverage.states);
     }
+    if (coverage.has_too_many_states)
+        out += "               (it has stopped early, at its limit of states)\n";
     out += fmt::format("  only random: {} {}\n",
                        counted(coverage.runs, "run"),
                        report.has_own_search ? "of your own search"
@@ -156,20 +177,24 @@ std::string coverage_text(const LabReport& report) {
                            report.arena == lab::Arena::quorum ? "Raft" : "Kafka");
     }
     out += "This is no proof: a run that was not tried may fail.\n";
-    if (!report.has_own_search)
+    if (coverage.has_too_many_states) {
+        out += "Search further with more --runs, or another --seed.\n";
+    } else if (!report.has_own_search) {
         out += "Search further with more --runs, another --seed, or a greater --depth.\n";
+    }
     return out + "'glasslog sim lab --help' explains the steps and properties.\n";
 }
 
 std::string lab_json(const LabReport& report) {
     const char* const without_violation = report.is_vacuous() ? "inconclusive" : "holds";
-    Json json{{"verdict", report.story ? "violated" : without_violation},
+    Json json{{"verdict", report.is_failure() ? "violated" : without_violation},
               {"has_rule", report.has_rule},
               {"nodes", report.setup.nodes},
               {"actions", action_names(report)},
               {"properties", report.properties},
               {"exhaustive_depth", report.coverage.depth},
               {"states", report.coverage.states},
+              {"has_too_many_states", report.coverage.has_too_many_states},
               {"random_runs", report.coverage.runs},
               {"answers", report.coverage.questions},
               {"deviations", report.coverage.deviations}};
@@ -185,10 +210,13 @@ std::string lab_json(const LabReport& report) {
 }
 
 LabOutcome outcome_of_report(const LabReport& report, bool is_json) {
-    LabOutcome outcome{.code = report.story ? ExitCode::failed : ExitCode::done};
+    LabOutcome outcome{.code = report.is_failure() ? ExitCode::failed : ExitCode::done};
+    const bool is_own_failure = report.has_search_failed && !report.story;
+    if (is_own_failure)
+        outcome.complaint = "your search has returned false, although all of its runs have held";
     if (is_json) {
         outcome.output = lab_json(report);
-    } else if (!report.is_vacuous()) {
+    } else if (!report.is_vacuous() && !is_own_failure) {
         if (!report.has_rule)
             outcome.output = "my_experiment sets no .choose_leader, so Kafka's rule is used.\n";
         outcome.output += report.story ? counter_example_text(report) : coverage_text(report);
@@ -224,8 +252,8 @@ Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
     lab::Laboratory laboratory(experiment, report.setup, probe);
     report.properties = TRY(watched_in_lab(flags, laboratory.referee()));
 
-    const int depth = flags.depth.value_or(default_lab_depth(report.arena, flags.nodes));
-    laboratory.search({.depth = depth, .runs = flags.runs, .seed = flags.seed});
+    const lab::Effort effort = TRY(lab_effort(flags, experiment));
+    report.has_search_failed = !laboratory.search(effort);
     report.coverage = probe.coverage;
     const std::vector<lab::Step> steps = laboratory.counter_example();
     if (!steps.empty()) report.story = *laboratory.tell(steps);
@@ -305,9 +333,14 @@ void add_lab_search_flags(CLI::App& command, LabFlags& flags) {
                     flags.depth,
                     "Try every run of up to N steps (default: as many as take a few seconds)")
         ->check(CLI::Range(0, lab::steps_max));
-    command.add_option("--runs N", flags.runs, "Then try this many longer runs at random")
-        ->capture_default_str();
-    command.add_option("--seed N", flags.seed, "Seed of the random runs")->capture_default_str();
+    command
+        .add_option(
+            "--runs N",
+            flags.runs,
+            fmt::format("Then try this many longer runs at random (default: {})", default_lab_runs))
+        ->check(CLI::Range(0, lab_runs_max));
+    command.add_option("--seed N", flags.seed, "Seed of the random runs (default: 1)")
+        ->check(CLI::Range(0, INT64_MAX));
 }
 
 std::string lab_glossary() {

@@ -51,7 +51,7 @@ public:
         const std::uint64_t call_count = probe_.call_count;
         const Probe::Call call = probe_.call;
         const bool is_same = std::exchange(call_count_, call_count) == call_count;
-        const bool is_timed = call != Probe::Call::none && call != Probe::Call::search;
+        const bool is_timed = call != Probe::Call::none;
         call_time_ = is_same && is_timed ? call_time_ + gap : Duration();
         if (is_terminal_) show_progress();
         return !is_stuck();
@@ -136,9 +136,12 @@ LabOutcome supervise_lab(const std::function<LabOutcome(Probe&)>& work) {
     if (!ended) return {.code = ExitCode::internal, .complaint = ended.error().text()};
     show_printed_lines(result.errors);
     if (watchdog.is_stuck()) {
+        const char* const omission = probe->call == Probe::Call::search
+                                         ? "neither called holds() nor returned"
+                                         : "not returned";
         return failed_call(
             *probe,
-            fmt::format("has not returned within {}; look for an endless loop", lab_call_time_max));
+            fmt::format("has {} within {}; look for an endless loop", omission, lab_call_time_max));
     }
     if (!result.line) return failed_call(*probe, "has ended the process: " + result.status);
     const Json outcome = Json::parse(*result.line);

@@ -17,9 +17,10 @@ int last_live_replica(const Election& election) {
     return chosen;
 }
 
-void with_rapidcheck(Bench& bench) {
-    rc::check("my rule keeps all committed records",
-              [&](const std::vector<std::uint8_t>& steps) { RC_ASSERT(bench.holds(steps)); });
+bool with_rapidcheck(Bench& bench) {
+    return rc::check(
+        "my rule keeps all committed records",
+        [&](const std::vector<std::uint8_t>& steps) { RC_ASSERT(bench.holds(steps)); });
 }
 
 const Experiment my_experiment{.choose_leader = last_live_replica, .search = with_rapidcheck};

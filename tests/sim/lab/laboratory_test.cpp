@@ -74,6 +74,15 @@ TEST(LaboratoryTest, NamesKafkasRuleIfTheExperimentHasNone) {
     EXPECT_THAT(story.election, Contains("Kafka's rule elects b2."));
 }
 
+TEST(LaboratoryTest, NotesThatItHasStoppedAtItsLimitOfStates) {
+    LabBench bench({});
+
+    bench.laboratory.search({.depth = 4, .states_max = 10});
+
+    EXPECT_TRUE(bench.probe.coverage.has_too_many_states);
+    EXPECT_LT(bench.probe.coverage.depth, 4);
+}
+
 TEST(LaboratoryTest, ShrinksARandomRunUntilItNeedsEachStep) {
     LabBench bench({.grant_vote = by_length});
 

@@ -31,6 +31,11 @@ def with_rule(body, before=""):
             "const Experiment my_experiment{.choose_leader = rule};\n")
 
 
+def with_search(body):
+    return (f"{HEAD}bool search(Bench&) {{ {body} }}\n"
+            "const Experiment my_experiment{.search = search};\n")
+
+
 def test_every_example_is_tested():
     assert {path.stem for path in EXAMPLES.glob("*.cpp")} == {*VERDICTS, "with-rapidcheck"}
 
@@ -112,6 +117,10 @@ MISTAKES = {
     "an exception": (with_rule("throw 7;"), 2, "1. b1 crashes."),
     "an exit": (with_rule("std::exit(0);"), 2, "your rule has ended the process: exited with 0"),
     "a loop": (with_rule("for (;;) {}"), 2, "your rule has not returned within"),
+    "a loop in the search": (with_search("for (;;) {}"), 2,
+                             "your search has neither called holds() nor returned within"),
+    "a failed search": (with_search("return false;"), 1, "your search has returned false"),
+    "an empty search": (with_search("return true;"), 4, "nothing was tested"),
     "no replica": (with_rule("return 7;"), 1, "no replica has that id"),
     "a memory": (with_rule("return 2 + turn++ % 2;", "int turn;"), 3, "different answers"),
     "no leader to look at": (
@@ -129,9 +138,21 @@ def test_a_mistake_in_the_file_gets_a_message(terminal, tmp_path, name):
     assert message in terminal("sim lab mine.cpp", code=code)
 
 
-def test_a_search_without_an_election_is_inconclusive(terminal):
-    output = terminal("sim lab --without crash --without cut-off --without power-loss --runs 1",
-                      EXAMPLES / "any-live-replica.cpp", code=4)
+@pytest.mark.parametrize("flag", ["--depth 7", "--runs 5", "--seed 3"])
+def test_a_search_of_its_own_refuses_the_flags_that_it_would_ignore(terminal, tmp_path, flag):
+    (tmp_path / "mine.cpp").write_text(with_search("return true;"))
+
+    assert "RC_PARAMS" in terminal(f"sim lab mine.cpp {flag}", code=2)
+
+
+def test_a_negative_number_of_runs_is_refused(terminal):
+    assert "--runs" in terminal("sim lab --runs -1", EXAMPLES / "kafka.cpp", code=2)
+
+
+@pytest.mark.parametrize("name", ["any-live-replica", "own-property"])
+def test_a_search_without_an_election_is_inconclusive(terminal, name):
+    output = terminal("sim lab --without crash --without cut-off --without power-loss --runs 1 "
+                      "--watch leader-completeness", EXAMPLES / f"{name}.cpp", code=4)
 
     assert "nothing was tested" in output
 
