@@ -248,6 +248,9 @@ std::string message_of(const ::CLI::Error& error) {
     // "--nodes: 1 required INT missing"
     if (text.ends_with(" missing") && text.find(": 1 required ") != std::string::npos)
         return text.substr(0, text.find(':')) + " needs a value";
+    // "--focus: At Most 1 required but received 2"
+    if (text.find(": At Most 1 required") != std::string::npos)
+        return text.substr(0, text.find(':')) + " can be given only once";
     const std::pair<std::string_view, std::string_view> phrases[] = {
         {"A subcommand is required", "a command is required"},
         {"Requires at most 1 options be given from ", "use only one of "},

@@ -20,6 +20,7 @@ constexpr int silent_polls_max = 4 * 3'600;
 // A result follows the job's standard error in the same pipe, between these two.
 constexpr char result_begin = '\x02';
 constexpr char result_end = '\n';
+constexpr char note_begin = '\x03';  // A note ends like a result.
 
 // The timer counts only the CPU time of this process, so a busy machine does not shorten it. Its
 // signal ends the process.
@@ -62,6 +63,11 @@ public:
                 finish_job();
             } else if (result_.line) {
                 *result_.line += c;
+            } else if (is_in_note_) {
+                result_.notes += c;
+                is_in_note_ = c != result_end;
+            } else if (c == note_begin) {
+                is_in_note_ = true;
             } else if (c == result_begin) {
                 result_.line.emplace();
             } else if (result_.errors.size() < errors_bytes_max) {
@@ -99,6 +105,7 @@ private:
         if (is_done_)
             return Unexpected{IoError{.subject = "a simulator process", .detail = status.text()}};
         result_.line.reset();
+        is_in_note_ = false;
         result_.status = status.text();
         result_.is_overdue = status.signal == SIGPROF;
         finish_job();
@@ -109,6 +116,7 @@ private:
     const Jobs& jobs_;
     os::Forked process_;
     JobResult result_;  // what the running job has produced so far
+    bool is_in_note_ = false;
     bool is_done_ = false;
 };
 
@@ -135,6 +143,10 @@ Expected<void, IoError> collect(const Jobs& jobs, std::vector<Worker>& workers) 
 }
 
 }  // namespace
+
+void send_note(std::string_view line) {
+    fmt::print(stderr, "{}{}{}", note_begin, line, result_end);
+}
 
 Expected<void, IoError> run_jobs(const Jobs& jobs) {
     std::vector<Worker> workers;

@@ -11,6 +11,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace glasslog::cli {
 
@@ -20,6 +21,7 @@ struct JobResult {
     std::string status;               // in that case: "killed by signal 6 (Aborted)"
     bool is_overdue = false;          // Jobs::cpu_time_max has ended it
     std::string errors;               // the first MiB of what it has written to standard error
+    std::string notes;                // all that it has passed to send_note(), a line for each
 };
 
 struct Jobs {
@@ -40,6 +42,9 @@ struct Jobs {
     // A job that computes for longer is killed. Zero means that there is no limit.
     Duration cpu_time_max = {};
 };
+
+// A job calls this with one line, without the newline. It arrives even if the job ends its process.
+void send_note(std::string_view line);
 
 // A worker that exits with 0 in the middle of a job gives no result for its remaining jobs. Fails
 // if no worker reports anything for an hour.

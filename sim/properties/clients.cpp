@@ -113,6 +113,10 @@ std::optional<Evidence> consumed_in_order(const std::string& name,
                                           const ConsumerHistory& consumer) {
     std::optional<Evidence> misstep = consumer.misstep;
     if (!misstep) return std::nullopt;
+    if (consumer.gaps == 0 && consumer.repeats == 0) {
+        misstep->text = fmt::format("{} has gone back in {}", name, misstep->text);
+        return misstep;
+    }
     misstep->text = fmt::format("{}: {} gaps and {} repetitions; the first: {}",
                                 name,
                                 consumer.gaps,

@@ -13,6 +13,10 @@ std::optional<std::string> MetadataLogMatching::see_image(NodeId node,
                                                           std::uint64_t digest) {
     const auto [found, is_new] = images_.try_emplace(offset, Seen{node, digest});
     if (is_new || found->second.digest == digest) return std::nullopt;
+    if (found->second.by == node)
+        return fmt::format("at offset {} two incarnations of node {} have different metadata",
+                           offset,
+                           node);
     return fmt::format("at offset {} nodes {} and {} have different metadata",
                        offset,
                        found->second.by,
@@ -29,13 +33,15 @@ std::optional<std::string> BrokerEpochs::see(Offset offset,
                                              BrokerEpoch epoch,
                                              const Uuid& incarnation) {
     const auto [life, is_new] = lives_.try_emplace(epoch, Life{broker, incarnation});
-    if (!is_new && (life->second.broker != broker || life->second.incarnation != incarnation))
-        return fmt::format(
-            "broker epoch {} was assigned to brokers {} and {}, or to two incarnations of one "
-            "broker",
-            epoch,
-            life->second.broker,
-            broker);
+    if (!is_new && life->second.broker != broker)
+        return fmt::format("broker epoch {} was assigned to brokers {} and {}",
+                           epoch,
+                           life->second.broker,
+                           broker);
+    if (!is_new && life->second.incarnation != incarnation)
+        return fmt::format("broker epoch {} was assigned to two incarnations of broker {}",
+                           epoch,
+                           broker);
     Newest& newest = newest_.try_emplace(broker, Newest{offset, epoch}).first->second;
     const bool is_back = offset >= newest.offset ? epoch < newest.epoch : epoch > newest.epoch;
     if (is_back)

@@ -33,9 +33,8 @@ sim::Trial trial_apart(const sim::Scenario& scenario,
                        const std::function<bool()>& has_time,
                        Duration cpu_time_max) {
     const auto work = [&] {
-        const sim::Trial trial = sim::run_trial(scenario, [](const std::string& line) {
-            fmt::print(stderr, "{}", line);
-        });
+        const sim::Trial trial =
+            sim::run_trial(scenario, [](const std::string& line) { send_note(trim(line)); });
         Json json{{"other_problems", trial.other_problem_count}};
         if (!trial.failure) return json;
         json.update({{"name", trial.failure->name},
@@ -48,9 +47,7 @@ sim::Trial trial_apart(const sim::Scenario& scenario,
     const JobResult result = run_apart(work, has_time, cpu_time_max);
     sim::Trial trial;
     if (!result.line && result.status.empty()) return trial;
-    for (const std::string_view line : split_list(result.errors, '\n')) {
-        if (line.starts_with("chaos ")) trial.faults += fmt::format("{}\n", line);
-    }
+    trial.faults = result.notes;
     if (!result.line) {
         trial.failure = failure_of(result);
         return trial;

@@ -104,7 +104,7 @@ TEST(BrokerEpochsTest, ReportsAReusedEpochAndOneThatFalls) {
     EXPECT_EQ(check.see(Offset(12), b1, BrokerEpoch(5), first), std::nullopt) << "a slow node";
 
     EXPECT_THAT(check.see(Offset(21), b1, BrokerEpoch(15), first),
-                Optional(HasSubstr("two incarnations of one")));
+                Optional(HasSubstr("two incarnations of broker")));
     EXPECT_THAT(check.see(Offset(30), b1, BrokerEpoch(5), first),
                 Optional(HasSubstr("has epoch 15 at 20 and 5 at 30")));
 }
