@@ -72,7 +72,7 @@ private:
         }
         for (const Json& mark : report.value("sometimes", Json::array()))
             marks_[mark["mark"].get<std::string>()] += mark["is_reached"].get<bool>() ? 1U : 0U;
-        tally_.add(Tally::of(report));
+        tally_.add_run(Tally::of(report), seed);
         // What one seed has not tested, another may test; finish() checks them all.
         const int code = report["code"].get<int>();
         if (code != 0 && code != 4) {

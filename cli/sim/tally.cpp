@@ -22,7 +22,8 @@ std::vector<sim::PropertyResult> property_results_in(const Json& json) {
              .comparisons = entry->value("comparisons", std::int64_t{0}),
              .reason = entry->value("reason", ""),
              .is_named = entry->value("is_named", false),
-             .is_sum = entry->value("is_sum", false)});
+             .is_sum = entry->value("is_sum", false),
+             .subjects = entry->value("subjects", sim::SubjectCounts())});
     }
     return results;
 }
@@ -58,6 +59,11 @@ void Tally::add(const Tally& other) {
     chaos.add(other.chaos);
 }
 
+void Tally::add_run(Tally run, std::uint64_t seed) {
+    sim::count_as_run(run.properties, seed);
+    add(run);
+}
+
 std::string Tally::text(sim::Detail detail) const {
     return sim::properties_text(properties, detail) + sim::chaos_text(chaos);
 }
@@ -66,7 +72,7 @@ std::string Tally::inconclusive_text() const {
     std::string text;
     for (const sim::PropertyResult& result : properties) {
         if (result.is_untested())
-            text += fmt::format("  inconclusive: no seed exercised {}\n", result.property->name);
+            text += fmt::format("  inconclusive: no seed exercised {}\n", result.untested_name());
     }
     for (const auto& [line, count] : chaos.injected) {
         if (count == 0)

@@ -24,6 +24,7 @@ struct Tally {
     void write_to(Json& report) const;
 
     void add(const Tally& other);
+    void add_run(Tally run, std::uint64_t seed);
 
     std::string text(sim::Detail detail) const;
 

@@ -39,6 +39,10 @@ Expectations::Expectations(const Scenario& scenario, CheckScope scope)
     };
     for (const Property* const one : properties_of(Simulation::scenario)) {
         if (std::ranges::any_of(names_of(*one), has_line)) named_.push_back(one);
+        for (const Always& always : scenario.always) {
+            if (always.name == one->name && !always.subject.empty())
+                records_[one].subjects[always.subject] = 0;
+        }
     }
 }
 
@@ -106,7 +110,12 @@ void Expectations::report_legal(const Property& anomaly, Evidence evidence) {
 Reporter Expectations::reporter() {
     return Reporter(
         [this](const Property& one, const Evidence& evidence) { report(one, evidence); },
-        [this](const Property& one, std::int64_t count) { records_[&one].comparisons += count; });
+        [this](const Property& one, std::int64_t count, std::string_view subject) {
+            Record& record = records_[&one];
+            record.comparisons += count;
+            if (const auto named = record.subjects.find(subject); named != record.subjects.end())
+                named->second += count;
+        });
 }
 
 Violation Expectations::violation_of(const Property& name,
@@ -268,6 +277,7 @@ std::vector<PropertyResult> Expectations::results() const {
     for (const Property* const one : all) {
         PropertyResult result = result_of(*one, sums[one]);
         result.is_sum = sum_names.contains(one);
+        if (result.standing != Standing::waived) result.subjects = sums[one].subjects;
         if (result.is_named || !result.is_sum) results.push_back(std::move(result));
     }
     return results;

@@ -102,6 +102,7 @@ private:
     // What has happened to one property.
     struct Record {
         std::int64_t comparisons = 0;
+        SubjectCounts subjects;
         std::set<std::string> named_partitions;  // where a line has counted a violation
         bool is_violated = false;
         std::string allowed;  // describes the first violation that Kafka allows

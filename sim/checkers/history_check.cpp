@@ -1,7 +1,6 @@
 #include "sim/checkers/history_check.hpp"
 
 #include "core/base/check.hpp"
-#include "sim/language/applicability.hpp"
 #include "sim/properties/anomalies/checker.hpp"
 #include "sim/properties/transactions.hpp"
 
@@ -87,7 +86,10 @@ public:
         return excuse;
     }
 
-    std::int64_t record_count() const { return std::ssize(places_); }
+    // The final reading of the logs defines their order, so its polls do not put it to the test.
+    bool is_test_of(jepsen::AnomalyKind kind, Process process) const {
+        return kind < jepsen::AnomalyKind::int_poll_skip || process != auditor_;
+    }
 
     // A value that was never sent has no process.
     std::string load_of(Process process) const {
@@ -361,6 +363,7 @@ private:
             }
         }
         end_poll();
+        auditor_ = clients_["auditor"].process;
     }
 
     const Scenario& scenario_;
@@ -373,18 +376,9 @@ private:
     std::map<jepsen::Key, std::string> disturbed_;  // with the excuse
     std::map<std::string, Client> clients_;
     std::vector<std::string> loads_;  // by process
-    std::string polling_;             // the client whose poll is being collected; may be empty
+    std::optional<Process> auditor_;
+    std::string polling_;  // the client whose poll is being collected; may be empty
 };
-
-// Only transactions that both read and write can form a cycle of reads.
-std::int64_t transactional_input_count(const History& history) {
-    std::int64_t count = 0;
-    for (const auto& [name, client] : history.transactions().clients()) {
-        for (const ClientTransaction& transaction : client.transactions)
-            count += std::ssize(transaction.inputs);
-    }
-    return count;
-}
 
 bool needs_write_order(const Property& anomaly) {
     return &anomaly == &property::g0 || &anomaly == &property::g0_process ||
@@ -407,8 +401,7 @@ bool asks_for_write_order(const Scenario& scenario) {
 }  // namespace
 
 void HistoryChecks::conclude() {
-    const bool has_write_order = asks_for_write_order(scenario_);
-    jepsen::Checker checker({.infers_write_order = has_write_order});
+    jepsen::Checker checker({.infers_write_order = asks_for_write_order(scenario_)});
     Expected<void, std::string> added;
     Translator translator(scenario_, history_, [&](const Operation& operation) {
         if (on_operation_) on_operation_(operation);
@@ -423,14 +416,20 @@ void HistoryChecks::conclude() {
     // An anomaly with an excuse must not hide one of the same kind and load that has none.
     using Sort = std::tuple<jepsen::AnomalyKind, std::string, bool>;
     std::map<Sort, std::pair<Evidence, bool>> found;
-    const auto judged = checker.finish([&](const jepsen::Anomaly& anomaly, bool is_allowed) {
+    const auto keep_first = [&](const jepsen::Anomaly& anomaly, bool is_allowed) {
         std::string excuse = translator.excuse_of(anomaly);
         const auto [at, is_first] =
             found.try_emplace({anomaly.kind, translator.load_of(anomaly.process), !excuse.empty()});
         if (!is_first) return;
         at->second = {translator.evidence_of(anomaly), is_allowed};
         at->second.first.excuse = std::move(excuse);
-    });
+    };
+    const Reporter reporter = expectations_.reporter();
+    const auto add_up = [&](jepsen::AnomalyKind kind, Process process, std::int64_t count) {
+        if (translator.is_test_of(kind, process))
+            reporter.compared(property_of(kind), count, translator.load_of(process));
+    };
+    const auto judged = checker.finish(keep_first, add_up);
     CHECK(judged.has_value(), "{}", judged.error());
     for (const auto& [sort, first] : found) {
         const auto& [evidence, is_allowed] = first;
@@ -440,14 +439,6 @@ void HistoryChecks::conclude() {
         } else {
             expectations_.report(anomaly, evidence);
         }
-    }
-    for (const Property* const anomaly : anomaly_subject.properties) {
-        if (needs_write_order(*anomaly) && !has_write_order) continue;
-        if (anomaly->part_of == nullptr || lack_for(*anomaly, scenario_)) continue;
-        expectations_.reporter().compared(*anomaly,
-                                          anomaly == &property::g1c
-                                              ? transactional_input_count(history_)
-                                              : translator.record_count());
     }
 }
 

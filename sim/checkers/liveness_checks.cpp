@@ -144,10 +144,10 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
     image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
         const std::int64_t min_isr =
             metadata::topic_value(layers, name, settings::min_insync_replicas);
-        report_.compared(property::partitions_available, std::ssize(topic->partitions));
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
             const PartitionIndex own(static_cast<std::int32_t>(index));
             if (conditions_.history().promises().why_unavailable({name, own})) continue;
+            report_.compared(property::partitions_available);
             const metadata::PartitionState& state = topic->partitions[index];
             const std::string partition = fmt::format("{}-{}", name, index);
             const PartitionValues log = conditions_.partition(partition);

@@ -35,7 +35,7 @@ void ReplicaChecks::note(const Property& property,
                          const TrackedPartition& partition,
                          const std::optional<std::string>& text,
                          std::optional<LossReason> reason) {
-    if (!text) return report_.compared(property);
+    if (!text) return report_.compared(property, 1, partition.text);
     report_(property,
             Evidence{.text = partition.text + ": " + *text,
                      .affected = {.partition = partition.text},

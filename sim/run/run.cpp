@@ -417,7 +417,7 @@ void Run::Parts::end_of_run(RunReport& report) {
     if (untested != report.properties.end() && next_branch == 0) {
         report.code = RunCode::false_green;
         report.verdict =
-            fmt::format("{} was never exercised, so it was not tested", untested->property->name);
+            fmt::format("{} was never exercised, so it was not tested", untested->untested_name());
     }
     if (!report.problems.empty()) {
         report.code = RunCode::violated;

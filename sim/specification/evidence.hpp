@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace glasslog::sim {
@@ -40,7 +41,8 @@ inline void keep_worse(std::optional<Evidence>& kept, std::optional<Evidence> fo
 class Reporter {
 public:
     using Receiver = std::function<void(const Property&, const Evidence&)>;
-    using Counter = std::function<void(const Property&, std::int64_t count)>;
+    using Counter =
+        std::function<void(const Property&, std::int64_t count, std::string_view subject)>;
 
     Reporter() = default;
 
@@ -48,20 +50,23 @@ public:
         : receiver_(std::move(receiver)), counter_(std::move(counter)) {}
 
     void operator()(const Property& property, const std::optional<Evidence>& evidence) const {
-        compared(property);
+        compared(property, 1, evidence ? evidence->affected.partition : std::string_view());
         if (evidence) receiver_(property, *evidence);
     }
 
     void operator()(const Property& property,
                     const std::optional<std::string>& text,
                     const Affected& affected = {}) const {
-        compared(property);
+        compared(property, 1, affected.partition);
         if (text) receiver_(property, Evidence{*text, affected});
     }
 
-    // Counts comparisons that have held, for a checker that makes many at once.
-    void compared(const Property& property, std::int64_t count = 1) const {
-        if (counter_ && count > 0) counter_(property, count);
+    // Counts comparisons that have held, for a checker that makes many at once. `subject` is
+    // the partition or the load that they are about. It is needed if an `always` line can name one.
+    void compared(const Property& property,
+                  std::int64_t count = 1,
+                  std::string_view subject = {}) const {
+        if (counter_ && count > 0) counter_(property, count, subject);
     }
 
     // Passes on a violation whose comparison is counted separately.

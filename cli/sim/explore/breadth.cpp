@@ -107,7 +107,7 @@ std::string Breadth::text(Properties properties, sim::Detail detail) const {
 }
 
 Json Breadth::json(Properties properties) const {
-    Json json{{"runs_by_feature", features_}, {"runs_by_mark", marks_}, {"effects", effects_}};
+    Json json{{"runs_by_feature", features_}};
     for (const Reach& reach : reaches(properties)) {
         json[reach.key] = {{"possible", reach.possible_count},
                            {"reached", reach.possible_count - reach.missing.size()},

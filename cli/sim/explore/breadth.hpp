@@ -27,6 +27,10 @@ public:
 
     bool is_empty() const { return !has_runs_; }
 
+    const Counts& effects() const { return effects_; }
+
+    const Counts& marks() const { return marks_; }
+
     // Returns a text such as "290 of 329 pairs of features met".
     std::string progress() const;
 

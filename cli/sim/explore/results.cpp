@@ -160,7 +160,7 @@ bool Summary::add(const RunResult& result) {
         add_counts(effects_[path], result.effects);
         add_counts(marks_[path], result.marks);
     }
-    tallies_[path].add(result.tally);
+    tallies_[path].add_run(result.tally, result.key.seed);
     if (result.failure) {
         Finding& finding = findings_[result.failure->name];
         finding.all.add(result);
@@ -277,14 +277,18 @@ Json Summary::json() const {
             failure["shapes"][shape] = json_of_group(group.count, group.first);
         failures.push_back(std::move(failure));
     }
+    Counts effects = joined(effects_);
+    Counts marks = joined(marks_);
+    add_counts(effects, breadth_.effects());
+    add_counts(marks, breadth_.marks());
     Json json{{"code", static_cast<int>(exit_code())},
               {"builds", builds_},
               {"runs", runs_.size()},
               {"strategies", by_strategy_},
               {"simulated_ms", simulated_ms_},
               {"coverage", coverage_.size()},
-              {"faults", joined(effects_)},
-              {"sometimes", joined(marks_)},
+              {"faults", effects},
+              {"sometimes", marks},
               {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
               {"failures", std::move(failures)}};
     total().write_to(json);

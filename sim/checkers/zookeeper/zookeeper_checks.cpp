@@ -26,8 +26,8 @@ Reporter with_names_of_ensemble(const Reporter& report) {
         [report](const Property& one, const Evidence& evidence) {
             report.violated(in_ensemble(one), evidence);
         },
-        [report](const Property& one, std::int64_t count) {
-            report.compared(in_ensemble(one), count);
+        [report](const Property& one, std::int64_t count, std::string_view subject) {
+            report.compared(in_ensemble(one), count, subject);
         });
 }
 

@@ -53,7 +53,8 @@ public:
     }
 
     Expected<Judgement, std::string> finish(
-        const std::function<void(const Anomaly&, bool)>& on_anomaly) {
+        const std::function<void(const Anomaly&, bool)>& on_anomaly,
+        const ComparisonCounter& on_compared) {
         for (auto& [process, client] : clients_) {
             if (!client.invocation) continue;
             Operation unknown = client.invocation->operation;
@@ -70,7 +71,7 @@ public:
                 return one.is_read ||
                        (one.writer != no_id && facts_.completions[one.writer].type == Type::ok);
             });
-        find_anomalies(std::move(facts_), options_, [&](const Anomaly& anomaly) {
+        find_anomalies(std::move(facts_), options_, on_compared, [&](const Anomaly& anomaly) {
             Tally& tally = judgement.tallies[anomaly.kind];
             if (tally.count == 0) tally = {0, is_allowed(anomaly.kind), anomaly};
             ++tally.count;
@@ -287,8 +288,9 @@ Expected<void, std::string> Checker::add(const Operation& operation, std::int64_
 }
 
 Expected<Judgement, std::string> Checker::finish(
-    const std::function<void(const Anomaly&, bool)>& on_anomaly) {
-    return reader_->finish(on_anomaly);
+    const std::function<void(const Anomaly&, bool)>& on_anomaly,
+    const ComparisonCounter& on_compared) {
+    return reader_->finish(on_anomaly, on_compared);
 }
 
 }  // namespace glasslog::sim::jepsen

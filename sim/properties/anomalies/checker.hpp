@@ -54,6 +54,9 @@ struct Judgement {
     bool is_valid() const;
 };
 
+// Receives comparisons that would have shown an anomaly of this kind and process.
+using ComparisonCounter = std::function<void(AnomalyKind, Process, std::int64_t count)>;
+
 class Checker {
 public:
     explicit Checker(CheckerOptions options = {});
@@ -66,9 +69,10 @@ public:
     // Adds an entry that has an index of its own.
     Expected<void, std::string> add(const Operation& operation, std::int64_t index);
 
-    // Called once. An operation without a completion counts as info. on_anomaly: optional.
+    // Called once. An operation without a completion counts as info. Both are optional.
     Expected<Judgement, std::string> finish(
-        const std::function<void(const Anomaly&, bool is_allowed)>& on_anomaly = {});
+        const std::function<void(const Anomaly&, bool is_allowed)>& on_anomaly = {},
+        const ComparisonCounter& on_compared = {});
 
 private:
     class Reader;

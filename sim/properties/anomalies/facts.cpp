@@ -3,6 +3,8 @@
 #include "sim/properties/anomalies/cycles.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 namespace glasslog::sim::jepsen {
@@ -10,8 +12,13 @@ namespace {
 
 class Analysis {
 public:
-    Analysis(Facts facts, const std::function<void(const Anomaly&)>& report)
-        : facts_(std::move(facts)), report_(report), ranks_(facts_.versions.size()) {}
+    Analysis(Facts facts,
+             const ComparisonCounter& on_compared,
+             const std::function<void(const Anomaly&)>& report)
+        : facts_(std::move(facts)),
+          on_compared_(on_compared),
+          report_(report),
+          ranks_(facts_.versions.size()) {}
 
     void run(const CheckerOptions& options) {
         find_committed();
@@ -19,6 +26,10 @@ public:
         check_offsets();
         check_losses();
         check_readings();
+        if (on_compared_) {
+            count_readings();
+            count_passed_aborts();
+        }
         for (const Succession& succession : facts_.successions)
             check(succession);
         facts_.successions = {};
@@ -88,6 +99,11 @@ private:
         return found;
     }
 
+    // by: the operation that would have had the anomaly; may be no_id.
+    void compared(AnomalyKind kind, Id by) const {
+        if (on_compared_ && by != no_id) on_compared_(kind, facts_.completions[by].process, 1);
+    }
+
     void blame_writer(AnomalyKind kind, Id id) {
         report_(anomaly(kind, id, facts_.versions[id].writer));
     }
@@ -105,6 +121,8 @@ private:
             report_(found);
         }
         for (Id id = 0; id < ranks_.size(); ++id) {
+            const Version& version = facts_.versions[id];
+            if (version.polled_offset >= 0) compared(AnomalyKind::duplicate, version.writer);
             if (ranks_[id].first != ranks_[id].last) blame_writer(AnomalyKind::duplicate, id);
         }
     }
@@ -119,11 +137,16 @@ private:
         }
         for (Id id = 0; id < ranks_.size(); ++id) {
             const Version& version = facts_.versions[id];
+            const bool is_acked = type_of_writer(version) == Type::ok;
+            if (is_acked) compared(AnomalyKind::unseen, version.writer);
+            if (is_acked && version.is_read) compared(AnomalyKind::lost_write, version.writer);
             if (version.is_read || !is_committed(version)) continue;
             const auto highest = reached.find(version.key);
-            if (highest != reached.end() && ranks_[id].last <= highest->second)
+            if (highest != reached.end() && ranks_[id].last <= highest->second) {
+                compared(AnomalyKind::lost_write, version.writer);
                 blame_writer(AnomalyKind::lost_write, id);
-            if (type_of_writer(version) == Type::ok) blame_writer(AnomalyKind::unseen, id);
+            }
+            if (is_acked) blame_writer(AnomalyKind::unseen, id);
         }
     }
 
@@ -139,6 +162,72 @@ private:
         }
     }
 
+    // Returns the number of values that each completion has sent.
+    std::vector<Id> send_counts() const {
+        std::vector<Id> counts(facts_.completions.size());
+        for (const Version& version : facts_.versions) {
+            if (version.writer != no_id) ++counts[version.writer];
+        }
+        return counts;
+    }
+
+    // An offset can be contradicted only if it is known already. A cycle can go on from a reader
+    // only to a send: its own, one of its process, or one that begins after it.
+    void count_readings() const {
+        using enum AnomalyKind;
+        const std::vector<Id> sends = send_counts();
+        std::set<Process> senders;
+        std::vector<bool> has_offset;
+        Id before_last_send = 0;  // the completions before the last invocation of a send
+        for (const Version& version : facts_.versions) {
+            has_offset.push_back(is_committed(version) && version.sent_offset >= 0);
+            if (version.writer == no_id) continue;
+            const Completion& send = facts_.completions[version.writer];
+            senders.insert(send.process);
+            before_last_send = std::max(before_last_send, send.completed_count);
+        }
+        for (const auto [id, reader] : facts_.readings) {
+            const Id writer = facts_.versions[id].writer;
+            compared(never_sent, reader);
+            if (has_offset[id]) compared(inconsistent_offsets, writer);
+            has_offset[id] = true;
+            if (writer == no_id) continue;
+            if (reader < before_last_send) compared(g1c_realtime, writer);
+            if (senders.contains(facts_.completions[reader].process)) compared(g1c_process, reader);
+            if (sends[reader] == 0) continue;
+            compared(precommitted_read, reader);
+            compared(g1c, reader);
+        }
+    }
+
+    // A process has had the chance to read a failed send if it has polled up to its offset. One
+    // with a subscription may have begun in the middle of the log.
+    void count_passed_aborts() const {
+        std::map<Key, std::vector<std::int64_t>> aborted;
+        for (const Version& version : facts_.versions) {
+            const std::int64_t offset = std::max(version.sent_offset, version.polled_offset);
+            if (type_of_writer(version) == Type::fail && offset >= 0)
+                aborted[version.key].push_back(offset);
+        }
+        std::map<std::pair<Process, Key>, std::pair<std::int64_t, std::int64_t>> polled;
+        for (const auto [id, reader] : facts_.readings) {
+            const Version& version = facts_.versions[id];
+            const Completion& poll = facts_.completions[reader];
+            if (poll.type != Type::ok || !aborted.contains(version.key)) continue;
+            const std::int64_t start = poll.has_subscription ? version.polled_offset : 0;
+            auto& range = polled.try_emplace({poll.process, version.key}, start, 0).first->second;
+            range = {std::min(range.first, start), std::max(range.second, version.polled_offset)};
+        }
+        for (auto& [key, offsets] : aborted)
+            std::ranges::sort(offsets);
+        for (const auto& [poller, range] : polled) {
+            const std::vector<std::int64_t>& offsets = aborted.at(poller.second);
+            const std::int64_t count = std::ranges::upper_bound(offsets, range.second) -
+                                       std::ranges::lower_bound(offsets, range.first);
+            if (count > 0) on_compared_(AnomalyKind::aborted_read, poller.first, count);
+        }
+    }
+
     static std::optional<AnomalyKind> kind_of(const Succession& step, bool is_skip) {
         using enum AnomalyKind;
         if (step.is_internal && step.is_send)
@@ -151,7 +240,11 @@ private:
     void check(const Succession& step) {
         const Id earlier = ranks_[step.earlier].last;
         const Id later = ranks_[step.later].last;
-        if (earlier == no_id || later == no_id || later == earlier + 1) return;
+        if (earlier == no_id || later == no_id) return;
+        for (const bool is_skip : {false, true}) {
+            if (const auto possible = kind_of(step, is_skip)) compared(*possible, step.completion);
+        }
+        if (later == earlier + 1) return;
         const auto kind = kind_of(step, later > earlier);
         if (!kind) return;
         Anomaly found = anomaly(*kind, step.later, step.completion);
@@ -181,17 +274,26 @@ private:
         }
     }
 
-    void check_cycles(const CheckerOptions& options) {
-        const auto writer_of = [this](Id id) { return facts_.versions[id].writer; };
-        for (const auto [id, reader] : facts_.readings)
-            depend(writer_of(id), reader, Dependency::write_read);
+    // Writes alone form a cycle only among operations that send several values.
+    void order_by_writes() {
+        const std::vector<Id> sends = send_counts();
         const std::vector<Placement>& log = facts_.placements;
-        for (std::size_t at = 1; options.infers_write_order && at < log.size(); ++at) {
+        for (std::size_t at = 1; at < log.size(); ++at) {
             if (log[at - 1].key != log[at].key || is_same_offset(log[at - 1], log[at])) continue;
-            depend(writer_of(log[at - 1].version),
-                   writer_of(log[at].version),
-                   Dependency::write_write);
+            const Id earlier = facts_.versions[log[at - 1].version].writer;
+            const Id later = facts_.versions[log[at].version].writer;
+            if (earlier == no_id || later == no_id || earlier == later) continue;
+            depend(earlier, later, Dependency::write_write);
+            if (sends[earlier] > 1 && sends[later] > 1) compared(AnomalyKind::g0, earlier);
+            compared(AnomalyKind::g0_process, earlier);
+            compared(AnomalyKind::g0_realtime, earlier);
         }
+    }
+
+    void check_cycles(const CheckerOptions& options) {
+        for (const auto [id, reader] : facts_.readings)
+            depend(facts_.versions[id].writer, reader, Dependency::write_read);
+        if (options.infers_write_order) order_by_writes();
         order_by_time();
         const std::vector<Completion>& completions = facts_.completions;
         for (const Cycle& cycle : find_cycles(2 * completions.size(), std::move(edges_))) {
@@ -204,6 +306,7 @@ private:
     }
 
     Facts facts_;
+    const ComparisonCounter& on_compared_;
     const std::function<void(const Anomaly&)>& report_;
     std::vector<bool> is_committed_;  // by completion
     std::vector<Ranks> ranks_;        // by version
@@ -214,8 +317,9 @@ private:
 
 void find_anomalies(Facts facts,
                     const CheckerOptions& options,
+                    const ComparisonCounter& on_compared,
                     const std::function<void(const Anomaly&)>& report) {
-    Analysis(std::move(facts), report).run(options);
+    Analysis(std::move(facts), on_compared, report).run(options);
 }
 
 }  // namespace glasslog::sim::jepsen

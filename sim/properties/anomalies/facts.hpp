@@ -65,6 +65,7 @@ struct Facts {
 
 void find_anomalies(Facts facts,
                     const CheckerOptions& options,
+                    const ComparisonCounter& on_compared,
                     const std::function<void(const Anomaly&)>& report);
 
 }  // namespace glasslog::sim::jepsen

@@ -138,7 +138,9 @@ public:
           checks_(
               cluster_,
               Reporter([this](const Property& one, const Evidence&) { violated.emplace(one.name); },
-                       [this](const Property& one, std::int64_t) { compared.emplace(one.name); })) {
+                       [this](const Property& one, std::int64_t, std::string_view) {
+                           compared.emplace(one.name);
+                       })) {
         cluster_.on_broken_rule([](const BrokenRule& rule) { ADD_FAILURE() << rule.text; });
         cluster_.watch_servers([this](NodeId node, BrokerProgram& program) {
             return std::make_unique<Forger>(checks_.watch(node, program), forgery_);

@@ -72,6 +72,51 @@ TEST(VerdictTest, ANamedPropertyThatIsNeverExercisedIsInconclusive) {
     EXPECT_THAT(report.verdict, HasSubstr("consumed-in-order was never exercised"));
 }
 
+TEST(VerdictTest, RecordsThatTheBrokerRefusesExerciseNoAnomaly) {
+    const RunReport report =
+        run("cluster brokers 1\ntopic orders max.message.bytes=100\n"
+            "load p1 produce orders rate 20/s size 500\nload c1 consume orders\n"
+            "always no lost-write\nend at 1s");
+
+    EXPECT_EQ(report.code, RunCode::false_green);
+    for (const Property* const anomaly : anomaly_subject.properties) {
+        if (anomaly == &property::history) continue;
+        EXPECT_EQ(result_of(report, *anomaly).comparisons, 0) << anomaly->name;
+    }
+}
+
+TEST(VerdictTest, EachAnomalyCountsItsOwnComparisons) {
+    const std::string text = one_broker +
+                             "topic idle\nalways no poll-skip\nalways no G1a\nend at 2s\n"
+                             "load p1 produce orders rate 20/s transaction 2";
+
+    const RunReport unread = run(text + "\nload c1 consume idle read-committed");
+    const RunReport read = run(text + " abort-every 3\nload c1 consume orders read-committed");
+
+    EXPECT_EQ(unread.code, RunCode::false_green);
+    EXPECT_EQ(result_of(unread, property::lost_write).standing, Standing::held);
+    for (const Property* const idle : {&property::poll_skip,
+                                       &property::int_poll_skip,
+                                       &property::g1a,
+                                       &property::precommitted_read})
+        EXPECT_EQ(result_of(unread, *idle).standing, Standing::never_exercised) << idle->name;
+    EXPECT_EQ(read.code, RunCode::holds) << read.verdict;
+}
+
+TEST(VerdictTest, OtherSubjectsDoNotExerciseTheOneThatALineNames) {
+    const std::string text =
+        "cluster brokers 2 controllers 1\ntopic orders replicas 2\ntopic empty replicas 2\n"
+        "load p1 produce orders rate 10/s\nload busy consume orders\nload idle consume empty\n"
+        "always committed prefix of orders-0 is immutable\nalways no poll-skip of busy\nend at "
+        "3s\n";
+
+    EXPECT_EQ(run(text).code, RunCode::holds);
+    EXPECT_THAT(run(text + "always committed prefix of empty-0 is immutable").verdict,
+                HasSubstr("committed-records-same of empty-0 was never exercised"));
+    EXPECT_THAT(run(text + "always no poll-skip of idle").verdict,
+                HasSubstr("poll-skip of idle was never exercised"));
+}
+
 TEST(VerdictTest, RefusesALineWhosePropertyCannotApply) {
     for (const char* line :
          {"always groups-sound", "expect violation single-owner", "waive at-least-once \"why\""}) {
@@ -141,6 +186,26 @@ TEST(VerdictTest, OneRunThatExercisesAPropertyIsEnoughForACampaign) {
     add_results(sums, std::vector{busy, idle, busy});
     EXPECT_FALSE(sums.at(0).is_untested());
     EXPECT_EQ(sums.at(0).comparisons, 14);
+}
+
+TEST(VerdictTest, ACampaignCountsItsRunsForEachStanding) {
+    std::vector<PropertyResult> sums;
+    const auto add = [&](std::uint64_t seed, Standing standing, const char* reason) {
+        std::vector<PropertyResult> results{{&property::vote_once, standing, 7, reason}};
+        count_as_run(results, seed);
+        add_results(sums, results);
+    };
+
+    add(9, Standing::allowed, "a clone");
+    add(1, Standing::held, "");
+    add(5, Standing::allowed, "a wiped disk");
+    add(2, Standing::held, "");
+
+    EXPECT_EQ(
+        properties_text(sums, Detail::brief),
+        "  properties: 1 held in 28 comparisons, 1 broken as Kafka allows in some runs\n"
+        "    vote-once: held in 2 runs, broken as Kafka allows in 2 runs (first with seed 5), "
+        "28 comparisons: a wiped disk\n");
 }
 
 struct Breach {

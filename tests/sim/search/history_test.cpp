@@ -29,7 +29,9 @@ TEST(HistoryLineTest, AnExpectedAnomalyMustBeOfItsLoad) {
 }
 
 TEST(HistoryLineTest, SingleAnomaliesCanBeForbidden) {
-    EXPECT_EQ(run(lost_tail + "always no lost-write of p2\nalways no never-sent").code,
+    const std::string careful = "load p3 produce orders rate 5/s acks=all idempotent\n";
+
+    EXPECT_EQ(run(lost_tail + careful + "always no lost-write of p3\nalways no never-sent").code,
               RunCode::holds);
     EXPECT_EQ(run(lost_tail + "always no unseen").code, RunCode::violated);
 }

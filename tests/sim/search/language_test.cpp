@@ -142,7 +142,8 @@ TEST(MarksTest, ReportsWhichMarksARunHasReached) {
 
 TEST(MarksTest, APropertyCountsForItsPartitionUntilItsExcuse) {
     const auto code_with = [](const char* partition, const char* unless) {
-        return run(fmt::format("{}topic other\nalways committed prefix of {} is immutable {}",
+        return run(fmt::format("{}topic other replicas 3\nload p2 produce other count 2 acks=all\n"
+                               "always committed prefix of {} is immutable {}",
                                unclean,
                                partition,
                                unless))

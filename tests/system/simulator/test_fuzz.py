@@ -17,6 +17,8 @@ def test_parts_add_up_to_the_whole_search(terminal):
 
     assert summary(terminal, "sim report part1 part2") == whole
     assert 0 < whole["generated"]["pairs"]["reached"] < whole["generated"]["pairs"]["possible"]
+    assert whole["faults"] and whole["sometimes"]
+    assert sum(runs["count"] for runs in whole["properties"]["log-contiguous"]["runs"].values()) > 1
     assert "pairs of features have met; not " in terminal("sim fuzz --seeds 2 --complete", code=4)
 
 
