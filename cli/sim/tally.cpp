@@ -46,17 +46,20 @@ Tally Tally::of(const Json& report) {
     Tally tally;
     if (report.contains("properties")) tally.properties = property_results_in(report["properties"]);
     if (report.contains("chaos")) tally.chaos = chaos_counts_in(report["chaos"]);
+    tally.runs_without_promises = report.value("runs_without_promises", std::int64_t{0});
     return tally;
 }
 
 void Tally::write_to(Json& report) const {
     report["properties"] = Json::parse(sim::properties_json(properties));
     report["chaos"] = Json::parse(sim::chaos_json(chaos));
+    if (runs_without_promises > 0) report["runs_without_promises"] = runs_without_promises;
 }
 
 void Tally::add(const Tally& other) {
     sim::add_results(properties, other.properties);
     chaos.add(other.chaos);
+    runs_without_promises += other.runs_without_promises;
 }
 
 void Tally::add_run(Tally run, std::uint64_t seed) {
@@ -65,7 +68,12 @@ void Tally::add_run(Tally run, std::uint64_t seed) {
 }
 
 std::string Tally::text(sim::Detail detail) const {
-    return sim::properties_text(properties, detail) + sim::chaos_text(chaos);
+    std::string text = sim::properties_text(properties, detail) + sim::chaos_text(chaos);
+    if (runs_without_promises > 0) {
+        text += fmt::format("  runs in which lost metadata has ended most promises: {}\n",
+                            runs_without_promises);
+    }
+    return text;
 }
 
 std::string Tally::inconclusive_text() const {

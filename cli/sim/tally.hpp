@@ -7,6 +7,7 @@
 #include "sim/run/chaos_counts.hpp"
 #include "sim/specification/property_result.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -15,12 +16,13 @@ namespace glasslog::cli {
 struct Tally {
     std::vector<sim::PropertyResult> properties;
     sim::ChaosCounts chaos;
+    std::int64_t runs_without_promises = 0;  // they hold, but have lost their metadata
 
-    // Reads the members "properties" and "chaos" of a report, if it has them. It skips the names
+    // Reads the members of a report that have the names of those above. It skips the names
     // that this build does not know, and throws Json::exception if a member has the wrong type.
     static Tally of(const Json& report);
 
-    // Sets these two members.
+    // Sets these members.
     void write_to(Json& report) const;
 
     void add(const Tally& other);

@@ -29,8 +29,10 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
     const bool reads_records = expectations.checks_anything() || history.has_transactions() ||
                                !scenario.blocks.empty() || !scenario.expects.empty();
     promises = make<PromiseModel>(cluster, history, reads_records);
-    expectations.on_unexcused(
-        [this](const Property& property) { return excuse_for(promises->excuse(property)); });
+    expectations.on_unexcused([this](const Property& property) {
+        promises->see_violation(property);
+        return excuse_for(promises->excuse(property));
+    });
     if (scenario.security.is_given) access = make<AccessChecks>(scenario.security, cluster, report);
     if (!scenario.ensemble.empty()) {
         const EnsembleHistory& sessions = conditions.ensemble_history();

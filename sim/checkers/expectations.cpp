@@ -308,7 +308,7 @@ PropertyResult Expectations::result_of(const Property& property, const Record& r
     return result(Standing::never_exercised);
 }
 
-std::string Expectations::summary() const {
+std::string Expectations::summary(const std::string& limit) const {
     std::string out;
     for (const Always& always : scenario_.always)
         out += (out.empty() ? "" : ", ") +
@@ -320,6 +320,7 @@ std::string Expectations::summary() const {
                            met,
                            met == 1 ? "" : "s");
     }
+    if (!limit.empty()) out += (out.empty() ? "" : ", but ") + limit;
     if (out.empty()) out = "no promise was broken";
     for (const Waiver& waiver : scenario_.waivers)
         out += fmt::format("; {} is waived: {}", waiver.name, waiver.reason);

@@ -96,7 +96,8 @@ public:
     std::vector<PropertyResult> results() const;
 
     // The verdict of a run without problems: what the scenario names, and what it waives.
-    std::string summary() const;
+    // `limit` says when and why the promises have ended; it is empty if they have not.
+    std::string summary(const std::string& limit) const;
 
 private:
     // What has happened to one property.

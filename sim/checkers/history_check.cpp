@@ -63,8 +63,11 @@ public:
     std::string excuse_of(const jepsen::Anomaly& anomaly) {
         using enum jepsen::AnomalyKind;
         if (jepsen::is_cycle(anomaly.kind)) return {};
-        if (anomaly.kind == never_sent)
-            return history_.promises().has_meddler() ? excuse_for(LossReason::meddling) : "";
+        if (anomaly.kind == never_sent) {
+            const std::string& topic = partitions_.at(std::size_t(anomaly.key)).topic;
+            const bool is_forged = history_.promises().of_topic(topic).has_forged_records;
+            return is_forged ? excuse_for(LossReason::meddling) : "";
+        }
         if (anomaly.kind == aborted_read || anomaly.kind == precommitted_read)
             return excuse_of_record(anomaly.value, why_not_atomic);
         const auto damage = history_.promises().damage(partitions_.at(std::size_t(anomaly.key)));
@@ -215,10 +218,10 @@ private:
         if (number >= records.size() || !records[number].delivery.is_idempotent)
             return producer + " is not idempotent";
         const TopicPartition& partition = partitions_.at(std::size_t(anomaly.key));
-        if (history_.promises().may_repeat(partition,
-                                           Offset(anomaly.offset),
-                                           Offset(anomaly.other_offset)))
-            return "the leader had forgotten the producer";
+        if (const auto reason = history_.promises().why_repeated(partition,
+                                                                 Offset(anomaly.offset),
+                                                                 Offset(anomaly.other_offset)))
+            return excuse_for(reason);
         return excuse_of_record(anomaly.value);
     }
 

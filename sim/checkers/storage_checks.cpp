@@ -54,7 +54,8 @@ void StorageChecks::note(const Property& property,
                                      evidence->text);
         evidence->affected.partition = partition.text;
         if (partition.fate.corruption) evidence->excuse = excuse_for(partition.fate.corruption);
-        if (history_.promises().has_meddler()) evidence->excuse = excuse_for(LossReason::meddling);
+        if (history_.promises().of_topic(partition.name.topic).has_forged_records)
+            evidence->excuse = excuse_for(LossReason::meddling);
     }
     report_(property, evidence);
 }
@@ -223,7 +224,7 @@ void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
         note(property::producer_state_kept, found, difference, excuse);
     }
     // A delete horizon is set by the clock of one broker, and read by that of another.
-    files.delete_retention_ms -= model_.clock_error_ms(no_node);
+    files.delete_retention_ms -= model_.clock_error_ms();
     const Offset start = partition.fate.log_start;
     const auto lack = compaction_keeps_latest(files, start);
     if (!lack && files.compacted_end == Offset(0)) return;
@@ -301,7 +302,7 @@ void StorageChecks::conclude_table(const LoadSpec& load, const TrackedPartition&
     // The broker's clock counts whole milliseconds.
     const std::int64_t kept_ms =
         std::min<std::int64_t>(partition.loosest.delete_retention_ms, INT32_MAX) -
-        model_.clock_error_ms(no_node) - 1;
+        model_.clock_error_ms() - 1;
     const auto table = read.tables.find(partition.name);
     auto evidence = table_matches_log(table == read.tables.end() ? KeyTable() : table->second,
                                       log,

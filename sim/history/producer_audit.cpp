@@ -74,15 +74,15 @@ private:
         const auto index = static_cast<std::size_t>(copy.number);
         if (findings_[index].copy_count == 2) ++audit_.duplicated;
         if (!producer_.records[index].delivery.is_idempotent) return;
-        const bool may_repeat =
-            history_.promises().may_repeat(partition, findings_[index].first_copy, copy.offset);
+        const auto reason =
+            history_.promises().why_repeated(partition, findings_[index].first_copy, copy.offset);
         keep_worse(audit_.duplicate,
                    Evidence{.text = fmt::format("record {} again at {} offset {}",
                                                 copy.number,
                                                 partition.text(),
                                                 copy.offset),
                             .affected = place(partition, copy.offset),
-                            .excuse = may_repeat ? forgotten_producer_excuse : ""});
+                            .excuse = excuse_for(reason)});
     }
 
     // Without idempotence, a request that has timed out can arrive after later ones. So only the
@@ -96,8 +96,8 @@ private:
         std::string excuse;
         if (delivery.is_idempotent) {
             // The copy that came first may be deleted, so the search begins at the start.
-            if (history_.promises().may_repeat(partition, no_offset, record.offset))
-                excuse = forgotten_producer_excuse;
+            excuse =
+                excuse_for(history_.promises().why_repeated(partition, no_offset, record.offset));
         } else if (delivery.is_pipelined || !findings_[index].is_in_place ||
                    record.number > latest.in_place) {
             excuse = name_ + " is not idempotent";

@@ -68,6 +68,10 @@ std::string excuse_for(std::optional<LossReason> reason) {
             return "a meddler has changed records on a connection without TLS";
         case LossReason::metadata_lost:
             return "the voters have lost metadata that they had synced";
+        case LossReason::producer_forgotten:
+            return forgotten_producer_excuse;
+        case LossReason::vote_forgotten:
+            return "the voter has lost the file with its first vote";
     }
     UNREACHABLE();
 }
@@ -83,10 +87,10 @@ bool PartitionFate::may_be_compacted(Offset offset) const {
 }
 
 // Says why nothing at all is promised for the records of the partition.
-std::optional<LossReason> Promises::why_void(const PartitionFate& fate) const {
+std::optional<LossReason> Promises::why_void(const TopicPartition& partition) const {
     if (is_metadata_lost_) return LossReason::metadata_lost;
-    if (has_meddler_) return LossReason::meddling;
-    return fate.corruption;
+    if (of_topic(partition.topic).has_forged_records) return LossReason::meddling;
+    return of(partition).corruption;
 }
 
 std::optional<LossReason> Promises::why_not_promised(const Property& property) const {
@@ -127,7 +131,7 @@ std::optional<LossReason> Promises::why_gone(const WrittenRecord& record) const 
     if (!record.is_committed && was_overwritten(fate, record.offset))
         return LossReason::uncommitted;
     if (fate.may_be_compacted(record.offset)) return LossReason::compaction;
-    return why_void(fate);
+    return why_void(record.partition);
 }
 
 std::optional<Offset> Promises::first_due(const TopicPartition& partition,
@@ -143,10 +147,13 @@ std::optional<Offset> Promises::first_due(const TopicPartition& partition,
     return std::nullopt;
 }
 
-bool Promises::may_repeat(const TopicPartition& partition, Offset first, Offset second) const {
+std::optional<LossReason> Promises::why_repeated(const TopicPartition& partition,
+                                                 Offset first,
+                                                 Offset second) const {
     const PartitionFate& fate = of(partition);
     const auto next = fate.unrecognized.upper_bound(first);
-    return why_void(fate) || (next != fate.unrecognized.end() && *next <= second);
+    if (next != fate.unrecognized.end() && *next <= second) return LossReason::producer_forgotten;
+    return why_void(partition);
 }
 
 std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
@@ -156,7 +163,7 @@ std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
         const bool has_lost = loss.from < loss.to || loss.reason == LossReason::topic_deleted;
         if (has_lost && since <= loss.at) return loss.reason;
     }
-    return fate.has_missed_deletes ? LossReason::missed_deletes : why_void(fate);
+    return fate.has_missed_deletes ? LossReason::missed_deletes : why_void(partition);
 }
 
 std::optional<LossReason> Promises::topic_loss_since(const std::string& topic,

@@ -41,6 +41,10 @@ enum class LossReason : std::uint8_t {
     missed_deletes,  // a follower was away for longer than delete.retention.ms
     meddling,
     metadata_lost,
+
+    // These explain why something has happened twice.
+    producer_forgotten,
+    vote_forgotten,
 };
 
 // True if the records were removed on purpose, so that there is nothing to report.
@@ -51,7 +55,7 @@ constexpr bool is_intended(LossReason reason) {
 // Returns the reason in words, for Evidence::excuse. It is empty without a reason.
 std::string excuse_for(std::optional<LossReason> reason);
 
-// The excuse for what Promises::may_repeat() allows.
+// The words for LossReason::producer_forgotten.
 inline constexpr const char* forgotten_producer_excuse =
     "the producer had expired on the leader, or its last batch was deleted or lost";
 
@@ -112,6 +116,9 @@ struct TopicFate {
     std::int32_t partition_count = 0;
     bool may_be_deleted = false;  // a step has asked for it
     bool has_compacted = false;   // cleanup.policy has had `compact`
+
+    // A meddler has changed a record on its way to this topic or from it, without TLS.
+    bool has_forged_records = false;
 };
 
 // A record that a partition has accepted.
@@ -139,9 +146,10 @@ public:
                                     Offset to,
                                     bool is_read_committed) const;
 
-    // True if a retry of the record at `first` may have been stored again at `second`, because the
-    // leader had forgotten its producer: it had expired, or its batches were deleted or lost.
-    bool may_repeat(const TopicPartition& partition, Offset first, Offset second) const;
+    // Says why a retry of the record at `first` may have been stored again at `second`.
+    std::optional<LossReason> why_repeated(const TopicPartition& partition,
+                                           Offset first,
+                                           Offset second) const;
 
     Offset log_start(const TopicPartition& partition) const { return of(partition).log_start; }
 
@@ -177,9 +185,6 @@ public:
     // Says why the property need not hold anywhere in the cluster.
     std::optional<LossReason> why_not_promised(const Property& property) const;
 
-    // True once an attacker has changed a record on a connection without TLS.
-    bool has_meddler() const { return has_meddler_; }
-
     // The offset below which this voter may lack what it has confirmed, because of its disk.
     Offset forgotten_end(NodeId voter) const;
 
@@ -197,18 +202,15 @@ public:
 
     void lose_metadata() { is_metadata_lost_ = true; }
 
-    void note_meddling() { has_meddler_ = true; }
-
     void note_forgotten(NodeId voter, Offset end) { forgotten_ends_[voter] = end; }
 
 private:
-    std::optional<LossReason> why_void(const PartitionFate& fate) const;
+    std::optional<LossReason> why_void(const TopicPartition& partition) const;
 
     std::map<TopicPartition, PartitionFate> partitions_;
     std::map<std::string, TopicFate> topics_;
     std::map<NodeId, Offset> forgotten_ends_;
     bool is_metadata_lost_ = false;
-    bool has_meddler_ = false;
     mutable UniqueFunction<Instant()> clock_;
 };
 

@@ -58,6 +58,13 @@ std::string FileSegment::path(storage::SegmentFile kind) const {
     return fmt::format("{}/{}{}", directory, storage::segment_file_name(base, kind), ending);
 }
 
+std::vector<std::string> log_directories_on(const DiskImage& disk) {
+    std::vector<std::string> roots{"data"};
+    for (std::string root = "data2"; disk.find(root + "/meta.properties"); ++root.back())
+        roots.push_back(root);
+    return roots;
+}
+
 std::string folder_of(const DiskImage& disk, const std::string& partition) {
     std::string folder = "data/" + partition;
     for (std::string root = "data2"; disk.find(root + "/meta.properties"); ++root.back()) {

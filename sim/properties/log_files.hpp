@@ -42,6 +42,9 @@ struct FileSegment {
     std::string path(storage::SegmentFile kind) const;
 };
 
+// The log.dirs of a simulated server: "data", "data2", and so on.
+std::vector<std::string> log_directories_on(const DiskImage& disk);
+
 // The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it. A
 // failed directory can keep that of a deleted topic, so the youngest one counts.
 std::string folder_of(const DiskImage& disk, const std::string& partition);

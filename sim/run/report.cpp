@@ -101,6 +101,7 @@ std::string report_json(const RunReport& report) {
         .json("side_effects", json_array(report.side_effects, violation_json))
         .json("properties", properties_json(report.properties))
         .json("chaos", chaos_json(report.chaos))
+        .value("runs_without_promises", report.have_promises_ended ? 1 : 0)
         .json("sometimes", json_array(report.marks, mark_json))
         .json("faults", json_array(faults))
         .value("simulated_ns", report.simulated.nanoseconds())

@@ -125,6 +125,7 @@ struct Run::Parts {
     void run_branch(const Step& step);
     void check_final_state();
     void end_of_run(RunReport& report);
+    void judge_without_problems(RunReport& report);
     void count_records(RunReport& report);
 };
 
@@ -423,7 +424,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.code = RunCode::violated;
         report.verdict = report.problems.front();
     } else if (report.code == RunCode::holds) {
-        report.verdict = expectations.summary();
+        judge_without_problems(report);
     }
     world.emit(no_node,
                report.problems.empty()
@@ -435,6 +436,20 @@ void Run::Parts::end_of_run(RunReport& report) {
     if (!writer) return;
     writer->finish();
     if (writer->error()) report.unread_trace.push_back(writer->error()->text());
+}
+
+// Random faults may end the promises of a run, and its campaign counts that. If the steps of a
+// scenario that demands nothing end them, it has tested next to nothing.
+void Run::Parts::judge_without_problems(RunReport& report) {
+    const std::optional<Instant> end = checkers->promises->end_of_promises();
+    report.have_promises_ended = end.has_value();
+    const std::string reason = excuse_for(LossReason::metadata_lost);
+    report.verdict = expectations.summary(
+        end ? fmt::format("little was promised after {}: {}", *end, reason) : "");
+    const bool is_experiment =
+        next_branch > 0 || !scenario.chaos.empty() || !scenario.timed_faults.empty();
+    if (end && !is_experiment && scenario.always.empty() && scenario.expects.empty())
+        report.code = RunCode::false_green;
 }
 
 void Run::Parts::count_records(RunReport& report) {

@@ -42,6 +42,7 @@ struct RunReport {
     std::string title;
     std::uint64_t seed = 0;
     RunCode code = RunCode::holds;
+    bool have_promises_ended = false;     // it holds, but the voters have lost the metadata
     std::string verdict;                  // one sentence
     std::vector<std::string> problems;    // why it is not `holds`
     std::vector<Violation> violations;    // expected ones too

@@ -37,6 +37,7 @@ Counts effects_of(const sim::Scenario& requested, const RecordedRun& run) {
 // A line that a strategy has added does not have to inject anything, so such lines count as one.
 Tally tally_of(const sim::Scenario& requested, const sim::RunReport& report) {
     Tally tally{report.properties, {.skipped = report.chaos.skipped}};
+    tally.runs_without_promises = report.have_promises_ended ? 1 : 0;
     for (const auto& entry : report.chaos.injected) {
         const auto& [line, count] = entry;
         const auto has_name = [&entry](const auto& own) { return name_of(own) == entry.first; };
@@ -58,6 +59,7 @@ Counts generated_effects(const RecordedRun& run) {
 
 Tally generated_tally(const sim::RunReport& report) {
     Tally tally{report.properties, {.skipped = report.chaos.skipped}};
+    tally.runs_without_promises = report.have_promises_ended ? 1 : 0;
     std::erase_if(tally.properties, [](const sim::PropertyResult& one) {
         return one.standing < sim::Standing::held;
     });

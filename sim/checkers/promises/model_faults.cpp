@@ -23,17 +23,24 @@ std::optional<TopicPartition> partition_in_path(const std::string& path) {
     return TopicPartition{parsed->name.topic, parsed->name.index};
 }
 
-std::int64_t magnitude(std::int64_t value) {
-    return value < 0 ? -value : value;
+// The topic to which the load copies what it reads; empty if it only reads or writes.
+std::string output_of(const LoadSpec& load) {
+    if (const auto* const member = std::get_if<MemberLoad>(&load.work)) return member->output;
+    if (const auto* const job = std::get_if<JobLoad>(&load.work)) return job->output;
+    return {};
 }
 
-std::int64_t clock_shift_ms(const FaultReport& report, Instant now) {
-    if (const auto* const skew = std::get_if<ClockSkew>(&report.fault))
-        return magnitude(skew->by.milliseconds());
-    if (const auto* const jump = std::get_if<ClockJump>(&report.fault))
-        return jump->monotonic.milliseconds() + magnitude(jump->wall.milliseconds());
-    const std::int64_t parts = std::get<ClockDrift>(report.fault).parts_per_million;
-    return (now - report.injected_at).milliseconds() * magnitude(parts) / 1'000'000 + 1;
+// The loads of the ecosystem also keep their own state in topics.
+bool uses_only_named_topics(const LoadSpec& load) {
+    return !load.topic.empty() && !std::holds_alternative<JobLoad>(load.work) &&
+           !std::holds_alternative<SourceLoad>(load.work);
+}
+
+void mark_as_forged(Promises& promises, const Scenario& setup, const std::string& topic) {
+    if (topic.empty() || std::exchange(promises.edit_topic(topic).has_forged_records, true)) return;
+    for (const LoadSpec& load : setup.loads) {
+        if (load.topic == topic) mark_as_forged(promises, setup, output_of(load));
+    }
 }
 
 }  // namespace
@@ -41,15 +48,6 @@ std::int64_t clock_shift_ms(const FaultReport& report, Instant now) {
 bool PromiseModel::is_rotten(NodeId machine) const {
     const auto found = machines_.find(machine);
     return found != machines_.end() && found->second.is_rotten;
-}
-
-std::int64_t PromiseModel::clock_error_ms(NodeId node) const {
-    std::int64_t sum = 0;
-    for (const FaultReport& report : clock_faults_) {
-        if (node == no_node || nodes_of(report.fault).front() == node)
-            sum += clock_shift_ms(report, cluster_.world().now());
-    }
-    return sum;
 }
 
 std::int64_t PromiseModel::timestamp_lead_ms() const {
@@ -80,17 +78,58 @@ void PromiseModel::see_quorum(NodeId node, const trace::AnyKind& kind) {
     check_majorities();
 }
 
-void PromiseModel::check_majorities() {
-    if (controllers_.has_lost_majority() || ensemble_.has_lost_majority())
-        promises_.lose_metadata();
+Majorities& PromiseModel::majorities_of(NodeId node) {
+    return cluster_.ensemble().has_server(node) ? ensemble_majorities_ : controller_majorities_;
 }
 
-std::optional<LossReason> PromiseModel::excuse(const Property& property) {
+void PromiseModel::check_majorities() {
+    if (controllers_.has_lost_majority() || ensemble_.has_lost_majority()) lose_metadata();
+}
+
+void PromiseModel::lose_metadata() {
+    if (!end_of_promises_) end_of_promises_ = cluster_.world().now();
+    promises_.lose_metadata();
+}
+
+void PromiseModel::see_votes(NodeId node, const trace::AnyKind& kind) {
+    const auto machine = machines_.find(node);
+    majorities_of(node).see(node, machine == machines_.end() ? node : machine->second.broker, kind);
+}
+
+// RaftChecks count a forgetful voter as if it had the records, so it explains no lack of backing.
+void PromiseModel::see_violation(const Property& property) {
     const bool is_of_quorum = property.part_of == &property::quorum_sound ||
                               property.part_of == &property::ensemble_sound;
-    if (is_of_quorum && (controllers_.has_forgetful_voter() || ensemble_.has_forgetful_node()))
-        promises_.lose_metadata();
+    if (!is_of_quorum || &property == &property::quorum_backed ||
+        &property == &property::ensemble_quorum_backed || excuse(property))
+        return;
+    if ((controllers_.has_forgetful_voter() && controller_majorities_.are_in_doubt()) ||
+        ensemble_majorities_.are_in_doubt())
+        lose_metadata();
+}
+
+std::optional<LossReason> PromiseModel::excuse(const Property& property) const {
+    if ((&property == &property::vote_once && controller_majorities_.is_last_vote_in_doubt()) ||
+        (&property == &property::ensemble_vote_once &&
+         ensemble_majorities_.is_last_vote_in_doubt()))
+        return LossReason::vote_forgotten;
     return promises_.why_not_promised(property);
+}
+
+// A changed value can bear the name of another load, whose record then seems to be stored twice.
+void PromiseModel::see_meddling(const trace::kinds::Meddled& change) {
+    if (change.what != trace::MessagePart::record) return;
+    const Scenario& setup = cluster_.setup();
+    const NodeId client = cluster_.security().ends(change.connection).client;
+    for (const LoadSpec& load : setup.loads) {
+        if (load.client == record_name_in(change.after).producer)
+            mark_as_forged(promises_, setup, load.topic);
+        if (load.client != cluster_.world().name_of(client)) continue;
+        mark_as_forged(promises_, setup, load.topic);
+        if (uses_only_named_topics(load)) continue;
+        for (const auto& [name, partition] : partitions_)
+            mark_as_forged(promises_, setup, name.topic);
+    }
 }
 
 void PromiseModel::see_start(NodeId node) {
@@ -137,7 +176,6 @@ void PromiseModel::see_new_faults() {
     const std::vector<FaultReport> faults = cluster_.world().faults();
     for (; fault_count_ < faults.size(); ++fault_count_) {
         const FaultReport& report = faults[fault_count_];
-        if (kind_of(report.fault).part == FaultPart::clock) clock_faults_.push_back(report);
         const auto* const rot = std::get_if<BitRot>(&report.fault);
         if (rot == nullptr) continue;
         const DiskImage& disk = cluster_.world().disk(rot->node);
@@ -168,6 +206,7 @@ void PromiseModel::see_rot(NodeId node, const std::string& path) {
     if (!struck || struck->topic == metadata::metadata_topic ||
         cluster_.ensemble().has_server(node)) {
         quorum_of(node).distrust(node);
+        majorities_of(node).see_damaged_files(node);
         promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
         check_majorities();
     }

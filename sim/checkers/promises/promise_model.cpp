@@ -5,6 +5,7 @@
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/names.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
@@ -142,13 +143,14 @@ void note_uncommitted_aborts(TrackedPartition& partition,
 std::string served_folder_of(const DiskImage& disk, const std::string& partition) {
     const std::string folder = folder_of(disk, partition);
     if (disk.find(folder)) return folder;
-    for (char number = '1'; number <= '9'; ++number) {
-        const std::string root = number == '1' ? "data" : std::string("data") + number;
+    for (const std::string& root : log_directories_on(disk)) {
         const auto entries = disk.list(root);
         if (!entries) continue;
         for (const runtime::DirectoryEntry& entry : *entries) {
             const std::string copy = root + "/" + entry.name;
-            if (entry.name.starts_with(partition + ".") && entry.name.ends_with("-future") &&
+            const auto parsed = storage::parse_partition_directory_name(entry.name);
+            if (parsed && parsed->kind == storage::DirectoryKind::future &&
+                storage::partition_directory_name(parsed->name) == partition &&
                 disk.find(copy + "/partition.metadata"))
                 return copy;
         }
@@ -223,6 +225,9 @@ PromiseModel::Found PromiseModel::find(NodeId machine,
 }
 
 void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
+    if (kind.is<kinds::QuorumVoteAnswered>() || kind.is<kinds::QuorumRoleChanged>() ||
+        kind.is<kinds::QuorumCommitted>())
+        see_votes(node, kind);
     if (kind.is<kinds::QuorumCommitted>() || kind.is<kinds::QuorumVotersChanged>() ||
         kind.is<kinds::QuorumRoleChanged>())
         return see_quorum(node, kind);
@@ -232,21 +237,20 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
         if (const auto* const e = kind.as<kinds::ZnodeChanged>()) see_znode(e->path);
         return;
     }
-    const bool is_seen = kind.match([&](const kinds::BatchAppended& e) { see_appended(node, e); },
-                                    [&](const kinds::MetadataCommitted&) { see_metadata(node); },
-                                    [&](const kinds::LogOpened& e) { see_opened(node, e); },
-                                    [&](const kinds::PartitionDeleted& e) { see_deleted(node, e); },
-                                    [&](const kinds::NodeStarted&) { see_start(node); },
-                                    [&](const kinds::NodeCrashed& e) { see_end(node, &e); },
-                                    [&](const kinds::NodeStopped&) { see_end(node, nullptr); },
-                                    [&](const kinds::FaultInjected&) { see_new_faults(); },
-                                    [&](const kinds::DiskFailed& e) {
-                                        if (e.is_sync()) see_failed_sync(node, e.path);
-                                    },
-                                    [&](const kinds::Meddled& e) {
-                                        if (e.what == trace::MessagePart::record)
-                                            promises_.note_meddling();
-                                    });
+    const bool is_seen = kind.match(
+        [&](const kinds::BatchAppended& e) { see_appended(node, e); },
+        [&](const kinds::MetadataCommitted&) { see_metadata(node); },
+        [&](const kinds::LogOpened& e) { see_opened(node, e); },
+        [&](const kinds::PartitionDeleted& e) { see_deleted(node, e); },
+        [&](const kinds::NodeStarted&) { see_start(node); },
+        [&](const kinds::NodeCrashed& e) { see_end(node, &e); },
+        [&](const kinds::NodeStopped&) { see_end(node, nullptr); },
+        [&](const kinds::FaultInjected&) { see_new_faults(); },
+        [&](const kinds::DiskFailed& e) {
+            if (e.is_sync()) see_failed_sync(node, e.path);
+        },
+        [&](const kinds::Meddled& e) { see_meddling(e); },
+        [&](const kinds::ClockJumped& e) { clocks_.see(node, e, cluster_.world().now()); });
     if (!is_seen) see_replica(node, kind);
 }
 

@@ -8,8 +8,11 @@
 // then lead in a way that Kafka allows. So a loss beside a fault is still found.
 
 #include "core/trace/kinds/partition.hpp"
+#include "core/trace/kinds/security.hpp"
 #include "sim/checkers/checker.hpp"
+#include "sim/checkers/promises/clock_errors.hpp"
 #include "sim/checkers/promises/guardians.hpp"
+#include "sim/checkers/promises/majorities.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
 #include "sim/checkers/promises/voter_memory.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
@@ -47,24 +50,31 @@ public:
     // The latest metadata that any node has had. It is never null, and never goes back.
     const metadata::ImagePtr& image() const { return image_; }
 
-    // How far the faults so far may have moved the wall clock of the node, or of any two nodes
-    // against each other with no_node.
-    std::int64_t clock_error_ms(NodeId node) const;
+    // How far the faults so far may have moved the wall clocks of any two nodes against each other.
+    std::int64_t clock_error_ms() const { return clocks_.spread_ms(cluster_.world().now()); }
+
+    const ClockErrors& clocks() const { return clocks_; }
 
     // How far ahead of its clock a load may set the timestamp of a record.
     std::int64_t timestamp_lead_ms() const;
 
     // The shortest time after which any broker may have forgotten a producer.
     std::int64_t producer_expiration_ms() const {
-        return producer_expiration_ms_ - clock_error_ms(no_node);
+        return producer_expiration_ms_ - clock_error_ms();
     }
 
     // True if bit-rot has changed a file of the machine.
     bool is_rotten(NodeId machine) const;
 
-    // Says why Kafka allows a violation for which its checker has no excuse; empty if it does not.
-    // If a voter that has forgotten its log has broken Raft, the metadata counts as lost.
-    std::optional<LossReason> excuse(const Property& property);
+    // Receives a violation for which its checker has no excuse. If it shows that a forgetful voter
+    // has broken Raft, the metadata counts as lost from now on.
+    void see_violation(const Property& property);
+
+    // Says why Kafka allows such a violation at the present event; empty if it does not.
+    std::optional<LossReason> excuse(const Property& property) const;
+
+    // The time at which the metadata was lost, and with it nearly all promises.
+    std::optional<Instant> end_of_promises() const { return end_of_promises_; }
 
     // True if such a fault on this broker could take a partition with several replicas beyond what
     // replication survives: that one guardian loses data while the others run on (KIP-966).
@@ -112,6 +122,10 @@ private:
     void see_start(NodeId node);
     void see_end(NodeId node, const trace::kinds::NodeCrashed* crash);
     void see_new_faults();
+    void see_meddling(const trace::kinds::Meddled& change);
+    void see_votes(NodeId node, const trace::AnyKind& kind);
+    Majorities& majorities_of(NodeId node);
+    void lose_metadata();
     void see_failed_sync(NodeId node, const std::string& path);
     void see_rot(NodeId node, const std::string& path);
     void see_new_disk(NodeId node, FaultOperation operation);
@@ -132,7 +146,10 @@ private:
     std::map<NodeId, Machine> machines_;
     VoterMemory controllers_;
     VoterMemory ensemble_;
-    std::vector<FaultReport> clock_faults_;
+    Majorities controller_majorities_{controllers_};
+    Majorities ensemble_majorities_{ensemble_};
+    std::optional<Instant> end_of_promises_;
+    ClockErrors clocks_;
     std::size_t fault_count_ = 0;
     std::int64_t partition_count_ = 0;                 // including the deleted ones
     std::int64_t producer_expiration_ms_ = INT64_MAX;  // the lowest of all brokers and all times

@@ -79,11 +79,11 @@ void RetentionChecks::see_log_start(PromiseModel::Found found) {
     // The share coordinator deletes the records that its snapshots have replaced (KIP-932).
     if (partition->name.topic == metadata::share_state_topic) return;
     const TopicLimits& limits = replica->limits.loosest();
-    const CommittedBatch* const young = last_young_batch(*partition, limits.retention_ms);
+    const CommittedBatch* const young = last_young_batch(*partition, limits.retention_ms, no_node);
     if (young == nullptr) return report_deletion(found, std::nullopt);
     const std::int64_t now_ms = wall_ms(world_.now());
     const CommittedBatch* const surely_young =
-        last_young_batch(*partition, limits.retention_ms - model_.clock_error_ms(replica->machine));
+        last_young_batch(*partition, limits.retention_ms, replica->machine);
     if (surely_young != nullptr && limits.retention_bytes < INT64_MAX) {
         return claims_.push_back({partition->name,
                                   partition->serial,
@@ -107,14 +107,18 @@ void RetentionChecks::see_log_start(PromiseModel::Found found) {
 
 // Returns the last batch that the present event deletes, although neither its age nor an operator
 // allows that; or nullptr. When tiered storage is turned off, the store's records go (KIP-950).
+// The age is measured by the clock of the node `clock`, or by the true time with no_node.
 const CommittedBatch* RetentionChecks::last_young_batch(const TrackedPartition& partition,
-                                                        std::int64_t retention_ms) const {
+                                                        std::int64_t retention_ms,
+                                                        NodeId clock) const {
     const Offset start = partition.fate.log_start;
     const CommittedBatch* young = nullptr;
     for (const CommittedBatch& batch : partition.records.from(partition.previous_log_start)) {
         if (batch.facts.base_offset >= start) break;
         const Offset last = std::min(batch.facts.last_offset, start - 1);
-        const auto age_ms = wall_ms(world_.now()) - batch.facts.max_timestamp.milliseconds();
+        const auto lead_ms = model_.clocks().lead_ms(clock, batch.appended_at, world_.now());
+        const auto age_ms =
+            wall_ms(world_.now()) + lead_ms - batch.facts.max_timestamp.milliseconds();
         if (age_ms >= retention_ms || last < partition.untiered_end ||
             history_.operations().may_have_deleted(partition.name, last) ||
             may_be_compacted_away(partition.fate, batch))
@@ -132,7 +136,7 @@ bool RetentionChecks::is_settled(const SizeClaim& claim, bool is_final) {
         found.replica->generation != claim.generation)
         return true;
     const TrackedPartition& partition = *found.partition;
-    const std::int64_t later_ms = claim.wall_ms + model_.clock_error_ms(no_node);
+    const std::int64_t later_ms = claim.wall_ms + model_.clock_error_ms();
     const auto is_later = [&](const CommittedBatch& batch) {
         return batch.facts.max_timestamp.milliseconds() > later_ms &&
                !partition.records.has_future_timestamps();

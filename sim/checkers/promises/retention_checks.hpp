@@ -42,7 +42,8 @@ private:
 
     void see_log_start(PromiseModel::Found found);
     const CommittedBatch* last_young_batch(const TrackedPartition& partition,
-                                           std::int64_t retention_ms) const;
+                                           std::int64_t retention_ms,
+                                           NodeId clock) const;
     bool is_settled(const SizeClaim& claim, bool is_final);
     void check_store(const TrackedPartition& partition, Offset start);
     void report_deletion(PromiseModel::Found found,

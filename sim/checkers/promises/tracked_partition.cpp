@@ -1,5 +1,6 @@
 #include "sim/checkers/promises/tracked_partition.hpp"
 
+#include "core/metadata/configs/configs.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
@@ -132,7 +133,9 @@ void TrackedPartition::take_over(TrackedReplica& replica, Instant now) {
         if (const auto reason = why_incomplete(replica)) give_up(replica, *reason, now);
         if (replica.is_rotten) fate.corruption = LossReason::bit_rot;
         // A coordinator loads a deleted value as if it were valid. A consumer only reads it.
-        if (replica.missed.marker || (replica.missed.tombstone && name.topic.starts_with("__")))
+        const bool is_loaded = metadata::is_internal_topic(name.topic) ||
+                               name.topic == metadata::remote_log_metadata_topic;
+        if (replica.missed.marker || (replica.missed.tombstone && is_loaded))
             fate.has_missed_deletes = true;
         leader = replica.machine;
         leader_epoch = epoch;

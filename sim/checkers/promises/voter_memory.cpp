@@ -77,6 +77,12 @@ Offset VoterMemory::forgotten_end(NodeId node) const {
     return found == forgotten_ends_.end() ? Offset(0) : found->second;
 }
 
+bool VoterMemory::is_majority(const std::set<NodeId>& nodes) const {
+    const auto count =
+        std::ranges::count_if(voters_, [&](NodeId id) { return nodes.contains(id); });
+    return count > std::ssize(voters_) / 2;
+}
+
 bool VoterMemory::has_forgetful_voter() const {
     return std::ranges::any_of(voters_, [this](NodeId node) { return forgetful_.contains(node); });
 }

@@ -48,8 +48,10 @@ public:
     // True while a voter may break the assumptions of Raft.
     bool has_forgetful_voter() const;
 
-    // Also counts a node that is no voter, for quorums whose files can make it believe otherwise.
-    bool has_forgetful_node() const { return !forgetful_.empty(); }
+    // Also true for a node that is no voter, because old files can make it believe otherwise.
+    bool is_forgetful(NodeId node) const { return forgetful_.contains(node); }
+
+    bool is_majority(const std::set<NodeId>& nodes) const;
 
     // True if no leader can be elected, or if a majority may lack committed records.
     bool has_lost_majority() const;

@@ -113,7 +113,7 @@ const Excuse excuses[]{
     {"LostMetadata",
      "cluster brokers 1 controllers 1\ntopic t\n"
      "load p produce t rate 0/s transaction 1 hold 500ms\nload c consume t read-committed\n"
-     "at 1s wipe c1 for 100ms\nat 1200ms send p\nend at 2s\n",
+     "at 1s wipe c1 for 100ms\nat 1200ms send p\nalways fetch-matches-log\nend at 2s\n",
      "mistake read-past-lso\n",
      "fetch-matches-log violated"},
     {"AnOutageOutsideOfATransaction",
