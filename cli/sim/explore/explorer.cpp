@@ -153,6 +153,7 @@ private:
             return line_of(result);
         }
         RecordedRun run = record_run(*scenario);
+        result.is_unacknowledged = !scenario->brokers.empty() && run.report.acked == 0;
         result.effects = generated_effects(run);
         result.marks = generated_marks(run.report, run.events);
         result.features = sim::fuzz::features_in(*scenario, run.report, run.events);

@@ -75,6 +75,7 @@ std::string line_of(const RunResult& result) {
               {"faults", result.effects},
               {"sometimes", result.marks},
               {"coverage", result.coverage}};
+    if (result.is_unacknowledged) json["is_unacknowledged"] = true;
     result.tally.write_to(json);
     for (const sim::fuzz::Feature feature : result.features)
         json["features"].push_back(kind_of(feature).name);
@@ -99,6 +100,7 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("faults").get_to(result.effects);
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
+    result.is_unacknowledged = json.value("is_unacknowledged", false);
     result.tally = Tally::of(json);
     for (const std::string& name : json.value("features", std::vector<std::string>())) {
         if (const auto* const kind = sim::fuzz::find_feature(name))
@@ -153,6 +155,7 @@ bool Summary::add(const RunResult& result) {
         paths_.try_emplace(result.key.scenario_hash, result.scenario).first->second;
     builds_.insert(result.key.build);
     simulated_ms_ += result.simulated_ms;
+    unacknowledged_count_ += result.is_unacknowledged ? 1U : 0U;
     ++by_strategy_[result.key.strategy];
     if (result.is_generated()) {
         breadth_.add(result.features, result.effects, result.marks);
@@ -255,6 +258,9 @@ std::string Summary::text(sim::Detail detail) const {
     if (strategies.size() > 1) text += fmt::format("  runs: {}\n", fmt::join(strategies, ", "));
     if (builds_.size() > 1) text += fmt::format("  builds: {}\n", fmt::join(builds_, ", "));
     text += total().text(detail);
+    if (unacknowledged_count_ > 0)
+        text += fmt::format("  {} with producers acknowledged no record\n",
+                            counted(unacknowledged_count_, "run"));
     if (!breadth_.is_empty()) text += breadth_.text(total().properties, detail);
     for (const auto& [mark, count] : joined(marks_))
         text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
@@ -286,6 +292,7 @@ Json Summary::json() const {
               {"runs", runs_.size()},
               {"strategies", by_strategy_},
               {"simulated_ms", simulated_ms_},
+              {"unacknowledged_runs", unacknowledged_count_},
               {"coverage", coverage_.size()},
               {"faults", effects},
               {"sometimes", marks},

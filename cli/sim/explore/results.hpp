@@ -39,8 +39,9 @@ struct RunResult {
     std::string scenario;  // its path, or the words after `sim` that generate it
     std::string hash;      // the hash of the trace
     std::int64_t simulated_ms = 0;
-    Counts effects;                       // by the text of a fault, or its kind
-    Counts marks;                         // 1 if reached
+    bool is_unacknowledged = false;  // it is generated and has producers, but no record was acked
+    Counts effects;                  // by the text of a fault, or its kind
+    Counts marks;                    // 1 if reached
     std::vector<std::uint32_t> coverage;  // the pairs that were new to its worker
     Tally tally;
     sim::fuzz::Features features;  // only for a generated scenario
@@ -118,6 +119,7 @@ private:
     std::set<std::string> builds_;
     std::set<std::uint32_t> coverage_;
     std::int64_t simulated_ms_ = 0;
+    std::uint64_t unacknowledged_count_ = 0;
     Counts by_strategy_;
     std::map<std::string, std::string> paths_;  // the path of each scenario, by its hash
     std::map<std::string, Counts> effects_;     // by these paths
