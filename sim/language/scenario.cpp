@@ -262,7 +262,10 @@ std::string print(const Scenario& s) {
     }
     for (const Branch& branch : s.branches)
         out += fmt::format("branch   at {} {}\n", duration_text(branch.time), print(branch.step));
-    return out + fmt::format("\n{}end      at {}\n", print_properties(s), duration_text(s.end));
+    return out + fmt::format("\n{}end      at {}{}\n",
+                             print_properties(s),
+                             duration_text(s.end),
+                             s.is_resumed ? " resume" : "");
 }
 
 std::vector<std::string> targets_of(const Chaos& chaos, const Scenario& scenario) {

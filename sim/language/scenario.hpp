@@ -110,6 +110,7 @@ struct Scenario {
     std::vector<std::string> ensemble;      // ZooKeeper servers
     Settings ensemble_configs;              // keys of zoo.cfg
     bool is_zookeeper_mode = false;         // if true, there are no `controllers`
+    bool is_resumed = false;                // `end … resume`: the healed cluster gets new records
     std::int32_t reactors = 1;
     std::int32_t directories = 1;  // log directories per broker: data, data2, …
     std::string release;           // what all servers run at the start, "3.9"; empty: the newest

@@ -18,6 +18,9 @@ namespace {
 // An operator looks after a cluster that has not settled by itself at these intervals.
 constexpr Duration help_interval = Duration::seconds(10);
 
+// An operator who wants to resume the work looks sooner. A backlog would cost most of the run.
+constexpr Duration resuming_help_delay = Duration::seconds(2);
+
 // Waits that Kafka allows to be in vain get this long each, once two helps have changed nothing.
 constexpr Duration outage_patience = Duration::seconds(2);
 
@@ -102,7 +105,8 @@ Settling::Settling(Context context)
       world_(cluster_.world()),
       checkers_(context_.checkers),
       promises_(context_.conditions.history().promises()),
-      next_help_(world_.now() + help_interval) {}
+      next_help_(world_.now() +
+                 (context_.scenario.is_resumed ? resuming_help_delay : help_interval)) {}
 
 std::vector<Problem> Settling::settle() {
     heal();
@@ -115,6 +119,7 @@ std::vector<Problem> Settling::settle() {
                            marks->time_left());
     wait_for_transactions();
     wait_for_consumers();
+    if (context_.scenario.is_resumed) resume_producers();
     wait_for_groups();
     if (checkers_.groups && checkers_.transactions) {  // members may have written more
         cluster_.stop_writing_members();
@@ -467,6 +472,38 @@ void Settling::wait_for_consumers() {
         {.text = fmt::format("{} {} after the end: {}", name, patience_.readers, behind->client),
          .name = name,
          .affected = {.client = behind->client}});
+}
+
+// This comes after the waits for transactions and consumers, because a new record or a restart can
+// end what would hang otherwise. With acks=0 nothing is acknowledged, and a finished registry
+// accepts no schema.
+void Settling::resume_producers() {
+    if (context_.is_aborted || context_.scenario.brokers.empty() || !late_problems_.empty() ||
+        !context_.expectations.problems().empty() || !obstacle_of_readers().empty())
+        return;
+    std::vector<std::string> producers;
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        if (!registry_of(load).empty() || !obstacle_of(load).empty()) continue;
+        const auto* const work = std::get_if<ProduceLoad>(&load.work);
+        const bool is_due = work != nullptr && work->acks != "0";
+        if (is_due) producers.push_back(load.client);
+        if (is_due || cluster_.waits_for_topics(load.client))
+            world_.restart(*world_.find_node(load.client));
+    }
+    context_.run_until([] { return false; }, Duration::milliseconds(1));
+    for (const std::string& name : producers)
+        cluster_.send({name});
+    if (!poll([this] { return waiting_load() == nullptr; },
+              patience_.requests,
+              Scope::unaffected)) {
+        return demand(false,
+                      "the healed cluster does not serve a client",
+                      patience_.requests,
+                      waiting_load()->client);
+    }
+    poll([this] { return are_records_committed(false); }, patience_.servers);
+    wait_for_transactions();
+    wait_for_consumers();
 }
 
 // The offsets of a transaction count when its markers are written, which is after its response.

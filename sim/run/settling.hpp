@@ -80,6 +80,7 @@ private:
     void wait_for_replicas();
     void wait_for_transactions();
     void wait_for_consumers();
+    void resume_producers();
     void wait_for_groups();
     void wait_for_queues();
     void audit();

@@ -14,6 +14,7 @@ namespace {
 
 constexpr Duration hold_time_max = Duration::seconds(2);
 constexpr Duration hold_check_interval = Duration::milliseconds(25);
+constexpr Duration insisting_backoff = Duration::milliseconds(100);
 
 client::ProducerConfig producer_config(const ProduceLoad& work) {
     client::ProducerConfig config;
@@ -130,6 +131,7 @@ void ProducerProgram::tick() {
 
 void ProducerProgram::send_record(const SendStep& step) {
     if (!serializer_.can_encode()) return unencoded_.push_back(step);
+    is_insisting_ = is_finished_;
     const std::int64_t number = history_.produced(load_.client);
     client::NewRecord record = numbered_record(load_, work_, number);
     if (record.value && !work_.schema.fields.empty()) {
@@ -201,6 +203,11 @@ void ProducerProgram::settle(std::int64_t number,
         history_.failed(load_.client, number);
     }
     if (is_staged_) trace::emit(runtime_.trace, settled);
+    if (!is_insisting_ || outstanding_ > 0) return;
+    is_insisting_ = !place && !is_flaw_of_record(place.error());
+    if (!is_insisting_) return;
+    timer_ = runtime_.executor.at(runtime_.clock.now() + insisting_backoff,
+                                  [this] { send_record({load_.client}); });
 }
 
 }  // namespace glasslog::sim

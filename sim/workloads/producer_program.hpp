@@ -30,6 +30,7 @@ public:
     // first one completes the records that it has accepted.
     void change(const ProduceLoad& work);
 
+    // After finish(), it goes on with further records until one is acknowledged or has a flaw.
     void send_record(const SendStep& step) override;
 
     // Holds records back for a short time, until the client knows these partitions. Otherwise a key
@@ -38,7 +39,7 @@ public:
 
     void finish() override;
 
-    bool is_idle() const override { return outstanding_ == 0; }
+    bool is_idle() const override { return outstanding_ == 0 && !is_insisting_; }
 
 private:
     void open_producer();
@@ -59,6 +60,7 @@ private:
     std::optional<Instant> next_;  // the time of the next automatic record; empty before the start
     std::int64_t outstanding_ = 0;
     bool is_finished_ = false;
+    bool is_insisting_ = false;        // it got a record after finish()
     std::vector<SendStep> unencoded_;  // they wait until the registry has the schema
     bool is_holding_ = false;
     std::vector<std::pair<std::int64_t, client::NewRecord>> held_;  // with their numbers

@@ -67,6 +67,7 @@ std::int64_t TransactionalProgram::next_number() {
 
 client::ClientDone<client::RecordPlace> TransactionalProgram::acknowledgement(std::int64_t number) {
     return [this, number](const Place& place) {
+        if (!place && is_flaw_of_record(place.error())) has_flawed_record_ = true;
         place ? history_.acked(load_.client, number, *place)
               : history_.failed(load_.client, number);
     };
@@ -156,6 +157,11 @@ void TransactionProgram::open() {
 }
 
 void TransactionProgram::recovered(bool is_fenced) {
+    if (is_insisting_ && record_count_ > 0) {
+        const auto& last = history_.transactions().client(load_.client).transactions.back();
+        is_insisting_ = last.outcome != TransactionOutcome::committed && !has_flawed_record_;
+    }
+    if (is_insisting_ && sent_.empty()) sent_.push_back({load_.client});
     record_count_ = 0;
     is_replaced_ = is_fenced && has_rival_;
     if (is_fenced) return handle_fencing();
@@ -169,6 +175,12 @@ bool TransactionProgram::is_done() const {
 }
 
 void TransactionProgram::send_record(const SendStep& step) {
+    if (is_finished_) {
+        is_insisting_ = true;
+        has_flawed_record_ = false;
+        options_.hold = Duration();
+        options_.abort_every = 0;
+    }
     sent_.push_back(step);
     if (is_waiting_) produce_next();
 }
@@ -215,7 +227,7 @@ void TransactionProgram::produce() {
     if (!record.key) record.partition = PartitionIndex(std::int32_t(number % partitions_));
     ++record_count_;
     const Result accepted = producer_->produce(std::move(record), acknowledgement(number));
-    if (!accepted) history_.failed(load_.client, number);
+    if (!accepted) acknowledgement(number)(Unexpected{accepted.error()});
     if (accepted && record_count_ < work.transaction_records && !is_done()) return produce_next();
     after(options_.hold, [this, is_whole = accepted.has_value()] {
         const bool commits = is_whole && !is_abort_due();

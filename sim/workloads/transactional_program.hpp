@@ -70,6 +70,7 @@ protected:
     bool has_rival_ = false;       // another load has the same transactional id
     std::int32_t partitions_ = 1;  // how many the load's topic has
     bool is_finished_ = false;
+    bool has_flawed_record_ = false;  // see is_flaw_of_record()
 
 private:
     runtime::Timer timer_;
@@ -96,10 +97,13 @@ class TransactionProgram final : public TransactionalProducer {
 public:
     using TransactionalProducer::TransactionalProducer;
 
+    // After finish(), it goes on with further records until one is committed or has a flaw.
     void send_record(const SendStep& step) override;
     void finish() override;
 
-    bool is_idle() const override { return record_count_ == 0 && (sent_.empty() || is_replaced_); }
+    bool is_idle() const override {
+        return record_count_ == 0 && ((sent_.empty() && !is_insisting_) || is_replaced_);
+    }
 
 private:
     void open() override;
@@ -113,6 +117,7 @@ private:
     std::deque<SendStep> sent_;      // they come before the next automatic record
     bool is_waiting_ = false;        // for the time of the next record, or for a `send` step
     bool is_replaced_ = false;       // its rival has fenced it
+    bool is_insisting_ = false;      // it got a record after finish()
 };
 
 // Writes the results of a member that reads and commits by itself, one transaction at a time. The

@@ -57,4 +57,13 @@ Duration gap_before(const Tuning& tuning, std::int64_t number, Duration gap) {
     return number % tuning.burst_count == 0 ? gap * tuning.burst_count : Duration();
 }
 
+bool is_flaw_of_record(const client::ClientError& error) {
+    using enum protocol::WireError;
+    if (error.cause != client::Cause::refused)
+        return error.cause == client::Cause::too_large || error.cause == client::Cause::unsupported;
+    return error.code == message_too_large || error.code == record_list_too_large ||
+           error.code == invalid_record || error.code == invalid_timestamp ||
+           error.code == unsupported_compression_type;
+}
+
 }  // namespace glasslog::sim

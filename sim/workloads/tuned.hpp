@@ -28,4 +28,8 @@ void vary(const runtime::Runtime& runtime,
 // Returns the time before the record with this number. Bursts keep the average of `gap`.
 Duration gap_before(const Tuning& tuning, std::int64_t number, Duration gap);
 
+// True if the error rejects what the options of a load have made of its record, so that a healthy
+// cluster would return it too. The property `errors-legal` judges whether it is true.
+bool is_flaw_of_record(const client::ClientError& error);
+
 }  // namespace glasslog::sim

@@ -479,6 +479,7 @@ private:
     Read<void> read_end(TokenReader& line) {
         line.skip("at");
         scenario_.end = TRY(line.take_duration());
+        scenario_.is_resumed = line.skip("resume");
         return line.take_end();
     }
 
