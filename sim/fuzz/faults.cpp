@@ -249,7 +249,9 @@ public:
         if (dice_.percent(60)) {
             add_at(back, sim::kind_of(FaultOperation::wipe), follower, instant_fault_time);
         } else {
-            const Duration time = std::min(back / 2, plan_.busy.back().from + plan_.patience / 2);
+            const Duration time = std::clamp(back / 2,
+                                             plan_.busy.front().from,
+                                             plan_.busy.back().from + plan_.patience / 2);
             add_at(time, sim::kind_of(Crash{}), follower, back - time);
         }
         add_at(back + dice_.between(plan_.patience / 4, plan_.patience),

@@ -2,11 +2,13 @@
 
 #include "sim/checkers/parse.hpp"
 #include "sim/fuzz/stages.hpp"
+#include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -19,13 +21,33 @@ struct GeneratorStage {
     void (*draw)(const Plan& plan, Dice& dice, Scenario& scenario);
 };
 
-constexpr GeneratorStage generator_stages[]{{"cluster", draw_cluster},
-                                            {"settings", draw_server_settings},
-                                            {"topics", draw_topics},
-                                            {"loads", draw_loads},
-                                            {"security", draw_security},
-                                            {"steps", draw_steps},
-                                            {"faults", draw_faults}};
+constexpr GeneratorStage server_stages[]{{"cluster", draw_cluster},
+                                         {"settings", draw_server_settings}};
+
+constexpr GeneratorStage work_stages[]{{"topics", draw_topics},
+                                       {"loads", draw_loads},
+                                       {"security", draw_security},
+                                       {"steps", draw_steps},
+                                       {"faults", draw_faults}};
+
+// A single voter leads at once. Several wait for an election timeout, and the brokers need a retry
+// to find the winner. Faults in that time often keep the topics from ever being created, and then
+// no load starts.
+Duration first_election_time(const Scenario& scenario) {
+    raft::Timing timing;
+    if (scenario.ensemble.size() > 1) {
+        const auto config = ensemble_config(scenario, scenario.ensemble.front(), "");
+        if (config) timing = config->timing();
+    } else if (scenario.controllers.size() > 1) {
+        const std::string& name = scenario.controllers.front();
+        const auto config = broker::config_from(server_properties(scenario, name), name);
+        if (config) timing = config->quorum.timing;
+    } else {
+        return {};
+    }
+    const Duration time = timing.election_timeout * 3 / 2 + timing.retry_backoff;
+    return Duration::milliseconds(time.milliseconds());
+}
 
 std::string title_of(const Recipe& recipe) {
     const std::string title = fmt::format("Generated from seed {}", recipe.seed);
@@ -51,17 +73,21 @@ std::string unused_name(const Scenario& setup, std::string_view prefix) {
 
 Expected<Scenario, InputError> generate(const Recipe& recipe) {
     Dice plan_dice(recipe.seed, "plan");
-    const Plan plan = draw_plan(recipe.focus, plan_dice);
+    Plan plan = draw_plan(recipe.focus, plan_dice);
     Scenario scenario;
     scenario.title = title_of(recipe);
     scenario.about = description_of(plan);
     scenario.seed = recipe.seed;
     scenario.mistake = recipe.mistake;
-    scenario.end = plan.end();
-    for (const GeneratorStage& stage : generator_stages) {
+    const auto draw = [&](const GeneratorStage& stage) {
         Dice dice(recipe.seed, stage.name);
         stage.draw(plan, dice, scenario);
-    }
+    };
+    std::ranges::for_each(server_stages, draw);
+    plan.delay_by(first_election_time(scenario));
+    scenario.end = plan.end();
+    scenario.is_resumed = plan.has_brokers;
+    std::ranges::for_each(work_stages, draw);
     return parse_scenario(print(scenario), fmt::format("seed {}", recipe.seed));
 }
 

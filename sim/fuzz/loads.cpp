@@ -27,6 +27,9 @@ constexpr Duration option_time_min = Duration::milliseconds(10);
 // Consumers and workers always let a Fetch wait for half of this.
 constexpr Duration reader_timeout_min = Duration::seconds(1);
 
+// A batch of one record is at most this much larger than its value.
+constexpr std::int64_t batch_overhead_bytes = 100;
+
 void make_idempotent(ProduceLoad& load) {
     load.acks = "all";
     load.is_idempotent = true;
@@ -56,6 +59,10 @@ public:
             load.delivery_timeout = load.linger + load.request_timeout * dice_.between(1, 4);
         if (dice_.percent(12)) load.count = dice_.magnitude(1, 100);
         if (dice_.percent(is_compacted(topic) ? 98 : 40)) draw_keys(load);
+        // Under a tight limit, most producers have records that fit alone, but not as a batch.
+        const std::int64_t room = batch_bytes_max(topic) - batch_overhead_bytes;
+        if (load.size_bytes > room && dice_.percent(85))
+            load.size_bytes = dice_.between(room / 2, room);
         return load;
     }
 
@@ -180,6 +187,13 @@ private:
         if (dice_.percent(60)) load.delete_every = dice_.between(2, 9);
     }
 
+    std::int64_t batch_bytes_max(const std::string& name) const {
+        for (const auto& [key, value] : find_topic(setup_, name)->configs) {
+            if (key == settings::max_message_bytes.key) return *config::parse_integer(value);
+        }
+        return INT32_MAX;
+    }
+
     // Such a topic refuses records without a key.
     bool is_compacted(const std::string& name) const {
         const broker::Properties file = server_properties(setup_, setup_.brokers.front());
@@ -282,13 +296,19 @@ private:
                 has_transactions && (&topic == &inputs_.back() || dice_.percent(60));
             if (is_transactional) add_transactional_producers(topic.name);
             if (!is_transactional || dice_.percent(30))
-                add("p", topic.name, options_.producer(topic.name));
+                add("p", topic.name, lasting(options_.producer(topic.name)));
             if (plan_.has_cleanup() && dice_.percent(40)) add_brief_producer(topic.name);
             if (!dice_.percent(20)) continue;
             ProduceLoad further = options_.producer(topic.name);
             further.starts_later = dice_.percent(30);
             add("p", topic.name, std::move(further));
         }
+    }
+
+    // If the main producer of a topic ends early, the faults find little to harm.
+    ProduceLoad lasting(ProduceLoad load) {
+        if (load.count && dice_.percent(70)) *load.count += 16;
+        return load;
     }
 
     // The replicas must remember this producer when its few records have left their logs.
@@ -301,7 +321,7 @@ private:
 
     // A second producer with the same id fences the first.
     void add_transactional_producers(const std::string& topic) {
-        ProduceLoad first = options_.transactional_producer(topic);
+        ProduceLoad first = lasting(options_.transactional_producer(topic));
         ProduceLoad second = options_.transactional_producer(topic);
         if (dice_.percent(35)) first.transactions.id = second.transactions.id = topic + "-writer";
         second.starts_later = !second.transactions.id.empty();
@@ -345,6 +365,11 @@ private:
 
     void add_results(MemberLoad& member) {
         member.output = add_output_topic(member.protocol + "-results", dice_.pick({1, 2}));
+        // A jump of a clock is never healed. If the topic refused the timestamp of each result for
+        // it, the member would repeat one transaction for ever.
+        for (const char* const key : {settings::message_timestamp_before_max_ms.key,
+                                      settings::message_timestamp_after_max_ms.key})
+            scenario_.topics.back().configs.emplace_back(key, std::to_string(INT64_MAX));
         if (dice_.percent(50)) add("r", member.output, options_.consumer());
     }
 

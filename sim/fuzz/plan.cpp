@@ -95,6 +95,13 @@ bool Plan::has_cleanup() const {
         {Feature::compaction, Feature::retention, Feature::tiers, Feature::deleted_records});
 }
 
+void Plan::delay_by(Duration delay) {
+    for (Phase& phase : busy) {
+        if (phase.from > Duration()) phase.from = phase.from + delay;
+        phase.to = phase.to + delay;
+    }
+}
+
 Duration Plan::draw_timeout(Dice& dice) const {
     return dice.magnitude(patience / 2, patience * 2);
 }

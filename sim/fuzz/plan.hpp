@@ -39,6 +39,9 @@ struct Plan {
 
     Duration end() const { return busy.back().to; }
 
+    // Makes room for a slow start of the cluster. A phase that begins at once still does so.
+    void delay_by(Duration delay);
+
     // Few faults last longer than this.
     Duration fault_time_max() const { return patience * 3; }
 
