@@ -481,6 +481,8 @@ void Settling::resume_producers() {
     if (context_.is_aborted || context_.scenario.brokers.empty() || !late_problems_.empty() ||
         !context_.expectations.problems().empty() || !obstacle_of_readers().empty())
         return;
+    // A broker with damaged files may end again and again, and an ISR may then stay too small.
+    if (rotten_count(cluster_.setup().brokers) > 0) return;
     std::vector<std::string> producers;
     for (const LoadSpec& load : cluster_.setup().loads) {
         if (!registry_of(load).empty() || !obstacle_of(load).empty()) continue;
