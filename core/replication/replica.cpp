@@ -131,7 +131,7 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
                            setup_.options.rules);
         if (observer_ != nullptr) observer_->on_recovered(*this);
         report_local_start();
-        if (setup_.high_watermark > loaded->log_end) {
+        if (setup_.high_watermark > loaded->log_end || setup_.how.log_start > start) {
             lower_saved_high_watermark();
         } else {
             take_due_role();
@@ -143,13 +143,23 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
 
 // Recovery has ended below the checkpoint. If the log were refilled first, a second crash would
 // commit the new records (see truncate). The test `ARecoveredLogLowersTheSavedHighWatermarkFirst`
-// checks it.
+// checks it. The saved log start is too high if recovery has completed a restart below it.
 void Replica::lower_saved_high_watermark() {
-    cut_at_ = log_.log_end();
-    listener_.save_checkpoint(storage::CheckpointKind::high_watermark, gate_.wrap([this] {
+    save_lowered(log_.log_end(), setup_.how.log_start > log_.log_start(), [this] {
         cut_at_.reset();
         take_due_role();
-    }));
+    });
+}
+
+// Saves at most `end` as the high watermark, and then as the log start if `lowers_start` is set.
+void Replica::save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done) {
+    cut_at_ = end;
+    auto save_start = [this, lowers_start, done = std::move(done)]() mutable {
+        if (!lowers_start) return done();
+        listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(std::move(done)));
+    };
+    listener_.save_checkpoint(storage::CheckpointKind::high_watermark,
+                              gate_.wrap(std::move(save_start)));
 }
 
 void Replica::open_then(UniqueFunction<void()> next) {
@@ -605,53 +615,6 @@ void Replica::diverged(const Diverged& event) {
 
 void Replica::leader_range(const LeaderRange& event) {
     run({event});
-}
-
-// Lower offsets are saved before the truncation. Suppose that both checkpoints say 20, and after an
-// unclean election this log is cut to 10 and refilled. After a crash, the old high watermark would
-// commit the new records below 20; the test `ALowerHighWatermarkIsSavedBeforeATruncation` checks
-// it. And the old log start would discard them, although this replica has confirmed them; the
-// property `committed-records-recovered` checks it.
-void Replica::truncate(const Truncate& how) {
-    const Offset end = how.restart_at.value_or(how.end);
-    if (end >= state()->high_watermark && end >= log_.log_start()) return truncate_log(how);
-    cut_at_ = end;
-    const auto cut = [this, how] {
-        if (!is_closing_ && !has_failed_) truncate_log(how);
-    };
-    listener_.save_checkpoint(storage::CheckpointKind::high_watermark, gate_.wrap([this, end, cut] {
-        if (end >= log_.log_start()) return cut();
-        listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(cut));
-    }));
-}
-
-void Replica::truncate_log(const Truncate& how) {
-    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
-    CHECK(!history_ || history_->end > state()->log_end, "the store covers all that is dropped");
-    if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
-    if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
-    log_.truncate_to(how.end, std::move(done));
-}
-
-void Replica::truncated(const Expected<void, IoError>& outcome) {
-    if (!outcome) return fail(outcome.error());
-    cut_at_.reset();
-    const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
-    if (is_from_store && log_.log_end() > state()->log_end) {
-        trace::emit(runtime_.trace,
-                    trace::kinds::StartedFromStore{name().topic,
-                                                   name().index,
-                                                   log_.log_start(),
-                                                   log_.log_end()});
-    }
-    run({Truncated{log_.log_start(),
-                   log_.log_end(),
-                   log_.epochs(),
-                   log_.producers(),
-                   is_from_store}});
-    report_local_start();
-    take_due_role();
-    listener_.on_following(*this);
 }
 
 // ------------------------------------------------------------------------------------------- reads

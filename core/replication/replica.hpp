@@ -234,6 +234,7 @@ private:
     void opened(Expected<storage::Loaded, IoError> loaded);
     void note_read_error(const IoError& error);
     void lower_saved_high_watermark();
+    void save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done);
     bool may_change_role() const;
     void take_due_role();
     bool admit_epoch(LeaderEpoch epoch, NodeId leader);
@@ -247,6 +248,7 @@ private:
     void append_to_log(const Append& append, const Input& input);
     void append_replicated(Input& input);
     void truncate(const Truncate& how);
+    void move_back(Offset start);
     void truncate_log(const Truncate& how);
     void truncated(const Expected<void, IoError>& outcome);
     void sync_log();

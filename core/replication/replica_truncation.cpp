@@ -1,0 +1,73 @@
+// How a Replica removes records from its log, and keeps its checkpoints valid meanwhile.
+
+#include "core/base/check.hpp"
+#include "core/replication/replica.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/tiered.hpp"
+
+#include <utility>
+
+namespace glasslog::replication {
+
+// Lower offsets are saved before the truncation. Suppose that both checkpoints say 20, and after an
+// unclean election this log is cut to 10 and refilled. After a crash, the old high watermark would
+// commit the new records below 20; the test `ALowerHighWatermarkIsSavedBeforeATruncation` checks
+// it. And the old log start would discard them, although this replica has confirmed them; the
+// property `committed-records-recovered` checks it.
+void Replica::truncate(const Truncate& how) {
+    const Offset end = how.restart_at.value_or(how.end);
+    if (end >= state()->high_watermark && end >= log_.log_start()) return truncate_log(how);
+    if (log_.log_start() == log_.log_end()) return move_back(end);
+    save_lowered(end, end < log_.log_start(), [this, how] {
+        if (!is_closing_ && !has_failed_) truncate_log(how);
+    });
+}
+
+// An empty log restarts first, and saves its lower start afterwards, but before it fetches. After a
+// crash between the two, it is empty at its old start. In the other order, it would have its
+// deleted records again, or a tiered log would take the offsets below its first segment for those
+// of the store. The scenario `crash-while-sent-back` checks it.
+void Replica::move_back(Offset start) {
+    log_.restart_at(start, gate_.wrap([this, start](const Expected<void, IoError>& outcome) {
+        if (!outcome || is_closing_) return truncated(outcome);
+        save_lowered(start, true, [this] { truncated({}); });
+    }));
+}
+
+void Replica::truncate_log(const Truncate& how) {
+    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
+    CHECK(!history_ || history_->end > state()->log_end, "the store covers all that is dropped");
+    if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
+    if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
+    // Deleted records can still be on the disk, and a cut would rebuild the producers from them.
+    // After an unclean election, no leader has compared them, and the cut can remove the marker of
+    // their transaction, which would stay open for ever. The scenarios `sent-back-over-a-marker`
+    // and `cut-at-the-log-start` check it.
+    const bool leaves_only_deleted = how.end > Offset(0) && how.end <= log_.log_start();
+    if (leaves_only_deleted && how.end < state()->high_watermark)
+        return log_.restart_at(how.end, std::move(done));
+    log_.truncate_to(how.end, std::move(done));
+}
+
+void Replica::truncated(const Expected<void, IoError>& outcome) {
+    if (!outcome) return fail(outcome.error());
+    cut_at_.reset();
+    const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
+    if (is_from_store && log_.log_end() > state()->log_end) {
+        trace::emit(runtime_.trace,
+                    trace::kinds::StartedFromStore{name().topic,
+                                                   name().index,
+                                                   log_.log_start(),
+                                                   log_.log_end()});
+    }
+    run({Truncated{log_.log_start(),
+                   log_.log_end(),
+                   log_.epochs(),
+                   log_.producers(),
+                   is_from_store}});
+    report_local_start();
+    take_due_role();
+    listener_.on_following(*this);
+}
+
+}  // namespace glasslog::replication
