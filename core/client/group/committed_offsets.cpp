@@ -59,6 +59,12 @@ Expected<CommittedOffsets, ClientError> offsets_in(CoordinatorLink& link, const 
     return offsets;
 }
 
+// Such an error can last, and must not keep the offsets of other topics from being committed.
+bool concerns_one_topic(const ClientError& error) {
+    return error.code == protocol::WireError::unknown_topic_or_partition ||
+           error.code == protocol::WireError::topic_authorization_failed;
+}
+
 // Either all offsets have the id of their topic, or none has.
 void send_commit(CoordinatorLink& link,
                  const Committer& committer,
@@ -114,8 +120,13 @@ void commit_offsets(CoordinatorLink& link,
         return send_commit(link, committer, offsets, timeout, std::move(done));
     auto send_rest = [&link, committer, by_id, timeout, done = std::move(done)](
                          const Expected<void, ClientError>& first) mutable {
-        if (!first) return done(first);
-        send_commit(link, committer, by_id, timeout, std::move(done));
+        if (!first && !concerns_one_topic(first.error())) return done(first);
+        // An error of the second request comes first, because it may call for a retry.
+        auto finish = [first,
+                       reply = std::move(done)](const Expected<void, ClientError>& second) mutable {
+            reply(second ? first : second);
+        };
+        send_commit(link, committer, by_id, timeout, std::move(finish));
     };
     send_commit(link, committer, by_name, timeout, std::move(send_rest));
 }

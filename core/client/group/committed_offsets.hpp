@@ -7,7 +7,7 @@
 
 namespace glasslog::client {
 
-// Returns the error of the first partition that has one; other partitions may be committed.
+// Returns the error of one partition that has one; other partitions may be committed.
 void commit_offsets(CoordinatorLink& link,
                     const Committer& committer,
                     const CommittedOffsets& offsets,

@@ -5,6 +5,7 @@
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/group_admin.hpp"
+#include "core/client/group/committed_offsets.hpp"
 #include "core/client/producer/producer.hpp"
 #include "tests/core/client/nodes.hpp"
 
@@ -232,6 +233,24 @@ TEST_P(GroupConsumerTest, CommitsKeepTheirOrderWhenTheCoordinatorRestarts) {
     EXPECT_TRUE(soon([&last] { return last == 10; }));
     EXPECT_EQ(committed_sum(), 10);
     EXPECT_EQ(app.lost_count + app.revoked_count, 0U);
+}
+
+TEST_P(GroupConsumerTest, ARefusedOffsetByNameDoesNotHoldBackThoseById) {
+    const auto created = result_of<CreatedTopic>([&](auto done) {
+        admin_->create_topic({.name = "healthy", .partition_count = 1}, std::move(done));
+    });
+    ASSERT_EQ(committed_sum(), 0);
+    CoordinatorLink link(admin_->cluster(), config_.group_id);
+    const CommittedOffsets offsets{
+        {{"gone", PartitionIndex{0}}, {.offset = Offset{1}}},
+        {{"healthy", PartitionIndex{0}}, {.offset = Offset{7}, .topic_id = created->id}}};
+
+    const auto result = result_of<void>([&](auto done) {
+        commit_offsets(link, {}, offsets, Duration::seconds(5), std::move(done));
+    });
+
+    EXPECT_EQ(result.error().code, WireError::unknown_topic_or_partition);
+    EXPECT_EQ(committed_sum(), 7);
 }
 
 TEST_P(GroupConsumerTest, RejectsCommitsOfForeignPartitionsAndBeyondTheLimit) {
