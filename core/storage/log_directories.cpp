@@ -164,7 +164,10 @@ void LogDirectories::merge() {
     auto& listed = all.checkpoints[static_cast<std::size_t>(CheckpointKind::recovery_point)];
     for (const auto& directory : directories_) {
         for (const auto& [path, folder] : directory->marked_folders())
-            listed.erase(folder.name);
+            std::erase_if(listed, [&name = folder.name](const auto& line) {
+                // The name of such a folder has only the beginning of a long topic.
+                return deleted_directory_name(line.first, {}) == deleted_directory_name(name, {});
+            });
     }
     for (auto& [name, found] : sorted)
         all.partitions.push_back(std::move(found));

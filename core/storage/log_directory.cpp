@@ -503,8 +503,13 @@ void LogDirectory::State::unmark(const std::string& folder) {
     if (marked.empty()) return;
     const std::string to = draw_path(marked.mapped(), false);
     run(run_in_order({RenamePath{folder, to}, SyncDirectory{path_}}),
-        [this, to, kind = marked.mapped().kind](const Expected<void, IoError>& renamed) {
-            if (renamed && kind == DirectoryKind::deleted) remove_later(to);
+        [this, folder, to, kind = marked.mapped().kind](const Expected<void, IoError>& renamed) {
+            if (!renamed) return;
+            if (kind == DirectoryKind::deleted) return remove_later(to);
+            trace::log(runtime_.trace,
+                       trace::LogLevel::warning,
+                       "storage",
+                       fmt::format("renamed stray partition directory {} to {}", folder, to));
         });
 }
 

@@ -25,8 +25,11 @@ PartitionName name_of(const std::string& directory) {
     return parsed ? std::move(parsed->name) : PartitionName{last, PartitionIndex(0)};
 }
 
-// If a segment at `base` could hold only the first batches of `request`, removes and returns these.
-std::optional<AppendRequest> take_near_batches(AppendRequest& request, Offset base) {
+// If a new segment could hold only the first batches of `request`, removes and returns these. It
+// would begin at `log_end`, or with the first batch if that is out of reach.
+std::optional<AppendRequest> take_near_batches(AppendRequest& request, Offset log_end) {
+    const log::BatchFacts& first = request.facts.front();
+    const Offset base = first.last_offset - log_end > INT32_MAX ? first.base_offset : log_end;
     const auto is_near = [base](const log::BatchFacts& facts) {
         return facts.last_offset - base <= INT32_MAX;
     };

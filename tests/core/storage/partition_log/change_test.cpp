@@ -278,6 +278,24 @@ TEST(PartitionLogChangeTest, KeepsAWideAppendBehindANarrowGap) {
     EXPECT_EQ(lab.read_all(Offset(1)), wide);
 }
 
+TEST(PartitionLogChangeTest, KeepsAWideAppendBehindAWideGap) {
+    StorageLab lab;
+    lab.must_open();
+    const std::int64_t far = std::int64_t{INT32_MAX} + 5;
+    ASSERT_TRUE(lab.append({.base = 0}));
+    std::string wide(as_text(make_batch({.base = far}).view()));
+    wide += as_text(make_batch({.base = 2 * far}).view());
+    const Bytes batches = Bytes::copy_of(as_bytes(wide));
+    lab.await<void>(
+        [&](auto done) { lab.log().append({batches, facts_of(batches)}, std::move(done)); });
+    ASSERT_TRUE(lab.sync());
+
+    lab.crash(sim::CrashModel{});
+
+    EXPECT_EQ(lab.must_open().log_end, Offset(2 * far + 1));
+    EXPECT_EQ(lab.read_all(Offset(1)), wide);
+}
+
 // Restarts a log of [20, 50) at `start`, and crashes at boundary `k`. Returns false if the restart
 // has finished before.
 bool crash_in_restart(Offset start, std::optional<sim::CrashModel> model, std::uint64_t k) {
