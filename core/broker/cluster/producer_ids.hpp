@@ -29,6 +29,9 @@ public:
     // COORDINATOR_LOAD_IN_PROGRESS, so that the client retries.
     void next(Done done);
 
+    // True while a request for a block is unanswered, and has not timed out.
+    bool is_asking() const { return is_asking_; }
+
 private:
     static constexpr std::size_t waiting_count_max = 10'000;
 

@@ -264,7 +264,7 @@ void add_transaction_apis(Table& t) {
     t.add(api<protocol::AddOffsetsToTxnRequest>, of_transactions)
         .waits(waits_for_coordinator_log).checks(check_add_offsets);
     t.add(api<protocol::EndTxnRequest>, of_transactions)
-        .waits(waits_for_coordinator_log).checks(check_end_transaction);
+        .waits(end_transaction_waits).checks(check_end_transaction);
     t.add(api<protocol::TxnOffsetCommitRequest>, of_transactions,
           {invalid_group_id, group_id_not_found, unknown_member_id, fenced_instance_id,
            illegal_generation, stale_member_epoch, unknown_topic_or_partition, unknown_topic_id,

@@ -162,11 +162,22 @@ private:
         return "the batches of the leader call for another diverging epoch";
     }
 
-    // An empty follower cannot be compared, so a leader may send it back to its own log start.
+    // The metadata at the arrival and the leader at present can each be from another moment than
+    // the decision, so both must list the reader.
+    bool is_in_sync(LeaderEpoch epoch) const {
+        const auto& [topic_id, index] = mirror_.replica().id();
+        const auto* const before = exchange_.asked.image->find_partition(topic_id, index);
+        return before != nullptr && before->leader_epoch == epoch &&
+               std::ranges::count(before->isr, reader_) > 0 &&
+               std::ranges::count(mirror_.replica().state()->isr, reader_) > 0;
+    }
+
+    // An empty follower cannot be compared, so a leader may send it back to its own log start. A
+    // member of the ISR could be elected with the shorter log.
     bool is_sent_back(const FetchResponse::EpochEndOffset& diverging, const Stance& stance) const {
         return is_follower() && asked_.log_start_offset == asked_.fetch_offset &&
                asked_.fetch_offset > stance.log_start && diverging.epoch == stance.epoch &&
-               diverging.end_offset == stance.log_start;
+               diverging.end_offset == stance.log_start && !is_in_sync(stance.epoch);
     }
 
     // The reader's log diverges if this one lacks its last epoch, or ends it earlier (KIP-595).

@@ -1,11 +1,14 @@
 #include "sim/checkers/servers/waiting.hpp"
 
+#include "core/broker/cluster/producer_ids.hpp"
+#include "core/broker/reactor.hpp"
 #include "core/protocol/messages/groups/join_group.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
 #include "core/protocol/messages/partitions/list_offsets.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/share/share_fetch.hpp"
+#include "core/protocol/messages/transactions/end_txn.hpp"
 #include "core/protocol/messages/transactions/write_txn_markers.hpp"
 #include "core/runtime/rare_paths.hpp"
 
@@ -81,6 +84,17 @@ bool waits_for_coordinator_log(const Unanswered& request) {
     return std::ranges::any_of(request.server.coordinators, [&](const auto& entry) {
         return leads_uncommitted_records(&request.server.replicas.at(entry.first));
     });
+}
+
+// From version 5 on, each end raises the epoch, and the producer gets a new id after the last one
+// (KIP-890). The broker may have to ask the controller for a block of ids first (KIP-730).
+bool end_transaction_waits(const Unanswered& request) {
+    if (waits_for_coordinator_log(request)) return true;
+    const auto& end = request.asked.as<protocol::EndTxnRequest>();
+    const broker::Reactor& first = request.server.program.reactor(0);
+    return request.asked.header.request_api_version >= protocol::Version(5) &&
+           end.producer_epoch == ProducerEpoch(INT16_MAX - 1) && first.is_ready() &&
+           first.producer_ids().is_asking();
 }
 
 // The controller of ZooKeeper mode waits for the ensemble.

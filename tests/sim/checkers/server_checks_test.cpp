@@ -237,6 +237,7 @@ TEST(ServerChecksTest, ObjectsToAResponseThatDoesNotFitItsRequest) {
 TEST(ServerChecksTest, ObjectsToAResponseThatNeverComes) {
     for (const ApiKey key : {protocol::ProduceRequest::key,
                              protocol::FetchRequest::key,
+                             protocol::EndTxnRequest::key,
                              protocol::OffsetCommitRequest::key})
         EXPECT_THAT(violated_by({.unanswered = key}), ElementsAre("responses-timely"));
 }
