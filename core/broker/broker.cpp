@@ -471,7 +471,9 @@ private:
             const ReactorId id(static_cast<std::int32_t>(i));
             reactor0().tell(id, [](Reactor& there) { there.become_ready(); });
             subscribe(id, [this, id](metadata::ImagePtr image) {
-                if (id == first_reactor && !is_stopping_) apply_delete_delay(*image);
+                const bool is_tended = id == first_reactor && !is_stopping_;
+                if (is_tended) apply_delete_delay(*image);
+                if (is_tended && assignments_) assignments_->follow_image();
                 table_.at(id).set_image(std::move(image));
             });
         }

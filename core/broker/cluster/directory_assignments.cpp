@@ -5,6 +5,8 @@
 #include "core/trace/log.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <optional>
 #include <utility>
 
 namespace glasslog::broker {
@@ -15,6 +17,13 @@ using protocol::AssignReplicasToDirsRequest;
 
 // No broker has a directory with this id, so a replica in it counts as one whose disk was replaced.
 constexpr Uuid missing_directory{1, 1};
+
+std::optional<Uuid> listed_directory(const metadata::Image& image,
+                                     const replication::PartitionId& id,
+                                     NodeId self) {
+    const PartitionState* const state = image.find_partition(id.topic, id.index);
+    return state == nullptr ? std::nullopt : metadata::directory_of(*state, self);
+}
 
 // The replicas of this broker that a checkpoint lists, but that no directory has.
 std::vector<storage::PartitionName> missing_folders(const storage::OpenedDirectory& opened,
@@ -152,6 +161,7 @@ void DirectoryAssignments::note_intact(const std::vector<replication::PartitionI
 void DirectoryAssignments::report(const replication::PartitionId& partition,
                                   const Uuid& directory) {
     if (!metadata::has_directory_ids(*service_.image())) return;
+    note_move(partition, directory);
     const auto [at, is_new] = wanted_.try_emplace(partition, directory);
     if (std::exchange(at->second, directory) != directory) corrected_.insert(partition);
     if (is_new && wanted_.size() == 1) runtime_.executor.post(gate_.wrap([this] { send(); }));
@@ -162,8 +172,32 @@ void DirectoryAssignments::report_lost(const replication::PartitionId& partition
     const PartitionState* const state = image->find_partition(partition.topic, partition.index);
     if (state == nullptr || state->replicas.size() == 1 || !metadata::has_directory_ids(*image))
         return;
+    note_move(partition, metadata::lost_directory);
     wanted_[partition] = metadata::lost_directory;
     send();
+}
+
+void DirectoryAssignments::note_move(const replication::PartitionId& partition,
+                                     const Uuid& directory) {
+    const auto listed = listed_directory(*service_.image(), partition, own_.node_id);
+    const auto pending = wanted_.find(partition);
+    const bool has_had_another =
+        (listed && *listed != directory && *listed != metadata::unassigned_directory) ||
+        (pending != wanted_.end() && pending->second != directory);
+    if (has_had_another || moved_.contains(partition)) moved_[partition] = directory;
+}
+
+// Suppose that a replica moves from A to B and back, and the controller resigns before the report
+// of B is committed. The image still shows A, so nothing seems to be left to report. The next
+// controller commits B, and would then keep this leader when A fails.
+void DirectoryAssignments::follow_image() {
+    const metadata::ImagePtr image = service_.image();
+    for (auto at = moved_.begin(); at != moved_.end();) {
+        const auto& [id, directory] = *at;
+        const auto listed = listed_directory(*image, id, own_.node_id);
+        if (listed && *listed != directory && !wanted_.contains(id)) report(id, directory);
+        at = listed ? std::next(at) : moved_.erase(at);
+    }
 }
 
 void DirectoryAssignments::send() {

@@ -45,10 +45,14 @@ public:
     // Has no effect on a partition without other replicas.
     void report_lost(const replication::PartitionId& partition);
 
+    // Reports a replica again if a new image shows that an earlier report has replaced the last.
+    void follow_image();
+
 private:
     static constexpr std::size_t replicas_per_request_max = 2'000;  // Kafka accepts 2,250
     static constexpr Duration retry_interval = Duration::milliseconds(100);
 
+    void note_move(const replication::PartitionId& partition, const Uuid& directory);
     void report_all();
     void send();
     void send_later();
@@ -65,6 +69,9 @@ private:
     std::map<replication::PartitionId, Uuid> wanted_;
     // The image can show the wanted directory and then an earlier one that is still on its way.
     std::set<replication::PartitionId> corrected_;
+    // The last directory of each replica that has had two. A request that has failed can still take
+    // effect at any later time, because the requests of one broker epoch have no order.
+    std::map<replication::PartitionId, Uuid> moved_;
     bool is_asking_ = false;
     runtime::Timer retry_timer_;
     runtime::Gate gate_;
