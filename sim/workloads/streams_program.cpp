@@ -189,6 +189,7 @@ void StreamsProgram::adopt_target() {
     for (const client::TopicPartition& task : revoked) {
         if (unpositioned_.erase(task) == 0) consumer_.remove(task);
         uncommitted_.erase(task);
+        aborted_from_.erase(task);
     }
     unpositioned_.insert(assigned.begin(), assigned.end());
     if (!revoked.empty())
@@ -208,8 +209,13 @@ void StreamsProgram::resume() {
             client::Assignment assignment{task, client::Earliest()};
             if (load_.from == "latest" && task.topic == source_.name)
                 assignment = {task, client::Latest()};
-            if (const auto found = offsets->find(task); found != offsets->end())
+            const auto found = offsets->find(task);
+            if (found != offsets->end())
                 assignment = {task, found->second.offset, found->second.leader_epoch};
+            // Without a usable offset, `latest` would skip the inputs of an aborted transaction.
+            const auto aborted = aborted_from_.extract(task);
+            if (aborted && (found == offsets->end() || found->second.offset < aborted.mapped()))
+                assignment = {task, aborted.mapped()};
             consumer_.add(assignment);
             unread_.insert(task);
         }
@@ -334,6 +340,9 @@ void StreamsProgram::end_commit(const Expected<void, client::ClientError>& resul
 
 // Only the committed offsets tell whether a transaction without a response has taken effect.
 void StreamsProgram::rewind() {
+    for (const client::ConsumedRecord& input : inputs_) {
+        if (load_.from == "latest") aborted_from_.try_emplace(input.partition, input.offset);
+    }
     for (const auto& [task, next] : std::exchange(uncommitted_, {})) {
         consumer_.remove(task);
         unpositioned_.insert(task);

@@ -99,6 +99,7 @@ private:
 
     client::PartitionSet unpositioned_;  // active tasks that wait for their committed offset
     client::PartitionSet unread_;        // unread since they were assigned
+    std::map<client::TopicPartition, Offset> aborted_from_;  // by unpositioned task
     std::deque<client::ConsumedRecord> unprocessed_;
     std::int64_t result_count_ = 0;
     std::int64_t unwritten_count_ = 0;
