@@ -16,6 +16,13 @@ constexpr Duration hold_time_max = Duration::seconds(2);
 constexpr Duration hold_check_interval = Duration::milliseconds(25);
 constexpr Duration insisting_backoff = Duration::milliseconds(100);
 
+// An ACL can outlast the scenario: a broker may forward a CreateAcls that has timed out after the
+// DeleteAcls that follows it (KIP-590). The property `acls-respected` judges each denial.
+bool is_denial(const client::ClientError& error) {
+    return error.cause == client::Cause::refused &&
+           error.code == protocol::WireError::topic_authorization_failed;
+}
+
 client::ProducerConfig producer_config(const ProduceLoad& work) {
     client::ProducerConfig config;
     config.acks = client::Acks::all;
@@ -204,7 +211,7 @@ void ProducerProgram::settle(std::int64_t number,
     }
     if (is_staged_) trace::emit(runtime_.trace, settled);
     if (!is_insisting_ || outstanding_ > 0) return;
-    is_insisting_ = !place && !is_flaw_of_record(place.error());
+    is_insisting_ = !place && !is_flaw_of_record(place.error()) && !is_denial(place.error());
     if (!is_insisting_) return;
     timer_ = runtime_.executor.at(runtime_.clock.now() + insisting_backoff,
                                   [this] { send_record({load_.client}); });
