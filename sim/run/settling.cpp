@@ -130,13 +130,18 @@ std::vector<Problem> Settling::settle() {
     wait_for_queues();
     if (!context_.is_aborted && !context_.scenario.brokers.empty()) audit();
     if (are_chores_owed()) wait_for_chores();
+    // The end of a fault can restart a server this late, and it has to load its metadata again.
+    const bool owes_metadata = context_.expectations.problems().empty() &&
+                               rotten_count(all_server_names(cluster_.setup())) == 0 &&
+                               !outage_of(Scope::unaffected);
     // Automatic commits continue, so replicas are compared between two of them. And a leader may
     // still remove a follower from the ISR for a fault that has just been healed, or resign.
     wait(
         [&] {
             return are_records_committed(true) && have_followers_truncated(context_.conditions) &&
                    (!was_in_sync || cluster_.are_replicas_in_sync()) &&
-                   (!had_leader || checkers_.quorum->has_common_leader());
+                   (!had_leader || checkers_.quorum->has_common_leader()) &&
+                   (!owes_metadata || cluster_.is_metadata_quiet());
         },
         patience_.servers);
     return std::move(late_problems_);
