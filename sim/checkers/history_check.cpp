@@ -74,8 +74,10 @@ public:
         if (has_started_over(anomaly)) return excuse_for(LossReason::topic_deleted);
         // A record with two places, or with one that it has lost, confuses the order of its key.
         // The checker reports such records before it compares that order.
-        if (anomaly.kind >= int_poll_skip)
-            return damage ? excuse_for(damage) : disturbed_[anomaly.key];
+        if (anomaly.kind >= int_poll_skip) {
+            const std::string excuse = damage ? excuse_for(damage) : disturbed_[anomaly.key];
+            return excuse.empty() ? excuse_of_skip(anomaly) : excuse;
+        }
         std::string excuse = anomaly.kind == duplicate ? excuse_of_duplicate(anomaly)
                                                        : excuse_of_record(anomaly.value);
         if (excuse.empty() && anomaly.kind == unseen && is_behind_open_transaction(anomaly))
@@ -209,6 +211,27 @@ private:
         const auto visible = history_.visible_log().find(partition);
         return stored != log->second.end() && (visible == history_.visible_log().end() ||
                                                visible->second.back().offset < stored->offset);
+    }
+
+    // A poll may pass records that another consumer has received only if the audit hides them too.
+    std::string excuse_of_skip(const jepsen::Anomaly& anomaly) const {
+        using enum jepsen::AnomalyKind;
+        if (anomaly.kind != int_poll_skip && anomaly.kind != poll_skip) return {};
+        const TopicPartition& partition = partitions_.at(std::size_t(anomaly.key));
+        const auto is_skipped = [&](const AuditedRecord& record) {
+            return record.offset > Offset(anomaly.other_offset) &&
+                   record.offset < Offset(anomaly.offset);
+        };
+        const auto log = history_.log().find(partition);
+        const auto visible = history_.visible_log().find(partition);
+        if (log == history_.log().end() || visible == history_.visible_log().end() ||
+            std::ranges::any_of(visible->second, is_skipped))
+            return {};
+        std::string excuse;
+        for (const AuditedRecord& record : log->second) {
+            if (excuse.empty() && is_skipped(record)) excuse = why_hidden_later(history_, record);
+        }
+        return excuse;
     }
 
     std::string excuse_of_duplicate(const jepsen::Anomaly& anomaly) const {

@@ -1,5 +1,7 @@
 #include "sim/properties/clients.hpp"
 
+#include "sim/properties/transactions.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -89,6 +91,19 @@ struct ConsumedLog {
     }
 };
 
+// Empty unless the log still stores the record.
+std::string why_hidden(const History& history,
+                       const TopicPartition& partition,
+                       const SeenRecord& record) {
+    const auto log = history.log().find(partition);
+    if (log == history.log().end()) return {};
+    const auto at =
+        std::ranges::lower_bound(log->second, record.offset, {}, &AuditedRecord::offset);
+    const bool is_stored = at != log->second.end() && at->offset == record.offset &&
+                           at->value_hash == record.value_hash;
+    return is_stored ? why_hidden_later(history, *at) : "";
+}
+
 }  // namespace
 
 std::optional<Evidence> acked_records_kept(const History& history,
@@ -141,8 +156,11 @@ std::optional<Evidence> consumed_is_in_log(const History& history,
         keep_worse(worst, both.skipped(seen[i - 1], seen[i]));
     keep_worse(worst, both.late_start());
     for (const SeenRecord& record : seen) {
-        if (!is_after_audit(history, partition, record.offset))
-            keep_worse(worst, both.unknown(record));
+        if (is_after_audit(history, partition, record.offset)) continue;
+        std::optional<Evidence> unknown = both.unknown(record);
+        if (unknown && unknown->excuse.empty() && both.is_read_committed)
+            unknown->excuse = why_hidden(history, partition, record);
+        keep_worse(worst, std::move(unknown));
     }
     return worst;
 }

@@ -449,6 +449,15 @@ std::string why_invisible(const History& history, const std::string& client, std
     return excuse.empty() ? history.transactions().obstacle() : excuse;
 }
 
+std::string why_hidden_later(const History& history, const AuditedRecord& record) {
+    const ClientTransaction* const own =
+        history.transactions().find(record.producer, record.number);
+    const bool may_be_committed =
+        own != nullptr && (own->outcome == TransactionOutcome::committed ||
+                           own->outcome == TransactionOutcome::in_doubt);
+    return may_be_committed ? why_not_atomic(history, record.producer, record.number) : "";
+}
+
 void ProducerLedger::advance(const coordinator::transaction::Transaction& next) {
     using coordinator::transaction::Phase;
     const bool is_open = next.phase == Phase::ongoing || is_prepared(next.phase);

@@ -51,6 +51,12 @@ std::string why_not_atomic(const History& history, const std::string& client, st
 // hangs can only hide records, so it excuses nothing else.
 std::string why_invisible(const History& history, const std::string& client, std::int64_t number);
 
+// Says why the audit may hide a stored record that a read_committed consumer has rightly received.
+// A replica that starts with a commit marker above its high watermark shows the transaction, as in
+// Kafka, whose producer snapshots do not keep unreplicated transactions (ProducerStateManager). The
+// marker can then be truncated, but only a failure of atomicity lets another decision replace it.
+std::string why_hidden_later(const History& history, const AuditedRecord& record);
+
 // --- the transactions of a cluster, as its committed logs show them
 
 // What __transaction_state has committed for one producer id. Its transactions count from 1.

@@ -217,6 +217,17 @@ TEST_F(HistoryChecksTest, AGapMayOnlyHaveMarkersAndAbortedRecords) {
     EXPECT_THAT(consumed_is_in_log(history_), says("skipped in-0 offset 6"));
 }
 
+TEST_F(HistoryChecksTest, OnlyACommitWithoutAtomicityMayBeReceivedAndThenHidden) {
+    read({"transaction p 0 1 committed", "transaction p 1 2 aborted", "consumed c in 0 0 p/0 "});
+    EXPECT_EQ(consumed_is_in_log(history_).value().excuse, "");
+
+    history_.transactions().client("p").excuse = "an operator has aborted a transaction";
+    EXPECT_NE(consumed_is_in_log(history_).value().excuse, "");
+
+    read({"consumed c in 1 0 p/1 "});
+    EXPECT_EQ(consumed_is_in_log(history_).value().excuse, "");
+}
+
 TEST_F(HistoryChecksTest, AConsumerMayStartOverOnceForEachDeletionOfItsTopic) {
     const auto excuse_of = [&](const std::string& name, std::initializer_list<int> offsets) {
         history_.consumer(name).fetches_by_name = true;
