@@ -37,7 +37,7 @@ inline constexpr Property logs_saved{
     .needs = Need::brokers,
     .statement =
         "Each replica syncs its sealed segments and the records that are older than `flush.ms`. "
-        "Its log start and its high watermark reach their checkpoints.",
+        "Its log start, high watermark and compacted end reach their checkpoints.",
     .violated = tr_later("a change of a log is never saved")};
 
 inline constexpr Property tiers_advance{
@@ -56,7 +56,8 @@ inline constexpr Property metadata_applied{
     .needs = Need::brokers,
     .statement =
         "A broker keeps only the folders of its replicas. Each replica gets the settings and the "
-        "directory that the metadata names, and the log start and high watermark of its leader.",
+        "directory that the metadata names, and the log start and high watermark of its leader. "
+        "In ZooKeeper mode, each broker agrees with the znodes, and watches them.",
     .violated = tr_later("a replica never follows a change"),
     .source = "KIP-858"};
 

@@ -110,12 +110,20 @@ void list_compaction(const KeptReplica& kept, std::vector<Chore>& into) {
         return metadata::broker_value(kept.layers, setting);
     };
     if (!kept.settings.is_compacting || is_cleaner_throttled(kept) ||
-        !value(settings::log_cleaner_enable) || value(settings::log_cleaner_threads) == 0 ||
-        !is_compaction_due(kept))
+        !value(settings::log_cleaner_enable) || value(settings::log_cleaner_threads) == 0)
         return;
-    into.push_back(kept.chore(property::compaction_runs,
-                              chore_delay(value(settings::log_cleaner_backoff_ms)),
-                              fmt::format("compaction stays at {}", kept.log().clean_end())));
+    const Duration backoff = chore_delay(value(settings::log_cleaner_backoff_ms));
+    const Offset clean_end = kept.log().clean_end();
+    if (is_compaction_due(kept)) {
+        const std::string what = fmt::format("compaction stays at {}", clean_end);
+        into.push_back(kept.chore(property::compaction_runs, backoff, what));
+    }
+    // After a restart, a checkpoint from before a truncation would call new records compacted.
+    const Offset saved =
+        checkpointed("cleaner", kept.mirror.replica(), kept.server.world.disk(kept.server.node));
+    if (saved == clean_end) return;
+    const std::string what = fmt::format("the saved checkpoint of the cleaner stays at {}", saved);
+    into.push_back(kept.chore(property::logs_saved, backoff, what));
 }
 
 void list_saving(const KeptReplica& kept, std::vector<Chore>& into) {

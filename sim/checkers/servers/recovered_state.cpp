@@ -154,6 +154,18 @@ Complaint judge_summaries(const storage::PartitionLog& log, std::span<const File
     return std::nullopt;
 }
 
+// An offset that speaks of the records below it must go back with them. Otherwise the records that
+// take their place would count as synced or compacted.
+Complaint judge_progress(const storage::PartitionLog& log) {
+    for (const auto& [what, offset] : {std::pair("the recovery point", log.recovery_point()),
+                                       std::pair("the synced end", log.synced_end()),
+                                       std::pair("the cleaner's checkpoint", log.clean_end())}) {
+        if (offset > log.log_end())
+            return fmt::format("{} is {}, beyond the log end {}", what, offset, log.log_end());
+    }
+    return std::nullopt;
+}
+
 Complaint judge_index_files(std::span<const FileSegment> segments, const DiskImage& disk) {
     PartitionFate fate;
     const UncompactedLog unused(fate, false);
@@ -192,6 +204,7 @@ Complaint judge_recovery(const ReplicaMirror& mirror,
         return fmt::format("the log end is {}, but the files end at {}",
                            log.log_end(),
                            mirror.end());
+    if (Complaint complaint = judge_progress(log)) return complaint;
     if (Complaint complaint = judge_producers(mirror, past)) return complaint;
     if (Complaint complaint = judge_epochs(mirror)) return complaint;
     if (Complaint complaint = judge_aborted_index(mirror)) return complaint;

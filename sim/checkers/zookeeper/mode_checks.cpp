@@ -39,6 +39,7 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::SessionSeen& e) { brokers_[node].sessions.insert(e.session); },
         [&](const kinds::TokenChecked& e) {
             if (!e.is_accepted || e.what == e.write) return;
+            if (registrations_.contains(node)) registrations_.at(node).is_commanded = true;
             std::int64_t& obeyed = brokers_[node].obeyed;
             if (e.token < obeyed) {
                 report_(property::controller_fencing,
@@ -109,6 +110,20 @@ void ModeChecks::judge_registration(NodeId broker, zk::Zxid zxid) {
     report_(property::candidates_current, complaint);
 }
 
+// A controller that has missed a registration uses the former epoch, and the broker rejects all
+// its commands (KAFKA-7235). Nothing else need show this until a partition changes.
+void ModeChecks::list_chores(std::vector<Chore>& into) const {
+    for (const auto& [broker, registration] : registrations_) {
+        const std::string path = fmt::format("{}{}", registrations_path, broker);
+        if (registration.is_commanded || model_.find(path, model_.newest()) == nullptr) continue;
+        into.push_back({&property::metadata_applied,
+                        fmt::format("the controller sends no command for the registration {} of {}",
+                                    hex(registration.zxid),
+                                    path),
+                        {}});
+    }
+}
+
 void ModeChecks::see_transaction(const zk::Transaction& transaction) {
     see_write(transaction, transaction.request);
     for (const zk::Request& part : transaction.request.parts)
@@ -122,6 +137,8 @@ void ModeChecks::see_write(const zk::Transaction& transaction, const zk::Request
     const auto* const old = model_.find(write.path, zk::Zxid(transaction.zxid.value() - 1));
     const std::string before = old == nullptr ? "" : old->data.value_or("");
     const NodeId writer = history_.client_of(transaction.session.value());
+    if (write.path.starts_with("/brokers/") || write.path.starts_with("/config/"))
+        writers_.insert(writer);
     if (write.path == "/controller_epoch" && old != nullptr) controller_ = writer;
     if (write.path.starts_with(registrations_path) && old == nullptr) {
         const std::int64_t id = number_in(write.path.substr(registrations_path.size()));

@@ -29,6 +29,12 @@ public:
     // Called when a running broker has accepted a command with this epoch.
     void see_broker_epoch(NodeId broker, BrokerEpoch epoch);
 
+    // Lists the registrations that no controller has answered with a command.
+    void list_chores(std::vector<Chore>& into) const;
+
+    // The clients that have written to Kafka's topics, brokers or settings.
+    const std::set<NodeId>& writers() const { return writers_; }
+
 private:
     // What one process of a broker has seen.
     struct Broker {
@@ -40,6 +46,7 @@ private:
     struct Registration {
         zk::Zxid zxid;
         std::set<std::string> outdated;
+        bool is_commanded = false;
     };
 
     void see_registration(NodeId broker, zk::Zxid zxid);
@@ -53,6 +60,7 @@ private:
     Reporter report_;
     std::map<NodeId, Broker> brokers_;
     std::map<NodeId, Registration> registrations_;
+    std::set<NodeId> writers_;
     std::set<std::string> states_;            // the paths of the partitions' states
     std::map<std::int64_t, NodeId> winners_;  // by controller epoch
     NodeId controller_ = no_node;             // the last broker to change /controller_epoch

@@ -4,6 +4,7 @@
 #include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper/tree/membership.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
+#include "sim/checkers/zookeeper/mode_chores.hpp"
 #include "sim/properties/controller.hpp"
 #include "sim/properties/uncompacted_log.hpp"
 
@@ -73,8 +74,8 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
 void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
     if (cluster_.ensemble().has_server(node)) raft_.see(node, kind);
     trees_.see(node, kind);
-    const auto* const mode =
-        kind.is<trace::kinds::TokenChecked>() ? cluster_.zookeeper_mode(node) : nullptr;
+    const auto* const token = kind.as<trace::kinds::TokenChecked>();
+    const auto* const mode = token && token->is_accepted ? cluster_.zookeeper_mode(node) : nullptr;
     if (mode != nullptr) trees_.mode().see_broker_epoch(node, mode->epoch());
 }
 
@@ -84,6 +85,15 @@ void ZooKeeperChecks::list_chores(std::vector<Chore>& into) {
     if (!leader) return;
     list_voter_chores(*cluster_.ensemble().server(*leader), into);
     const zookeeper::Member& member = cluster_.ensemble().server(*leader)->member();
+    // A load can write a znode that no broker can use, or change a setting without a notification.
+    const auto is_writer = [this](const LoadSpec& load) {
+        const std::optional<NodeId> node = cluster_.world().find_node(load.client);
+        return node && trees_.mode().writers().contains(*node);
+    };
+    if (scenario_.is_zookeeper_mode && std::ranges::none_of(cluster_.setup().loads, is_writer)) {
+        trees_.mode().list_chores(into);
+        list_mode_chores(cluster_, member.tree(), into);
+    }
     const bool is_clock_exact = std::ranges::none_of(
         cluster_.world().faults(),
         [](const FaultReport& report) { return kind_of(report.fault).part == FaultPart::clock; });

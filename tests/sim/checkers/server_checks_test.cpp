@@ -10,6 +10,7 @@
 #include "core/raft/driver/replicated_log.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/checkers/servers/api_table.hpp"
+#include "sim/checkers/zookeeper/mode_chores.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -360,6 +361,37 @@ TEST(ServerChecksTest, ObjectsToARecoveryThatTrustsAWrongFile) {
 
         EXPECT_THAT(cluster.violated, testing::Contains("recovery-matches-files"));
     }
+}
+
+TEST(ModeChoresTest, ListsWhatAPausedBrokerHasMissed) {
+    const Scenario scenario = *parse_scenario(
+        "cluster brokers 2 ensemble 1 tickTime=100 coordination zookeeper "
+        "zookeeper.session.timeout.ms=500\ntopic orders partitions 1 replicas 2\nend at 10s\n",
+        "paused");
+    History history;
+    EnsembleHistory sessions;
+    ScenarioCluster cluster(scenario, 1, history, sessions);
+    World& world = cluster.world();
+    const auto chores_later = [&] {
+        world.run_for(Duration::seconds(2));
+        ScenarioEnsemble& ensemble = cluster.ensemble();
+        std::vector<Chore> chores;
+        list_mode_chores(cluster, ensemble.server(*ensemble.leader())->member().tree(), chores);
+        return chores;
+    };
+    const auto chore = [](const char* text) { return testing::Field(&Chore::text, text); };
+    cluster.begin();
+    EXPECT_THAT(chores_later(), IsEmpty());
+
+    const FaultId pause = world.inject(Pause{*world.find_node("b2")});
+    EXPECT_THAT(chores_later(),
+                testing::IsSupersetOf(
+                    {chore("b2 does not agree with /brokers/ids/2"),
+                     chore("b2 does not agree with /brokers/topics/orders/partitions/0/state"),
+                     chore("b2 does not watch /config/changes")}));
+
+    world.heal(pause);
+    EXPECT_THAT(chores_later(), IsEmpty());
 }
 
 TEST(RecentTest, KeepsTheValuesThatAnOpenRequestMayHaveSeen) {
