@@ -106,6 +106,7 @@ bool GroupHistory::is_of_other_group(const trace::AnyKind& kind) const {
                [&](const kinds::MemberAssigned& e) { group = &e.group; },
                [&](const kinds::MemberRemoved& e) { group = &e.group; },
                [&](const kinds::OffsetCommitted& e) { group = &e.group; },
+               [&](const kinds::OffsetPending& e) { group = &e.group; },
                [&](const kinds::CommitRefused& e) { group = &e.group; });
     return group != nullptr && !groups_.contains(*group);
 }

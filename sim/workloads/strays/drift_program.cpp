@@ -5,6 +5,7 @@
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"
 #include "core/protocol/api_list.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -26,6 +27,7 @@ DriftProgram::DriftProgram(const runtime::Runtime& runtime,
         if (member && member->protocol == "consumer") enter = &DriftProgram::consumer_beat;
         if (member && member->protocol == "streams") enter = &DriftProgram::streams_beat;
         if (!speaks(enter)) entries_.push_back(enter);
+        uses_transactions_ |= transactions_of(other) != nullptr;
     }
 }
 
@@ -38,6 +40,11 @@ bool DriftProgram::speaks(Move enter) const {
 void DriftProgram::start() {
     become_new_member();
     later();
+}
+
+void DriftProgram::finish() {
+    is_finished_ = true;
+    if (has_transaction_) advance_transaction();
 }
 
 void DriftProgram::later() {
@@ -68,6 +75,7 @@ void DriftProgram::begin_round() {
             {.timeout = cluster_.config().request_timeout},
             [this](const auto& /*found*/) { end_round(protocol::WireError::not_coordinator); });
     }
+    if (uses_transactions_ && draw(has_transaction_ ? 6 : 2) == 0) advance_transaction();
     if (draw(16) == 0) become_new_member();
     if (draw(16) == 0) due_ = member_.enter;
     (this->*(draw(5) < 3 ? due_ : whims[draw(std::ssize(whims))]))();
@@ -306,6 +314,39 @@ void DriftProgram::commit() {
                                                           std::string(metadata_bytes, 'm')};
     request.topics.push_back({topic.name, topic.id, {offset}});
     send(std::move(request));
+}
+
+// The rounds go on meanwhile, so the offsets are pending during plain commits, deletions and
+// rebalances. The real members never commit then, because they wait for stable offsets.
+void DriftProgram::advance_transaction() {
+    using enum client::TransactionState;
+    if (std::exchange(is_producer_busy_, true)) return;
+    auto done = [this](const Expected<void, client::ClientError>& /*result*/) {
+        is_producer_busy_ = false;
+        if (producer_->transaction_state() == fenced) has_transaction_ = false;
+        if (is_finished_ && has_transaction_) advance_transaction();
+    };
+    if (!producer_ || producer_->transaction_state() == fenced) {
+        client::ProducerConfig config;
+        config.transactional_id = "drifting-" + cluster_.config().client_id;
+        config.transaction_timeout = std::min(every_ * 16, config.transaction_timeout);
+        producer_.emplace(runtime_, cluster_.config(), config);
+    }
+    const client::TransactionState state = producer_->transaction_state();
+    const bool is_open = std::exchange(has_transaction_, false);
+    if (state == uninitialized || state == in_doubt) return producer_->init_transactions(done);
+    if (state == must_abort || (is_open && draw(3) == 0)) return producer_->abort_transaction(done);
+    if (is_open) return producer_->commit_transaction(done);
+    client::GroupCommit offsets{drift_group, {}, {}};
+    if (member_.epoch > 0 && draw(2) == 0)
+        offsets.committer = {member_.id, member_.instance_id, draw_epoch()};
+    const std::string topic = draw_topic().name;
+    for (std::int32_t index = draw(2); index >= 0; --index) {
+        const Offset offset(draw(100));
+        offsets.offsets[{topic, PartitionIndex(index)}] = {offset};
+    }
+    has_transaction_ = true;
+    producer_->send_offsets(offsets, done);
 }
 
 void DriftProgram::fetch_offsets() {

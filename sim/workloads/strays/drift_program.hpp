@@ -4,13 +4,15 @@
 // protocol, and otherwise any other. So it misses rebalances, keeps revoked partitions, uses epochs
 // that are off by one, shares an instance id, changes its subscription and its protocol, and
 // commits offsets that expire. It also plays several leaders and group coordinators to a share
-// coordinator.
+// coordinator. If other loads have transactions, it commits offsets in some too, and leaves them
+// open while it goes on.
 //
 // It speaks the classic protocol, and those of the other loads, for which the settings are made. It
 // reads no records, and no other load has its group, so the applications must not notice it.
 // The checks of responses and of derived state judge what the coordinators make of it.
 
 #include "core/client/cluster.hpp"
+#include "core/client/producer/producer.hpp"
 #include "core/protocol/messages/groups/consumer_group_heartbeat.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
 #include "core/protocol/messages/streams/parts.hpp"
@@ -35,7 +37,7 @@ public:
 
     void start() override;
 
-    void finish() override { is_finished_ = true; }
+    void finish() override;
 
     bool is_idle() const override { return !is_asking_; }
 
@@ -71,6 +73,7 @@ private:
     void fetch_offsets();
     void clean_up();
     void use_share_state();
+    void advance_transaction();
 
     // Returns a random number below `limit`.
     std::int32_t draw(std::int64_t limit);
@@ -101,6 +104,10 @@ private:
     std::vector<std::string> topics_;
     std::vector<Move> entries_;  // the first request of each protocol that it speaks
     client::Cluster cluster_;
+    bool uses_transactions_ = false;
+    std::optional<client::Producer> producer_;
+    bool is_producer_busy_ = false;
+    bool has_transaction_ = false;
     Member member_;
     Move due_ = nullptr;  // what a correct member would do next
     NodeId broker_ = no_node;
