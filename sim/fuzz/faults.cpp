@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 #include <variant>
@@ -37,6 +38,7 @@ constexpr std::pair<Feature, runtime::RarePath> feature_paths[]{
     {Feature::tiers, runtime::RarePath::slow_lookup},
     {Feature::deleted_records, runtime::RarePath::evicted_tail},
     {Feature::deleted_records, runtime::RarePath::slow_lookup},
+    {Feature::deleted_records, runtime::RarePath::early_checkpoint},
     {Feature::classic_groups, runtime::RarePath::lost_first_response},
     {Feature::consumer_groups, runtime::RarePath::lost_first_response},
     {Feature::streams_groups, runtime::RarePath::lost_first_response},
@@ -114,6 +116,13 @@ bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::stri
     if (kind.part == FaultPart::store) return are_servers && has_store(scenario);
     if (kind.part == FaultPart::disk || kind.part == FaultPart::server) return are_servers;
     return are_servers || kind.harm != FaultHarm::data_loss;
+}
+
+// Returns an empty name if the type of the step is its kind.
+std::string_view name_of_kind(const Step& step) {
+    if (const auto* const request = std::get_if<AdminStep>(&step)) return request->kind->name;
+    if (const auto* const fault = std::get_if<FaultStep>(&step)) return fault->kind->name;
+    return {};
 }
 
 FaultKinds brief_process_faults(bool may_lose_data) {
@@ -317,6 +326,37 @@ public:
         }
     }
 
+    // The server that holds what a step has changed ends soon afterwards. Its successor, or its
+    // next process, must find the change before a later one has covered a mistake. Each kind of
+    // step has the same chance, however many steps it has.
+    void add_sequels() {
+        std::map<std::pair<std::size_t, std::string_view>, std::vector<const Branch*>> by_kind;
+        for (const Branch& branch : scenario_.branches) {
+            if (branch.time < plan_.patience || holders_of(scenario_, branch.step).empty())
+                continue;
+            by_kind[{branch.step.index(), name_of_kind(branch.step)}].push_back(&branch);
+        }
+        std::vector<const Branch*> chosen;
+        for (const auto& [kind, branches] : by_kind)
+            chosen.push_back(dice_.percent(50) ? branches.back() : dice_.pick(branches));
+        for (const Branch* const branch : dice_.some(chosen, 1 + dice_.below(3)))
+            add_sequel(*branch, may_lose_data_ && dice_.percent(60));
+    }
+
+    // A request for one partition changes several files, which are synced at different times.
+    void add_power_losses_after_requests() {
+        if (!may_lose_data_) return;
+        std::vector<const Branch*> requests;
+        for (const Branch& branch : scenario_.branches) {
+            const auto* const request = std::get_if<AdminStep>(&branch.step);
+            if (request != nullptr && request->partition &&
+                !holders_of(scenario_, branch.step).empty())
+                requests.push_back(&branch);
+        }
+        for (const Branch* const branch : dice_.some(requests, 1 + dice_.below(3)))
+            add_sequel(*branch, true);
+    }
+
     // A `restore` is skipped until its server has a backup.
     void add_backups() {
         const auto restores = [](const Chaos& line) {
@@ -334,6 +374,18 @@ public:
     }
 
 private:
+    // A client acts when it is back. The server mostly returns soon, and so gets its role again.
+    void add_sequel(const Branch& branch, bool loses_power) {
+        Duration time = branch.time + dice_.between(plan_.patience / 16, plan_.patience / 2);
+        if (const auto* const fault = std::get_if<FaultStep>(&branch.step))
+            time = time + fault->lasting.value_or(Duration());
+        if (time >= plan_.end()) return;
+        const FaultKind& kind = loses_power ? sim::kind_of(PowerLoss{}) : stop_or_crash();
+        const Duration lasting = dice_.magnitude(plan_.patience / 32, plan_.patience);
+        const std::vector<std::string> roles = holders_of(scenario_, branch.step);
+        add_at(time, kind, dice_.pick(roles), lasting);
+    }
+
     std::vector<Duration> times_of_operator() const {
         std::vector<Duration> times;
         for (const Branch& branch : scenario_.branches) {
@@ -653,6 +705,8 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     for (const Phase& phase : plan.busy) {
         if (strikes_transitions) drawer.add_lines_of_rare_events(phase);
     }
+    if (dice.percent(60)) drawer.add_sequels();
+    if (dice.percent(70)) drawer.add_power_losses_after_requests();
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
 }
 

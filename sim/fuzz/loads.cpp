@@ -67,7 +67,7 @@ public:
     }
 
     // Some transactions take longer than they may, so that the coordinator aborts them.
-    ProduceLoad transactional_producer(const std::string& topic) {
+    ProduceLoad transactional_producer(const std::string& topic, bool may_rest = true) {
         ProduceLoad load = producer(topic);
         make_idempotent(load);
         load.delivery_timeout = ProduceLoad().delivery_timeout;
@@ -82,6 +82,7 @@ public:
         const Duration hold_min = sends_all ? load.linger + sending : Duration();
         load.transactions = transactions(length + load.linger + hold_min);
         load.transactions.hold = std::max(load.transactions.hold, hold_min);
+        if (!may_rest || dice_.percent(25)) keep_open(load);
         if (dice_.percent(5)) load.transactions.abort_every = 1;
         if (dice_.percent(8))
             load.transactions.hold = load.transactions.timeout + plan_.draw_period(dice_);
@@ -108,7 +109,7 @@ public:
             std::min(plan_.patience / (dice_.percent(15) ? 16 : 2), load.request_timeout / 2),
             std::min(plan_.patience, load.request_timeout / 2));
         if (load.protocol == "streams") load.process = dice_.percent(30) ? "shared" : "";
-        load.is_static = dice_.percent(25);
+        load.is_static = dice_.percent(load.is_static ? 85 : 25);
         load.is_read_committed = dice_.percent(plan_.has(Feature::transactions) ? 70 : 5);
         if (!load.output.empty()) load.transactions = transactions(poll * 2 + plan_.patience);
         if (load.protocol != "classic") return load;
@@ -148,6 +149,17 @@ public:
     }
 
 private:
+    // The producer spends its time in transactions, not between them. So those of several producers
+    // overlap, and what is left of one transaction meets the next.
+    void keep_open(ProduceLoad& load) {
+        const Duration gap = dice_.between(*load.every / 10, *load.every / 4);
+        const Duration saved =
+            std::min((*load.every - gap) * load.transaction_records, plan_.patience);
+        load.every = std::max(gap, one_millisecond);
+        load.transactions.hold = load.transactions.hold + saved;
+        load.transactions.timeout = load.transactions.timeout + saved;
+    }
+
     // If each batch has one record and all timestamps rise, a log start, a search or a compaction
     // never ends inside a batch, and the first, last and newest record are the same.
     void shape_batches(Tuning& tuning) {
@@ -229,7 +241,8 @@ public:
         add_administrators();
         if (dice_.percent(1)) add_models();
         if (dice_.percent(3)) add_users_of_schemas();
-        if ((plan_.has_groups() || plan_.has(Feature::share_groups)) && dice_.percent(25))
+        if ((plan_.has_groups() || plan_.has(Feature::share_groups)) &&
+            dice_.percent(plan_.has(Feature::transactions) ? 35 : 25))
             add_drifters();
         // A broker waits for five to ten seconds before it gives up on such a client.
         if (dice_.percent(plan_.end() > Duration::seconds(12) ? 12 : 2)) add_hog();
@@ -319,11 +332,21 @@ private:
         add("p", topic, std::move(load));
     }
 
+    // Their transactions overlap and enclose each other, and many are aborted.
+    void add_overlapping_producers(const std::string& topic) {
+        for (std::size_t left = dice_.pick<std::size_t>({2, 2, 3}); left > 0; --left) {
+            ProduceLoad load = lasting(options_.transactional_producer(topic, false));
+            load.transactions.abort_every = dice_.pick({1, 2, 2, 3});
+            add("p", topic, std::move(load));
+        }
+    }
+
     // A second producer with the same id fences the first.
     void add_transactional_producers(const std::string& topic) {
+        if (dice_.percent(25)) return add_overlapping_producers(topic);
         ProduceLoad first = lasting(options_.transactional_producer(topic));
         ProduceLoad second = options_.transactional_producer(topic);
-        if (dice_.percent(35)) first.transactions.id = second.transactions.id = topic + "-writer";
+        if (dice_.percent(47)) first.transactions.id = second.transactions.id = topic + "-writer";
         second.starts_later = !second.transactions.id.empty();
         add("p", topic, std::move(first));
         if (second.starts_later || dice_.percent(50)) add("p", topic, std::move(second));
@@ -342,6 +365,8 @@ private:
         if (plan_.has(Feature::transactions) && dice_.percent(protocol == "streams" ? 35 : 60))
             add_results(common);
         if (protocol != "streams") draw_habits(common);
+        common.is_static = dice_.percent(25);
+        const bool do_habits_differ = protocol != "streams" && dice_.percent(20);
         const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(75);
         const std::size_t count = dice_.pick<std::size_t>({is_mixed ? 2U : 1U, 2, 2, 3, 3});
         for (std::size_t number = 0; number < count; ++number) {
@@ -350,6 +375,8 @@ private:
                 own.protocol = "classic";
                 own.assignor.clear();
             }
+            if (do_habits_differ && number > 0 && own.commit != "never")
+                own.commit = dice_.pick({"after", "auto", "before"});
             own.starts_later = number > 0 && dice_.percent(30);
             const bool reads_another = protocol != "streams" && dice_.percent(10);
             add("m", reads_another ? any_input() : topic, options_.member_like(std::move(own)));

@@ -17,12 +17,16 @@ Coordination draw_coordination(std::optional<Feature> focus, Dice& dice) {
 }
 
 // The first feature often brings the second, because much code exists only for their combination.
+// Two rare features have two rows, and so two chances.
 constexpr std::pair<Feature, Feature> companions[]{
     {Feature::compaction, Feature::transactions},
     {Feature::tiers, Feature::transactions},
     {Feature::tiers, Feature::retention},
+    {Feature::tiers, Feature::deleted_records},
+    {Feature::tiers, Feature::deleted_records},
     {Feature::consumer_groups, Feature::classic_groups},
     {Feature::share_groups, Feature::deleted_records},
+    {Feature::deleted_records, Feature::transactions},
     {Feature::voters, Feature::snapshots}};
 
 // Most scenarios have few features, which then work hard, and some have many (Groce and others,

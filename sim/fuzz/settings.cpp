@@ -5,6 +5,7 @@
 #include "core/config/advice.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/groups.hpp"
+#include "core/config/settings/logs.hpp"
 #include "core/config/settings/tiered_storage.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
@@ -73,6 +74,20 @@ void draw_ensemble_settings(const Plan& plan, std::size_t share, Dice& dice, Sce
     }
 }
 
+// Some states need several periodic tasks in a row. A segment is only in the store when it was
+// copied and then deleted, for example. If each period is drawn alone, one is mostly too long.
+void hasten_chores(const Plan& plan, Dice& dice, Settings& configs) {
+    constexpr std::pair<Feature, const char*> chores[]{
+        {Feature::tiers, settings::remote_log_manager_task_interval_ms.key},
+        {Feature::tiers, settings::log_retention_check_interval.key},
+        {Feature::deleted_records, settings::log_flush_start_offset_checkpoint_interval.key}};
+    for (const auto& [feature, key] : chores) {
+        if (!plan.has(feature)) continue;
+        const Duration period = dice.magnitude(plan.patience / 12, plan.patience / 4);
+        put(configs, key, std::to_string(period.milliseconds()));
+    }
+}
+
 // Draws one setting of the topic, unless the controller would refuse the value.
 class TopicTuner {
 public:
@@ -120,7 +135,6 @@ public:
                                : settings::local_retention_bytes.key);
     }
 
-private:
     // Some logs have a few long segments, which have room for whole transactions and index entries.
     void roll() {
         if (dice_.percent(60)) return draw(settings::segment_ms.key);
@@ -129,6 +143,7 @@ private:
             std::to_string(dice_.between(length / 6, length / 3).milliseconds()));
     }
 
+private:
     const Plan& plan_;
     Dice& dice_;
     const Scenario& setup_;
@@ -189,6 +204,7 @@ void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
         configs.emplace_back(setting->key,
                              draw_value(*setting, plan, internal_replicas_max(scenario), dice));
     }
+    if (dice.percent(65)) hasten_chores(plan, dice, configs);
     for (const auto& [key, value] : corrections_for(scenario))
         put(configs, key, value);
 }
@@ -212,8 +228,13 @@ void draw_topics(const Plan& plan, Dice& dice, Scenario& scenario) {
     if (plan.has(Feature::retention))
         TopicTuner(plan, dice, scenario, topics[dice.below(count)]).limit();
     if (plan.has(Feature::tiers)) TopicTuner(plan, dice, scenario, topics.front()).tier();
-    for (TopicSpec& topic : topics)
+    for (TopicSpec& topic : topics) {
+        // In a log of one segment, DeleteRecords meets no synced record and deletes no file.
+        if (plan.has(Feature::deleted_records) &&
+            !has_key(topic.configs, settings::segment_ms.key) && dice.percent(65))
+            TopicTuner(plan, dice, scenario, topic).roll();
         draw_further_settings(plan, dice, scenario, topic);
+    }
 }
 
 Settings draw_topic_change(const Plan& plan, Dice& dice, const Scenario& setup, TopicSpec topic) {

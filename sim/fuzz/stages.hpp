@@ -26,6 +26,10 @@ std::vector<Branch> draw_routine(const Plan& plan,
                                  const Scenario& setup,
                                  const TopicSpec& topic);
 
+// Returns the roles of the servers that hold the state which the step changes, each as often as it
+// matters. The list can be empty.
+std::vector<std::string> holders_of(const Scenario& scenario, const Step& step);
+
 // --- what steps need to add to a running cluster
 
 // Returns the first name that is free: "p1", "p2", ….

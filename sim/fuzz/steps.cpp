@@ -13,6 +13,7 @@
 #include "sim/fuzz/workable.hpp"
 #include "sim/language/drawing.hpp"
 #include "sim/language/load_options.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/workloads/admin/inspect_program.hpp"
 
@@ -49,6 +50,10 @@ bool does(const LoadSpec& load) {
 
 bool is_in_group(const LoadSpec& load) {
     return !group_of_load(load).empty();
+}
+
+bool has_state_as_writer(const LoadSpec& load) {
+    return transactions_of(load) != nullptr || does<SessionLoad>(load);
 }
 
 // Draws episodes that fit the present set-up. One that has nothing to work on is empty.
@@ -95,6 +100,23 @@ public:
                                          .topic = topic.name,
                                          .partition = index,
                                          .number = -dice_.magnitude(1, 8)}});
+        return episode;
+    }
+
+    // The start creeps through the oldest segments, which may be compacted or only in the store.
+    Episode trim_oldest() {
+        const TopicSpec& topic = any_topic();
+        AdminStep step{.kind = &sim::kind_of(AdminOperation::delete_records),
+                       .topic = topic.name,
+                       .partition = std::int32_t(dice_.between(0, topic.partitions - 1)),
+                       .number = 0};
+        Episode episode;
+        Duration time;
+        for (std::int64_t left = dice_.between(1, 4); left > 0; --left) {
+            *step.number += dice_.magnitude(1, 6);
+            episode.push_back({time, step});
+            time = time + dice_.between(plan_.patience / 8, plan_.patience / 2);
+        }
         return episode;
     }
 
@@ -337,6 +359,12 @@ public:
         return episode;
     }
 
+    // The client is back before its session or its transaction has ended, so the servers must
+    // replace its state instead of removing it.
+    Episode restart_member() { return restart_quickly(any_load(is_in_group)); }
+
+    Episode restart_writer() { return restart_quickly(any_load(has_state_as_writer)); }
+
     Episode remove_load() {
         const LoadSpec* const load = any_load(is_in_group);
         return load == nullptr ? Episode() : only(RemoveStep{RemoveStep::What::node, load->client});
@@ -393,6 +421,14 @@ public:
 
 private:
     static Episode only(Step step) { return {{Duration(), std::move(step)}}; }
+
+    Episode restart_quickly(const LoadSpec* load) {
+        if (load == nullptr) return {};
+        FaultStep step =
+            stop_for(load->client, dice_.magnitude(plan_.patience / 64, plan_.patience / 4));
+        if (dice_.percent(70)) step.kind = &sim::kind_of(Crash{});
+        return only(std::move(step));
+    }
 
     // The second step often comes before the cluster has carried out the first.
     Episode maybe_undone(Step step, Step undoing) {
@@ -589,6 +625,12 @@ std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan,
         plan.has_any({Feature::reassignment, Feature::deleted_records, Feature::topic_changes});
     if (plan.has_brokers && dice.percent(has_routine_work ? 40 : 20))
         aim(draw_routine_start(plan, dice), &Operator::routine);
+    if (plan.has(Feature::deleted_records) && dice.percent(plan.has(Feature::tiers) ? 85 : 35))
+        aim(plan.draw_late_moment(dice), &Operator::trim_oldest);
+    for (const auto restart : {&Operator::restart_member, &Operator::restart_writer}) {
+        for (int left = dice.pick({0, 0, 1, 1, 2}); left > 0; --left)
+            aim(plan.draw_late_moment(dice), restart);
+    }
     return episodes;
 }
 

@@ -164,6 +164,18 @@ TEST(GeneratorTest, AnOperatorOftenMovesOnePartitionManyTimes) {
     EXPECT_GT(std::ranges::count_if(sample(), has_routine), std::ssize(sample()) / 20);
 }
 
+TEST(GeneratorTest, KnowsWhichServersHoldWhatAStepChanges) {
+    const Scenario scenario = parsed(
+        "cluster brokers 2 controllers 1\ntopic t partitions 2 replicas 2\n"
+        "load m consume t group g static\n"
+        "branch at 1s crash m for 50ms\nbranch at 2s delete-records t-1\nend at 3s\n");
+
+    EXPECT_THAT(holders_of(scenario, scenario.branches[0].step),
+                testing::ElementsAre("coordinator(g)", "coordinator(g)"));
+    EXPECT_THAT(holders_of(scenario, scenario.branches[1].step),
+                testing::ElementsAre("leader(t-1)", "leader(t-1)", "follower(t-1)"));
+}
+
 TEST(GeneratorTest, DrawsEveryStepThatChangesSomething) {
     // These narrate, observe, or end a fault that has no duration.
     const std::vector<Step> passive{SayStep(),
