@@ -187,7 +187,9 @@ private:
         publish_soon();
     }
 
-    // No notification is written for the configuration of a new topic.
+    // No notification is written for the configuration of a new topic. The controller's request can
+    // be ahead of this broker's ZooKeeper server. Without the sync, the broker would find no znode
+    // and keep the defaults, with which retention deletes records that the topic is meant to keep.
     void follow_topics() {
         TopicNews news = cache_->take_news();
         for (const std::string& topic : news.removed)
@@ -199,10 +201,13 @@ private:
                 entities.insert(topic_entity(*topic));
         }
         if (entities.empty()) return;
-        configs_.read(std::move(entities), [this, added = std::move(news.added)] {
+        auto configured = [this, added = std::move(news.added)] {
             for (const Uuid& id : added)
                 cache_->configured(id);
             publish_soon();
+        };
+        session_.send_until_answered({sync("/")}, [this, entities, configured](const Replies&) {
+            configs_.read(entities, configured);
         });
     }
 
