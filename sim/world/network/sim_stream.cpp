@@ -317,9 +317,11 @@ void SimNetwork::try_again(Joint& joint, std::size_t side) {
     Chunk& head = pipe.flying.front();
     const SideState state = joint.sides[side].state;
     if ((state == SideState::forgotten || state == SideState::mute) && !head.is_in_transit) {
-        // The sender has no state left to send it again.
-        emit_dropped(joint, side, head, "crash");
+        // The sender has no state left to send it again, and TCP delivers no bytes behind a gap.
+        for (Chunk& chunk : pipe.flying)
+            emit_dropped(joint, side, chunk, "crash");
         pipe.flying.pop_front();
+        std::erase_if(pipe.flying, [](const Chunk& one) { return one.kind != PacketKind::reset; });
         plan_next(joint, side);
         plan_collect(joint);
         return;

@@ -301,6 +301,19 @@ TEST_F(NetworkFaultTest, AMachineWithoutPowerSendsNoReset) {
     EXPECT_EQ(received_, "0,1,2,");
 }
 
+TEST_F(NetworkFaultTest, NothingArrivesBehindBytesThatAreLostForGood) {
+    const FaultId cut = world_.inject(Cut{a_, b_});
+    run(Duration::milliseconds(100));
+    world_.heal(cut);
+    run(Duration::milliseconds(60));
+    ASSERT_EQ(received_, "0,1,2,") << "4 waits until 3 is sent again";
+
+    world_.inject(PowerLoss{a_, {}});
+    run(Duration::seconds(2));
+
+    EXPECT_EQ(received_, "0,1,2,");
+}
+
 TEST_F(NetworkFaultTest, APausedProcessReceivesEverythingLater) {
     const FaultId pause = world_.inject(Pause{b_});
     run(Duration::milliseconds(500));
