@@ -7,7 +7,9 @@ program=$(realpath "${1:?name the glasslog program}")
 cd "$(dirname "$(readlink -f "$0")")/../../scenarios"
 # One exhibit ends at a CHECK, and has no hash.
 hashes=$(find . -name '*.scenario' ! -name zk-unappliable-write.scenario -printf '%P\n' | LC_ALL=C sort | while read -r file; do
-    report=$("$program" sim run "$file" --seed 1 --json) || [ $? -eq 1 ] || exit  # A twin violates a property.
+    # A twin violates a property, and exits with 1.
+    report=$("$program" sim run "$file" --seed 1 --json) || [ $? -eq 1 ] ||
+        { echo "$file is invalid or inconclusive with seed 1; nothing is recorded" >&2; exit 1; }
     echo "$file $(grep -oP '"hash":"\K[0-9a-f]+' <<<"$report")"
 done)
 echo "$hashes" >../tests/golden/scenario_hashes.txt
