@@ -128,7 +128,7 @@ private:
     State& log_;
     Offset clean_end_{0};
     std::optional<WallTime> horizon_;  // the latest delete horizon that the last pass has left
-    std::optional<Extent> blocked_;    // of a pass that an open transaction has stopped
+    std::optional<Extent> blocked_;    // the pass that an open transaction has stopped
     bool is_uncleanable_ = false;      // until the log is opened again
     Stage stage_ = Stage::idle;
     bool is_cancelled_ = false;

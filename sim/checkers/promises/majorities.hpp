@@ -48,7 +48,7 @@ private:
     const VoterMemory& memory_;
     std::map<std::pair<LeaderEpoch, NodeId>, Election> elections_;  // by epoch and candidate
     std::map<NodeId, LeaderEpoch> voted_epochs_;                    // the highest, by id
-    std::map<NodeId, LeaderEpoch> led_epochs_;                      // of the machines that lead
+    std::map<NodeId, LeaderEpoch> led_epochs_;                      // for the machines that lead
     std::set<NodeId> relied_on_;
     NodeId last_voter_ = no_node;
 };
