@@ -39,8 +39,15 @@ void AdminQueue::push(AdminOrder order) {
     add(std::move(order), errand_patience);
 }
 
+// A broker forwards a request although its client has gone, so a hindrance that is on its way could
+// arrive after its undoing. Its attempt therefore runs to the end, and the undoing waits behind it.
 void AdminQueue::finish() {
-    std::erase_if(open_, [](const auto& one) { return one.second.order.step.kind->is_hindrance; });
+    std::erase_if(open_, [this](const auto& one) {
+        const AdminStep& step = one.second.order.step;
+        const bool is_undone = step.kind->operation != AdminOperation::feature ||
+                               context_.highest_levels.contains(step.subject);
+        return step.kind->is_hindrance && !(is_undone && one.second.attempt != nullptr);
+    });
     for (auto& [id, errand] : open_)
         errand.deadline = runtime_.clock.now();
     begin_ready_ones();
