@@ -91,7 +91,8 @@ public:
         const std::uint64_t count = runtime_.random.draw("bursts", topic_) % 100;
         for (std::uint64_t i = 0; i <= count; ++i) {
             client::NewRecord record{.topic = topic_};
-            record.value = glasslog::Bytes::copy_of(glasslog::as_bytes("burst"));
+            const std::string value = "burst " + std::to_string(sent_count_++);
+            record.value = glasslog::Bytes::copy_of(glasslog::as_bytes(value));
             if (!producer_.produce(std::move(record), [](const auto& /*place*/) {})) break;
         }
         timer_ =
@@ -102,6 +103,7 @@ private:
     runtime::Runtime runtime_;
     client::Producer producer_;
     std::string topic_;
+    std::uint64_t sent_count_ = 0;
     runtime::Timer timer_;
 };
 
