@@ -189,6 +189,8 @@ void Consumer::Fetcher::pump() {
             pump_soon();
         } else if (!fetching_.contains(*leader)) {
             wanted[*leader].push_back(entry);
+        } else if (!position.high_watermark.has_value()) {
+            position.is_overdue = true;
         }
     }
     for (auto& [leader, partitions] : wanted) {
@@ -288,6 +290,9 @@ void Consumer::Fetcher::looked_up(const Asked& asked, const OffsetsAnswer& answe
 
 // --- fetching -----------------------------------------------------------------------------------
 
+// After a seek, the Fetch in flight is useless, but holds the next one back. If both waited for
+// fetch.min.bytes, records would take twice fetch.max.wait.ms. A processor that rewinds after an
+// abort could then find its transactional id expired at every attempt.
 void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterator>& partitions) {
     protocol::FetchRequest request;
     request.max_wait_ms = static_cast<std::int32_t>(config_.fetch_wait_max.milliseconds());
@@ -313,6 +318,8 @@ void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterat
         asked.push_back({partition, position.generation, leader, epoch});
         entry->second.is_asked = true;
         entry->second.topic_id = id;
+        if (std::exchange(entry->second.is_overdue, false))
+            request.min_bytes = std::min(request.min_bytes, 1);
     }
     fetching_.insert(leader);
     ++counters_.fetch_count;

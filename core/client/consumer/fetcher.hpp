@@ -109,6 +109,7 @@ private:
         LeaderEpoch consumed_epoch = no_leader_epoch;
         LeaderEpoch fetched_epoch = no_leader_epoch;  // the batch before `fetched` has it
         bool is_confirming = false;                   // see confirm_leader()
+        bool is_overdue = false;                      // see fetch()
         std::uint64_t passed_over_count = 0;  // responses in a row without room for its records
         protocol::WireError last_fetch_error = protocol::WireError::none;
         std::optional<Offset> high_watermark;
