@@ -258,7 +258,9 @@ void AdminAttempt::elect(protocol::ElectionType type) {
     replicas_->elect_leaders(type, chosen, end_by_partition());
 }
 
-// The rate applies to all throttled topics together, and stays when the last one is released.
+// The rate applies to all throttled topics together, so it stays when one is released. It is
+// removed at the end of the run, because it also slows down topics whose own settings list
+// replicas.
 void AdminAttempt::throttle() {
     const auto mark_replicas = [this] {
         std::optional<std::string> replicas;
@@ -268,8 +270,9 @@ void AdminAttempt::throttle() {
                               {settings::follower_replication_throttled_replicas.key, replicas}},
                              end());
     };
-    if (!step_.number) return mark_replicas();
-    const std::string rate = std::to_string(*step_.number);
+    if (!step_.number && !context_.is_finished) return mark_replicas();
+    std::optional<std::string> rate;
+    if (step_.number) rate = std::to_string(*step_.number);
     admin_.alter_configs({.name = "", .type = protocol::ConfigResourceType::broker},
                          {{settings::leader_replication_throttled_rate.key, rate},
                           {settings::follower_replication_throttled_rate.key, rate}},

@@ -34,6 +34,8 @@ struct AdminContext {
 
     // For each feature that a step has tried to lower, the highest level that it has had.
     std::map<std::string, std::int16_t> highest_levels = {};
+
+    bool is_finished = false;  // the run has ended, and the operator undoes the hindrances
 };
 
 class AdminAttempt {

@@ -42,6 +42,7 @@ void AdminQueue::push(AdminOrder order) {
 // A broker forwards a request although its client has gone, so a hindrance that is on its way could
 // arrive after its undoing. Its attempt therefore runs to the end, and the undoing waits behind it.
 void AdminQueue::finish() {
+    context_.is_finished = true;
     std::erase_if(open_, [this](const auto& one) {
         const AdminStep& step = one.second.order.step;
         const bool is_undone = step.kind->operation != AdminOperation::feature ||
