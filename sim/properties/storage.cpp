@@ -3,6 +3,7 @@
 #include "core/log/aborted_transactions.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/names.hpp"
 #include "core/storage/segment/time_index.hpp"
 
 #include <fmt/format.h>
@@ -14,6 +15,16 @@
 
 namespace glasslog::sim {
 namespace {
+
+// A move writes partition.metadata into its folder after all other files. Without that file, the
+// next start renames the folder for deletion and reads nothing in it (LogDirectories::promote).
+bool is_in_unfinished_copy(const DiskImage& disk, const std::string& path) {
+    const std::string folder = path.substr(0, path.rfind('/'));
+    const auto name = storage::parse_partition_directory_name(folder.substr(folder.rfind('/') + 1));
+    if (!name || disk.find(folder + "/partition.metadata")) return false;
+    return name->kind == storage::DirectoryKind::future ||
+           name->kind == storage::DirectoryKind::deleted;
+}
 
 bool is_complete_file(const DiskImage& disk, const std::string& path) {
     const auto decodes = [&](const auto& decode) {
@@ -106,7 +117,8 @@ log::ProducerState producers_at(const UncompactedLog& log, Offset end) {
 
 std::optional<std::string> checkpoints_complete(const DiskImage& disk) {
     for (const std::string& path : disk.files()) {
-        if (!is_complete_file(disk, path)) return path + " cannot be decoded";
+        if (!is_complete_file(disk, path) && !is_in_unfinished_copy(disk, path))
+            return path + " cannot be decoded";
     }
     return std::nullopt;
 }

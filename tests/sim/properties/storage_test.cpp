@@ -65,6 +65,25 @@ protected:
     UncompactedLog log_{fate_, false};
 };
 
+TEST_F(StoragePropertiesTest, OnlyAnUnfinishedCopyMayHaveAnIncompleteCheckpoint) {
+    const auto holds = [](const std::string& folder, bool is_finished) {
+        DiskImage disk;
+        const auto create = [&](const std::string& name) {
+            return disk.open(folder + name, runtime::OpenMode::create_or_append).value();
+        };
+        EXPECT_TRUE(disk.make_directory(folder));
+        create("/leader-epoch-checkpoint");
+        if (is_finished) create("/partition.metadata");
+        return !checkpoints_complete(disk).has_value();
+    };
+    const std::string copy = "t-0.2e51179c435e418782db5483443253ce";
+
+    EXPECT_TRUE(holds(copy + "-future", false));
+    EXPECT_TRUE(holds(copy + "-delete", false));
+    EXPECT_FALSE(holds(copy + "-future", true));
+    EXPECT_FALSE(holds("t-0", false));
+}
+
 TEST_F(StoragePropertiesTest, OnlyTheFirstEpochOfAProducerMayBeginWithAnyNumber) {
     write(5, 10);
     EXPECT_EQ(judgement_of(sequences_contiguous(log_)), Judgement::holds);
