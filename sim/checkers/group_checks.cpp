@@ -78,6 +78,9 @@ void GroupChecks::see_commit(NodeId node, const trace::kinds::OffsetCommitted& c
         note(property::committed_no_regress,
              commit.group,
              committed_no_regress(group, view, commit));
+    const GroupPartition& own = group.partitions.at(name);
+    const Offset shown = group.newest().committed(name);
+    if (own.is_awaiting_marker() && own.is_commit_since(own.settled, shown)) return;
     check_offset(commit.group, name, {});
 }
 

@@ -93,6 +93,7 @@ bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
     follow_deletions();
     if (const auto* const fault = kind.as<kinds::FaultInjected>())
         are_clocks_exact_ &= !is_clock_fault(*fault);
+    follow_markers(node, kind);
     if (see_cluster(node, kind)) return !groups_.empty();
     if (groups_.empty() || is_of_other_group(kind)) return false;
     return see_coordinator(node, kind) || see_application(node, kind);
@@ -118,7 +119,8 @@ bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LeaderChanged& e) {
             if (e.topic != group_offsets_topic) return;
             Epochs& epochs = epochs_[{node, e.partition}];
-            epochs.seen = e.leader_epoch;
+            if (std::exchange(epochs.seen, e.leader_epoch) != e.leader_epoch)
+                epochs.markers.clear();
             if (e.leader == node) epochs.led = e.leader_epoch;
         },
         [&](const kinds::LogOpened& e) {
@@ -155,6 +157,7 @@ void GroupHistory::begin_topic(GroupRecord& group, const std::string& topic) con
     for (auto& [name, partition] : group.partitions) {
         if (partition.name.topic != topic) continue;
         partition.first_of_topic = partition.acknowledged = partition.commits.size();
+        partition.settled = partition.acknowledged;
         partition.commits.push_back({no_offset, promises().now()});
         partition.progress = {};
         partition.has_mixed_topics =
@@ -203,9 +206,43 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::OffsetCommitted& e) { see_commit(node, e); },
         [&](const kinds::OffsetPending& e) {
             GroupPartition& partition = groups_.at(e.group).partitions[partition_text(e)];
-            partition.commits.push_back({e.offset, promises().now()});
+            partition.commits.push_back(
+                {.offset = e.offset, .at = promises().now(), .pending_producer = e.producer_id});
         },
         [&](const kinds::CommitRefused& e) { ++groups_.at(e.group).refused; });
+}
+
+// A marker counts when it is committed, because the next coordinator may lack it until then.
+void GroupHistory::follow_markers(NodeId node, const trace::AnyKind& kind) {
+    kind.match(
+        [&](const kinds::MarkerAppended& e) {
+            if (e.topic != group_offsets_topic) return;
+            const auto found = epochs_.find({node, e.partition});
+            if (found != epochs_.end() && found->second.led == found->second.seen)
+                found->second.markers[e.offset] = e.producer_id;
+        },
+        [&](const kinds::HighWatermarkMoved& e) {
+            if (e.topic != group_offsets_topic) return;
+            const auto found = epochs_.find({node, e.partition});
+            if (found == epochs_.end()) return;
+            auto& markers = found->second.markers;
+            while (!markers.empty() && markers.begin()->first < e.to)
+                settle(e.partition, markers.extract(markers.begin()).mapped());
+        });
+}
+
+void GroupHistory::settle(PartitionIndex offsets_partition, ProducerId producer) {
+    const auto settle_in = [producer](GroupPartition& partition) {
+        for (AppendedCommit& commit :
+             std::span(partition.commits).subspan(partition.acknowledged)) {
+            if (commit.pending_producer == producer) commit.pending_producer.reset();
+        }
+    };
+    for (auto& [id, group] : groups_) {
+        if (group.offsets_partition.partition != offsets_partition) continue;
+        for (auto& [name, partition] : group.partitions)
+            settle_in(partition);
+    }
 }
 
 // A join phase ends when all members have joined, or else after the rebalance timeout (KIP-345).
@@ -327,6 +364,8 @@ void GroupHistory::see_answer(NodeId node, const kinds::CommitAnswered& answer) 
     GroupPartition& partition = group.partitions[name];
     const auto open = partition.commits_since(partition.acknowledged);
     const auto found = std::ranges::find(open, answer.offset, &AppendedCommit::offset);
+    if (found != open.begin() && !partition.is_awaiting_marker())
+        partition.settled = partition.acknowledged;
     if (found != open.end()) partition.acknowledged += std::size_t(found - open.begin());
     auto& owned = group.applications.at(node).owned;
     if (const auto own = owned.find(name); own != owned.end())

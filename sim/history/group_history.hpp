@@ -60,8 +60,11 @@ private:
     struct Epochs {
         LeaderEpoch led = no_leader_epoch;
         LeaderEpoch seen = no_leader_epoch;
+        std::map<Offset, ProducerId> markers;  // appended as the leader, and not yet committed
     };
 
+    void follow_markers(NodeId node, const trace::AnyKind& kind);
+    void settle(PartitionIndex offsets_partition, ProducerId producer);
     bool see_cluster(NodeId node, const trace::AnyKind& kind);
     bool see_coordinator(NodeId node, const trace::AnyKind& kind);
     bool see_application(NodeId node, const trace::AnyKind& kind);

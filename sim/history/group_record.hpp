@@ -104,6 +104,7 @@ struct AppendedCommit {
     Offset offset = no_offset;  // no_offset: the committed offset is deleted
     Instant at = {};
     bool is_beyond_end = false;  // an operator has set it, and the log did not reach that far
+    std::optional<ProducerId> pending_producer = {};  // until its transaction's marker is committed
 };
 
 // The commits and the processed records of one partition.
@@ -111,6 +112,7 @@ struct GroupPartition {
     TopicPartition name;  // the topic is empty until a broker opens the log
     std::vector<AppendedCommit> commits{AppendedCommit()};  // the first one stands for "no commit"
     std::size_t acknowledged = 0;  // the index of the last one that a client saw succeed
+    std::size_t settled = 0;       // an earlier value of `acknowledged` that awaits no marker
     PartitionProgress progress;
     std::int64_t processed_count = 0;  // each record counts once
 
@@ -131,6 +133,14 @@ struct GroupPartition {
         const auto all = commits_since(index);
         return std::any_of(all.rbegin(), all.rend(), [offset](const AppendedCommit& commit) {
             return commit.offset == offset;
+        });
+    }
+
+    // EndTxn is answered before the markers are written (KIP-98), and a coordinator shows the
+    // offsets of a transaction only after its marker (KIP-447).
+    bool is_awaiting_marker() const {
+        return std::ranges::any_of(commits_since(acknowledged), [&](const AppendedCommit& commit) {
+            return commit.pending_producer && commit.offset == commits[acknowledged].offset;
         });
     }
 };

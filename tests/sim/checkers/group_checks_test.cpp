@@ -3,6 +3,7 @@
 #include "sim/checkers/group_checks.hpp"
 
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
@@ -95,6 +96,21 @@ protected:
     void commit_with_response(Offset offset) {
         commit(old_, "a", offset);
         see(a_, kinds::CommitAnswered{"g", "t", zero_, offset, 0});
+    }
+
+    // The client sees its transaction succeed, and no marker is written yet.
+    void commit_in_transaction(Offset offset) {
+        see(old_, kinds::OffsetPending{"g", "t", zero_, offset, ProducerId(7)});
+        see(a_, kinds::CommitAnswered{"g", "t", zero_, offset, 0});
+    }
+
+    void append_marker(NodeId node) {
+        see(node,
+            kinds::MarkerAppended{.topic = "__consumer_offsets",
+                                  .partition = zero_,
+                                  .offset = Offset(30),
+                                  .producer_id = ProducerId(7),
+                                  .result = trace::MarkerResult::commit});
     }
 
     void see(NodeId node, const trace::AnyKind& kind) {
@@ -225,6 +241,36 @@ TEST_F(GroupChecksTest, FindsAnAcknowledgedCommitThatAFailOverLost) {
     load_at(new_, LeaderEpoch(1));
 
     checks_.check_convergence();
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, AnOffsetMayWaitForAMarkerThatTheNextCoordinatorLacks) {
+    commit_in_transaction(Offset(8));
+    append_marker(old_);
+    load_at(new_, LeaderEpoch(1));
+    commit(new_, "", Offset(5));
+
+    commit(new_, "a", Offset(9));
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsAnOffsetThatIsMissingAfterItsMarker) {
+    commit_in_transaction(Offset(8));
+    append_marker(old_);
+    see(old_, kinds::HighWatermarkMoved{"__consumer_offsets", zero_, Offset(31)});
+
+    commit(old_, "a", Offset(9));
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, AMissingMarkerDoesNotExcuseTheLossOfAnEarlierCommit) {
+    commit_in_transaction(Offset(8));
+    load_at(new_, LeaderEpoch(1));
+
+    commit(new_, "a", Offset(9));
 
     EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
 }
