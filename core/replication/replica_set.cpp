@@ -183,6 +183,7 @@ void ReplicaSet::assign_role(Replica& replica, const PartitionState& partition) 
     replica.follow({.leader = partition.leader,
                     .epoch = partition.leader_epoch,
                     .partition_epoch = partition.partition_epoch,
+                    .self = options_.node,
                     .replicas = partition.replicas,
                     .isr = partition.isr});
 }

@@ -42,7 +42,8 @@ void Replica::truncate_log(const Truncate& how) {
     // Deleted records can still be on the disk, and a cut would rebuild the producers from them.
     // After an unclean election, no leader has compared them, and the cut can remove the marker of
     // their transaction, which would stay open for ever. The scenarios `sent-back-over-a-marker`
-    // and `cut-at-the-log-start` check it.
+    // and `cut-at-the-log-start` check it. A cut at the high watermark may follow a clean election,
+    // so Stepper::drop_uncompared_transactions decides afterwards.
     const bool leaves_only_deleted = how.end > Offset(0) && how.end <= log_.log_start();
     if (leaves_only_deleted && how.end < state()->high_watermark)
         return log_.restart_at(how.end, std::move(done));
@@ -66,7 +67,8 @@ void Replica::truncated(const Expected<void, IoError>& outcome) {
                    log_.producers(),
                    is_from_store}});
     report_local_start();
-    take_due_role();
+    // The machine may have begun another truncation.
+    if (may_change_role()) take_due_role();
     listener_.on_following(*this);
 }
 

@@ -41,6 +41,7 @@ struct Follow {
     NodeId leader = no_node;
     LeaderEpoch epoch;
     std::int32_t partition_epoch = 0;
+    NodeId self = no_node;
     std::vector<NodeId> replicas;
     std::vector<NodeId> isr;
 };

@@ -2,6 +2,7 @@
 // Sources: KIP-101, KIP-279, KIP-320, KIP-595; docs/explanation/replication.md, "Followers".
 
 #include "core/base/check.hpp"
+#include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/next_request.hpp"
 #include "core/replication/partition/stepper.hpp"
 
@@ -48,8 +49,10 @@ void Stepper::on(const Follow& event) {
     state_.leader_high_watermark = state_.high_watermark;
     state_.leader_log_start = no_offset;
     state_.resume_at = no_offset;
+    state_.began_outside_isr = !is_member(event.isr, event.self);
     effects_.follows = event.leader;
     wake_watchers();
+    drop_uncompared_transactions();
 
     // Only a planted mistake truncates here. A follower learns the high watermark one Fetch late: B
     // confirms offset 9, which A then commits, but B still knows a high watermark of 9. If B
@@ -58,6 +61,20 @@ void Stepper::on(const Follow& event) {
     if (rules_.truncation == TruncationRule::own_high_watermark) {
         truncate_to(state_.high_watermark);
     }
+}
+
+// An empty log has no record to compare, but its deleted records can leave a transaction open.
+// Suppose that it began at 0, and that this log is empty at 2, by a deletion, a cut or a power
+// loss. After an unclean election, the leader may have had the marker at 1, or never get one. The
+// last stable offset here would stay at 2 for ever. A member of the ISR has missed no such
+// election, and keeps its producers. Any other replica restarts before it fetches, and then knows
+// as much as a new one. The scenarios `cut-at-an-outdated-high-watermark` and
+// `empty-with-an-open-transaction` check it.
+void Stepper::drop_uncompared_transactions() {
+    const bool has_leader = state_.role == Role::follower && state_.leader != no_node;
+    if (!has_leader || state_.is_failed || !state_.began_outside_isr) return;
+    if (state_.log_start == state_.log_end && state_.producers.first_open_transaction())
+        restart_at(state_.log_end);
 }
 
 // True if the response answers the request that this replica would send at present. Suppose that

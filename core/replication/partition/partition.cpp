@@ -134,6 +134,7 @@ void Stepper::on(const Truncated& event) {
     state_.producers = with_rules(event.producers, rules_);
     state_.verifications.clear();
     std::erase_if(state_.markers, [&](const UncommittedMarker& one) { return one.marker >= end; });
+    drop_uncompared_transactions();
 }
 
 void Stepper::on(const LogStartMoved& event) {

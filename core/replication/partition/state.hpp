@@ -153,6 +153,7 @@ struct State {
     // Only a follower uses these. resume_at is where an empty log continues, if that is inside a
     // batch.
     bool is_truncating = false;
+    bool began_outside_isr = false;  // when this leader took over, or when the log was opened
     Offset resume_at = no_offset;
     Offset leader_high_watermark{0};  // from the last response, can be above local_end
     Offset leader_log_start{0};       // no_offset until this leader has responded

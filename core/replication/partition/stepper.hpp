@@ -88,6 +88,7 @@ private:
     void on(const MovedToStore& event);
     bool is_current(const Requested& requested) const;
     void follow_log_start();
+    void drop_uncompared_transactions();
     void resume_inside(Offset base);
     void restart_at(Offset start);
     void truncate_to(Offset end);

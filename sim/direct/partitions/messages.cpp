@@ -212,6 +212,7 @@ void World::take_role(const Place& place, const metadata::PartitionState& state)
     replication::Follow follow{.leader = state.leader,
                                .epoch = state.leader_epoch,
                                .partition_epoch = state.partition_epoch,
+                               .self = self,
                                .replicas = state.replicas,
                                .isr = state.isr};
     // The connection to the former leader is closed.

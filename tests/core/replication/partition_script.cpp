@@ -143,6 +143,7 @@ std::optional<Event> read_follower_event(const Line& line) {
         return Follow{.leader = NodeId(line.small("leader", 2)),
                       .epoch = LeaderEpoch(static_cast<std::int32_t>(line.number())),
                       .partition_epoch = line.small("version", 0),
+                      .self = NodeId(1),
                       .replicas = line.nodes("replicas"),
                       .isr = line.nodes("isr")};
     }
