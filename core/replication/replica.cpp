@@ -726,9 +726,12 @@ Offset retention_limit(const State& state) {
     return is_uncompared ? std::min(state.high_watermark, state.log_end - 1) : state.high_watermark;
 }
 
-bool has_uncopied_below_start(const State& state, const storage::PartitionLog& log) {
+// True if the store may lack offsets between the saved log start and a segment that stays. They are
+// in uncopied segments below the log start, or a restart has skipped them.
+bool must_save_log_start(const State& state, const storage::PartitionLog& log) {
     return std::ranges::any_of(log.segments(), [&](const storage::SegmentSummary& one) {
-        return one.size_bytes > 0 && one.end > state.copied_end && one.end <= state.log_start;
+        if (one.size_bytes == 0 || one.base > state.log_start) return false;
+        return one.base > Offset(0) || (one.end > state.copied_end && one.end <= state.log_start);
     });
 }
 
@@ -738,11 +741,11 @@ bool has_uncopied_below_start(const State& state, const storage::PartitionLog& l
 // would skip them if the leader deleted them. `move_log_start` asserts it.
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
-    if (!setup_.settings.is_tiered || !has_uncopied_below_start(*state(), log_))
+    if (!setup_.settings.is_tiered || !must_save_log_start(*state(), log_))
         return delete_expired(now, retention_limit(*state()), std::move(done));
     // Suppose that the store has 0 to 5, and that the segments up to 13 go with a log start of 14.
-    // If a crash brought the old start back, consumers would get stuck at 6. The scenario
-    // `hole-between-the-tiers` checks it.
+    // If a crash brought the old start back, consumers would get stuck at 6. The scenarios
+    // `hole-between-the-tiers` and `offloaded-after-a-restart` check it.
     auto saved = [this, now, start = state()->log_start] {
         if (is_closing_ || has_failed_) return;
         const Offset limit = retention_limit(*state());

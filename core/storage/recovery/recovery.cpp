@@ -38,6 +38,18 @@ bool is_junk(std::string_view name) {
            name.ends_with(cleaned_suffix);
 }
 
+// False if a log began at `base`, as after a restart. Suppose that a tiered log of [0, 40) restarts
+// at 100, and crashes while its saved start is still 0. It would take 0 to 99 for records of the
+// store, and no leader could compare them. A log that has such records knows their epochs, and has
+// a snapshot of their producers. Either is enough, so that one damaged file does not give up the
+// remote part. The tests `HasItsOldRecordsOrItsNewStartAfterAnyCrashInARestart` and
+// `KeepsItsRemotePartIfTheEpochsAreDamaged` check it.
+bool has_history_below(Offset base,
+                       const log::EpochCache& epochs,
+                       const std::set<Offset>& snapshots) {
+    return snapshots.contains(base) || epochs.epoch_at(base - 1).has_value();
+}
+
 }  // namespace
 
 Job recover_log(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result) {
@@ -454,7 +466,9 @@ Step RecoveryJob::finish_log() {
     log.log_start = plan_.open.log_start;
     // Retention may have deleted segments since the log start was saved. Only a tiered log still
     // has those records, in the store.
-    if (!plan_.open.is_tiered) log.log_start = std::max(log.log_start, log.segments.front().base);
+    const Offset first_base = log.segments.front().base;
+    if (!plan_.open.is_tiered || !has_history_below(first_base, log.epochs, snapshots_))
+        log.log_start = std::max(log.log_start, first_base);
     if (log.log_start > log.log_end) {
         // All remaining records are below the log start: the log continues with an empty segment.
         found_.clear();

@@ -94,6 +94,41 @@ TEST(TieredLogTest, KeepsNoEpochOfItsOldRecordsAfterAnyCrashInARestart) {
     }
 }
 
+TEST(TieredLogTest, HasItsOldRecordsOrItsNewStartAfterAnyCrashInARestart) {
+    for (const sim::CrashModel& model : {sim::CrashModel{}, sim::all_crash_models().back()}) {
+        bool has_finished = false;
+        for (std::uint64_t k = 0; !has_finished; ++k) {
+            TieredLab lab;
+            lab.lab().crash_at(lab.lab().boundaries() + k, model);
+            const auto restart = [&](auto done) {
+                lab.log().restart_at(Offset(100), std::move(done));
+            };
+            has_finished = lab.await<void>(restart).has_value();
+            lab.crash(model);
+
+            const Loaded loaded = lab.must_open();
+
+            const bool is_old = !has_finished && loaded.log_end == Offset(40);
+            const Offset start(is_old ? 0 : 100);
+            EXPECT_EQ(loaded.log_start, start) << k;
+            EXPECT_TRUE(lab.append({.base = loaded.log_end.value(), .epoch = 5}) && lab.sync());
+            lab.crash(model);
+            EXPECT_EQ(lab.must_open().log_start, start) << "after a second crash, " << k;
+        }
+    }
+}
+
+TEST(TieredLogTest, KeepsItsRemotePartIfTheEpochsAreDamaged) {
+    TieredLab lab;
+    lab.retain(40);
+    lab.crash(sim::CrashModel{});
+    lab.put_file(std::string(log_folder) + "/leader-epoch-checkpoint", as_bytes("damaged"));
+
+    EXPECT_EQ(lab.must_open().log_start, Offset(0));
+    lab.crash(sim::CrashModel{});
+    EXPECT_EQ(lab.must_open().log_start, Offset(0));
+}
+
 TEST(TieredLogTest, AnEmptyLogWithoutARemotePartIgnoresEarlierEpochs) {
     StorageLab lab;
     lab.must_open();
