@@ -21,6 +21,10 @@ void Consumer::add(const Assignment& assignment) {
     fetcher_->add(assignment);
 }
 
+void Consumer::add(const Assignment& assignment, const Uuid& topic_id) {
+    fetcher_->add(assignment, topic_id);
+}
+
 void Consumer::remove(const TopicPartition& partition) {
     fetcher_->remove(partition);
 }

@@ -74,6 +74,10 @@ public:
     void add(const Assignment& assignment);
     void remove(const TopicPartition& partition);
 
+    // This overload names the topic to which the start offset belongs, unless the id is zero. In
+    // another topic of that name, the offset counts as out of range.
+    void add(const Assignment& assignment, const Uuid& topic_id);
+
     // Returns up to `records_max` records as soon as records are available, or no records after
     // `timeout`. Records of one partition are in order. One poll at a time. Retries after retriable
     // errors. Other errors are returned, for example out_of_range with OutOfRange::fail.
@@ -92,8 +96,8 @@ public:
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
 
     // Returns the id of the topic to which an offset belongs: the position, or one among the
-    // records that poll() has returned last. It is zero unless a Fetch has named that topic by its
-    // id.
+    // records that poll() has returned last. It is zero unless add() or a Fetch has named that
+    // topic by its id.
     Uuid topic_id(const TopicPartition& partition, Offset offset) const;
 
     // From the last Fetch response.

@@ -39,11 +39,19 @@ void Consumer::Fetcher::assign(std::vector<Assignment> assignments) {
         add(assignment);
 }
 
-void Consumer::Fetcher::add(const Assignment& assignment) {
+void Consumer::Fetcher::add(const Assignment& assignment, const Uuid& topic_id) {
     cluster_.watch(assignment.partition.topic);
     Position& added = positions_[assignment.partition];
     start_at(added, assignment.start);
     added.consumed_epoch = added.fetched_epoch = assignment.leader_epoch;
+    added.topic_id = topic_id;
+    added.is_read_by_id = !topic_id.is_zero();
+    // The view may be older than the offset, and must not reset it before it has been refreshed.
+    const bool is_known = cluster_.view().find_topic(assignment.partition.topic) != nullptr;
+    if (is_known && is_recreated(assignment.partition, added)) {
+        again_later(added);
+        want_metadata();
+    }
     pump_soon();
 }
 

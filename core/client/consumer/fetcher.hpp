@@ -55,7 +55,7 @@ public:
             const ConsumerConfig& config);
 
     void assign(std::vector<Assignment> assignments);
-    void add(const Assignment& assignment);
+    void add(const Assignment& assignment, const Uuid& topic_id = {});
     void remove(const TopicPartition& partition);
     void cancel_poll();
     void seek(const TopicPartition& partition, StartAt start);
@@ -99,10 +99,10 @@ private:
         std::optional<Refusal> refusal;      // if that has caused the search
         bool is_asked = false;               // a Fetch or ListOffsets is in flight
         std::uint64_t generation = 0;        // ignores responses to requests from before a seek
-        Uuid topic_id;                   // the topic of these offsets; zero until the first Fetch
-        bool is_read_by_id = false;      // a response has confirmed `topic_id`
-        Uuid returned_topic_id;          // the topic of the last returned record, if read by id
-        std::deque<Bookmark> bookmarks;  // see follow_topic()
+        Uuid topic_id;                       // the topic of these offsets; zero while unknown
+        bool is_read_by_id = false;          // a response has confirmed `topic_id`
+        Uuid returned_topic_id;              // the topic of the last returned record, if read by id
+        std::deque<Bookmark> bookmarks;      // see follow_topic()
         Offset consumed = no_offset;
         Offset decoded = no_offset;
         Offset fetched = no_offset;

@@ -52,11 +52,52 @@ Expected<CommittedOffsets, ClientError> offsets_in(CoordinatorLink& link, const 
     for (const auto& topic : group.topics) {
         for (const auto& partition : topic.partitions) {
             if (partition.committed_offset < Offset{0}) continue;
-            offsets[{topic.name, partition.partition_index}] = {partition.committed_offset,
-                                                                partition.committed_leader_epoch};
+            CommittedOffset& offset = offsets[{topic.name, partition.partition_index}];
+            offset = {partition.committed_offset, partition.committed_leader_epoch};
+            if constexpr (requires { topic.topic_id; }) offset.topic_id = topic.topic_id;
         }
     }
     return offsets;
+}
+
+using TopicIds = std::map<std::string, Uuid>;
+
+void add_names(OffsetFetchResponse::Group& group, const TopicIds& ids) {
+    for (OffsetFetchResponse::GroupTopic& topic : group.topics) {
+        const auto found = std::ranges::find(ids, topic.topic_id, &TopicIds::value_type::second);
+        if (found != ids.end()) topic.name = found->first;
+    }
+}
+
+// `ids` is empty, or has all topics of `partitions`.
+void send_fetch(CoordinatorLink& link,
+                const PartitionSet& partitions,
+                const TopicIds& ids,
+                Duration timeout,
+                ClientDone<CommittedOffsets> done) {
+    // Versions 8 and later have a list of groups in place of the fields at the top.
+    OffsetFetchRequest request{.group_id = link.key(),
+                               .topics = topics_to_fetch<OffsetFetchRequest::Topic>(partitions),
+                               .require_stable = !partitions.empty()};
+    request.groups.push_back(
+        {.group_id = link.key(),
+         .topics = topics_to_fetch<OffsetFetchRequest::GroupTopic>(partitions)});
+    rpc::SendOptions options{.timeout = timeout};
+    if (ids.empty()) {
+        options.version_max = last_version_with_names;
+    } else {
+        for (OffsetFetchRequest::GroupTopic& topic : *request.groups.front().topics)
+            topic.topic_id = ids.at(topic.name);
+    }
+    link.send(std::move(request),
+              options,
+              [&link, ids, done = std::move(done)](
+                  Expected<OffsetFetchResponse, ClientError> response) mutable {
+                  if (!response) return done(Unexpected{response.error()});
+                  if (response->groups.empty()) return done(offsets_in(link, *response));
+                  add_names(response->groups.front(), ids);
+                  done(offsets_in(link, response->groups.front()));
+              });
 }
 
 // Such an error can last, and must not keep the offsets of other topics from being committed.
@@ -135,21 +176,37 @@ void fetch_offsets(CoordinatorLink& link,
                    const PartitionSet& partitions,
                    Duration timeout,
                    ClientDone<CommittedOffsets> done) {
-    // Versions 8 and later have a list of groups in place of the fields at the top.
-    OffsetFetchRequest request{.group_id = link.key(),
-                               .topics = topics_to_fetch<OffsetFetchRequest::Topic>(partitions),
-                               .require_stable = !partitions.empty()};
-    request.groups.push_back(
-        {.group_id = link.key(),
-         .topics = topics_to_fetch<OffsetFetchRequest::GroupTopic>(partitions)});
-    link.send(std::move(request),
-              {.timeout = timeout, .version_max = last_version_with_names},
-              [&link, done = std::move(done)](
-                  const Expected<OffsetFetchResponse, ClientError>& response) mutable {
-                  if (!response) return done(Unexpected{response.error()});
-                  done(response->groups.empty() ? offsets_in(link, *response)
-                                                : offsets_in(link, response->groups.front()));
-              });
+    send_fetch(link, partitions, {}, timeout, std::move(done));
+}
+
+// Suppose that the coordinator returns offset 50, and that the topic is deleted and created again
+// before the first Fetch. Only the id shows that the offset does not belong to the new topic.
+void fetch_offsets(CoordinatorLink& link,
+                   const ClusterView& view,
+                   const PartitionSet& partitions,
+                   Duration timeout,
+                   ClientDone<CommittedOffsets> done) {
+    PartitionSet by_name;
+    PartitionSet by_id;
+    TopicIds ids;
+    for (const TopicPartition& partition : partitions) {
+        const TopicView* const topic = view.find_topic(partition.topic);
+        const bool has_id = topic != nullptr && !topic->id.is_zero();
+        (has_id ? by_id : by_name).insert(partition);
+        if (has_id) ids[partition.topic] = topic->id;
+    }
+    if (by_name.empty() || by_id.empty())
+        return send_fetch(link, partitions, ids, timeout, std::move(done));
+    using Fetched = Expected<CommittedOffsets, ClientError>;
+    auto send_rest = [&link, by_id, ids, timeout, done = std::move(done)](Fetched first) mutable {
+        if (!first) return done(std::move(first));
+        auto finish = [named = std::move(*first), reply = std::move(done)](Fetched all) mutable {
+            if (all) all->merge(named);
+            reply(std::move(all));
+        };
+        send_fetch(link, by_id, ids, timeout, std::move(finish));
+    };
+    send_fetch(link, by_name, {}, timeout, std::move(send_rest));
 }
 
 }  // namespace glasslog::client

@@ -20,4 +20,12 @@ void fetch_offsets(CoordinatorLink& link,
                    Duration timeout,
                    ClientDone<CommittedOffsets> done);
 
+// This overload names each topic by the id that `view` has for it, if any. The offsets have that id
+// if the coordinator supports it. UNKNOWN_TOPIC_ID: either side has outdated metadata.
+void fetch_offsets(CoordinatorLink& link,
+                   const ClusterView& view,
+                   const PartitionSet& partitions,
+                   Duration timeout,
+                   ClientDone<CommittedOffsets> done);
+
 }  // namespace glasslog::client

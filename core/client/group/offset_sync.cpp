@@ -6,10 +6,21 @@ namespace glasslog::client {
 
 using protocol::WireError;
 
+namespace {
+
+// The offsets of two topics with the same name have no order.
+bool is_below(const CommittedOffset& one, const CommittedOffset& other) {
+    const bool has_ids = !one.topic_id.is_zero() && !other.topic_id.is_zero();
+    return one.offset < other.offset && (!has_ids || one.topic_id == other.topic_id);
+}
+
+}  // namespace
+
 void OffsetSync::advance() {
     if (is_waiting_ || group_.state.is_joining) return;
-    const bool can_look_up =
-        group_.state.standing == Standing::active && group_.link.is_confirmed();
+    const bool can_look_up = group_.state.standing == Standing::active &&
+                             group_.link.is_confirmed() &&
+                             group_.metadata_version() >= awaited_metadata_version_;
     if (!unstarted_.empty() && can_look_up && group_.is_due(look_up_not_before_)) return look_up();
     if (!commits_.empty() && group_.is_due(commit_not_before_)) send_commit();
 }
@@ -110,18 +121,24 @@ bool OffsetSync::should_retry(const ClientError& error) const {
 
 void OffsetSync::start_at_committed(const TopicPartition& partition) {
     unstarted_.insert(partition);
+    // The leader of a classic group can assign a topic before this member has heard of it.
+    const TopicView* const topic = group_.cluster.view().find_topic(partition.topic);
+    if (topic != nullptr && topic->error == WireError::none) return;
+    awaited_metadata_version_ = group_.metadata_version() + 1;
+    group_.limit_metadata_age(Duration());
 }
 
-void OffsetSync::start_at(const Assignment& assignment) {
+void OffsetSync::start_at(const Assignment& assignment, const Uuid& topic_id) {
     unstarted_.erase(assignment.partition);
     lowest_.erase(assignment.partition);
-    consumer_.add(assignment);
+    consumer_.add(assignment, topic_id);
 }
 
 void OffsetSync::rewind(const TopicPartition& partition, Offset lowest) {
+    const Uuid topic_id = consumer_.topic_id(partition, lowest);
     stop(partition);
     start_at_committed(partition);
-    lowest_[partition] = lowest;
+    lowest_[partition] = {.offset = lowest, .topic_id = topic_id};
     group_.wake();
 }
 
@@ -138,6 +155,8 @@ void OffsetSync::look_up() {
         is_waiting_ = false;
         group_.wake();
         if (!offsets) {
+            if (offsets.error().code == WireError::unknown_topic_id)
+                group_.limit_metadata_age(group_.cluster.config().retry_backoff);
             look_up_not_before_ = group_.fail(offsets.error());
             return;
         }
@@ -145,18 +164,25 @@ void OffsetSync::look_up() {
             if (unstarted_.contains(partition)) start_with(partition, *offsets);
         }
     };
-    fetch_offsets(group_.link, unstarted_, group_.short_timeout(), gate_.wrap(std::move(found)));
+    fetch_offsets(group_.link,
+                  group_.cluster.view(),
+                  unstarted_,
+                  group_.short_timeout(),
+                  gate_.wrap(std::move(found)));
 }
 
 void OffsetSync::start_with(const TopicPartition& partition, const CommittedOffsets& offsets) {
     const auto found = offsets.find(partition);
     // A former coordinator lacks the latest commits, and `latest` would skip an aborted first poll.
     if (const auto lowest = lowest_.find(partition); lowest != lowest_.end()) {
-        if (found == offsets.end() || found->second.offset < lowest->second)
-            return start_at({partition, lowest->second});
+        const CommittedOffset bound = lowest->second;
+        if (found == offsets.end() || is_below(found->second, bound))
+            return start_at({partition, bound.offset}, bound.topic_id);
     }
-    if (found != offsets.end())
-        return start_at({partition, found->second.offset, found->second.leader_epoch});
+    if (found != offsets.end()) {
+        const CommittedOffset& committed = found->second;
+        return start_at({partition, committed.offset, committed.leader_epoch}, committed.topic_id);
+    }
     switch (group_.config.fetching.out_of_range) {
         case OutOfRange::earliest:
             return start_at({partition, Earliest{}});

@@ -25,7 +25,7 @@ public:
 
     // Begin and end the fetching of a partition.
     void start_at_committed(const TopicPartition& partition);
-    void start_at(const Assignment& assignment);
+    void start_at(const Assignment& assignment, const Uuid& topic_id = {});
     void rewind(const TopicPartition& partition, Offset lowest);
     void stop(const TopicPartition& partition);
 
@@ -55,8 +55,9 @@ private:
     std::deque<Commit> commits_;
     PartitionSet unstarted_;
     // Lower bounds for the start of those partitions in unstarted_ that were read before.
-    GroupOffsets lowest_;
-    bool is_waiting_ = false;  // a request is in flight
+    CommittedOffsets lowest_;
+    std::uint64_t awaited_metadata_version_ = 0;  // for the ids of the topics in unstarted_
+    bool is_waiting_ = false;                     // a request is in flight
     Instant commit_not_before_;
     Instant look_up_not_before_;
     runtime::Gate gate_;

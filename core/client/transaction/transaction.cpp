@@ -277,6 +277,9 @@ void Transaction::send_offsets(const GroupCommit& commit, ClientDone<void> done)
     });
 }
 
+// Only an id keeps the offset of a deleted topic from counting for a new one with its name. Version
+// 6 has ids (KIP-1319), but needs transaction.version 2. A request has either names or ids, so the
+// offsets without an id go first, in one of their own.
 void Transaction::commit_offsets(const GroupCommit& commit) {
     using protocol::TxnOffsetCommitRequest;
     if (!group_link_ || group_link_->key() != commit.group_id)
@@ -288,15 +291,27 @@ void Transaction::commit_offsets(const GroupCommit& commit) {
                                    .generation_id_or_member_epoch = commit.committer.generation,
                                    .member_id = commit.committer.member_id,
                                    .group_instance_id = commit.committer.instance_id};
+    const auto has_id = [this](const CommittedOffset& one) {
+        return bumps_epoch_ && !one.topic_id.is_zero();
+    };
+    const bool uses_ids =
+        std::ranges::all_of(commit.offsets, has_id, &CommittedOffsets::value_type::second);
+    GroupCommit rest{commit.group_id, commit.committer, {}};
     for (const auto& [partition, committed] : commit.offsets) {
-        if (request.topics.empty() || request.topics.back().name != partition.topic)
-            request.topics.push_back({.name = partition.topic});
+        if (has_id(committed) != uses_ids) {
+            rest.offsets[partition] = committed;
+            continue;
+        }
+        if (request.topics.empty() || request.topics.back().name != partition.topic ||
+            (uses_ids && request.topics.back().topic_id != committed.topic_id))
+            request.topics.push_back({.name = partition.topic, .topic_id = committed.topic_id});
         request.topics.back().partitions.push_back(
             {partition.partition, committed.offset, committed.leader_epoch, std::string()});
     }
     // Versions below 3 have no member id, so they would not fence a member that was removed.
     rpc::SendOptions sending = options(bumps_epoch_ ? 5 : 4);
     sending.version_min = protocol::Version(bumps_epoch_ ? 5 : 3);
+    if (uses_ids) sending.version_max = protocol::Version(6);
     const auto attempt = [this, request, sending](ClientDone<void> done) {
         group_link_->send(
             request,
@@ -307,8 +322,11 @@ void Transaction::commit_offsets(const GroupCommit& commit) {
             });
     };
     // Posted, because the application's next call may replace the link that has called us.
-    retries_.run<void>(attempt, [this](const Result& result) {
-        cluster_.runtime().executor.post(gate_.wrap([this, result] { finish_offsets(result); }));
+    retries_.run<void>(attempt, [this, rest](const Result& result) {
+        cluster_.runtime().executor.post(gate_.wrap([this, rest, result] {
+            if (result && !rest.offsets.empty()) return commit_offsets(rest);
+            finish_offsets(result);
+        }));
     });
 }
 

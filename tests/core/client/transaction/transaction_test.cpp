@@ -91,6 +91,25 @@ protected:
         return poll(consumer);
     }
 
+    // Replaces the topic "in" by one with the records "x" and "y", while the client is paused.
+    void recreate_input() {
+        std::optional<runtime::Runtime> other;
+        world_.pause(client_);
+        world_.start(world_.add_node({.name = "operator"}, [&other](const auto& runtimes) {
+            other.emplace(runtimes.front());
+            return std::make_unique<ClientNode>();
+        }));
+        world_.run_for(Duration::milliseconds(10));
+        Admin admin(*other, cluster_);
+        EXPECT_TRUE(result_of<void>([&](auto done) { admin.delete_topic("in", std::move(done)); }));
+        EXPECT_TRUE(result_of<CreatedTopic>([&](auto done) {
+            admin.create_topic({.name = "in", .partition_count = 1}, std::move(done));
+        }));
+        Producer producer(*other, cluster_, {});
+        EXPECT_TRUE(store(producer, "x") && store(producer, "y"));
+        world_.resume(client_);
+    }
+
     ProcessorConfig processor_config() const {
         return {{.topics = {"in"}}, {.group_id = "billing"}, {.transactional_id = "copy"}};
     }
@@ -227,6 +246,55 @@ TEST_F(TransactionTest, AProcessorStartsAgainInATopicThatWasRecreated) {
     EXPECT_TRUE(store(producers_.emplace_back(*runtime_, cluster_, config_), "new"));
 
     EXPECT_THAT(poll(processor), ElementsAre("new"));
+}
+
+TEST_F(TransactionTest, RefusesAnOffsetOfADeletedTopicAlsoBesideOneWithoutAnId) {
+    Processor processor(*runtime_, cluster_, processor_config());
+    EXPECT_TRUE(store(producers_.emplace_back(*runtime_, cluster_, config_), "old"));
+    EXPECT_THAT(poll(processor), ElementsAre("old"));
+    GroupCommit late = *processor.consumer().prepare_commit(processor.consumer().positions());
+    late.offsets[{"out", PartitionIndex(0)}] = {Offset(0)};
+    Producer& producer = start();
+    recreate_input();
+
+    const Result sent =
+        result_of<void>([&](auto done) { producer.send_offsets(late, std::move(done)); });
+
+    ASSERT_FALSE(sent);
+    EXPECT_EQ(sent.error().code, protocol::WireError::unknown_topic_id);
+    EXPECT_FALSE(commit(producer));
+}
+
+TEST_F(TransactionTest, AFetchedOffsetOfADeletedTopicSkipsNothingInTheNewOne) {
+    Processor first(*runtime_, cluster_, processor_config());
+    EXPECT_TRUE(store(producers_.emplace_back(*runtime_, cluster_, config_), "old"));
+    EXPECT_THAT(poll(first), ElementsAre("old"));
+    EXPECT_TRUE(call(first, &Processor::commit) && call(first, &Processor::close));
+    Processor second(*runtime_, cluster_, processor_config());
+    const auto has_offset = [&second] { return !second.consumer().positions().empty(); };
+
+    const auto records = result_of<std::vector<ConsumedRecord>>([&](auto done) {
+        second.poll(100, Duration::seconds(20), std::move(done));
+        EXPECT_TRUE(world_.run_until(has_offset, Duration::seconds(10)));
+        recreate_input();
+    });
+
+    EXPECT_EQ(records->size(), 2U);
+}
+
+TEST_F(TransactionTest, AnAbortedPollOfADeletedTopicSkipsNothingInTheNewOne) {
+    Processor processor(*runtime_, cluster_, processor_config());
+    Producer plain(*runtime_, cluster_, {});
+    EXPECT_TRUE(store(plain, "a"));
+    EXPECT_THAT(poll(processor), ElementsAre("a"));
+    EXPECT_TRUE(call(processor, &Processor::commit));
+    EXPECT_TRUE(store(plain, "b"));
+    EXPECT_THAT(poll(processor), ElementsAre("b"));
+
+    recreate_input();
+    world_.run_for(Duration::seconds(2));
+
+    EXPECT_THAT(poll(processor), ElementsAre("x", "y"));
 }
 
 TEST_F(TransactionTest, AProcessorCannotCommitAfterARejectedResult) {
