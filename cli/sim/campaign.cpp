@@ -167,13 +167,19 @@ std::string inconclusive_text(const Counts& effects, const Counts& marks) {
     return text;
 }
 
-std::optional<SeedRange> parse_seeds(std::string_view text) {
-    const std::size_t dots = text.find("..");
-    if (dots == std::string_view::npos) return std::nullopt;
-    const auto first = parse_number<std::uint64_t>(text.substr(0, dots));
-    const auto last = parse_number<std::uint64_t>(text.substr(dots + 2));
-    if (!first || !last || *first > *last) return std::nullopt;
-    return SeedRange{*first, *last};
+Expected<SeedRange, InputError> parse_seeds(std::string_view text, std::uint64_t first) {
+    if (const std::size_t dots = text.find(".."); dots != std::string_view::npos) {
+        const auto low = parse_number<std::uint64_t>(text.substr(0, dots));
+        const auto high = parse_number<std::uint64_t>(text.substr(dots + 2));
+        if (low && high && *low <= *high) return SeedRange{*low, *high};
+    } else if (const auto count = parse_number<std::uint64_t>(text)) {
+        if (*count > 0 && *count - 1 <= UINT64_MAX - first)
+            return SeedRange{first, first + *count - 1};
+    }
+    return Unexpected{InputError{"--seeds",
+                                 fmt::format("'{}' is neither a count nor a range", text),
+                                 "N or A..B, for example 1000 or 501..1000",
+                                 {}}};
 }
 
 ExitCode run_campaign(const sim::Scenario& scenario, SeedRange seeds, int jobs, Output output) {

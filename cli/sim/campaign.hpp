@@ -4,6 +4,8 @@
 // reported as a finding, and the other seeds still run.
 
 #include "cli/common/exit_code.hpp"
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/specification/property_result.hpp"
 
@@ -22,8 +24,9 @@ struct SeedRange {
     std::uint64_t last = 1;
 };
 
-// Parses "A..B". Empty unless A <= B.
-std::optional<SeedRange> parse_seeds(std::string_view text);
+// Parses the option --seeds of any command: "A..B" with A <= B, or a positive count of seeds that
+// begin at `first`.
+Expected<SeedRange, InputError> parse_seeds(std::string_view text, std::uint64_t first = 1);
 
 using Counts = std::map<std::string, std::uint64_t>;
 

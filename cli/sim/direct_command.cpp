@@ -187,10 +187,7 @@ ExitCode print_first_failure(const direct::ExploreOptions& options,
 template <direct::Model M>
 ExitCode explore_seeds(const direct::ExploreOptions& options, const DirectFlags& flags) {
     const auto seeds = parse_seeds(flags.seeds);
-    if (!seeds) {
-        return complain(direct_path<M>(),
-                        fmt::format("--seeds: '{}' is not a range; expected A..B", flags.seeds));
-    }
+    if (!seeds) return complain(direct_path<M>(), seeds.error());
     if (flags.is_shrunk || flags.is_traced) return print_first_failure<M>(options, *seeds, flags);
     const RunSeed run = [&](std::uint64_t seed) {
         return json_line_of(direct::explore<M>(options, seed));
@@ -253,7 +250,7 @@ void add_model_flags(CLI::App& command, DirectFlags& flags) {
     auto* const seed = command.add_option("--seed N",
                                           flags.seed,
                                           "Run one seed, and print its commands if it fails");
-    command.add_option("--seeds A..B", flags.seeds, "Run all seeds from A to B")
+    command.add_option("--seeds N|A..B", flags.seeds, "Run the seeds 1 to N, or A to B")
         ->capture_default_str()
         ->excludes(seed);
     command.add_option("--jobs N", flags.jobs, "Parallel processes for --seeds")

@@ -3,6 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/messages.hpp"
+#include "cli/sim/campaign.hpp"
 #include "cli/sim/exhibits/matrix.hpp"
 #include "cli/sim/explore/results.hpp"
 #include "cli/sim/workers.hpp"
@@ -14,6 +15,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <optional>
 
 namespace glasslog::cli {
 namespace {
@@ -25,7 +27,7 @@ struct ExhibitFlags {
     std::string printed;
     std::string trace;
     std::string out;
-    std::uint64_t seed_count = 0;
+    std::string seeds = "0";
     int job_count = 2;
     int seconds = 60;
     bool is_corrected = false;
@@ -134,7 +136,7 @@ Outcome run_exhibit(const ExhibitFlags& flags, const std::vector<Exhibit>& exhib
 }
 
 // Returns "" if the exhibit is in order.
-std::string problem_of(const Exhibit& exhibit, std::uint64_t seed_count) {
+std::string problem_of(const Exhibit& exhibit, const std::optional<SeedRange>& seeds) {
     const auto wrong = specimen_of(exhibit, Variant::wrong);
     const auto corrected = specimen_of(exhibit, Variant::corrected);
     if (!wrong || !corrected) return (wrong ? corrected : wrong).error().text();
@@ -142,17 +144,20 @@ std::string problem_of(const Exhibit& exhibit, std::uint64_t seed_count) {
         return fmt::format("{} is not violated: {}", exhibit.detector, bug.verdict);
     if (const Showing mended = corrected->show(); !mended.holds)
         return "it also fails when it is corrected: " + mended.verdict;
-    for (std::uint64_t seed = 1; seed <= seed_count; ++seed) {
+    if (!seeds) return {};
+    for (std::uint64_t seed = seeds->first;; ++seed) {
         if (const auto violation = corrected->attempt({"portfolio", seed}))
             return fmt::format("seed {} of its corrected search fails: {}", seed, *violation);
+        if (seed == seeds->last) return {};
     }
-    return {};
 }
 
 Outcome check_exhibits(const ExhibitFlags& flags, const std::vector<Exhibit>& exhibits) {
+    std::optional<SeedRange> seeds;
+    if (flags.seeds != "0") seeds = TRY(parse_seeds(flags.seeds));
     std::size_t good_count = 0;
     const auto run = [&](std::uint64_t job) {
-        std::string problem = problem_of(exhibits[job], flags.seed_count);
+        std::string problem = problem_of(exhibits[job], seeds);
         std::ranges::replace(problem, '\n', ' ');
         return problem;
     };
@@ -261,8 +266,7 @@ void add_exhibits_command(CLI::App& sim, Action& action) {
 
     command = exhibits->add_subcommand("check", "Check that each fails with its bug, and only so");
     command->add_option("names", flags->names, "Exhibits (default: all)");
-    command->add_option("--seeds N", flags->seed_count, "Random runs of each without its bug")
-        ->check(CLI::Range(0, 1'000'000));
+    command->add_option("--seeds N|A..B", flags->seeds, "Random runs of each without its bug");
     command->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
     command->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");

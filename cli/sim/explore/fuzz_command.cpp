@@ -167,7 +167,7 @@ void add_fuzz_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<FuzzFlags>();
     add_search_options(*command,
                        flags->search,
-                       "Number of scenarios (default: 1000; no limit with --minutes)");
+                       "Seeds, one for each scenario (default: 1000; no limit with --minutes)");
     command->add_option("--focus SUBJECT", flags->focus, "Give every scenario this feature");
     command->add_option("--mistake NAME",
                         flags->mistake,

@@ -133,11 +133,7 @@ ExitCode run(const SimFlags& flags) {
     if (!apart) return complain("sim", apart.error());
     if (flags.seeds.empty()) return run_one(*scenario, flags);
     const auto seeds = parse_seeds(flags.seeds);
-    if (!seeds)
-        return complain(
-            "sim",
-            fmt::format("--seeds: '{}' is not a range; expected A..B, for example 1..1000",
-                        flags.seeds));
+    if (!seeds) return complain("sim", seeds.error());
     if (!flags.trace.empty())
         return complain("sim", "--trace: cannot be used with --seeds; use --seed N");
     const Output text = flags.lists_properties ? Output::full_text : Output::text;
@@ -191,12 +187,11 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
     auto* seed = command->add_option("--seed N",
                                      flags->seed,
                                      "Random seed (default: the one in the scenario)");
-    auto* seeds =
-        command
-            ->add_option("--seeds A..B",
-                         flags->seeds,
-                         "Run all seeds from A to B, and list the findings: the seeds that fail")
-            ->excludes(seed);
+    auto* seeds = command
+                      ->add_option("--seeds N|A..B",
+                                   flags->seeds,
+                                   "Run the seeds 1 to N, or A to B, and list those that fail")
+                      ->excludes(seed);
     add_strategy_option(*command, flags->strategy, "Repeat a run of glasslog sim explore")
         ->excludes(seeds);
     command->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")

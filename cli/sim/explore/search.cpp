@@ -1,6 +1,7 @@
 #include "cli/sim/explore/search.hpp"
 
 #include "cli/common/messages.hpp"
+#include "cli/sim/campaign.hpp"
 #include "cli/sim/explore/commands.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/os_clock.hpp"
@@ -92,10 +93,33 @@ Expected<Duration, InputError> parse_minutes(const std::string& text) {
                                  {}}};
 }
 
+Expected<void, InputError> apply_seeds(const SearchFlags& flags, Exploration& exploration) {
+    exploration.first_seed = flags.first_seed.value_or(1);
+    if (!flags.minutes.empty()) exploration.seed_count = searched_seeds_max;
+    if (!flags.seeds) return {};
+    const SeedRange seeds = TRY(parse_seeds(*flags.seeds, exploration.first_seed));
+    if (flags.first_seed && seeds.first != *flags.first_seed) {
+        return Unexpected{
+            InputError{"--first-seed",
+                       fmt::format("the range {} begins at another seed", *flags.seeds),
+                       "a count in --seeds",
+                       {}}};
+    }
+    if (seeds.first == 0 || seeds.last > std::uint64_t{INT64_MAX} ||
+        seeds.last - seeds.first >= std::uint64_t{searched_seeds_max}) {
+        return Unexpected{
+            InputError{"--seeds",
+                       fmt::format("'{}' is out of range", *flags.seeds),
+                       fmt::format("at most {} seeds, from 1 to {}", searched_seeds_max, INT64_MAX),
+                       {}}};
+    }
+    exploration.first_seed = seeds.first;
+    exploration.seed_count = seeds.last - seeds.first + 1;
+    return {};
+}
+
 Expected<void, InputError> apply_search_flags(const SearchFlags& flags, Exploration& exploration) {
-    exploration.first_seed = flags.first_seed;
-    exploration.seed_count = flags.seed_count.value_or(
-        flags.minutes.empty() ? exploration.seed_count : searched_seeds_max);
+    TRY(apply_seeds(flags, exploration));
     exploration.part = TRY(parse_part(flags.part));
     exploration.job_count = flags.job_count;
     exploration.cpu_time_max = Duration::seconds(flags.run_seconds);
@@ -110,9 +134,8 @@ void add_summary_flags(CLI::App& command, SummaryFlags& flags) {
 }
 
 void add_search_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds) {
-    command.add_option("--seeds N", flags.seed_count, about_seeds)
-        ->check(CLI::Range(1, searched_seeds_max));
-    command.add_option("--first-seed N", flags.first_seed, "The first of these seeds (default: 1)")
+    command.add_option("--seeds N|A..B", flags.seeds, about_seeds);
+    command.add_option("--first-seed N", flags.first_seed, "The first of N seeds (default: 1)")
         ->check(CLI::Range(1, INT64_MAX - searched_seeds_max));
     command.add_option("--minutes M", flags.minutes, "Stop after this time, such as 0.5 or 60");
     command.add_option("--jobs J", flags.job_count, "Parallel processes (default: 2)")

@@ -20,8 +20,8 @@ struct SummaryFlags {
 };
 
 struct SearchFlags {
-    std::optional<std::uint64_t> seed_count;
-    std::uint64_t first_seed = 1;
+    std::optional<std::string> seeds;
+    std::optional<std::uint64_t> first_seed;
     std::string minutes;
     int job_count = 2;
     int run_seconds = 600;
