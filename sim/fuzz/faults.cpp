@@ -125,6 +125,14 @@ std::string_view name_of_kind(const Step& step) {
     return {};
 }
 
+// A negative number counts from the end of the log, and no number stands for that end.
+bool trims_near_end(const Step& step) {
+    const auto* const request = std::get_if<AdminStep>(&step);
+    if (request == nullptr || request->kind->operation != AdminOperation::delete_records)
+        return false;
+    return !request->number || (*request->number < 0 && *request->number >= -8);
+}
+
 FaultKinds brief_process_faults(bool may_lose_data) {
     FaultKinds kinds{&sim::kind_of(Crash{}),
                      &sim::kind_of(CrashAt{}),
@@ -149,7 +157,10 @@ FaultKinds brief_link_faults() {
 class FaultDrawer {
 public:
     FaultDrawer(const Plan& plan, Dice& dice, Scenario& scenario)
-        : plan_(plan), dice_(dice), scenario_(scenario), may_lose_data_(dice.percent(55)) {}
+        : plan_(plan),
+          dice_(dice),
+          scenario_(scenario),
+          may_lose_data_(dice.percent(plan.has(Feature::deleted_records) ? 70 : 55)) {}
 
     // Some bugs need a cluster that makes steady progress, so a calm run has only aimed faults.
     void add_faults(const Phase& phase) {
@@ -339,8 +350,10 @@ public:
         std::vector<const Branch*> chosen;
         for (const auto& [kind, branches] : by_kind)
             chosen.push_back(dice_.percent(50) ? branches.back() : dice_.pick(branches));
-        for (const Branch* const branch : dice_.some(chosen, 1 + dice_.below(3)))
-            add_sequel(*branch, may_lose_data_ && dice_.percent(60));
+        for (const Branch* const branch : dice_.some(chosen, 1 + dice_.below(3))) {
+            const bool loses_power = may_lose_data_ && dice_.percent(60);
+            dice_.percent(35) ? interrupt(*branch, loses_power) : add_sequel(*branch, loses_power);
+        }
     }
 
     // A request for one partition changes several files, which are synced at different times.
@@ -355,6 +368,27 @@ public:
         }
         for (const Branch* const branch : dice_.some(requests, 1 + dice_.below(3)))
             add_sequel(*branch, true);
+    }
+
+    // The log start moves over records that are not synced yet. A checkpoint saves it, and then the
+    // power loss takes these records, so that the log ends below its start.
+    void add_power_losses_after_trims() {
+        if (!may_lose_data_) return;
+        std::map<std::pair<std::string, std::int32_t>, const Branch*> last_trims;
+        for (const Branch& branch : scenario_.branches) {
+            if (!trims_near_end(branch.step) || holders_of(scenario_, branch.step).empty())
+                continue;
+            const auto& request = std::get<AdminStep>(branch.step);
+            if (branch.time + plan_.patience / 4 < plan_.end())
+                last_trims[{request.topic, *request.partition}] = &branch;
+        }
+        std::vector<const Branch*> trims;
+        for (const auto& [partition, branch] : last_trims)
+            trims.push_back(branch);
+        for (const Branch* const branch : dice_.some(trims, 1 + dice_.below(2))) {
+            const Duration delay = dice_.between(plan_.patience / 8, plan_.patience / 2);
+            strike_holder(*branch, delay, sim::kind_of(PowerLoss{}));
+        }
     }
 
     // A `restore` is skipped until its server has a backup.
@@ -374,16 +408,34 @@ public:
     }
 
 private:
-    // A client acts when it is back. The server mostly returns soon, and so gets its role again.
+    // The change is in memory after milliseconds, and in a checkpoint only much later.
     void add_sequel(const Branch& branch, bool loses_power) {
-        Duration time = branch.time + dice_.between(plan_.patience / 16, plan_.patience / 2);
+        const Duration delay = dice_.percent(30)
+                                   ? dice_.magnitude(instant_fault_time, plan_.patience / 16)
+                                   : dice_.between(plan_.patience / 16, plan_.patience / 2);
+        strike_holder(branch, delay, loses_power ? sim::kind_of(PowerLoss{}) : stop_or_crash());
+    }
+
+    // The server ends between two of the next few changes of its files.
+    void interrupt(const Branch& branch, bool loses_power) {
+        const FaultKind& kind = loses_power ? sim::kind_of(PowerLossAt{}) : sim::kind_of(CrashAt{});
+        if (!strike_holder(branch, instant_fault_time, kind)) return;
+        std::vector<FaultArgument>& values = scenario_.timed_faults.back().step.values;
+        values.at(0) = static_cast<std::int64_t>(CountedStep::disk_change);
+        values.at(1) = dice_.magnitude(1, 16);
+    }
+
+    // A client acts when it is back. The server mostly returns soon, and so gets its role again.
+    // Returns false if the scenario ends first.
+    bool strike_holder(const Branch& branch, Duration delay, const FaultKind& kind) {
+        Duration time = branch.time + delay;
         if (const auto* const fault = std::get_if<FaultStep>(&branch.step))
             time = time + fault->lasting.value_or(Duration());
-        if (time >= plan_.end()) return;
-        const FaultKind& kind = loses_power ? sim::kind_of(PowerLoss{}) : stop_or_crash();
+        if (time >= plan_.end()) return false;
         const Duration lasting = dice_.magnitude(plan_.patience / 32, plan_.patience);
         const std::vector<std::string> roles = holders_of(scenario_, branch.step);
         add_at(time, kind, dice_.pick(roles), lasting);
+        return true;
     }
 
     std::vector<Duration> times_of_operator() const {
@@ -707,6 +759,7 @@ void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     }
     if (dice.percent(60)) drawer.add_sequels();
     if (dice.percent(70)) drawer.add_power_losses_after_requests();
+    if (dice.percent(80)) drawer.add_power_losses_after_trims();
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
 }
 

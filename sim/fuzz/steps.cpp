@@ -85,9 +85,21 @@ public:
         return episode;
     }
 
+    // The name stays unused, so nothing ends a wait for the topic by accident. The cluster must
+    // still have work afterwards, so the last topic with a producer gets a successor.
     Episode remove_topic() {
-        if (written_topics().size() < 2) return {};
-        return only(RemoveStep{RemoveStep::What::topic, any_topic().name});
+        Episode episode;
+        if (written_topics().size() < 2) {
+            Scenario after = setup_;
+            after.topics.push_back(draw_topic(plan_, dice_, setup_));
+            const LoadSpec producer{.client = unused_name(after, "n"),
+                                    .topic = after.topics.back().name,
+                                    .work = ProduceLoad()};
+            episode = {{Duration(), AddTopicStep{after.topics.back()}},
+                       {Duration(), AddLoadStep{draw_again(plan_, dice_, after, producer)}}};
+        }
+        episode.push_back({Duration(), RemoveStep{RemoveStep::What::topic, topic_in_use()}});
+        return episode;
     }
 
     // The step counts from the end of each log, so it fits whatever has been written.
@@ -393,7 +405,7 @@ public:
                              dice_.magnitude(1, 32) - 1});
     }
 
-    // The denial ends soon, because the loads must be able to finish.
+    // Most denials end soon, because a load that stays denied need not finish its work.
     Episode deny() {
         if (!setup_.security.has_acls) return {};
         const protocol::Acl acl{
@@ -401,6 +413,7 @@ public:
             .principal = dice_.pick({"User:ana", "User:bia"}),
             .operation = dice_.pick({protocol::AclOperation::read, protocol::AclOperation::write}),
             .permission = protocol::Permission::deny};
+        if (dice_.percent(25)) return only(AclStep{acl, true});
         return {{Duration(), AclStep{acl, true}}, {pause(), AclStep{acl, false}}};
     }
 
@@ -462,6 +475,18 @@ private:
     const TopicSpec& any_topic() {
         const std::vector<const TopicSpec*> topics = written_topics();
         return topics.empty() ? setup_.topics.front() : *dice_.pick(topics);
+    }
+
+    // Prefers a topic to which transactions and groups refer, because their state outlives it.
+    std::string topic_in_use() {
+        std::vector<std::string> names{any_topic().name};
+        for (const TopicSpec* const topic : written_topics()) {
+            for (const LoadSpec& load : setup_.loads) {
+                const bool has_state = is_in_group(load) || transactions_of(load) != nullptr;
+                if (has_state && load.topic == topic->name) names.push_back(topic->name);
+            }
+        }
+        return dice_.pick(names);
     }
 
     std::string any_partition(const TopicSpec& topic) {
@@ -631,6 +656,8 @@ std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan,
         for (int left = dice.pick({0, 0, 1, 1, 2}); left > 0; --left)
             aim(plan.draw_late_moment(dice), restart);
     }
+    if (plan.has(Feature::topic_changes) && dice.percent(plan.has(Feature::transactions) ? 60 : 25))
+        aim(plan.draw_late_moment(dice), &Operator::remove_topic);
     return episodes;
 }
 

@@ -164,6 +164,21 @@ TEST(GeneratorTest, AnOperatorOftenMovesOnePartitionManyTimes) {
     EXPECT_GT(std::ranges::count_if(sample(), has_routine), std::ssize(sample()) / 20);
 }
 
+TEST(GeneratorTest, ATopicOfATransactionalProducerOftenStaysDeleted) {
+    const auto has_removal = [](const Scenario& scenario) {
+        return std::ranges::any_of(scenario.branches, [&](const Branch& branch) {
+            const auto* const step = std::get_if<RemoveStep>(&branch.step);
+            return std::ranges::any_of(scenario.loads, [&](const LoadSpec& load) {
+                const auto* const work = std::get_if<ProduceLoad>(&load.work);
+                return step != nullptr && step->name == load.topic && work != nullptr &&
+                       work->transaction_records > 0;
+            });
+        });
+    };
+
+    EXPECT_GT(std::ranges::count_if(sample(), has_removal), std::ssize(sample()) / 40);
+}
+
 TEST(GeneratorTest, KnowsWhichServersHoldWhatAStepChanges) {
     const Scenario scenario = parsed(
         "cluster brokers 2 controllers 1\ntopic t partitions 2 replicas 2\n"
