@@ -97,7 +97,14 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     // election, and asserts that.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
     auto change = change_partition({topic.id, index}, *before, {}, scope_of(topic, kind));
-    if (!change) {
+    // A change need not be the election: it can also end a reassignment whose added replica has won
+    // an unclean election. The scenario `election-that-only-ends-a-move` checks it.
+    const auto elects = [&] {
+        const NodeId preferred = change->replicas.value_or(before->replicas).front();
+        const bool has_new_leader = change->leader > no_node && change->leader != before->leader;
+        return has_new_leader || change->leader == preferred;
+    };
+    if (!change || !elects()) {
         return is_preferred ? Outcome{WireError::preferred_leader_not_available,
                                       "the preferred leader is not available"}
                             : Outcome{WireError::eligible_leaders_not_available,
