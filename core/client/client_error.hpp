@@ -32,6 +32,10 @@ struct ClientError {
     runtime::Endpoint peer = {};                // set with Cause::unreachable
     bool is_of_transaction = false;             // it concerns a transaction's coordinator
 
+    // A producer sets this for a record that it has sent without getting a definite answer. If it
+    // is false, the application can send the record again without causing a duplicate.
+    bool may_be_stored = false;
+
     // "NOT_LEADER_OR_FOLLOWER: orders-0: …"
     std::string text() const;
 };

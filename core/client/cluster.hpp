@@ -10,6 +10,7 @@
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,6 +20,8 @@
 
 namespace glasslog::client {
 
+struct NewRecord;
+
 struct ClusterConfig {
     std::vector<runtime::Endpoint> bootstrap;  // at least one
     std::string client_id = "glasslog";
@@ -27,6 +30,9 @@ struct ClusterConfig {
     Duration metadata_age_max = Duration::seconds(300);  // metadata.max.age.ms
     bool allow_topic_creation = false;                   // by a Metadata request
     std::size_t in_flight_count_max = 5;                 // requests of one connection
+
+    // Sees each record that a Producer accepts, like an interceptor of the Java client (KIP-42).
+    std::function<void(const NewRecord&)> on_record = {};
 };
 
 template <typename T>

@@ -259,13 +259,16 @@ void StorageChecks::conclude() {
 
 void StorageChecks::conclude_producers() {
     ProducerIdUnique ids;
+    std::map<std::string, ContentCounts> unmatched = history_.unnumbered_by_topic();
     for (const auto& [name, partition] : model_.partitions()) {
         const UncompactedLog& log = partition.records;
         if (name.topic.starts_with("__") || log.batches().empty()) continue;
         const auto numbered_count = std::ranges::count_if(log.batches(), [](const auto& batch) {
             return batch.facts.base_sequence != no_sequence;
         });
-        note(property::no_duplicate_in_log, partition, no_duplicate_record(log));
+        note(property::no_duplicate_in_log,
+             partition,
+             no_duplicate_record(log, unmatched[name.topic]));
         report_.compared(property::no_duplicate_in_log, std::ssize(log.batches()) - 1);
         if (numbered_count == 0) continue;
         note(property::sequence_contiguous, partition, sequences_contiguous(log));

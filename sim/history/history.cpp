@@ -2,6 +2,7 @@
 
 #include "core/base/random.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/client/client_error.hpp"
 
 #include <fmt/format.h>
 
@@ -14,6 +15,13 @@ namespace glasslog::sim {
 
 std::uint64_t hash_of(const std::optional<Bytes>& bytes) {
     return bytes ? StableHash().add(bytes->view()).value() : 0;
+}
+
+std::uint64_t hash_with_header(std::uint64_t hash,
+                               std::string_view key,
+                               std::optional<ByteView> value) {
+    const std::uint64_t value_hash = value ? StableHash().add(*value).value() : 0;
+    return StableHash().add(hash).add(key).add(value_hash).value();
 }
 
 namespace {
@@ -128,6 +136,22 @@ void History::failed(const std::string& name, std::int64_t number) {
     ++producer.failed;
     journal_.add({JournalEntry::What::answered, name, name, number});
     notify();
+}
+
+void History::failed(const std::string& name,
+                     std::int64_t number,
+                     const client::ClientError& error) {
+    producers_[name].records[static_cast<std::size_t>(number)].may_be_stored = error.may_be_stored;
+    failed(name, number);
+}
+
+void History::sent_unnumbered(const client::NewRecord& record) {
+    std::uint64_t headers_hash = 0;
+    for (const auto& [key, value] : record.headers) {
+        const auto view = value ? std::optional(value->view()) : std::nullopt;
+        headers_hash = hash_with_header(headers_hash, key, view);
+    }
+    ++unnumbered_[record.topic][{hash_of(record.value), headers_hash}];
 }
 
 // Jepsen's consumers never receive aborted records.

@@ -17,7 +17,12 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+namespace glasslog::client {
+struct ClientError;
+}
 
 namespace glasslog::sim {
 
@@ -40,6 +45,7 @@ struct ProducedRecord {
     Offset offset = no_offset;  // as acked
     Instant sent_at = {};
     Delivery delivery = {};
+    bool may_be_stored = true;  // false if its producer has reported that it has certainly failed
 };
 
 // The hash of the last value of each key, by the hash of the key. A tombstone removes its key.
@@ -47,6 +53,14 @@ using KeyTable = std::map<std::uint64_t, std::uint64_t>;
 
 // Hashes a key or a value. Returns 0 if it is null.
 std::uint64_t hash_of(const std::optional<Bytes>& bytes);
+
+// Adds a header to the hash of the headers before it, which begins as 0.
+std::uint64_t hash_with_header(std::uint64_t hash,
+                               std::string_view key,
+                               std::optional<ByteView> value);
+
+// Numbers of records, by the hashes of their value and of their headers.
+using ContentCounts = std::map<std::pair<std::uint64_t, std::uint64_t>, std::int64_t>;
 
 // The records of one producer, by their number.
 struct ProducerHistory {
@@ -139,6 +153,12 @@ public:
     void set_key(const std::string& name, std::int64_t number, const client::NewRecord& record);
     void acked(const std::string& name, std::int64_t number, const client::RecordPlace& place);
     void failed(const std::string& name, std::int64_t number);
+    void failed(const std::string& name, std::int64_t number, const client::ClientError& error);
+
+    // The workload of an extension has passed the record to a producer. It may send equal ones.
+    void sent_unnumbered(const client::NewRecord& record);
+
+    const std::map<std::string, ContentCounts>& unnumbered_by_topic() const { return unnumbered_; }
 
     // --- consumers
     ConsumerHistory& consumer(const std::string& name) { return consumers_[name]; }
@@ -233,6 +253,7 @@ private:
                        Instant sent_at);
 
     std::map<std::string, ProducerHistory> producers_;
+    std::map<std::string, ContentCounts> unnumbered_;
     std::map<std::string, ConsumerHistory> consumers_;
     std::map<std::string, CreatorHistory> creators_;
     std::map<std::string, std::int64_t> changes_;
@@ -276,6 +297,7 @@ struct ProducerAudit {
     std::optional<Evidence> loss;  // "record 17, acked at orders-0 offset 12"
     std::optional<Evidence> duplicate;
     std::optional<Evidence> disorder;
+    std::optional<Evidence> stored_failure;  // a record that has certainly failed
 };
 
 ProducerAudit audit_producer(const History& history, const std::string& name);

@@ -53,6 +53,7 @@ private:
             ++audit_.in_log;
             const auto index = static_cast<std::size_t>(record.number);
             const ProducedRecord& sent = producer_.records[index];
+            if (!sent.may_be_stored) see_stored_failure(partition, record);
             Finding& finding = findings_[index];
             const bool is_in_place = sent.partition == partition && sent.offset == record.offset;
             finding.is_in_place = finding.is_in_place || is_in_place;
@@ -68,6 +69,21 @@ private:
             if (latest.any == nullptr || record.number > latest.any->number) latest.any = &record;
             if (is_in_place) latest.in_place = std::max(latest.in_place, record.number);
         }
+    }
+
+    // An application sends such a record again, and then has it twice. A meddler can replay a
+    // request or change the error in a response.
+    void see_stored_failure(const TopicPartition& partition, const AuditedRecord& record) {
+        const bool is_forged = history_.promises().of_topic(partition.topic).has_forged_records;
+        keep_worse(audit_.stored_failure,
+                   Evidence{.text = fmt::format("record {} of {} has certainly failed, but is at "
+                                                "{} offset {}",
+                                                record.number,
+                                                name_,
+                                                partition.text(),
+                                                record.offset),
+                            .affected = place(partition, record.offset),
+                            .excuse = is_forged ? excuse_for(LossReason::meddling) : ""});
     }
 
     void see_duplicate(const TopicPartition& partition, const AuditedRecord& copy) {

@@ -121,6 +121,10 @@ std::optional<Evidence> acked_records_kept(const History& history,
         late->summary = phrase("records are stored out of order");
         keep_worse(worst, std::move(late));
     }
+    if (std::optional<Evidence> stored = audit.stored_failure) {
+        stored->summary = phrase("a record that has certainly failed is in the log");
+        keep_worse(worst, std::move(stored));
+    }
     return worst;
 }
 

@@ -3,6 +3,7 @@
 #include "core/base/random.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "sim/history/history.hpp"
 
 #include <fmt/format.h>
 
@@ -17,6 +18,14 @@ constexpr std::size_t name_bytes_max = 100;
 
 std::uint64_t hash_of_view(const std::optional<ByteView>& bytes) {
     return bytes ? StableHash().add(*bytes).value() : 0;
+}
+
+std::uint64_t hash_of_headers(const protocol::RecordView& record) {
+    std::uint64_t hash = 0;
+    protocol::HeaderIterator headers(record);
+    for (protocol::HeaderView header; headers.next(header);)
+        hash = hash_with_header(hash, header.key, header.value);
+    return hash;
 }
 
 // The name of the load is in the value, or in a name_header() if the value is something else. The
@@ -44,7 +53,7 @@ Expected<FileBatch, std::string> read_batch(ByteView bytes) {
         batch.records.push_back({facts->base_offset + record.offset_delta,
                                  hash_of_view(record.key),
                                  hash_of_view(record.value),
-                                 hash_of_view(record.header_bytes),
+                                 hash_of_headers(record),
                                  view->timestamp_of(record)});
         if (batch.writer.empty()) batch.writer = writer_of(record);
     }

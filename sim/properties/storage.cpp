@@ -383,26 +383,35 @@ std::optional<std::string> sequence_contiguous(ProducerId producer,
                        expected);
 }
 
-std::optional<Evidence> no_duplicate_record(const UncompactedLog& log) {
-    std::map<std::pair<std::uint64_t, std::uint64_t>, Offset> first;
+// A copy that has an excuse takes nothing from the counts. Otherwise a later record that was sent
+// on purpose would be blamed for it.
+std::optional<Evidence> no_duplicate_record(const UncompactedLog& log, ContentCounts& unmatched) {
+    std::map<ContentCounts::key_type, Offset> first;
     std::map<ProducerId, Offset> forgotten_at;
+    const auto excuse_of_copy = [&](ProducerId producer, Offset original) -> std::string {
+        if (producer == no_producer_id) return "the producer is not idempotent";
+        const auto forgotten = forgotten_at.find(producer);
+        const bool is_forgotten = forgotten != forgotten_at.end() && forgotten->second > original;
+        return is_forgotten ? forgotten_producer_excuse : "";
+    };
     std::optional<Evidence> worst;
     for (const CommittedBatch& batch : log.batches()) {
         const log::BatchFacts& facts = batch.facts;
         if (facts.is_transactional) continue;
         if (batch.is_unrecognized) forgotten_at[facts.producer_id] = facts.base_offset;
         for (const FileRecord& record : batch.records) {
-            const auto [at, is_new] =
-                first.try_emplace({record.value_hash, record.headers_hash}, record.offset);
-            if (is_new) continue;
-            Evidence twice{
-                fmt::format("the record at {} is stored again at {}", at->second, record.offset)};
-            const auto forgotten = forgotten_at.find(facts.producer_id);
-            if (forgotten != forgotten_at.end() && forgotten->second > at->second)
-                twice.excuse = forgotten_producer_excuse;
-            if (facts.producer_id == no_producer_id)
-                twice.excuse = "the producer is not idempotent";
-            keep_worse(worst, std::move(twice));
+            const std::pair content{record.value_hash, record.headers_hash};
+            const auto [at, is_new] = first.try_emplace(content, record.offset);
+            std::string excuse = is_new ? "" : excuse_of_copy(facts.producer_id, at->second);
+            const auto sent = unmatched.find(content);
+            const bool was_sent = sent != unmatched.end() && sent->second > 0;
+            if (was_sent && excuse.empty()) --sent->second;
+            if (is_new || was_sent) continue;
+            keep_worse(worst,
+                       Evidence{.text = fmt::format("the record at {} is stored again at {}",
+                                                    at->second,
+                                                    record.offset),
+                                .excuse = std::move(excuse)});
         }
     }
     return worst;

@@ -52,7 +52,11 @@ NodeId Testbed::add_client(const std::string& name, ClientFactory factory) {
     const NodeId node = world().add_node(
         {.name = name, .role = trace::NodeRole::client},
         [this, factory = std::move(factory)](std::vector<runtime::Runtime> reactors) {
-            return factory(reactors.front(), context_.cluster.client_config());
+            client::ClusterConfig cluster = context_.cluster.client_config();
+            cluster.on_record = [&history = context_.history](const client::NewRecord& record) {
+                history.sent_unnumbered(record);
+            };
+            return factory(reactors.front(), cluster);
         });
     world().at(world().now(), [this, node] { world().restart(node); });
     return node;

@@ -25,7 +25,7 @@ public:
 
     struct Context {
         const Scenario& scenario;
-        const History& history;
+        History& history;
         ScenarioCluster& cluster;
         Expectations& expectations;
         Checkers& checkers;

@@ -15,7 +15,8 @@ inline constexpr Property acked_records_kept{
     .needs = Need::producers,
     .statement =
         "Every acknowledged record is in the log, at its offset and in the order of sending, and "
-        "only once if its producer is idempotent. Retention and compaction may remove it.",
+        "only once if its producer is idempotent. Retention and compaction may remove it. A "
+        "record that has certainly failed is in no log.",
     .violated = tr_later("an acknowledged record was lost")};
 
 inline constexpr Property consumed_in_order{

@@ -207,7 +207,7 @@ void ProducerProgram::settle(std::int64_t number,
         history_.acked(load_.client, number, *place);
     } else {
         settled.error = traced_error(place.error());
-        history_.failed(load_.client, number);
+        history_.failed(load_.client, number, place.error());
     }
     if (is_staged_) trace::emit(runtime_.trace, settled);
     if (!is_insisting_ || outstanding_ > 0) return;

@@ -69,7 +69,7 @@ client::ClientDone<client::RecordPlace> TransactionalProgram::acknowledgement(st
     return [this, number](const Place& place) {
         if (!place && is_flaw_of_record(place.error())) has_flawed_record_ = true;
         place ? history_.acked(load_.client, number, *place)
-              : history_.failed(load_.client, number);
+              : history_.failed(load_.client, number, place.error());
     };
 }
 
@@ -268,8 +268,9 @@ void ResultWriter::begin() {
     bool is_whole = true;
     for (const client::ConsumedRecord& input : order_->inputs) {
         auto [number, output] = next_result(input);
-        if (producer_->produce(std::move(output), acknowledgement(number))) continue;
-        history_.failed(load_.client, number);
+        const Result accepted = producer_->produce(std::move(output), acknowledgement(number));
+        if (accepted) continue;
+        history_.failed(load_.client, number, accepted.error());
         is_whole = false;
     }
     after(options_.hold, [this, is_whole] {
@@ -375,8 +376,8 @@ void ProcessorProgram::process_next() {
         trace::emit(runtime_.trace,
                     trace::kinds::RecordProcessed{member().group, topic, index, input.offset});
         auto [number, output] = next_result(input);
-        if (!processor_->produce(std::move(output), acknowledgement(number)))
-            history_.failed(load_.client, number);
+        const Result accepted = processor_->produce(std::move(output), acknowledgement(number));
+        if (!accepted) history_.failed(load_.client, number, accepted.error());
         process_next();
     });
 }

@@ -113,6 +113,7 @@ Expected<void, ClientError> Producer::Sender::produce(NewRecord record,
     if (transaction_.has_value()) TRY(transaction_->admit_record());
     buffered_bytes_ += bytes;
     ++counters_.record_count;
+    if (cluster_.config().on_record) cluster_.config().on_record(record);
     cluster_.watch(record.topic);
     Held held;
     held.pending.done = std::move(done);

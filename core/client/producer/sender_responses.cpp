@@ -195,6 +195,8 @@ void Producer::Sender::fail_records(const TopicPartition& partition,
     if (batch.may_be_stored)
         error.detail += "; a response was lost, so the records may be in the log";
     if (transaction_.has_value()) transaction_->fail(error);
+    // The transaction passes its error on to other records, to which this claim does not apply.
+    error.may_be_stored = batch.may_be_stored;
     buffered_bytes_ -= batch.counted_bytes;
     counters_.failed_count += batch.records.size();
     trace::emit(

@@ -53,7 +53,7 @@ void ModelProgram::write(const std::string& topic,
                              .headers = {name_header(load_, number)}};
     history_.set_key(load_.client, number, record);
     const auto give_up = [this, topic, number](const client::ClientError& error) {
-        history_.failed(load_.client, number);
+        history_.failed(load_.client, number, error);
         fail(fmt::format("cannot write to {}: {}", topic, error.text()));
     };
     auto answered =

@@ -61,6 +61,7 @@ protected:
     const ProducerId producer_{7};
     ProducerEpoch epoch_{0};
     Instant now_;
+    ContentCounts sent_;
     PartitionFate fate_;
     UncompactedLog log_{fate_, false};
 };
@@ -98,13 +99,35 @@ TEST_F(StoragePropertiesTest, ARetryMayBeStoredAgainOnlyAfterItsProducerHasExpir
     write(0, 10);
     wait(expiration_ms);
     write(0, 10);
-    EXPECT_EQ(judgement_of(no_duplicate_record(log_)), Judgement::is_excused);
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_, sent_)), Judgement::is_excused);
 
     write(1, 11);
     wait(expiration_ms - 1);
     write(1, 11);
 
-    EXPECT_EQ(judgement_of(no_duplicate_record(log_)), Judgement::is_violated);
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_, sent_)), Judgement::is_violated);
+}
+
+TEST_F(StoragePropertiesTest, EqualRecordsMayBeStoredAsOftenAsTheyWereSent) {
+    write(0, 10);
+    write(1, 10);
+    sent_[{10, 0}] = 2;
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_, sent_)), Judgement::holds);
+
+    epoch_ = ProducerEpoch(1);
+    write(0, 10);
+    sent_[{10, 0}] = 2;
+
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_, sent_)), Judgement::is_violated);
+}
+
+TEST_F(StoragePropertiesTest, ThePartitionsOfATopicShareTheCountOfEqualRecords) {
+    write(0, 10);
+    write(1, 10);
+    sent_[{10, 0}] = 3;
+
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_, sent_)), Judgement::holds);
+    EXPECT_EQ(judgement_of(no_duplicate_record(log_, sent_)), Judgement::is_violated);
 }
 
 TEST_F(StoragePropertiesTest, AProducerAgesFromTheAppendOfItsBatchAndNoEarlier) {

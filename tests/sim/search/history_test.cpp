@@ -1,3 +1,4 @@
+#include "core/client/producer/producer.hpp"
 #include "sim/properties/anomalies/checker.hpp"
 #include "sim/run/testbed.hpp"
 #include "tests/sim/search/support.hpp"
@@ -149,6 +150,56 @@ TEST(ExtensionTest, IsCalledAtTheEndAndCanFailTheRun) {
     EXPECT_THAT(run_scenario(scenario, 1).verdict,
                 testing::MatchesRegex("few-records violated .*: too many"));
     EXPECT_EQ(ended_at, Instant() + Duration::seconds(3));
+}
+
+// Sends the same record twenty times in two seconds.
+class Repeater final : public Program {
+public:
+    Repeater(const runtime::Runtime& runtime, const client::ClusterConfig& cluster)
+        : runtime_(runtime), producer_(runtime, cluster, {}) {}
+
+    void start() override {
+        const Bytes text = Bytes::copy_of(as_bytes("same"));
+        ignore(producer_.produce({.topic = "t", .value = text, .headers = {{"kind", text}}}, {}),
+               "the buffer is large enough");
+        if (producer_.counters().record_count == 20) return;
+        timer_ = runtime_.executor.at(runtime_.clock.now() + Duration::milliseconds(100),
+                                      [this] { start(); });
+    }
+
+private:
+    runtime::Runtime runtime_;
+    client::Producer producer_;
+    runtime::Timer timer_;
+};
+
+TEST(ExtensionTest, AWorkloadMaySendEqualRecordsButNoRetryMayBeStored) {
+    const auto attach = [](Testbed& testbed) {
+        testbed.add_client("repeater", [](const auto& runtime, const auto& cluster) {
+            return std::make_unique<Repeater>(runtime, cluster);
+        });
+    };
+    const auto run_with = [&](const std::string& mistake) {
+        Scenario scenario =
+            parsed("cluster brokers b1\ntopic t\nuse repeater\n" + mistake + "end at 4s");
+        scenario.extensions = {{"repeater", "", attach}};
+        sim::Run repeated(scenario, 1, {});
+        World& world = repeated.world();
+        const NodeId broker = *world.find_node("b1");
+        const NodeId client = *world.find_node("repeater");
+        repeated.run_until(Instant() + Duration::milliseconds(1'500));
+        const FaultId cut = world.inject(CutOneWay{broker, client});
+        repeated.run_until(Instant() + Duration::milliseconds(1'800));
+        world.inject(Reset{broker, client});
+        world.heal(cut);
+        return repeated.finish();
+    };
+
+    const RunReport correct = run_with("");
+
+    EXPECT_EQ(correct.code, RunCode::holds) << report_text(correct);
+    EXPECT_THAT(report_text(run_with("mistake retry-stored-twice\n")),
+                HasSubstr("no-duplicate-in-log violated"));
 }
 
 TEST(LanguageLimitsTest, RejectsWhatWouldBeSkippedOrEndless) {

@@ -91,8 +91,7 @@ public:
         const std::uint64_t count = runtime_.random.draw("bursts", topic_) % 100;
         for (std::uint64_t i = 0; i <= count; ++i) {
             client::NewRecord record{.topic = topic_};
-            const std::string value = "burst " + std::to_string(sent_count_++);
-            record.value = glasslog::Bytes::copy_of(glasslog::as_bytes(value));
+            record.value = glasslog::Bytes::copy_of(glasslog::as_bytes("burst"));
             if (!producer_.produce(std::move(record), [](const auto& /*place*/) {})) break;
         }
         timer_ =
@@ -103,7 +102,6 @@ private:
     runtime::Runtime runtime_;
     client::Producer producer_;
     std::string topic_;
-    std::uint64_t sent_count_ = 0;
     runtime::Timer timer_;
 };
 

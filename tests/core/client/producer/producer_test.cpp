@@ -208,6 +208,7 @@ TEST_F(ProducerTest, StoresNothingTwiceAfterAnExpiredBatch) {
     ASSERT_TRUE(await_all());
     EXPECT_EQ(values(), (std::vector<std::string>{"A", "B", "C"}));
     EXPECT_THAT(results_[0]->error().text(), testing::HasSubstr("may be in the log"));
+    EXPECT_TRUE(results_[0]->error().may_be_stored);
     EXPECT_TRUE(results_[1]->has_value());
     EXPECT_TRUE(results_[2]->has_value());
 }
