@@ -47,6 +47,17 @@ load w1 consume orders share jobs
 end at 10s
 )";
 
+// The coordinator of the transactions has a follower.
+constexpr auto replicated_cluster =
+    "cluster brokers 2 controllers 1 transaction.state.log.num.partitions=1 "
+    "transaction.state.log.replication.factor=2 transaction.state.log.min.isr=1 "
+    "broker.session.timeout.ms=1000 broker.heartbeat.interval.ms=200"
+    R"(
+topic orders partitions 1 replicas 2
+load p1 produce orders rate 10/s transaction 1 request-timeout 500ms
+end at 10s
+)";
+
 // Replaces the body of each response to an API.
 struct Forgery {
     ApiKey key{-1};
@@ -55,6 +66,11 @@ struct Forgery {
     bool loads_other_image = false;
     const char* further_lines = "";
     ApiKey unanswered{-1};  // a connection falls silent at the first response to this API
+    const char* cluster = busy_cluster;
+    bool empties_followers = false;  // each Fetch claims that the log of its sender is empty
+
+    // A batch of the transaction log cannot be decoded if this is true for its replica.
+    std::function<bool(const replication::Replica&)> garbles = {};
 };
 
 template <typename Request>
@@ -66,6 +82,30 @@ Forgery forged(std::function<void(typename Request::Response&)> change) {
             }};
 }
 
+Bytes from_empty_log(const Bytes& frame) {
+    const auto [header, body] = *protocol::decode_request_frame(frame);
+    auto request = *protocol::decode<protocol::FetchRequest>(body, header.request_api_version);
+    for (auto& topic : request.topics) {
+        for (auto& partition : topic.partitions) {
+            partition.last_fetched_epoch = no_leader_epoch;
+            partition.log_start_offset = partition.fetch_offset;
+        }
+    }
+    const Bytes other =
+        protocol::encode_request_frame(header,
+                                       protocol::encode(request, header.request_api_version))
+            .flatten();
+    return other.slice(protocol::length_prefix_size, other.size() - protocol::length_prefix_size);
+}
+
+// The first record gets the length -1.
+Bytes garbled(const Bytes& batches) {
+    constexpr std::size_t first_record = 61;
+    std::string text(as_text(batches.view()));
+    text.at(first_record) = 1;
+    return Bytes::copy_of(as_bytes(text));
+}
+
 // Shows the checks something else than the server does.
 class Forger final : public ServerObserver {
 public:
@@ -75,7 +115,9 @@ public:
     void on_request(const ServerLine& line, const Bytes& frame) override {
         const RequestHeader header = protocol::decode_request_frame(frame)->header;
         headers_[{line.id, header.correlation_id}] = header;
-        checks_->on_request(line, frame);
+        const bool is_changed =
+            forgery_.empties_followers && header.request_api_key == protocol::FetchRequest::key;
+        checks_->on_request(line, is_changed ? from_empty_log(frame) : frame);
     }
 
     void on_response(const ServerLine& line, const Bytes& frame) override {
@@ -114,7 +156,9 @@ public:
         const bool is_dropped = forgery_.drops_appends &&
                                 one.name().topic == "__transaction_state" &&
                                 one.state()->log_end > Offset(1);
-        if (!is_dropped) checks_->on_append(one, batches);
+        const bool is_garbled =
+            forgery_.garbles && one.name().topic == "__transaction_state" && forgery_.garbles(one);
+        if (!is_dropped) checks_->on_append(one, is_garbled ? garbled(batches) : batches);
     }
 
     void on_copies(const replication::Replica& one, const replication::Chain& chain) override {
@@ -134,14 +178,18 @@ class WatchedCluster {
 public:
     explicit WatchedCluster(Forgery forgery = {})
         : forgery_(std::move(forgery)),
-          scenario_(*parse_scenario(busy_cluster + std::string(forgery_.further_lines), "busy")),
+          scenario_(
+              *parse_scenario(forgery_.cluster + std::string(forgery_.further_lines), "busy")),
           cluster_(scenario_, 1, history_, sessions_),
-          checks_(
-              cluster_,
-              Reporter([this](const Property& one, const Evidence&) { violated.emplace(one.name); },
-                       [this](const Property& one, std::int64_t, std::string_view) {
-                           compared.emplace(one.name);
-                       })) {
+          checks_(cluster_,
+                  Reporter(
+                      [this](const Property& one, const Evidence& evidence) {
+                          violated.emplace(one.name);
+                          complaints.insert(evidence.affected.partition + ": " + evidence.text);
+                      },
+                      [this](const Property& one, std::int64_t, std::string_view) {
+                          compared.emplace(one.name);
+                      })) {
         cluster_.on_broken_rule([](const BrokenRule& rule) { ADD_FAILURE() << rule.text; });
         cluster_.watch_servers([this](NodeId node, BrokerProgram& program) {
             return std::make_unique<Forger>(checks_.watch(node, program), forgery_);
@@ -162,7 +210,17 @@ public:
         world.run_for(Duration::seconds(2));
     }
 
+    // The others go on without the broker, which then returns with what it has in memory.
+    void depose(NodeId broker) {
+        World& world = cluster_.world();
+        const FaultId pause = world.inject(Pause{broker});
+        world.run_for(Duration::seconds(2));
+        world.heal(pause);
+        world.run_for(Duration::seconds(2));
+    }
+
     std::set<std::string> violated;
+    std::set<std::string> complaints;  // each begins with its partition
     std::set<std::string> compared;
 
 private:
@@ -339,6 +397,47 @@ TEST(ServerChecksTest, ObjectsToWhatACoordinatorOrControllerHasNotStored) {
 TEST(ServerChecksTest, ObjectsToAStateThatDiffersFromItsLog) {
     EXPECT_THAT(violated_by({.drops_appends = true}), testing::Contains("coordinator-matches-log"));
     EXPECT_THAT(violated_by({.loads_other_image = true}), ElementsAre("snapshot-restores-state"));
+}
+
+TEST(ServerChecksTest, JudgesTheRecordsOfACoordinatorOnlyWhileItLeads) {
+    const auto wrong_batch = testing::Contains(testing::ContainsRegex("the batch at .* is wrong"));
+    const auto leads = [](const replication::Replica& one) {
+        return one.state()->role == replication::Role::leader;
+    };
+    NodeId first = no_node;
+    int garbled_count = 0;
+    const auto has_led = [&](const replication::Replica& one) {
+        if (first == no_node && leads(one)) first = one.state()->leader;
+        const bool is_former = !leads(one) && first != no_node && one.state()->leader != first;
+        garbled_count += is_former ? 1 : 0;
+        return is_former;
+    };
+    WatchedCluster former({.cluster = replicated_cluster, .garbles = has_led});
+    const WatchedCluster present({.cluster = replicated_cluster, .garbles = leads});
+
+    former.depose(first);
+
+    EXPECT_GT(garbled_count, 0);
+    EXPECT_THAT(former.complaints, testing::Not(wrong_batch));
+    EXPECT_THAT(present.complaints, wrong_batch);
+}
+
+// The scenario empty-after-unclean-election has a follower outside the ISR that is sent back.
+TEST(ServerChecksTest, ObjectsIfAnEmptyMemberOfTheIsrIsSentBack) {
+    const auto wrong_epoch =
+        testing::Contains(testing::ContainsRegex("^orders-0: .*another diverging epoch"));
+    Forgery sent_back = forged_fetch([](auto& one) {
+        if (one.high_watermark < Offset(2)) return;
+        one.diverging_epoch = {LeaderEpoch(0), Offset(0)};
+        one.records = Payload();
+    });
+    sent_back.cluster = replicated_cluster;
+    sent_back.empties_followers = true;
+
+    EXPECT_THAT(
+        WatchedCluster({.cluster = replicated_cluster, .empties_followers = true}).complaints,
+        testing::Not(wrong_epoch));
+    EXPECT_THAT(WatchedCluster(sent_back).complaints, wrong_epoch);
 }
 
 TEST(ServerChecksTest, ObjectsToARecoveryThatTrustsAWrongFile) {

@@ -1,12 +1,20 @@
 // A fault excuses only what it can have caused.
 
+#include "core/client/client_error.hpp"
+#include "core/trace/kinds/security.hpp"
+#include "sim/checkers/history_check.hpp"
+#include "sim/checkers/history_reader.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/checkers/promises/clock_errors.hpp"
 #include "sim/checkers/promises/majorities.hpp"
+#include "sim/checkers/promises/tracked_partition.hpp"
+#include "sim/properties/clients.hpp"
 #include "sim/run/run.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include <functional>
 #include <initializer_list>
 #include <string>
 
@@ -56,6 +64,120 @@ TEST(LimitsOfExcusesTest, ARunThatLosesItsMetadataSaysSo) {
     EXPECT_TRUE(report.have_promises_ended);
     EXPECT_THAT(report.verdict, HasSubstr("little was promised after 1"));
     EXPECT_THAT(report_text(report), testing::Not(HasSubstr("the producer had expired")));
+}
+
+TEST(LimitsOfExcusesTest, OnlyAnEmptyReplicaThatCannotBeElectedOwesNoLogEnd) {
+    const auto owed_by = [](Offset log_start, std::vector<NodeId> guardians) {
+        PartitionFate fate;
+        TrackedPartition partition({"t", PartitionIndex(0)}, fate, false);
+        partition.guardians = std::move(guardians);
+        TrackedReplica replica{.machine = NodeId(1), .broker = NodeId(1), .log_start = log_start};
+        replica.log.end = replica.log.high_watermark = Offset(10);
+        partition.reopen(replica, {}, Offset(0));
+        return replica.recovery.committed_end;
+    };
+
+    EXPECT_EQ(owed_by(Offset(10), {NodeId(2)}), Offset(0));
+    EXPECT_EQ(owed_by(Offset(9), {NodeId(2)}), Offset(10));
+    EXPECT_EQ(owed_by(Offset(10), {NodeId(1), NodeId(2)}), Offset(10));
+}
+
+TEST(LimitsOfExcusesTest, OnlyARecordWithoutADefiniteAnswerMayFailAndBeStored) {
+    const auto evidence_after = [](const client::ClientError& error) {
+        History history;
+        history.failed("p", history.produced("p"), error);
+        history.audited({.partition = {"t", PartitionIndex(0)}, .value = record_value("p", 0, 0)});
+        return acked_records_kept(history);
+    };
+
+    EXPECT_FALSE(evidence_after({.may_be_stored = true}).has_value());
+    EXPECT_THAT(evidence_after({}).value().text, HasSubstr("record 0 of p has certainly failed"));
+    EXPECT_EQ(evidence_after({}).value().excuse, "");
+}
+
+// The consumer `all` receives the records 0 to 2, each from its own transaction, and `some` skips
+// record 1. Returns the violations.
+std::string judge_skip(const std::string& excuse, bool is_visible) {
+    const Scenario scenario = *parse_scenario(
+        "cluster brokers 1\ntopic t\nload p produce t transaction 1\n"
+        "load all consume t read-committed\nload some consume t read-committed\nend at 1s\n",
+        "skip");
+    History history;
+    history.journal().begin([] { return Instant(); });
+    HistoryReader reader(history, "skip");
+    const auto read = [&](const std::string& line) { EXPECT_TRUE(reader.line(line)) << line; };
+    for (const char* const line :
+         {"producer p 3 idempotent", "read-committed all", "read-committed some"})
+        read(line);
+    for (const int number : {0, 1, 2}) {
+        const std::string record = fmt::format(" t 0 {0} p/{0} ", number);
+        history.set_key("p", number, {.topic = "t", .value = Bytes()});
+        read(fmt::format("acked p {0} t 0 {0}", number));
+        read(fmt::format("transaction p {} {} committed", number, number + 1));
+        read("log" + record);
+        if (number != 1 || is_visible) read("visible" + record);
+        read("consumed all" + record);
+    }
+    read("consumed some t 0 0 p/0 ");
+    read("consumed some t 0 2 p/2 ");
+    history.transactions().client("p").excuse = excuse;
+    history.audit_is_complete();
+    Expectations expectations(scenario);
+    expectations.on_now([] { return Instant(); });
+    expectations.on_violation([](const Violation&) {});
+    HistoryChecks(scenario, history, expectations, {}).conclude();
+    std::string text;
+    for (const Violation& violation : expectations.violations())
+        text += violation.property + " ";
+    return text;
+}
+
+TEST(LimitsOfExcusesTest, AConsumerMaySkipOnlyACommitThatHasLostItsAtomicityAndIsHidden) {
+    const std::string excuse = "an operator has aborted a transaction";
+
+    EXPECT_EQ(judge_skip(excuse, false), "");
+    EXPECT_THAT(judge_skip(excuse, true), HasSubstr("poll-skip"));
+    EXPECT_THAT(judge_skip("", false), HasSubstr("poll-skip"));
+}
+
+// Runs a producer that an ACL denies when it resumes, and calls `mistake` after that denial.
+RunReport run_with_denial(const std::function<void(World&, NodeId, kinds::AccessDenied)>& mistake) {
+    const Scenario scenario = *parse_scenario(
+        "cluster brokers b1\ntopic t\ntopic other\nload p produce t rate 0/s\n"
+        "load q produce other rate 0/s linger 500ms\nsecurity sasl acls\n"
+        "user ana password ana-secret\nlogin * as ana\n"
+        "acl allow * all topic *\nacl allow * all cluster\n"
+        "at 500ms add-acl deny ana write topic t\nend at 1s resume\n",
+        "denial");
+    World* world = nullptr;
+    RunOptions options;
+    options.observe = [&](const trace::Event& event) {
+        const auto denial = trace::decode<kinds::AccessDenied>(event);
+        if (!denial || denial->resource != "Topic:t" || world == nullptr) return;
+        World& own = *std::exchange(world, nullptr);
+        own.at(own.now(),
+               [&own, &mistake, denial] { mistake(own, *own.find_node("b1"), *denial); });
+    };
+    sim::Run run(scenario, 1, std::move(options));
+    world = &run.world();
+    return run.finish();
+}
+
+TEST(LimitsOfExcusesTest, AResumedProducerMayStayUnservedOnlyIfAnAclDeniesIt) {
+    const auto deny_wrongly = [](World& world, NodeId broker, kinds::AccessDenied denial) {
+        denial.resource = "Topic:other";
+        world.emit(broker, denial);
+    };
+    const auto ignore_the_other = [](World& world, NodeId broker, const auto& /*denial*/) {
+        world.inject(Cut{broker, *world.find_node("q")});
+    };
+
+    const RunReport rightly_denied = run_with_denial([](const auto&...) {});
+
+    EXPECT_EQ(rightly_denied.code, RunCode::holds) << report_text(rightly_denied);
+    EXPECT_THAT(report_text(run_with_denial(deny_wrongly)), HasSubstr("which the ACLs allow"));
+    EXPECT_THAT(report_text(run_with_denial(ignore_the_other)),
+                HasSubstr("does not serve a client"));
 }
 
 class MajoritiesTest : public testing::Test {
