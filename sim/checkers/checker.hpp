@@ -25,6 +25,9 @@ struct Chore {
     std::string text;
     Duration within;  // the settings let the server wait this long before it begins
     std::string partition = {};
+
+    // The server has had such work, and has done it. This entry only counts as a comparison.
+    bool is_done = false;
 };
 
 // The calls come in the middle of a node's code. So a checker may change the world, or read the

@@ -269,7 +269,8 @@ void StorageChecks::conclude_producers() {
         note(property::no_duplicate_in_log,
              partition,
              no_duplicate_record(log, unmatched[name.topic]));
-        report_.compared(property::no_duplicate_in_log, std::ssize(log.batches()) - 1);
+        report_.compared(property::no_duplicate_in_log,
+                         std::ranges::count_if(log.batches(), &CommittedBatch::counts) - 1);
         if (numbered_count == 0) continue;
         note(property::sequence_contiguous, partition, sequences_contiguous(log));
         report_.compared(property::sequence_contiguous, numbered_count - 1);

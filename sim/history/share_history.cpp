@@ -310,13 +310,14 @@ void ShareHistory::check_past(const Queue& queue) const {
     const auto loss = promises.damage(queue.name);
     for (const auto& [range, hides_aborted] : queue.past.skipped.within(all_offsets)) {
         for (Offset at = range.first; at <= range.last; ++at) {
-            if (!hides_aborted || !fate.facts_at(at).is_aborted)
-                note(property::no_record_passed, queue, at, "is archived without a cause", loss);
+            const bool is_hidden = hides_aborted && fate.facts_at(at).is_aborted;
+            is_hidden
+                ? report_.compared(property::no_aborted_read)
+                : note(property::no_record_passed, queue, at, "is archived without a cause", loss);
         }
     }
     if (!history_.has_transactions()) return;
     for (const auto& piece : queue.past.isolated.within(all_offsets)) {
-        report_.compared(property::no_aborted_read, piece.range.count());
         for (Offset at = piece.range.first; at <= piece.range.last; ++at) {
             if (fate.facts_at(at).is_aborted)
                 note(property::no_aborted_read, queue, at, "is aborted, but was delivered", loss);

@@ -69,18 +69,19 @@ bool is_offset_index_right(const FileSegment& segment, const Bytes& bytes) {
            });
 }
 
-// An entry has the largest timestamp up to its offset.
+// An entry has the largest timestamp up to its offset. The offsets of the entries never fall.
 bool is_time_index_right(const FileSegment& segment, const Bytes& bytes) {
     const auto index =
         storage::decode_time_index(bytes.view(), segment.base, storage::Padding::none);
-    return index && std::ranges::all_of(index->entries(), [&](const auto& entry) {
-               WallTime largest;
-               for (const FileBatch& batch : segment.batches) {
-                   if (batch.facts.base_offset <= entry.offset)
-                       largest = std::max(largest, batch.facts.max_timestamp);
-               }
-               return largest == entry.timestamp;
-           });
+    if (!index) return false;
+    WallTime largest;
+    auto batch = segment.batches.begin();
+    for (const auto& entry : index->entries()) {
+        for (; batch != segment.batches.end() && batch->facts.base_offset <= entry.offset; ++batch)
+            largest = std::max(largest, batch->facts.max_timestamp);
+        if (largest != entry.timestamp) return false;
+    }
+    return true;
 }
 
 // The index of another segment can still be in memory.
@@ -90,13 +91,15 @@ std::optional<std::string> aborted_are_listed(const ReplicaFiles& files, const D
     const Bytes bytes = disk.contents(last.path(storage::SegmentFile::txn_index)).value_or(Bytes());
     const auto index = log::decode_transaction_index(bytes.view(), last.base);
     if (!index) return fmt::format("the transaction index of segment {} is invalid", last.base);
+    std::map<Offset, Offset> firsts;  // by marker
+    for (const log::AbortedTransaction& entry : *index)
+        firsts.emplace(entry.last_offset, entry.first_offset);
     for (const CommittedBatch& batch : files.committed()) {
         const Offset base = batch.facts.base_offset;
         const FileBatch* const stored = find_batch(files.segments, base);
         if (stored == nullptr || batch.marker < last.base || batch.marker >= files.end) continue;
-        const auto entry =
-            std::ranges::find(*index, batch.marker, &log::AbortedTransaction::last_offset);
-        const bool is_listed = entry != index->end() && entry->first_offset <= base;
+        const auto first = firsts.find(batch.marker);
+        const bool is_listed = first != firsts.end() && first->second <= base;
         if (is_listed == batch.is_aborted || stored->records.empty()) continue;
         return fmt::format("the transaction index of segment {} is wrong for the batch at {}",
                            last.base,
@@ -397,8 +400,9 @@ std::optional<Evidence> no_duplicate_record(const UncompactedLog& log, ContentCo
     std::optional<Evidence> worst;
     for (const CommittedBatch& batch : log.batches()) {
         const log::BatchFacts& facts = batch.facts;
-        if (facts.is_transactional) continue;
         if (batch.is_unrecognized) forgotten_at[facts.producer_id] = facts.base_offset;
+        // An application may send the records of an aborted transaction again (KIP-98).
+        if (!batch.counts()) continue;
         for (const FileRecord& record : batch.records) {
             const std::pair content{record.value_hash, record.headers_hash};
             const auto [at, is_new] = first.try_emplace(content, record.offset);

@@ -107,7 +107,8 @@ std::optional<std::string> sequence_contiguous(ProducerId producer,
 
 // The next three see the uncompacted log of a whole run, so that compaction and retention cannot
 // hide a violation.
-// The value or the header identifies a record, whatever its producer id. Transactions are exempt.
+// The value or the header identifies a record, whatever its producer id. Only the batches that a
+// read_committed consumer can receive are compared.
 // A record was sent once, unless `unmatched` has a count for it. The records of the log are taken
 // from these counts, so that all partitions of a topic can share them.
 std::optional<Evidence> no_duplicate_record(const UncompactedLog& log, ContentCounts& unmatched);

@@ -352,17 +352,23 @@ void count_reached_records(const History& history, const Reporter& report) {
             const auto& [name, consumer] = entry;
             const auto next = consumer.next.find(record.partition);
             return consumer.is_read_committed && next != consumer.next.end() &&
-                   record.offset <= next->second;
+                   record.offset != no_offset && record.offset <= next->second;
         });
     };
     std::int64_t count = 0;
+    std::int64_t aborted_count = 0;
     for (const auto& [name, producer] : history.producers()) {
-        if (history.transactions().clients().contains(name))
-            count += std::ranges::count_if(producer.records, is_reached);
+        if (!history.transactions().clients().contains(name)) continue;
+        for (std::size_t i = 0; i < producer.records.size(); ++i) {
+            if (!is_reached(producer.records[i])) continue;
+            ++count;
+            const auto* const own = history.transactions().find(name, static_cast<std::int64_t>(i));
+            if (own != nullptr && own->outcome == TransactionOutcome::aborted) ++aborted_count;
+        }
     }
     count = std::max(count, history.transactions().isolated_read_count());
     report.compared(property::no_precommitted_read, count);
-    report.compared(property::no_aborted_read, count);
+    report.compared(property::no_aborted_read, aborted_count);
 }
 
 using coordinator::transaction::Transaction;

@@ -580,12 +580,18 @@ void Settling::audit() {
 
 // --- chores -------------------------------------------------------------------------------------
 
-// An `expect` describes the state at the end, which further chores would change. And many chores
-// need a healthy cluster, whose absence is reported elsewhere, with all its servers.
+// An `expect` describes the state at the end, which further chores would change, so they are then
+// awaited only for an `always` line. And many chores need a healthy cluster, whose absence is
+// reported elsewhere, with all its servers.
 bool Settling::are_chores_owed() const {
     if (rotten_count(all_server_names(cluster_.setup())) > 0) return false;
     const Expectations& so_far = context_.expectations;
-    return context_.scenario.expects.empty() && !context_.is_aborted && late_problems_.empty() &&
+    const auto is_named = [this](const Property* one) {
+        return std::ranges::count(context_.scenario.always, one->name, &Always::name) > 0;
+    };
+    const bool are_wanted = context_.scenario.expects.empty() ||
+                            std::ranges::any_of(chore_subject.properties, is_named);
+    return are_wanted && !context_.is_aborted && late_problems_.empty() &&
            so_far.problems().empty() && so_far.violations().empty() &&
            !outage_of(Scope::unaffected) &&
            (context_.scenario.brokers.size() < 2 || are_available_partitions_in_sync());
@@ -613,6 +619,7 @@ void Settling::wait_for_chores() {
     });
     for (const Chore& chore : open)
         report.compared(*chore.property);
+    std::erase_if(open, [](const Chore& one) { return one.is_done; });
     const Duration limit = patience_.servers + former_timer_max;
     for (const Instant end = world_.now() + limit; !open.empty() && world_.now() < end;) {
         context_.run_until([] { return false; }, chore_step);

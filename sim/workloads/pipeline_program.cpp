@@ -6,6 +6,8 @@
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
 
+#include <fmt/format.h>
+
 namespace glasslog::sim {
 namespace {
 
@@ -45,9 +47,11 @@ void PipelineProgram::begin_round() {
 }
 
 void PipelineProgram::write(NodeId leader) {
-    const Bytes batch = protocol::single_record_batch(
-        {},
-        {.timestamp = runtime_.clock.wall().milliseconds(), .value = as_bytes(load_.client)});
+    const std::int64_t now_ms = runtime_.clock.wall().milliseconds();
+    // No two values are equal, also after a restart, which counts the rounds from zero again.
+    const std::string value = fmt::format("{} {} {}", load_.client, round_count_, now_ms);
+    const Bytes batch =
+        protocol::single_record_batch({}, {.timestamp = now_ms, .value = as_bytes(value)});
     cluster_.send<protocol::ProduceResponse>(
         leader,
         protocol::ProduceRequest{

@@ -18,7 +18,6 @@ using protocol::WireError;
 using enum WireError;
 
 constexpr WireError of_every_api[]{none,
-                                   unknown_server_error,
                                    invalid_request,
                                    unsupported_version,
                                    request_timed_out,
@@ -27,29 +26,32 @@ constexpr WireError of_every_api[]{none,
                                    group_authorization_failed,
                                    transactional_id_authorization_failed};
 
+// A coordinator returns UNKNOWN_SERVER_ERROR if its records are too large for its log, and a
+// controller if its response is too large to be forwarded.
 // clang-format off
 constexpr WireError of_logs[]{
     unknown_topic_or_partition, unknown_topic_id, not_leader_or_follower, kafka_storage_error,
     fenced_leader_epoch, unknown_leader_epoch};
 constexpr WireError of_groups[]{
     not_coordinator, coordinator_not_available, coordinator_load_in_progress, invalid_group_id,
-    group_id_not_found};
+    group_id_not_found, unknown_server_error};
 constexpr WireError of_transactions[]{
     not_coordinator, coordinator_not_available, coordinator_load_in_progress,
     concurrent_transactions, invalid_producer_epoch, producer_fenced, invalid_producer_id_mapping,
-    invalid_txn_state, transaction_abortable};
+    invalid_txn_state, transaction_abortable, unknown_server_error};
 constexpr WireError of_share_states[]{
     not_coordinator, coordinator_not_available, coordinator_load_in_progress,
-    unknown_topic_or_partition, fenced_leader_epoch, fenced_state_epoch};
+    unknown_topic_or_partition, fenced_leader_epoch, fenced_state_epoch, unknown_server_error};
 constexpr WireError of_controllers[]{
-    not_controller, policy_violation, record_list_too_large, throttling_quota_exceeded};
+    not_controller, policy_violation, record_list_too_large, throttling_quota_exceeded,
+    unknown_server_error};
 constexpr WireError of_quorum[]{
     inconsistent_cluster_id, unknown_topic_or_partition, not_leader_or_follower,
     fenced_leader_epoch, unknown_leader_epoch, invalid_voter_key, broker_not_available};
 constexpr WireError of_tokens[]{
     not_controller, policy_violation, delegation_token_auth_disabled, delegation_token_not_found,
     delegation_token_owner_mismatch, delegation_token_request_not_allowed, delegation_token_expired,
-    delegation_token_authorization_failed, invalid_principal_type};
+    delegation_token_authorization_failed, invalid_principal_type, unknown_server_error};
 constexpr WireError of_zookeeper_mode[]{
     not_controller, stale_controller_epoch, stale_broker_epoch, broker_not_available,
     fenced_leader_epoch, unknown_topic_or_partition, inconsistent_topic_id, kafka_storage_error};
@@ -104,7 +106,7 @@ public:
         return *this;
     }
 
-    // These three complete the API that was added last.
+    // These four complete the API that was added last.
     Table& echoes(Echo echo) {
         rows_.back().echo = echo;
         return *this;
@@ -112,6 +114,11 @@ public:
 
     Table& waits(Wait may_wait) {
         rows_.back().may_wait = may_wait;
+        return *this;
+    }
+
+    Table& fails(bool (*is_absurd)(const Asked&)) {
+        rows_.back().is_absurd = is_absurd;
         return *this;
     }
 
@@ -149,14 +156,16 @@ void add_partition_apis(Table& t) {
            invalid_topic_exception, not_enough_replicas, not_enough_replicas_after_append,
            out_of_order_sequence_number, invalid_producer_epoch, invalid_producer_id_mapping,
            invalid_txn_state, transaction_abortable, concurrent_transactions})
-        .echoes(Echo::partitions).waits(produce_waits).checks(check_produce, note_produce);
+        .echoes(Echo::partitions).waits(produce_waits).fails(is_absurd_produce)
+        .checks(check_produce, note_produce);
     t.add(api<protocol::FetchRequest>, of_logs,
           {offset_out_of_range, offset_not_available, offset_moved_to_tiered_storage,
            fetch_session_id_not_found, invalid_fetch_session_epoch, fetch_session_topic_id_error,
            broker_id_not_registered, inconsistent_cluster_id, broker_not_available})
-        .waits(fetch_waits).checks(check_fetch);
+        .waits(fetch_waits).fails(is_absurd_fetch).checks(check_fetch);
     t.add(api<protocol::ListOffsetsRequest>, of_logs, {offset_not_available, leader_not_available})
-        .echoes(Echo::partitions).waits(list_offsets_waits).checks(check_list_offsets);
+        .echoes(Echo::partitions).waits(list_offsets_waits).fails(is_absurd_listing)
+        .checks(check_list_offsets);
     t.add(api<protocol::OffsetForLeaderEpochRequest>, of_logs)
         .echoes(Echo::partitions).waits(never_waits).checks(check_epoch_ends);
     t.add(api<protocol::DeleteRecordsRequest>, of_logs,
@@ -170,7 +179,8 @@ void add_partition_apis(Table& t) {
     t.add(api<protocol::DescribeLogDirsRequest>, {}, {kafka_storage_error}).waits(never_waits);
     const Errors of_topics{unknown_topic_or_partition, unknown_topic_id, invalid_topic_exception,
                            leader_not_available, listener_not_found};
-    t.add(api<protocol::MetadataRequest>, {}, of_topics).waits(never_waits).checks(check_metadata);
+    t.add(api<protocol::MetadataRequest>, {}, of_topics)
+        .waits(never_waits).fails(is_absurd_metadata).checks(check_metadata);
     t.add(api<protocol::DescribeTopicPartitionsRequest>, {}, of_topics)
         .waits(never_waits).checks(check_described_partitions);
 }
@@ -235,7 +245,7 @@ void add_share_apis(Table& t) {
         .waits(waits_for_coordinator_log).checks(check_share_heartbeat);
     const Errors of_sessions{share_session_not_found, invalid_share_session_epoch,
                              share_session_limit_reached, invalid_record_state, corrupt_message,
-                             coordinator_not_available};
+                             coordinator_not_available, unknown_server_error};
     t.add(api<protocol::ShareFetchRequest>, of_logs, of_sessions)
         .waits(share_fetch_waits).checks(check_share_fetch);
     t.add(api<protocol::ShareAcknowledgeRequest>, of_logs, of_sessions)
@@ -369,13 +379,14 @@ void add_cluster_apis(Table& t) {
     for (const Named& named : {api<protocol::BeginQuorumEpochRequest>,
                                api<protocol::EndQuorumEpochRequest>,
                                api<protocol::FetchSnapshotRequest>})
-        t.add(named, of_quorum, {snapshot_not_found, position_out_of_range})
+        t.add(named, of_quorum, {snapshot_not_found, position_out_of_range, unknown_server_error})
             .echoes(Echo::partitions).waits(never_waits);
     for (const Named& named : {api<protocol::DescribeQuorumRequest>,
                                api<protocol::AddRaftVoterRequest>,
                                api<protocol::RemoveRaftVoterRequest>,
                                api<protocol::UpdateRaftVoterRequest>})
-        t.add(named, of_quorum, {not_controller, duplicate_voter, voter_not_found});
+        t.add(named, of_quorum,
+              {not_controller, duplicate_voter, voter_not_found, unknown_server_error});
     for (const Named& named : {api<protocol::LeaderAndIsrRequest>,
                                api<protocol::StopReplicaRequest>,
                                api<protocol::UpdateMetadataRequest>,

@@ -33,6 +33,9 @@ struct ApiRules {
     bool (*may_wait)(const Unanswered&) = nullptr;  // null if it depends on other servers
     bool is_listed = true;
 
+    // True for a request that may get UNKNOWN_SERVER_ERROR, although the errors above lack it.
+    bool (*is_absurd)(const Asked&) = nullptr;
+
     bool allows(protocol::WireError error, protocol::Version version) const;
 };
 

@@ -2,6 +2,7 @@
 
 #include "core/broker/reactor.hpp"
 #include "core/log/elapsed.hpp"
+#include "core/replication/maintenance/retention_clock.hpp"
 
 #include <fmt/format.h>
 
@@ -30,7 +31,8 @@ void list_replica_chores(const ServerView& server,
                      replica.log().segments(),
                      std::nullopt};
     if (kept.segments.empty()) return;
-    if (!server.has_had_fault(FaultPart::clock)) kept.now = owner.runtime().clock.wall();
+    if (server.wall_clock_swing() < replication::RetentionClock::jump_min)
+        kept.now = owner.runtime().clock.wall();
     list_log_chores(kept, into);
     list_tier_chores(kept, into);
     list_assignment_chores(kept, into);
@@ -58,6 +60,10 @@ Chore server_chore(const ServerView& server,
     return {&property, fmt::format("{}: {}", server.world.name_of(server.node), what), within};
 }
 
+Chore done_chore(const Property& property, Duration within) {
+    return {.property = &property, .text = {}, .within = within, .is_done = true};
+}
+
 bool has_uncompared_record(const replication::State& state, Offset segment_end) {
     return state.role == replication::Role::follower && state.leader_log_start == no_offset &&
            segment_end == state.log_end && state.log_start < segment_end;
@@ -82,6 +88,12 @@ Chore KeptReplica::chore(const Property& property, Duration within, const std::s
             .text = fmt::format("{} on {}: {}", partition, server.world.name_of(server.node), what),
             .within = within,
             .partition = partition};
+}
+
+Chore KeptReplica::done(const Property& property, Duration within) const {
+    Chore chore = done_chore(property, within);
+    chore.partition = mirror.name();
+    return chore;
 }
 
 }  // namespace glasslog::sim::servers

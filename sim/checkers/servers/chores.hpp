@@ -25,6 +25,8 @@ Chore server_chore(const ServerView& server,
                    Duration within,
                    const std::string& what);
 
+Chore done_chore(const Property& property, Duration within);
+
 // A follower keeps its last record until a leader has compared it, as in the scenario
 // `retention-without-a-leader`. Only the segment with that record may stay.
 bool has_uncompared_record(const replication::State& state, Offset segment_end);
@@ -38,7 +40,7 @@ struct KeptReplica {
     metadata::TopicSettings settings;  // from `layers`, which the replica may have failed to apply
     std::vector<storage::SegmentSummary> segments;
 
-    // It is empty after a fault of the clock, because retention ignores a jump for an hour.
+    // It is empty after a jump of the clock that retention may ignore for an hour.
     std::optional<WallTime> now;
 
     const replication::State& state() const { return *mirror.replica().state(); }
@@ -57,6 +59,8 @@ struct KeptReplica {
     bool exceeds(std::int64_t retention_ms, std::int64_t retention_bytes) const;
 
     Chore chore(const Property& property, Duration within, const std::string& what) const;
+
+    Chore done(const Property& property, Duration within) const;
 };
 
 // --- log_chores.cpp

@@ -146,7 +146,9 @@ void check_exchange(const Exchange& exchange) {
     const MessageSurvey response(*rules.response, exchange.answer, version, rules.echo);
     for (const WireError error : response.errors) {
         Complaint complaint;
-        if (!rules.allows(error, version))
+        const bool is_explained = error == WireError::unknown_server_error &&
+                                  rules.is_absurd != nullptr && rules.is_absurd(exchange.asked);
+        if (!is_explained && !rules.allows(error, version))
             complaint = fmt::format("clients do not expect {}", protocol::name(error));
         exchange.report(property::errors_legal, complaint);
     }

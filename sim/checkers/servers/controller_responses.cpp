@@ -139,6 +139,22 @@ Complaint judge_vote(const Exchange& exchange, const protocol::VoteRequest::Part
     return has_vote ? Complaint() : "a vote is granted, but not saved";
 }
 
+// A broker that starts asks to stay fenced until its logs are open. Its wishes are over once a
+// heartbeat that has arrived after all their responses finds it unfenced.
+void follow_wishes(const Exchange& exchange) {
+    const auto& request = exchange.asked.as<protocol::BrokerHeartbeatRequest>();
+    const auto& response = exchange.response_to<protocol::BrokerHeartbeatRequest>();
+    auto& wishes = exchange.server.heartbeats[request.broker_id].wishes;
+    const auto own = wishes.find(request.broker_epoch);
+    if (own == wishes.end()) return;
+    if (request.want_fence || request.want_shut_down) {
+        own->second = {own->second.open_count - 1, exchange.server.ticks.next()};
+    } else if (response.error_code == WireError::none && !response.is_fenced &&
+               own->second.open_count == 0 && own->second.answered_at < exchange.arrival()) {
+        wishes.erase(own);
+    }
+}
+
 }  // namespace
 
 void check_alter_partition(const Exchange& exchange) {
@@ -169,18 +185,18 @@ void check_broker_registration(const Exchange& exchange) {
 void note_broker_heartbeat(ServerView& server, Asked& asked) {
     const auto& request = asked.as<protocol::BrokerHeartbeatRequest>();
     if (!request.want_fence && !request.want_shut_down) return;
-    BrokerEpoch& leaving = server.heartbeats[request.broker_id].leaving_epoch;
-    leaving = std::max(leaving, request.broker_epoch);
+    ++server.heartbeats[request.broker_id].wishes[request.broker_epoch].open_count;
 }
 
 void check_broker_heartbeat(const Exchange& exchange) {
     const auto& request = exchange.asked.as<protocol::BrokerHeartbeatRequest>();
     const auto& response = exchange.response_to<protocol::BrokerHeartbeatRequest>();
     check_broker_epoch(exchange, request.broker_id, request.broker_epoch, response.error_code);
+    follow_wishes(exchange);
     if (response.error_code != WireError::none) return;
     if (!response.is_fenced) {
         Instant& renewed_at = exchange.server.heartbeats[request.broker_id].renewed_at;
-        renewed_at = std::max(renewed_at, exchange.asked.arrived_at);
+        renewed_at = std::max(renewed_at, exchange.asked.own_arrived_at);
     }
     const char* const claim = response.is_fenced ? "the broker is fenced" : "the broker may serve";
     check_in_image(exchange, claim, [&](const Image& image) {

@@ -376,25 +376,36 @@ Complaint ShareLog::judge_state(broker::Reactor& owner, Offset log_start) const 
     return std::nullopt;
 }
 
-void StoredProgress::add(const protocol::BatchView& batch) {
-    const auto add_record =
-        [this](const protocol::RecordView& view) -> Expected<void, DecodeError> {
+void StoredProgress::add(const protocol::BatchView& batch, Instant now) {
+    const auto add_record = [&](const protocol::RecordView& view) -> Expected<void, DecodeError> {
         const ShareRecord record = TRY(decode_share_record(view));
-        if (record.value) progress_[record.key].merge(record.value->progress);
+        const Progress added = record.value ? record.value->progress : Progress();
+        std::vector<Version>& versions = versions_[record.key];
+        if (versions.empty()) versions.push_back({});
+        if (!record.is_snapshot || includes(added, versions.back().progress)) {
+            versions.back().progress.merge(added);
+            return {};
+        }
+        versions.back().replaced_at = now;
+        versions.push_back({added});
         return {};
     };
     ignore(coordinator::for_each_record(batch, add_record), "ShareLog complains about it");
 }
 
 bool StoredProgress::has_finished(const ShareKey& key,
-                                  const coordinator::share::OffsetRange& range) const {
-    const auto found = progress_.find(key);
-    if (found == progress_.end()) return false;
-    Offset next = std::max(range.first, found->second.start);
-    for (const auto& piece : found->second.deliveries.within(range)) {
-        if (piece.range.first == next && piece.value.is_finished()) next = piece.range.last + 1;
-    }
-    return next > range.last;
+                                  const coordinator::share::OffsetRange& range,
+                                  Instant since) const {
+    const auto has_range = [&](const Version& version) {
+        if (version.replaced_at < since) return false;
+        Offset next = std::max(range.first, version.progress.start);
+        for (const auto& piece : version.progress.deliveries.within(range)) {
+            if (piece.range.first == next && piece.value.is_finished()) next = piece.range.last + 1;
+        }
+        return next > range.last;
+    };
+    const auto found = versions_.find(key);
+    return found != versions_.end() && std::ranges::any_of(found->second, has_range);
 }
 
 }  // namespace glasslog::sim::servers

@@ -214,17 +214,24 @@ private:
     Table shares_;
 };
 
-// StoredProgress: all progress that any share coordinator has ever appended. A reset takes nothing
-// away, because an acknowledgement from before it may still be on its way.
+// StoredProgress: the progress that the share coordinators have committed. What a reset has taken
+// back still counts for an acknowledgement that has arrived before it. The times are the world's.
 class StoredProgress {
 public:
-    void add(const protocol::BatchView& batch);
+    void add(const protocol::BatchView& batch, Instant now);
 
+    // True if the records have been finished at some time from `since` on.
     bool has_finished(const coordinator::share::ShareKey& key,
-                      const coordinator::share::OffsetRange& range) const;
+                      const coordinator::share::OffsetRange& range,
+                      Instant since) const;
 
 private:
-    std::map<coordinator::share::ShareKey, coordinator::share::Progress> progress_;
+    struct Version {
+        coordinator::share::Progress progress = {};
+        Instant replaced_at = Instant::never();
+    };
+
+    std::map<coordinator::share::ShareKey, std::vector<Version>> versions_;  // the oldest first
 };
 
 }  // namespace glasslog::sim::servers

@@ -25,6 +25,17 @@ const metadata::Topic* topic_named(const metadata::Image& image, const NamedPart
                                     : image.find_topic(named.topic_id);
 }
 
+bool may_have_quota(const metadata::Image& image, const std::string& client_id) {
+    bool is_found = false;
+    image.security.quotas.for_each([&](const metadata::QuotaName& name, const auto& /*record*/) {
+        const auto named = name.entity.find("client-id");
+        const bool is_of_other =
+            named != name.entity.end() && named->second.value_or(client_id) != client_id;
+        is_found = is_found || !(is_of_other || name.entity.contains("ip"));
+    });
+    return is_found;
+}
+
 void FetchSession::follow(const protocol::FetchRequest& request) {
     const bool continues = request.session_epoch > 0 && request.session_id == id &&
                            request.session_epoch == next_epoch;
@@ -94,6 +105,7 @@ const ReplicaMirror* Exchange::replica(const NamedPartition& named) const {
 void Exchange::report(const Property& property,
                       const Complaint& complaint,
                       const ReplicaMirror* mirror) const {
+    if (!complaint && mirror != nullptr && mirror->end() <= Offset(0)) return;
     if (!complaint) return server.report(property, complaint);
     server.report(property,
                   fmt::format("{}; {}, and its response is {}",

@@ -31,6 +31,17 @@ struct NamedPartition {
 // Returns nullptr if the image lacks the topic.
 const metadata::Topic* topic_named(const metadata::Image& image, const NamedPartition& named);
 
+// True unless each quota in the image is for an address or for another client id.
+bool may_have_quota(const metadata::Image& image, const std::string& client_id);
+
+// The result of a judge that cannot decide about every response.
+struct Judgement {
+    Complaint complaint;
+    bool is_made = true;  // otherwise the response does not count as a comparison
+};
+
+inline const Judgement not_judged{std::nullopt, false};
+
 // The partitions of the fetch session that a connection has used last (KIP-227).
 struct FetchSession {
     struct Position {
@@ -63,6 +74,7 @@ struct Asked {
     protocol::RequestHeader header;
     Tick arrival = 0;
     Instant arrived_at = {};
+    Instant own_arrived_at = {};      // by the clock of the server
     const ApiRules* rules = nullptr;  // null if the request is unknown or malformed
     protocol::AnyMessage body{nullptr, nullptr};
     metadata::ImagePtr image = {};
@@ -135,10 +147,17 @@ struct Exchange {
     // Returns the replica if it has existed during the whole request, or else nullptr.
     const ReplicaMirror* replica(const NamedPartition& named) const;
 
-    // Like ServerView::report(), and shows the request and the response.
+    // Like ServerView::report(), and shows the request and the response. A response that agrees
+    // with a log which has never had a record is not counted.
     void report(const Property& property,
                 const Complaint& complaint,
                 const ReplicaMirror* mirror = nullptr) const;
+
+    void report(const Property& property,
+                const Judgement& judgement,
+                const ReplicaMirror* mirror) const {
+        if (judgement.is_made) report(property, judgement.complaint, mirror);
+    }
 
     // Checks a response that only the coordinator of `key` may give. `is_true` gets a
     // Coordinated<Log>, and `claim` says what the response means.

@@ -76,6 +76,7 @@ void list_coordinator_chores(const KeptReplica& kept, std::vector<Chore>& into) 
 void list_leaks(const ServerView& server, std::vector<Chore>& into) {
     // A waiting Fetch of about a hundred partitions is charged for more than its frame.
     constexpr std::size_t replica_count_max = 48;
+    const std::size_t former_count = into.size();
     const auto add = [&](const std::string& what) {
         into.push_back(server_chore(server, property::state_expires, {}, what));
     };
@@ -96,6 +97,8 @@ void list_leaks(const ServerView& server, std::vector<Chore>& into) {
     if (unexplained_count > 0) add("closed connections count for max.connections.per.ip");
     if (request_bytes > server.open_request_bytes && server.replicas.size() <= replica_count_max)
         add("answered requests count for queued.max.request.bytes");
+    if (into.size() == former_count && !server.replicas.empty())
+        into.push_back(done_chore(property::state_expires, {}));
 }
 
 }  // namespace glasslog::sim::servers

@@ -29,8 +29,12 @@ public:
           reader_(fetcher_of(exchange.asked)),
           isolation_(exchange.asked.as<FetchRequest>().isolation_level) {}
 
-    Complaint judge(const FetchResponse::Partition& result) const {
+    Judgement judge(const FetchResponse::Partition& result) const {
         if (result.error_code != WireError::none) return judge_error(result.error_code);
+        return {judge_success(result)};
+    }
+
+    Complaint judge_success(const FetchResponse::Partition& result) const {
         if (Complaint complaint = judge_near_replica(result)) return complaint;
         const Bytes records = result.records.value_or(Payload()).flatten();
         std::vector<log::BatchFacts> served;
@@ -89,10 +93,12 @@ private:
     }
 
     // A leader also refuses a follower that it does not know as a replica, or by its broker epoch.
-    Complaint judge_error(WireError error) const {
-        if (error == WireError::offset_out_of_range) return judge_out_of_range();
-        if (is_follower() && error != WireError::fenced_leader_epoch) return std::nullopt;
-        return judge_redirection(exchange_, mirror_, error, asked_.current_leader_epoch);
+    Judgement judge_error(WireError error) const {
+        if (error == WireError::offset_out_of_range) return {judge_out_of_range()};
+        const Judgement found =
+            judge_redirection(exchange_, mirror_, error, asked_.current_leader_epoch);
+        const bool may_have_other_reason = is_follower() && error != WireError::fenced_leader_epoch;
+        return found.complaint && may_have_other_reason ? not_judged : found;
     }
 
     // A leader may send a consumer to a follower in its rack, in place of records (KIP-392).
@@ -294,6 +300,11 @@ void check_nothing_withheld(const Exchange& exchange, const FetchTotals& totals)
 
 }  // namespace
 
+bool is_absurd_fetch(const Asked& asked) {
+    const auto& request = asked.as<FetchRequest>();
+    return !is_known(request.isolation_level) || request.max_bytes < 0;
+}
+
 void check_fetch(const Exchange& exchange) {
     const auto& response = exchange.response_to<FetchRequest>();
     if (response.error_code != WireError::none) {
@@ -311,9 +322,10 @@ void check_fetch(const Exchange& exchange) {
                           totals);
     }
     // A consumer that is over its quota gets no partitions (KIP-219).
+    const std::string client_id = exchange.asked.header.client_id.value_or("");
     const bool may_be_throttled =
         totals.answered.empty() && (response.throttle_time_ms > 0 || !exchange.has_same_image() ||
-                                    !exchange.image->security.quotas.empty());
+                                    may_have_quota(*exchange.image, client_id));
     if (fetcher_of(exchange.asked) == no_node && !may_be_throttled)
         check_nothing_withheld(exchange, totals);
 }

@@ -169,7 +169,7 @@ Duration session_timeout_in(const coordinator::Group& group,
 }
 
 // A member whose heartbeats do not count is expelled again and again, which only looks like a slow
-// group. The coordinator's clock may run fast, so half of the session is enough.
+// group. All times are those of the coordinator's clock, and half of the session is enough.
 void check_session(const Exchange& exchange, const std::string& id, const std::string& member) {
     const ServerView& server = exchange.server;
     const ReplicaMirror* const home = find_home(server, *exchange.image, GroupLog::topic(), id);
@@ -181,7 +181,7 @@ void check_session(const Exchange& exchange, const std::string& id, const std::s
     };
     const broker::Reactor& owner = server.owner_of(home->replica().id());
     const Duration due = std::min(timeout_by(*exchange.asked.image), timeout_by(owner.image()));
-    const Duration open = server.world.now() - exchange.asked.arrived_at;
+    const Duration open = server.own_now() - exchange.asked.own_arrived_at;
     const Duration left = end - owner.runtime().clock.now();
     Complaint complaint;
     if (left + open * 2 < due / 2)

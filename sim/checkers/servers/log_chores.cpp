@@ -35,8 +35,12 @@ void list_retention(const KeptReplica& kept, std::vector<Chore>& into) {
     const auto add = [&](const std::string& what) {
         into.push_back(kept.chore(property::retention_runs, interval, what));
     };
-    if (is_oldest_segment_due(kept))
-        add(fmt::format("the segment at {} is not deleted", kept.segments.front().base));
+    const Offset first = kept.segments.front().base;
+    if (is_oldest_segment_due(kept)) {
+        add(fmt::format("the segment at {} is not deleted", first));
+    } else if (first > Offset(0) && !kept.settings.is_tiered && !is_cleaner_throttled(kept)) {
+        into.push_back(kept.done(property::retention_runs, interval));
+    }
     const Duration expiration = kept.config.get(settings::producer_id_expiration);
     for (const auto& [id, producer] : kept.state().producers.producers()) {
         if (producer.transaction_start == no_offset &&
@@ -117,6 +121,8 @@ void list_compaction(const KeptReplica& kept, std::vector<Chore>& into) {
     if (is_compaction_due(kept)) {
         const std::string what = fmt::format("compaction stays at {}", clean_end);
         into.push_back(kept.chore(property::compaction_runs, backoff, what));
+    } else if (clean_end > kept.state().log_start) {
+        into.push_back(kept.done(property::compaction_runs, backoff));
     }
     // After a restart, a checkpoint from before a truncation would call new records compacted.
     const Offset saved =
@@ -128,9 +134,13 @@ void list_compaction(const KeptReplica& kept, std::vector<Chore>& into) {
 
 void list_saving(const KeptReplica& kept, std::vector<Chore>& into) {
     const auto add_if_behind = [&](const char* what, Offset saved, Offset due, Duration within) {
-        if (saved >= due) return;
-        into.push_back(
-            kept.chore(property::logs_saved, within, fmt::format("{} stays at {}", what, saved)));
+        if (saved < due) {
+            into.push_back(kept.chore(property::logs_saved,
+                                      within,
+                                      fmt::format("{} stays at {}", what, saved)));
+        } else if (due > Offset(0)) {
+            into.push_back(kept.done(property::logs_saved, within));
+        }
     };
     const storage::PartitionLog& stored = kept.log();
     const DiskImage& disk = kept.server.world.disk(kept.server.node);
@@ -162,8 +172,11 @@ void list_difference_from_files(const KeptReplica& kept, std::vector<Chore>& int
     files.look();
     files.load(segments);
     const PartitionPast& past = kept.server.past.partitions[replica.id()];
-    if (const Complaint complaint = judge_recovery(files, segments, past, disk))
+    if (const Complaint complaint = judge_recovery(files, segments, past, disk)) {
         into.push_back(kept.chore(property::recovery_matches_files, {}, *complaint));
+    } else if (!files.batches().empty()) {
+        into.push_back(kept.done(property::recovery_matches_files, {}));
+    }
 }
 
 }  // namespace
@@ -172,7 +185,7 @@ void list_log_chores(const KeptReplica& kept, std::vector<Chore>& into) {
     list_retention(kept, into);
     list_saving(kept, into);
     // After an error of the disk, these may wait for the next start.
-    if (kept.server.has_had_fault(FaultPart::disk)) return;
+    if (kept.server.has_had_disk_error()) return;
     list_deleted_files(kept, into);
     list_compaction(kept, into);
     list_difference_from_files(kept, into);

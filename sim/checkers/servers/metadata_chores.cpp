@@ -93,12 +93,14 @@ void list_partition_chores(const ServerView& server,
     if (state.leader_recovery_state != 0) add({}, " stays in the state RECOVERING");
     if (!state.adding_replicas.empty() || !state.removing_replicas.empty())
         add({}, " does not complete its reassignment");
-    if (state.leader == state.replicas.front() ||
-        !config.get(settings::auto_leader_rebalance_enable))
-        return;
+    if (!config.get(settings::auto_leader_rebalance_enable)) return;
     const std::int64_t seconds = config.get(settings::leader_imbalance_check_interval_seconds);
-    add(Duration::seconds(std::min<std::int64_t>(seconds, INT32_MAX)),
-        " does not return to its preferred leader");
+    const Duration interval = Duration::seconds(std::min<std::int64_t>(seconds, INT32_MAX));
+    if (state.leader != state.replicas.front()) {
+        add(interval, " does not return to its preferred leader");
+    } else if (state.replicas.size() > 1 && state.leader_epoch > LeaderEpoch(0)) {
+        into.push_back(done_chore(property::metadata_tended, interval));
+    }
 }
 
 // A snapshot that was put off is taken after the next batch, which an idle controller writes, too.
@@ -106,9 +108,12 @@ void list_snapshot(const ServerView& server, Offset log_start, std::vector<Chore
     const broker::Config& config = server.program.reactor(0).config();
     const Duration idle = config.get(settings::metadata_max_idle_interval);
     if (idle == Duration() || config.quorum.listeners.empty() ||
-        server.replayed.log_start != log_start ||
-        server.replayed.bytes < config.get(settings::metadata_log_max_bytes_between_snapshots))
+        server.replayed.log_start != log_start)
         return;
+    if (server.replayed.bytes < config.get(settings::metadata_log_max_bytes_between_snapshots)) {
+        if (log_start > Offset(0)) into.push_back(done_chore(property::metadata_tended, idle));
+        return;
+    }
     into.push_back(server_chore(server,
                                 property::metadata_tended,
                                 idle,
@@ -122,7 +127,13 @@ void list_assignment_chores(const KeptReplica& kept, std::vector<Chore>& into) {
     const auto add = [&](Duration within, const std::string& what) {
         into.push_back(kept.chore(property::metadata_applied, within, what));
     };
-    if (replica.settings() != kept.settings) add({}, "the settings are not applied");
+    const metadata::ConfigResource own_settings{protocol::ConfigResourceType::topic,
+                                                replica.name().topic};
+    if (replica.settings() != kept.settings) {
+        add({}, "the settings are not applied");
+    } else if (!kept.layers.image.configs_of(own_settings).empty()) {
+        into.push_back(kept.done(property::metadata_applied, {}));
+    }
     if (replica.place().wanted != replica.place().directory) add({}, "the move does not end");
     if (has_wrong_directory(kept)) add({}, "the metadata has another directory");
     if (kept.state().proposed)
@@ -131,8 +142,11 @@ void list_assignment_chores(const KeptReplica& kept, std::vector<Chore>& into) {
     if (leader == nullptr) return;
     const replication::State& own = kept.state();
     const Duration fetch = kept.config.get(settings::replica_fetch_wait_max);
-    if (own.high_watermark < leader->high_watermark)
+    if (own.high_watermark < leader->high_watermark) {
         add(fetch, fmt::format("the high watermark stays at {}", own.high_watermark));
+    } else if (own.high_watermark > Offset(0)) {
+        into.push_back(kept.done(property::metadata_applied, fetch));
+    }
     if (own.log_start < leader->log_start)
         add(fetch, fmt::format("the log start stays below the leader's, at {}", own.log_start));
 }
@@ -140,7 +154,7 @@ void list_assignment_chores(const KeptReplica& kept, std::vector<Chore>& into) {
 void list_metadata_chores(const ServerView& server, std::vector<Chore>& into) {
     const broker::Config& config = server.program.reactor(0).config();
     // After an error of the disk, a folder may stay until the next start.
-    if (config.roles.is_broker && !server.has_had_fault(FaultPart::disk)) {
+    if (config.roles.is_broker && !server.has_had_disk_error()) {
         for (const std::string& directory : broker::log_directories(config))
             list_obsolete_folders(server, directory, into);
     }

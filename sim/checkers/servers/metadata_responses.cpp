@@ -183,6 +183,13 @@ Complaint judge_coordinator(const Exchange& exchange,
 
 }  // namespace
 
+bool is_absurd_metadata(const Asked& asked) {
+    const auto& topics = asked.as<MetadataRequest>().topics;
+    return topics && std::ranges::any_of(*topics, [](const MetadataRequest::Topic& topic) {
+               return !topic.name && topic.topic_id.is_zero();
+           });
+}
+
 void check_metadata(const Exchange& exchange) {
     const auto& response = exchange.response_to<MetadataRequest>();
     const auto is_malformed = [](const MetadataResponse::Topic& topic) {

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace glasslog::sim::servers {
 namespace {
@@ -118,22 +119,41 @@ bool has_appended(const Production& one) {
     return false;
 }
 
+// A batch can also be too large after the broker has decompressed or rebuilt it.
+Judgement judge_size(const Production& one) {
+    const Recent<Stance>& stances = one.mirror.stances();
+    const auto is_exceeded = [&](const Stance& stance) {
+        return std::cmp_greater(one.sent.size(), stance.batch_bytes_max);
+    };
+    if (stances.ever(one.exchange.arrival(), is_exceeded)) return {};
+    const auto recompresses = [](const Stance& stance) { return stance.recompresses; };
+    if (one.sent.compression() != protocol::Compression::none ||
+        stances.ever(one.exchange.arrival(), recompresses))
+        return not_judged;
+    return {"a batch is refused as too large, although it is within the limits"};
+}
+
 // The errors of a transactional batch can also be those of its coordinator.
-Complaint judge_refused(const Production& one) {
+Judgement judge_refused(const Production& one) {
     const Tick arrival = one.exchange.arrival();
     const WireError error = one.result.error_code;
     if (is_definite(error) && one.exchange.server.arrived.is_only_copy(one.sent.crc()) &&
         has_appended(one))
-        return "a batch is refused for good, but it was appended";
-    if (one.sent.is_transactional()) return std::nullopt;
-    const auto lacks_replicas = [](const Stance& stance) { return stance.lacks_replicas; };
-    if (error == WireError::not_enough_replicas &&
-        !(one.waits_for_all() && one.mirror.stances().ever(arrival, lacks_replicas)))
-        return "a batch is refused, although there were enough replicas";
+        return {"a batch is refused for good, but it was appended"};
+    if (error == WireError::message_too_large || error == WireError::record_list_too_large)
+        return judge_size(one);
+    if (one.sent.is_transactional() && error != WireError::not_leader_or_follower)
+        return not_judged;
+    if (error == WireError::not_enough_replicas) {
+        const auto lacks_replicas = [](const Stance& stance) { return stance.lacks_replicas; };
+        if (one.waits_for_all() && one.mirror.stances().ever(arrival, lacks_replicas)) return {};
+        return {"a batch is refused, although there were enough replicas"};
+    }
     const bool is_of_sequence = error == WireError::out_of_order_sequence_number ||
                                 error == WireError::invalid_producer_epoch;
     if (is_of_sequence && one.mirror.has_only_grown_since(arrival) && is_in_sequence(one))
-        return "a batch is refused, although it continues or repeats the last one of its producer";
+        return {
+            "a batch is refused, although it continues or repeats the last one of its producer"};
     return judge_redirection(one.exchange, one.mirror, error, no_leader_epoch);
 }
 
@@ -244,19 +264,20 @@ Offset tier_position(std::int64_t timestamp, const Stance& stance) {
     return stance.copied_end < stance.log_end ? stance.copied_end : no_offset;
 }
 
-Complaint judge_listed(const Listing& one) {
+Judgement judge_listed(const Listing& one) {
     const Recent<Stance>& stances = one.mirror.stances();
     const Tick arrival = one.exchange.arrival();
     const std::int64_t timestamp = one.asked.timestamp;
     const Offset offset = one.result.offset;
     const WireError error = one.result.error_code;
-    if (error == WireError::offset_not_available && stances.always(arrival, [](const Stance& at) {
-            return at.high_watermark >= at.epoch_start;
-        }))
-        return "the end of the log is withheld, although the leader knows it";
+    if (error == WireError::offset_not_available) {
+        const auto knows_end = [](const Stance& at) { return at.high_watermark >= at.epoch_start; };
+        if (!stances.always(arrival, knows_end)) return {};
+        return {"the end of the log is withheld, although the leader knows it"};
+    }
     if (error != WireError::none)
         return judge_redirection(one.exchange, one.mirror, error, one.asked.current_leader_epoch);
-    if (timestamp >= 0 || timestamp == protocol::max_timestamp) return judge_search(one);
+    if (timestamp >= 0 || timestamp == protocol::max_timestamp) return {judge_search(one)};
     const auto fits = [&](const Stance& stance) {
         if (timestamp == protocol::latest_timestamp)
             return one.may_answer(stance) && offset == one.readable_end(stance) &&
@@ -265,12 +286,12 @@ Complaint judge_listed(const Listing& one) {
             return one.may_answer(stance) && offset == stance.log_start;
         return offset == tier_position(timestamp, stance);
     };
-    return stances.ever(arrival, fits) ? Complaint() : "the leader has never had this offset";
+    return {stances.ever(arrival, fits) ? Complaint() : "the leader has never had this offset"};
 }
 
 // ---------------------------------------------------------- OffsetForLeaderEpoch and DeleteRecords
 
-Complaint judge_epoch_end(const Exchange& exchange,
+Judgement judge_epoch_end(const Exchange& exchange,
                           const ReplicaMirror& mirror,
                           const protocol::OffsetForLeaderEpochRequest::Partition& asked,
                           const protocol::OffsetForLeaderEpochResponse::Partition& result) {
@@ -282,13 +303,13 @@ Complaint judge_epoch_end(const Exchange& exchange,
                    .contains(result.leader_epoch, result.end_offset);
     };
     const Tick arrival = exchange.arrival();
-    if (!mirror.has_only_grown_since(arrival) || mirror.stances().ever(arrival, fits))
-        return std::nullopt;
-    return "the batches of the leader have another end of this epoch";
+    if (!mirror.has_only_grown_since(arrival)) return not_judged;
+    if (mirror.stances().ever(arrival, fits)) return {};
+    return {"the batches of the leader have another end of this epoch"};
 }
 
 // If a member of the ISR still had the records, its election would bring them back.
-Complaint judge_deletion(const Exchange& exchange,
+Judgement judge_deletion(const Exchange& exchange,
                          const ReplicaMirror& mirror,
                          Offset wanted,
                          const protocol::DeleteRecordsResponse::Partition& result) {
@@ -300,29 +321,48 @@ Complaint judge_deletion(const Exchange& exchange,
         return stance.leads() && wanted <= result.low_watermark &&
                result.low_watermark <= stance.isr_log_start;
     };
-    if (mirror.stances().ever(exchange.arrival(), fits)) return std::nullopt;
-    return is_outside ? "the offset is within the committed log"
-                      : "the records are confirmed as deleted, but a member of the ISR has them";
+    if (mirror.stances().ever(exchange.arrival(), fits)) return {};
+    return {is_outside ? "the offset is within the committed log"
+                       : "the records are confirmed as deleted, but a member of the ISR has them"};
 }
 
 }  // namespace
 
-Complaint judge_redirection(const Exchange& exchange,
+Judgement judge_redirection(const Exchange& exchange,
                             const ReplicaMirror& mirror,
                             WireError error,
                             LeaderEpoch current) {
+    const bool is_elsewhere = error == WireError::not_leader_or_follower ||
+                              error == WireError::unknown_topic_or_partition ||
+                              error == WireError::unknown_topic_id;
+    const bool is_of_epoch =
+        error == WireError::fenced_leader_epoch || error == WireError::unknown_leader_epoch;
+    if (!is_elsewhere && !is_of_epoch) return not_judged;
     const auto is_founded = [&](const Stance& stance) {
         if (error == WireError::fenced_leader_epoch)
             return current != no_leader_epoch && current < stance.epoch;
-        if (error == WireError::unknown_leader_epoch) return current > stance.epoch;
-        const bool is_elsewhere = error == WireError::not_leader_or_follower ||
-                                  error == WireError::unknown_topic_or_partition ||
-                                  error == WireError::unknown_topic_id;
-        return !is_elsewhere || !stance.leads();
+        return is_elsewhere ? !stance.leads() : current > stance.epoch;
     };
-    if (mirror.stances().ever(exchange.arrival(), is_founded) || exchange.server.is_stopping())
-        return std::nullopt;
-    return fmt::format("the replica has had no reason for {}", protocol::name(error));
+    if (mirror.stances().ever(exchange.arrival(), is_founded)) return {};
+    if (exchange.server.is_stopping()) return not_judged;
+    return {fmt::format("the replica has had no reason for {}", protocol::name(error))};
+}
+
+// Compressed records can be garbage, and a transaction can get the error from its coordinator.
+bool is_absurd_produce(const Asked& asked) {
+    const auto& request = asked.as<ProduceRequest>();
+    for (const ProduceRequest::Topic& topic : request.topic_data) {
+        for (const ProduceRequest::Partition& partition : topic.partition_data) {
+            const Bytes records = partition.records.value_or(Payload()).flatten();
+            const auto batch = BatchView::read(records.view());
+            if (!batch || batch->compression() != protocol::Compression::none) return true;
+        }
+    }
+    return request.transactional_id.has_value();
+}
+
+bool is_absurd_listing(const Asked& asked) {
+    return !is_known(asked.as<ListOffsetsRequest>().isolation_level);
 }
 
 void note_produce(ServerView& server, Asked& asked) {
@@ -356,7 +396,7 @@ void check_produce(const Exchange& exchange) {
             const Production one{exchange, *mirror, *batch, result};
             const bool is_done = result.error_code == WireError::none;
             exchange.report(property::produce_matches_log,
-                            is_done ? judge_acknowledged(one) : judge_refused(one),
+                            is_done ? Judgement{judge_acknowledged(one)} : judge_refused(one),
                             mirror);
         }
     }

@@ -84,11 +84,12 @@ Complaint judge_producers(const ReplicaMirror& mirror, const PartitionPast& past
     }
     if (state.first_open_transaction() != first_open)
         return "the first unstable offset is not that of the oldest open transaction";
-    const bool is_exact = !past.has_expired_producers && !mirror.is_compacted();
     for (const auto& [id, logged] : mirror.producers()) {
         const KeptProducer* const kept = state.find(id);
-        if (kept == nullptr && !past.has_expired_producers)
-            return fmt::format("producer {} is forgotten, although none has expired", id);
+        const bool has_expired = past.expired_producers.contains(id);
+        if (kept == nullptr && !has_expired)
+            return fmt::format("producer {} is forgotten, although it has not expired", id);
+        const bool is_exact = !has_expired && !mirror.is_compacted();
         if (Complaint complaint = judge_knowledge(id, logged, kept, is_exact)) return complaint;
     }
     return std::nullopt;

@@ -21,7 +21,7 @@ namespace glasslog::sim::servers {
 struct PartitionPast {
     Offset high_watermark{0};
     Offset log_start{0};
-    bool has_expired_producers = false;
+    std::set<ProducerId> expired_producers;
 };
 
 // Returns nothing if a file is damaged, which the property log-intact reports.

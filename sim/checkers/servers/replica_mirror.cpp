@@ -13,7 +13,7 @@ constexpr std::size_t mirror_bytes_max = 512 << 10;
 constexpr std::size_t internal_mirror_bytes_max = 4 << 20;
 constexpr std::size_t mirrored_batch_bytes = 128;  // in addition to the batch itself
 
-Stance stance_of(const replication::State& state) {
+Stance stance_of(const replication::State& state, const metadata::TopicSettings& settings) {
     Offset isr_log_start = state.log_start;
     for (const replication::Follower& follower : state.followers) {
         if (follower.log_start < isr_log_start && std::ranges::count(state.isr, follower.node) > 0)
@@ -33,6 +33,9 @@ Stance stance_of(const replication::State& state) {
             .local_end = state.local_end,
             .log_end = state.log_end,
             .producer_count = state.producers.producers().size(),
+            .batch_bytes_max =
+                std::min<std::int64_t>(settings.message_bytes_max, settings.segment_bytes),
+            .recompresses = settings.compression_type != "producer",
             .lacks_replicas = std::ssize(state.isr) < isr_min,
             .is_truncating = state.is_truncating};
 }
@@ -87,6 +90,8 @@ const MirroredBatch& ReplicaMirror::add(ByteView bytes) {
 void ReplicaMirror::follow_producer(MirroredBatch& batch) {
     const log::BatchFacts& facts = batch.facts;
     if (facts.is_control && !facts.marker) return;
+    if (const auto* const kept = replica_.state()->producers.find(facts.producer_id))
+        last_appends_[facts.producer_id] = kept->last_append;
     MirroredProducer& producer = producers_[facts.producer_id];
     if (std::exchange(producer.epoch, facts.producer_epoch) != facts.producer_epoch)
         producer.window.clear();
@@ -111,8 +116,23 @@ void ReplicaMirror::follow_producer(MirroredBatch& batch) {
 
 void ReplicaMirror::look() {
     is_compacted_ = is_compacted_ || replica_.settings().is_compacting;
-    const Stance stance = stance_of(*replica_.state());
+    const Stance stance = stance_of(*replica_.state(), replica_.settings());
     if (stance != stances_.last()) stances_.set(ticks_.next(), stance, ticks_);
+}
+
+void ReplicaMirror::note_last_appends() {
+    last_appends_.clear();
+    for (const auto& [id, kept] : replica_.state()->producers.producers())
+        last_appends_.emplace(id, kept.last_append);
+}
+
+std::map<ProducerId, WallTime> ReplicaMirror::take_forgotten_producers() {
+    std::map<ProducerId, WallTime> forgotten = last_appends_;
+    std::erase_if(forgotten, [this](const auto& entry) {
+        return replica_.state()->producers.find(entry.first) != nullptr;
+    });
+    note_last_appends();
+    return forgotten;
 }
 
 void ReplicaMirror::trim() {

@@ -34,6 +34,8 @@ struct Stance {
     Offset local_end;
     Offset log_end;
     std::size_t producer_count = 0;
+    std::int64_t batch_bytes_max = 0;  // the lower of max.message.bytes and segment.bytes
+    bool recompresses = false;
     bool lacks_replicas = false;  // the ISR is smaller than min.insync.replicas
     bool is_truncating = false;
 
@@ -97,6 +99,13 @@ public:
     // Notes the present stance of the replica.
     void look();
 
+    // Called when the replica has replaced all its producers.
+    void note_last_appends();
+
+    // Returns the producers that the replica has dropped since the last call, with the time of
+    // their last append.
+    std::map<ProducerId, WallTime> take_forgotten_producers();
+
     // Forgets the batches below the log start, and the oldest ones beyond the limit of memory.
     void trim();
 
@@ -150,6 +159,7 @@ private:
     Batches batches_;
     std::size_t memory_bytes_ = 0;
     std::map<ProducerId, MirroredProducer> producers_;
+    std::map<ProducerId, WallTime> last_appends_;  // has each producer that the replica knows
     Offset known_from_;
     Offset end_ = no_offset;
     bool is_compacted_ = false;

@@ -1,13 +1,16 @@
 #pragma once
 
 // The checks of single APIs, which api_table.cpp assigns. A `note` function is called when the
-// request arrives, and a `check` function when the response leaves.
+// request arrives, and a `check` function when the response leaves. An `is_absurd` function is
+// true for the requests that Kafka can answer with UNKNOWN_SERVER_ERROR.
 
 #include "sim/checkers/servers/exchange.hpp"
 
 namespace glasslog::sim::servers {
 
 // --- partition_responses.cpp
+bool is_absurd_produce(const Asked& asked);
+bool is_absurd_listing(const Asked& asked);
 void note_produce(ServerView& server, Asked& asked);
 void check_produce(const Exchange& exchange);
 void check_list_offsets(const Exchange& exchange);
@@ -15,16 +18,18 @@ void check_epoch_ends(const Exchange& exchange);
 void check_delete_records(const Exchange& exchange);
 
 // Complains about an error that sends a client elsewhere, although nothing was wrong with its
-// request. `current` is the leader epoch in the request, or -1.
-Complaint judge_redirection(const Exchange& exchange,
+// request. It judges no other error. `current` is the leader epoch in the request, or -1.
+Judgement judge_redirection(const Exchange& exchange,
                             const ReplicaMirror& mirror,
                             protocol::WireError error,
                             LeaderEpoch current);
 
 // --- fetch_responses.cpp
+bool is_absurd_fetch(const Asked& asked);
 void check_fetch(const Exchange& exchange);
 
 // --- metadata_responses.cpp
+bool is_absurd_metadata(const Asked& asked);
 void check_metadata(const Exchange& exchange);
 void check_described_partitions(const Exchange& exchange);
 void check_described_cluster(const Exchange& exchange);

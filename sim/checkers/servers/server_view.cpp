@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/driver/service.hpp"
+#include "core/storage/names.hpp"
 
 #include <fmt/format.h>
 
@@ -15,12 +16,21 @@ namespace {
 
 constexpr std::size_t arrived_count_max = 4096;
 
+// A replica depends on its own folder, on the metadata, and on the files outside of all folders.
+bool depends_on(const ReplicaMirror& mirror, std::string_view path) {
+    const std::string_view rest = path.substr(path.find('/') + 1);
+    const auto folder = storage::parse_partition_directory_name(rest.substr(0, rest.find('/')));
+    return !folder || folder->name == mirror.replica().name() ||
+           folder->name.topic == metadata::metadata_topic ||
+           folder->name.topic == metadata::remote_log_metadata_topic;
+}
+
 // A broker verifies no checksums of the batches that it serves or has recovered before, and none
 // covers an offset or an epoch. A copy of the disk has the same bits.
-bool has_flipped_bit(const World& world, NodeId node) {
+bool has_flipped_bit(const World& world, NodeId node, const ReplicaMirror& mirror) {
     return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
         const auto* const rot = std::get_if<BitRot>(&report.fault);
-        return rot != nullptr &&
+        return rot != nullptr && depends_on(mirror, rot->path) &&
                (rot->node == node || world.name_of(node) == world.name_of(rot->node) + copy_suffix);
     });
 }
@@ -48,7 +58,8 @@ void ServerView::report(const Property& property,
     if (mirror != nullptr) {
         evidence.affected.partition = mirror->name();
         evidence.text = fmt::format("{} on {}", mirror->name(), evidence.text);
-        if (has_flipped_bit(world, node)) evidence.excuse = "the disk of " + name + " flips bits";
+        if (has_flipped_bit(world, node, *mirror))
+            evidence.excuse = "the disk of " + name + " flips bits";
     }
     reporter(property, std::optional(std::move(evidence)));
 }
@@ -80,11 +91,29 @@ bool ServerView::was_slowed_since(Instant since) const {
     });
 }
 
-bool ServerView::has_had_fault(FaultPart part) const {
+bool ServerView::has_had_disk_error() const {
     return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
-        return kind_of(report.fault).part == part &&
+        const FaultKind& kind = kind_of(report.fault);
+        return kind.part == FaultPart::disk && kind.harm != FaultHarm::none && report.effects > 0 &&
                std::ranges::count(nodes_of(report.fault), node) > 0;
     });
+}
+
+Instant ServerView::own_now() const {
+    return program.reactor(0).runtime().clock.now();
+}
+
+Duration ServerView::wall_clock_swing() const {
+    const auto step_of = overloaded{
+        [this](const ClockSkew& fault) { return fault.node == node ? fault.by : Duration(); },
+        [this](const ClockJump& fault) { return fault.node == node ? fault.wall : Duration(); },
+        [](const auto&) { return Duration(); }};
+    Duration sum;
+    for (const FaultReport& report : world.faults()) {
+        const Duration step = std::visit(step_of, report.fault);
+        sum = sum + std::max(step, Duration() - step);
+    }
+    return sum;
 }
 
 LeaderEpoch ServerView::controller_epoch() const {

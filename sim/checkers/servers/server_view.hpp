@@ -22,8 +22,14 @@ namespace glasslog::sim::servers {
 
 // What a controller has heard from one broker.
 struct BrokerBeats {
-    Instant renewed_at = {};        // the arrival of the last heartbeat that it has accepted
-    BrokerEpoch leaving_epoch{-1};  // the last process that has asked to be fenced or to stop
+    // The heartbeats of one process that have asked to be fenced or to stop.
+    struct Wishes {
+        std::int32_t open_count = 0;
+        Tick answered_at = 0;
+    };
+
+    Instant renewed_at = {};  // by its own clock, the arrival of the last one that it has accepted
+    std::map<BrokerEpoch, Wishes> wishes = {};  // until a later heartbeat has unfenced the process
 };
 
 // What outlasts processes.
@@ -90,8 +96,14 @@ struct ServerView {
     // since that time.
     bool was_slowed_since(Instant since) const;
 
-    // True if a fault of this part has ever struck the node, also in an earlier process.
-    bool has_had_fault(FaultPart part) const;
+    // True if an operation of its disk has ever failed, also in an earlier process.
+    bool has_had_disk_error() const;
+
+    // Returns the node's monotonic clock, which can jump and drift.
+    Instant own_now() const;
+
+    // Returns the sum of all skews and jumps of the node's wall clock, in either direction.
+    Duration wall_clock_swing() const;
 
     // Returns the epoch in which this node is the active controller, or no_leader_epoch.
     LeaderEpoch controller_epoch() const;

@@ -1,6 +1,8 @@
 #include "sim/checkers/servers/server_watch.hpp"
 
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/log/elapsed.hpp"
 #include "core/metadata/driver/service.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/protocol/messages/cluster/envelope.hpp"
@@ -54,6 +56,7 @@ std::optional<Asked> ServerWatch::read_request(const ServerLine& line, const Byt
     if (!request) return std::nullopt;
     Asked asked{.header = request->header,
                 .arrived_at = view_.world.now(),
+                .own_arrived_at = view_.own_now(),
                 .image = view_.program.image_at(line.reactor, line.listener),
                 .controller_epoch = view_.controller_epoch()};
     const ApiRules* const rules = find_rules(asked.header.request_api_key);
@@ -73,16 +76,15 @@ void ServerWatch::on_request(const ServerLine& line, const Bytes& frame) {
     conversation.is_readable = asked && !begins_bare_tokens(asked->header);
     if (!asked) return;
     if (asked->rules != nullptr && asked->rules->note != nullptr) asked->rules->note(view_, *asked);
+    conversation.line = line;
+    conversation.client_id = asked->header.client_id.value_or("");
+    note_quota(conversation);
     // Such a request is not kept, so a response to it finds none.
     if (!asked->expects_response) return;
     asked->arrival = view_.ticks.open_request();
     asked->frame_bytes = frame.size();
     view_.open_request_bytes += frame.size();
-    has_had_quotas_ = has_had_quotas_ || !asked->image->security.quotas.empty();
-    if (conversation.open.empty()) {
-        conversation.line = line;
-        conversation.begin_wait(view_.world.now());
-    }
+    if (conversation.open.empty()) conversation.begin_wait(view_.world.now());
     conversation.open.push_back(*std::move(asked));
     plan_look_at_waits();
 }
@@ -94,6 +96,11 @@ void ServerWatch::on_response(const ServerLine& line, const Bytes& frame) {
             view_.report(property::responses_well_formed, "a response has no request");
         return;
     }
+    note_quota(conversation);
+    // A response is timely only if the request could not have waited longer.
+    if (conversation.is_watched &&
+        !conversation.open.front().rules->may_wait(first_open(conversation)))
+        view_.reporter.compared(property::responses_timely);
     const Asked asked = std::move(conversation.open.front());
     conversation.open.pop_front();
     conversation.begin_wait(view_.world.now());
@@ -163,21 +170,43 @@ void ServerWatch::plan_look_at_waits() {
 
 void ServerWatch::look_at_waits() {
     const Instant now = view_.world.now();
-    const bool is_excused =
-        has_had_quotas_ || view_.is_stopping() || view_.was_slowed_since(now - wait_interval);
+    const bool is_excused = view_.is_stopping() || view_.was_slowed_since(now - wait_interval);
     for (auto& [id, conversation] : conversations_) {
         if (conversation.open.empty()) continue;
-        is_excused ? conversation.begin_wait(now) : judge_wait(conversation);
+        note_quota(conversation);
+        is_excused || conversation.has_had_quota ? conversation.begin_wait(now)
+                                                 : judge_wait(conversation);
         plan_look_at_waits();
     }
+}
+
+// No quota applies to the listeners of a controller.
+void ServerWatch::note_quota(Conversation& conversation) const {
+    const ServerLine& line = conversation.line;
+    const auto is_own = [&](const broker::ListenerAddress& one) {
+        return one.bind.name == line.listener;
+    };
+    if (conversation.has_had_quota ||
+        std::ranges::any_of(view_.program.reactor(0).config().quorum.listeners, is_own))
+        return;
+    const metadata::ImagePtr image = view_.program.image_at(line.reactor, line.listener);
+    conversation.has_had_quota = may_have_quota(*image, conversation.client_id);
+}
+
+Unanswered ServerWatch::first_open(const Conversation& conversation) const {
+    return {view_,
+            conversation.line,
+            conversation.session,
+            conversation.open.front(),
+            view_.world.now() - conversation.waits_since};
 }
 
 void ServerWatch::judge_wait(Conversation& conversation) {
     const Asked& asked = conversation.open.front();
     if (asked.rules == nullptr || asked.rules->may_wait == nullptr) return;
     const Instant now = view_.world.now();
-    const Duration waited = now - conversation.waits_since;
-    const Unanswered request{view_, conversation.line, conversation.session, asked, waited};
+    const Unanswered request = first_open(conversation);
+    conversation.is_watched = true;
     // A reactor reads no larger request while others use all of queued.max.request.bytes (KIP-72).
     const auto reactor = static_cast<std::size_t>(conversation.line.reactor.value());
     const bool lacks_memory = view_.program.reactor(reactor).server().memory_bytes_left() == 0;
@@ -186,15 +215,13 @@ void ServerWatch::judge_wait(Conversation& conversation) {
     } else if (!conversation.due_since) {
         conversation.due_since = now;
     }
-    Complaint complaint;
-    if (conversation.due_since &&
-        now - *conversation.due_since > response_delay_max_ + lookup_pauses_max(request)) {
-        complaint = fmt::format("a response has been due since {}; {}",
-                                *conversation.due_since,
-                                asked.text());
-        conversation.begin_wait(now);
-    }
-    view_.report(property::responses_timely, complaint);
+    if (!conversation.due_since ||
+        now - *conversation.due_since <= response_delay_max_ + lookup_pauses_max(request))
+        return;
+    view_.report(
+        property::responses_timely,
+        fmt::format("a response has been due since {}; {}", *conversation.due_since, asked.text()));
+    conversation.begin_wait(now);
 }
 
 // ---------------------------------------------------------------------------------------- metadata
@@ -245,6 +272,7 @@ ReplicaMirror* ServerWatch::find_mirror(const replication::Replica& replica) {
 void ServerWatch::forget_coordinator(const replication::PartitionId& partition) {
     view_.coordinators.erase(partition);
     unjudged_.erase(partition);
+    stored_ends_.erase(partition);
 }
 
 void ServerWatch::on_recovered(const replication::Replica& replica) {
@@ -254,6 +282,7 @@ void ServerWatch::on_recovered(const replication::Replica& replica) {
     const replication::State& state = *replica.state();
     const Stance before = mirror.stances().last();
     mirror.look();
+    mirror.note_last_appends();
     // A truncation that removes no batch does not wait until the files are at rest.
     if (is_opened || state.log_end != before.log_end || state.log_start != before.log_start) {
         forget_coordinator(replica.id());
@@ -287,12 +316,47 @@ void ServerWatch::on_step(const replication::Replica& replica) {
     PartitionPast& past = view_.past.partitions[replica.id()];
     past.high_watermark = std::max(past.high_watermark, stance.high_watermark);
     past.log_start = std::max(past.log_start, stance.log_start);
-    if (stance.producer_count < before.producer_count) past.has_expired_producers = true;
-    if (!stance.leads() || (before.leads() && before.epoch == stance.epoch)) return;
-    forget_coordinator(replica.id());
-    if (auto log = CoordinatorLog::of(mirror, view_.ticks)) {
-        view_.coordinators.emplace(replica.id(), std::move(log));
-        unjudged_.emplace(replica.id(), Instant());
+    if (stance.producer_count < before.producer_count) note_expiries(mirror, before.producer_count);
+    if (!stance.leads()) return;
+    if (!before.leads() || before.epoch != stance.epoch) {
+        forget_coordinator(replica.id());
+        if (auto log = CoordinatorLog::of(mirror, view_.ticks)) {
+            view_.coordinators.emplace(replica.id(), std::move(log));
+            unjudged_.emplace(replica.id(), Instant());
+        }
+    }
+    if (replica.name().topic == ShareLog::topic()) store_progress(mirror);
+}
+
+// A replica may forget a producer that has been idle for producer.id.expiration.ms, or when it has
+// too many. Its wall clock can have gone back since it has decided.
+void ServerWatch::note_expiries(ReplicaMirror& mirror, std::size_t former_count) {
+    const replication::Replica& replica = mirror.replica();
+    const storage::LogConfig& config = replica.log().config();
+    const broker::Reactor& owner = view_.owner_of(replica.id());
+    const WallTime latest = owner.runtime().clock.wall() + view_.wall_clock_swing();
+    const Duration expiration = owner.config().get(settings::producer_id_expiration);
+    for (const auto& [id, last_append] : mirror.take_forgotten_producers()) {
+        const std::int64_t idle_ms = log::elapsed_ms(last_append, latest);
+        Complaint complaint;
+        if (idle_ms >= expiration.milliseconds() || former_count >= config.producer_count_max) {
+            view_.past.partitions[replica.id()].expired_producers.insert(id);
+        } else {
+            complaint = fmt::format("producer {} is forgotten after {} ms", id, idle_ms);
+        }
+        view_.report(property::recovery_matches_files, complaint, &mirror);
+    }
+}
+
+// A new leader begins with its first batch, because its predecessor may not have seen all commits.
+void ServerWatch::store_progress(const ReplicaMirror& mirror) {
+    Offset& end = stored_ends_[mirror.replica().id()];
+    const Offset committed_end = mirror.stances().last().high_watermark;
+    for (auto batch = mirror.from(end);
+         batch != mirror.batches().end() && batch->facts.last_offset < committed_end;
+         ++batch) {
+        view_.past.progress.add(batch->view(), view_.world.now());
+        end = batch->facts.last_offset + 1;
     }
 }
 
@@ -304,7 +368,6 @@ void ServerWatch::on_append(const replication::Replica& replica, const Bytes& ba
     for (ByteView rest = batches.view(); !rest.empty();) {
         const MirroredBatch& batch = mirror.add(rest);
         rest = rest.subspan(batch.facts.size_bytes);
-        if (topic == ShareLog::topic()) view_.past.progress.add(batch.view());
         if (topic == metadata::remote_log_metadata_topic) view_.past.copies.add(batch.view());
         if (coordinator == view_.coordinators.end()) continue;
         // A former coordinator can have records below the log start that its successor never had.

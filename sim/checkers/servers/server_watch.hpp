@@ -6,10 +6,12 @@
 #include "core/runtime/gate.hpp"
 #include "sim/checkers/servers/exchange.hpp"
 #include "sim/checkers/servers/timeout_watch.hpp"
+#include "sim/checkers/servers/waiting.hpp"
 
 #include <deque>
 #include <map>
 #include <optional>
+#include <string>
 
 namespace glasslog::sim::servers {
 
@@ -37,12 +39,16 @@ private:
         FetchSession session;
         bool is_readable = true;  // false after bytes that are not a request of Kafka
         ServerLine line;
-        Instant waits_since;               // these two are about the first open request
+        std::string client_id;
+        bool has_had_quota = false;        // a connection can stay muted after its quota is gone
+        Instant waits_since;               // these three are about the first open request
         std::optional<Instant> due_since;  // it has had no reason to wait from then on
+        bool is_watched = false;           // a look has found it open, without an excuse
 
         void begin_wait(Instant now) {
             waits_since = now;
             due_since.reset();
+            is_watched = false;
         }
     };
 
@@ -52,10 +58,14 @@ private:
     void judge_forwarded(const Exchange& envelope);
     void plan_look_at_waits();
     void look_at_waits();
+    void note_quota(Conversation& conversation) const;
+    Unanswered first_open(const Conversation& conversation) const;
     void judge_wait(Conversation& conversation);
     ReplicaMirror* find_mirror(const replication::Replica& replica);
     void forget_coordinator(const replication::PartitionId& partition);
     void judge_files(ReplicaMirror& mirror, bool is_opened);
+    void note_expiries(ReplicaMirror& mirror, std::size_t former_count);
+    void store_progress(const ReplicaMirror& mirror);
     void judge_coordinators();
     void judge_snapshot(const metadata::Image& loaded);
 
@@ -63,11 +73,13 @@ private:
     TimeoutWatch timeouts_;
     Duration response_delay_max_;
     bool is_look_planned_ = false;
-    bool has_had_quotas_ = false;  // a connection can stay muted after its quota is gone
     std::map<std::uint64_t, Conversation> conversations_;  // by connection
 
     // The coordinators that have changed since their last comparison, and when the next is due.
     std::map<replication::PartitionId, Instant> unjudged_;
+
+    // How far the present leadership of each share coordinator has reached the StoredProgress.
+    std::map<replication::PartitionId, Offset> stored_ends_;
     runtime::Gate gate_;
 };
 

@@ -48,12 +48,13 @@ Complaint judge_acquired(const Exchange& exchange,
 
 // A batch has one type for all its offsets, or one for each.
 template <typename Batch>
-Complaint judge_accepted(const StoredProgress& stored, const ShareKey& key, const Batch& batch) {
+Complaint judge_accepted(const Exchange& exchange, const ShareKey& key, const Batch& batch) {
+    const StoredProgress& stored = exchange.server.past.progress;
     constexpr auto accept = static_cast<std::int8_t>(coordinator::share::AcknowledgeType::accept);
     Offset first = batch.first_offset;
     for (const std::int8_t type : batch.acknowledge_types) {
         const Offset last = batch.acknowledge_types.size() == 1 ? batch.last_offset : first;
-        if (type == accept && !stored.has_finished(key, {first, last}))
+        if (type == accept && !stored.has_finished(key, {first, last}, exchange.asked.arrived_at))
             return fmt::format("the acceptance of offset {} is confirmed, but not stored", first);
         first = last + 1;
     }
@@ -77,7 +78,7 @@ void check_acceptances(const Exchange& exchange, WireError Request::Response::Pa
             if (!confirmed.contains(key)) continue;
             for (const auto& batch : partition.acknowledgement_batches)
                 exchange.report(property::share_answers_stored,
-                                judge_accepted(exchange.server.past.progress, key, batch));
+                                judge_accepted(exchange, key, batch));
         }
     }
 }

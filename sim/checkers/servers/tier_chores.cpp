@@ -70,11 +70,21 @@ void list_obsolete_objects(const KeptReplica& kept, Duration within, std::vector
     }
 }
 
+// A skew is healed at the end of the run, but a jump stays.
+bool has_wrong_clock(const ServerView& server) {
+    return std::ranges::any_of(server.world.faults(), [&](const FaultReport& report) {
+        const auto* const jump = std::get_if<ClockJump>(&report.fault);
+        return jump != nullptr && jump->node == server.node && jump->wall != Duration();
+    });
+}
+
 }  // namespace
 
 void list_tier_chores(const KeptReplica& kept, std::vector<Chore>& into) {
     // A wrong clock or a failed disk can keep a broker from writing to __remote_log_metadata.
-    if (!kept.settings.is_tiered || !kept.now || kept.server.has_had_fault(FaultPart::disk)) return;
+    if (!kept.settings.is_tiered || !kept.now || has_wrong_clock(kept.server) ||
+        kept.server.has_had_disk_error())
+        return;
     const auto known = kept.server.chains.find(kept.mirror.replica().id());
     const replication::Chain chain =
         known == kept.server.chains.end() ? replication::Chain() : known->second;
@@ -87,7 +97,11 @@ void list_tier_chores(const KeptReplica& kept, std::vector<Chore>& into) {
         into.push_back(
             kept.chore(property::tiers_advance, round, fmt::format("{} {}", what, offset)));
     };
-    if (is_upload_due(kept, copied_end)) add("nothing is copied from offset", copied_end);
+    if (is_upload_due(kept, copied_end)) {
+        add("nothing is copied from offset", copied_end);
+    } else if (!chain.spans.empty()) {
+        into.push_back(kept.done(property::tiers_advance, round));
+    }
     if (has_expired_copy(kept, chain)) add("the log start stays at", kept.state().log_start);
     list_obsolete_objects(kept, round, into);
 }

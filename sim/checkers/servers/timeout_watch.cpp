@@ -10,23 +10,28 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace glasslog::sim::servers {
 namespace {
 
 // With glasslog.fast.fence, a broker is fenced at once if its address refuses connections. Apart
-// from its own end, a fault of the network or a copy with its id can cause that.
+// from its own end, only two faults and a copy with its id can cause that. The network and the
+// quorum can delay the fencing that follows a refusal for any time.
 bool may_seem_stopped(const ServerView& server, NodeId broker) {
     World& world = server.world;
     auto* const program = dynamic_cast<BrokerProgram*>(world.program(broker));
     if (program == nullptr || !program->is_ready() || program->reactor(0).is_stopping())
         return true;
     if (!server.program.reactor(0).config().get(settings::glasslog_fast_fence)) return false;
-    const auto is_of_network = [](const FaultReport& report) {
-        return kind_of(report.fault).part == FaultPart::network;
+    const auto has_refused = [broker](const FaultReport& report) {
+        const auto* const refusal = std::get_if<RefuseConnects>(&report.fault);
+        const auto* const wrong = std::get_if<WrongHost>(&report.fault);
+        return report.effects > 0 && ((refusal != nullptr && refusal->node == broker) ||
+                                      (wrong != nullptr && wrong->from == broker));
     };
     return world.find_node(world.name_of(broker) + copy_suffix) ||
-           std::ranges::any_of(world.faults(), is_of_network);
+           std::ranges::any_of(world.faults(), has_refused);
 }
 
 }  // namespace
@@ -83,7 +88,7 @@ void TimeoutWatch::see_batch(const ServerView& server,
                              LeaderEpoch epoch,
                              const metadata::Image* before,
                              const metadata::Image& after) {
-    if (std::exchange(quorum_epoch_, epoch) != epoch) quorum_epoch_began_at_ = server.world.now();
+    if (std::exchange(quorum_epoch_, epoch) != epoch) quorum_epoch_began_at_ = server.own_now();
     if (before == nullptr || epoch != server.controller_epoch()) return;
     after.brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
         const metadata::Broker* const former = before->find_broker(id);
@@ -99,11 +104,10 @@ void TimeoutWatch::judge_fencing(const ServerView& server, const metadata::Broke
     const broker::Config& config = server.program.reactor(0).config();
     const auto found = server.heartbeats.find(broker.id);
     const BrokerBeats beats = found == server.heartbeats.end() ? BrokerBeats() : found->second;
-    if (broker.id == config.node_id || beats.leaving_epoch >= broker.epoch ||
-        server.has_had_fault(FaultPart::clock) || may_seem_stopped(server, broker.id))
+    if (broker.id == config.node_id || beats.wishes.contains(broker.epoch) ||
+        may_seem_stopped(server, broker.id))
         return;
-    const Duration silence =
-        server.world.now() - std::max(beats.renewed_at, quorum_epoch_began_at_);
+    const Duration silence = server.own_now() - std::max(beats.renewed_at, quorum_epoch_began_at_);
     Complaint complaint;
     if (silence < config.life.session_timeout)
         complaint = fmt::format("broker {} is fenced after a silence of {}", broker.id, silence);

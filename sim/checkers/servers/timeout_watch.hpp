@@ -44,7 +44,7 @@ private:
 
     std::map<replication::PartitionId, Leadership> leaderships_;
     LeaderEpoch quorum_epoch_ = no_leader_epoch;
-    Instant quorum_epoch_began_at_;
+    Instant quorum_epoch_began_at_;  // by the clock of the server
 };
 
 }  // namespace glasslog::sim::servers

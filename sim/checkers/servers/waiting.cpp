@@ -2,6 +2,7 @@
 
 #include "core/broker/cluster/producer_ids.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/transactions.hpp"
 #include "core/protocol/messages/groups/join_group.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
@@ -74,6 +75,16 @@ bool may_read_store(const Unanswered& request) {
     });
 }
 
+// The last question to the coordinator begins after all retries, and has a timeout of 10 s. The
+// rest is for settings that have changed since.
+Duration verification_max(const Unanswered& request) {
+    broker::Reactor& reactor = request.server.program.reactor(0);
+    const std::int64_t retries_ms =
+        reactor.setting(settings::add_partitions_to_txn_retry_backoff_max_ms);
+    const std::int64_t pause_ms = reactor.setting(settings::add_partitions_to_txn_retry_backoff_ms);
+    return Duration::seconds(20) + Duration::milliseconds(retries_ms + pause_ms);
+}
+
 }  // namespace
 
 bool never_waits(const Unanswered& /*request*/) {
@@ -114,8 +125,9 @@ bool sync_waits(const Unanswered& request) {
 // A transactional batch first waits for its coordinator, by the timeouts of the broker (KIP-890).
 bool produce_waits(const Unanswered& request) {
     const auto& produce = request.asked.as<protocol::ProduceRequest>();
-    if (produce.transactional_id) return true;
-    if (request.waited > Duration::milliseconds(produce.timeout_ms)) return false;
+    const Duration verification = produce.transactional_id ? verification_max(request) : Duration();
+    if (produce.transactional_id && request.waited <= verification) return true;
+    if (request.waited > verification + Duration::milliseconds(produce.timeout_ms)) return false;
     for (const auto& topic : produce.topic_data) {
         for (const auto& partition : topic.partition_data) {
             const NamedPartition named{topic.name, topic.topic_id, partition.index};

@@ -63,6 +63,7 @@ struct Forgery {
     ApiKey key{-1};
     std::function<Payload(const Bytes& body, Version)> body = {};
     bool drops_appends = false;  // those of the transaction coordinator after its first
+    std::function<void(const replication::Replica&)> sees_opened = {};
     bool loads_other_image = false;
     const char* further_lines = "";
     ApiKey unanswered{-1};  // a connection falls silent at the first response to this API
@@ -148,7 +149,10 @@ public:
         checks_->on_fold(image, nullptr);
     }
 
-    void on_recovered(const replication::Replica& one) override { checks_->on_recovered(one); }
+    void on_recovered(const replication::Replica& one) override {
+        if (forgery_.sees_opened) forgery_.sees_opened(one);
+        checks_->on_recovered(one);
+    }
 
     void on_step(const replication::Replica& one) override { checks_->on_step(one); }
 
@@ -307,6 +311,40 @@ TEST(ServerChecksTest, ObjectsToAnErrorOfAnotherApi) {
     };
 
     EXPECT_THAT(violated_by(forged<protocol::EndTxnRequest>(change)), ElementsAre("errors-legal"));
+}
+
+TEST(ServerChecksTest, ObjectsToAnUnknownErrorForAPlainRequest) {
+    const auto change = [](protocol::MetadataResponse& response) {
+        for (protocol::MetadataResponse::Topic& topic : response.topics)
+            topic.error_code = WireError::unknown_server_error;
+    };
+
+    EXPECT_THAT(violated_by(forged<protocol::MetadataRequest>(change)),
+                ElementsAre("errors-legal"));
+}
+
+// A compacted topic refuses the records of p3, because they have no key.
+TEST(ServerChecksTest, ObjectsIfASmallBatchIsRefusedAsTooLarge) {
+    Forgery forgery = forged_produce([](auto& one) {
+        if (one.error_code == WireError::invalid_record)
+            one.error_code = WireError::message_too_large;
+    });
+    forgery.further_lines = "topic table cleanup.policy=compact\nload p3 produce table rate 5/s\n";
+
+    EXPECT_THAT(violated_by(forgery), ElementsAre("produce-matches-log"));
+}
+
+TEST(ServerChecksTest, ObjectsIfAReplicaForgetsAProducerThatHasNotExpired) {
+    const replication::Replica* orders = nullptr;
+    WatchedCluster cluster({.sees_opened = [&](const replication::Replica& one) {
+        if (one.name().topic == "orders") orders = &one;
+    }});
+    const WallTime last_append = orders->state()->producers.producers().begin()->second.last_append;
+
+    const_cast<replication::Replica*>(orders)->expire_producers(last_append +
+                                                                Duration::seconds(100'000));
+
+    EXPECT_THAT(cluster.violated, ElementsAre("recovery-matches-files"));
 }
 
 TEST(ServerChecksTest, ObjectsToEachWrongFieldOfAProduce) {

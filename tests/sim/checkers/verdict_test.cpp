@@ -117,6 +117,121 @@ TEST(VerdictTest, OtherSubjectsDoNotExerciseTheOneThatALineNames) {
                 HasSubstr("poll-skip of idle was never exercised"));
 }
 
+Standing standing_in(const std::string& text, const Property& property) {
+    return result_of(run(text), property).standing;
+}
+
+// With one replica, no follower leaves an ISR, so each comparison is that of a fencing.
+TEST(VerdictTest, AFencingIsJudgedUnlessTheBrokerHasRefusedConnections) {
+    const std::string text =
+        "cluster brokers 2 controllers 1 broker.session.timeout.ms=1000 "
+        "broker.heartbeat.interval.ms=200\ntopic t replicas 1\nload p1 produce t rate 10/s\n"
+        "at 300ms slow-link p1 | b1 by 1ms for 400ms\nat 500ms clock-jump c1 by 10ms\nend at 3s\n";
+
+    EXPECT_EQ(standing_in(text + "at 1s pause b2 for 1500ms", property::timeouts_respected),
+              Standing::held);
+    EXPECT_EQ(standing_in(text + "at 1s refuse-connects b2 for 500ms\n reset b2 | c1",
+                          property::timeouts_respected),
+              Standing::never_exercised);
+}
+
+TEST(VerdictTest, ACommittedRecordMayNotBeInTheLogTwice) {
+    EXPECT_EQ(
+        standing_in(one_broker +
+                        "mistake retry-stored-twice\n"
+                        "load p1 produce orders rate 50/s transaction 5 request-timeout 300ms\n"
+                        "at 1s hold-message b1 -> p1 Produce response 1 for 2s\nend at 4s",
+                    property::no_duplicate_in_log),
+        Standing::violated);
+}
+
+TEST(VerdictTest, ThePipelineLoadWritesNoRecordTwice) {
+    const RunReport report = run(one_broker +
+                                 "load q pipeline orders every 200ms\nat 1s bounce q\n"
+                                 "always no-duplicate-in-log\nend at 3s");
+
+    EXPECT_EQ(report.code, RunCode::holds) << report.verdict;
+}
+
+TEST(VerdictTest, AnAcceptanceFromBeforeAResetDoesNotCountAsStored) {
+    const std::string text =
+        one_broker +
+        "load p1 produce orders rate 500/s count 60\n"
+        "load w1 consume orders share workers batch 10 from latest later\n"
+        "at 500ms restart w1\nat 3s stop w1\nat 3500ms reset-offsets workers orders to earliest\n"
+        "at 4s restart w1\nend at 8s\n";
+
+    EXPECT_EQ(standing_in(text, property::share_answers_stored), Standing::held);
+    EXPECT_EQ(standing_in(text + "mistake share-reply-unwritten", property::share_answers_stored),
+              Standing::violated);
+}
+
+TEST(VerdictTest, AHarmlessFaultLeavesTheChoresChecked) {
+    const RunReport report =
+        run("cluster brokers 1 log.cleaner.backoff.ms=2900 log.retention.check.interval.ms=2900\n"
+            "topic t cleanup.policy=compact segment.ms=200 min.cleanable.dirty.ratio=0.01\n"
+            "topic u retention.ms=100 segment.ms=200\nload p1 produce t keys 3\nload p2 produce u\n"
+            "at 300ms slow-disk b1 x2 for 50ms\n clock-skew b1 by 1ms for 50ms\nend at 2s");
+
+    EXPECT_EQ(result_of(report, property::compaction_runs).standing, Standing::held);
+    EXPECT_EQ(result_of(report, property::retention_runs).standing, Standing::held);
+}
+
+TEST(VerdictTest, AChoreThatIsAlreadyDoneCountsAndOneThatWasNeverDueDoesNot) {
+    const std::string kept =
+        "cluster brokers 1 log.retention.check.interval.ms=100\n"
+        "topic u segment.ms=200 file.delete.delay.ms=100";
+    const std::string deleted = kept + " retention.ms=100";
+    const std::string rest = "\nload p1 produce u count 100\nalways retention-runs\nend at 3s\n";
+
+    EXPECT_EQ(run(deleted + rest).code, RunCode::holds);
+    EXPECT_EQ(run(deleted + rest + "expect acked(p1) == 100").code, RunCode::holds);
+    EXPECT_EQ(run(kept + rest).code, RunCode::false_green);
+}
+
+TEST(VerdictTest, AnEmptyLogAndAnUnjudgedRefusalExerciseNothing) {
+    const RunReport report = run(one_broker +
+                                 "load c1 consume orders\ntopic table cleanup.policy=compact\n"
+                                 "load p1 produce table rate 10/s\nend at 2s");
+
+    EXPECT_EQ(result_of(report, property::fetch_matches_log).comparisons, 0);
+    EXPECT_EQ(result_of(report, property::produce_matches_log).comparisons, 0);
+}
+
+TEST(VerdictTest, OnlyAnAbortedRecordExercisesNoAbortedRead) {
+    const std::string text = one_broker +
+                             "load c1 consume orders read-committed\nalways no-aborted-read\n"
+                             "end at 2s\nload p1 produce orders rate 50/s transaction 5";
+
+    EXPECT_EQ(run(text).code, RunCode::false_green);
+    EXPECT_EQ(run(text + " abort-every 2").code, RunCode::holds);
+}
+
+TEST(VerdictTest, AQuotaExcusesOnlyTheLateResponsesToItsOwnClient) {
+    const std::string text = one_broker +
+                             "load p1 produce orders rate 2/s\nload p2 produce orders count 1\n"
+                             "load c1 consume orders\nend at 5s\n";
+    const auto count_with = [&](const std::string& line) {
+        return result_of(run(text + line), property::responses_timely).comparisons;
+    };
+
+    const std::int64_t of_other = count_with("at 300ms quota p2 producer_byte_rate to 100000000");
+    const std::int64_t of_own = count_with("at 300ms quota c1 consumer_byte_rate to 100000000");
+
+    EXPECT_GT(of_other, of_own + 4);
+}
+
+TEST(VerdictTest, AFlippedBitExcusesOnlyItsOwnPartition) {
+    const std::string text =
+        one_broker +
+        "mistake read-past-lso\ntopic other\nload p0 produce other count 5\n"
+        "load p1 produce orders rate 50/s transaction 5 hold 100ms\n"
+        "load c1 consume orders read-committed\nend at 2s\n"
+        "at 300ms bit-rot b1 data/other-0/00000000000000000000.log byte 100 bit 3";
+
+    EXPECT_EQ(standing_in(text, property::fetch_matches_log), Standing::violated);
+}
+
 TEST(VerdictTest, RefusesALineWhosePropertyCannotApply) {
     for (const char* line :
          {"always groups-sound", "expect violation single-owner", "waive at-least-once \"why\""}) {

@@ -142,6 +142,32 @@ TEST_F(StoragePropertiesTest, AProducerAgesFromTheAppendOfItsBatchAndNoEarlier) 
     EXPECT_EQ(age_of_late_commit(LeaderEpoch(1)), 0);
 }
 
+// A search of the batches for each entry would exceed the time limit of the test.
+TEST_F(StoragePropertiesTest, ALargeTimeIndexIsCheckedInOnePass) {
+    constexpr std::int32_t count = 400'000;
+    ReplicaFiles files = files_with();
+    FileSegment& segment = files.segments.front();
+    segment.directory = "data";
+    std::string entries;
+    for (std::int32_t i = 0; i < count; ++i) {
+        segment.batches.push_back({.facts = {.base_offset = Offset(i),
+                                             .last_offset = Offset(i),
+                                             .max_timestamp = WallTime::from_milliseconds(i + 1)}});
+        entries.append(4, 0);
+        for (const std::int32_t number : {i + 1, i}) {
+            for (const int shift : {24, 16, 8, 0})
+                entries.push_back(static_cast<char>(number >> shift));
+        }
+    }
+    DiskImage disk;
+    disk.put(segment.path(storage::SegmentFile::time_index), Bytes::copy_of(as_bytes(entries)));
+    EXPECT_FALSE(indexes_agree(files, disk));
+
+    segment.batches.back().facts.max_timestamp = WallTime();
+
+    EXPECT_TRUE(indexes_agree(files, disk));
+}
+
 TEST_F(StoragePropertiesTest, ACleanLogMayHaveAKeyTwiceOnlyBelowTheLogStart) {
     write(0, 10);
     write(1, 11);
