@@ -151,10 +151,7 @@ void Producer::Sender::retry(const Sent& sent, const ClientError& error, Stored 
     PartitionQueue& queue = queues_.at(sent.partition);
     std::unique_ptr<Batch> batch = queue.remove_in_flight(*sent.batch);
     if (stored == Stored::maybe) batch->may_be_stored = true;
-    if (batch->deadline <= now) {
-        if (!batch->may_be_stored) queue.require_new_epoch();
-        return fail_records(sent.partition, *batch, error);
-    }
+    if (batch->deadline <= now) return fail_records(sent.partition, *batch, error);
     queue.give_back(std::move(batch), now + cluster_.config().retry_backoff);
     want_metadata();
 }
@@ -185,13 +182,15 @@ void Producer::Sender::fail(const Sent& sent, const ClientError& error, Stored s
     PartitionQueue& queue = queues_.at(sent.partition);
     const std::unique_ptr<Batch> batch = queue.remove_in_flight(*sent.batch);
     if (stored == Stored::maybe) batch->may_be_stored = true;
-    if (!batch->may_be_stored) queue.require_new_epoch();
     fail_records(sent.partition, *batch, error);
 }
 
 void Producer::Sender::fail_records(const TopicPartition& partition,
                                     Batch& batch,
                                     ClientError error) {
+    // Even a batch that was never sent has taken sequence numbers, and the leader would refuse all
+    // that follow the gap. The scenario `aborted-before-it-is-sent` checks it.
+    if (!batch.may_be_stored) queues_.at(partition).require_new_epoch();
     if (batch.may_be_stored)
         error.detail += "; a response was lost, so the records may be in the log";
     if (transaction_.has_value()) transaction_->fail(error);
@@ -215,10 +214,8 @@ void Producer::Sender::fail_records(const TopicPartition& partition,
 
 void Producer::Sender::expire(Instant now) {
     for (auto& [partition, queue] : queues_) {
-        for (const auto& batch : queue.take_expired(now)) {
-            if (!batch->may_be_stored) queue.require_new_epoch();
+        for (const auto& batch : queue.take_expired(now))
             fail_records(partition, *batch, delivery_timeout_of(partition));
-        }
     }
     while (!held_.empty() && held_.front().deadline <= now) {
         Held held = std::move(held_.front());
