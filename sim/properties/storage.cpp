@@ -423,17 +423,27 @@ std::optional<Evidence> no_duplicate_record(const UncompactedLog& log, ContentCo
 
 std::optional<Evidence> sequences_contiguous(const UncompactedLog& log) {
     std::map<std::pair<ProducerId, ProducerEpoch>, Sequence> next;
-    std::set<ProducerId> known;
+    std::map<ProducerId, std::int64_t> known;  // `unseen_count` at the producer's last batch
+    std::int64_t unseen_count = 0;
+    Offset end{0};
     std::optional<Evidence> worst;
     for (const CommittedBatch& batch : log.batches()) {
         const log::BatchFacts& facts = batch.facts;
+        unseen_count += facts.base_offset.value() - end.value();
+        end = facts.last_offset + 1;
         if (facts.base_sequence == no_sequence) continue;
         // A producer may have given up its first batch, and a leader accepts any number from a
         // producer that it does not know (KIP-360). Each later epoch must begin at 0.
-        const Sequence first =
-            known.insert(facts.producer_id).second ? facts.base_sequence : Sequence(0);
+        const auto [last, is_new] = known.try_emplace(facts.producer_id, unseen_count);
+        const Sequence first = is_new ? facts.base_sequence : Sequence(0);
         Sequence& expected =
             next.try_emplace({facts.producer_id, facts.producer_epoch}, first).first->second;
+        // An unclean election can bring back lost records, which are then read from compacted
+        // files. Kafka's cleaner keeps only the last batch of a producer (KIP-98), so each offset
+        // that is missing since its previous batch may have had one of its numbers.
+        const std::int64_t room = unseen_count - std::exchange(last->second, unseen_count);
+        const std::int64_t skipped = std::int64_t{facts.base_sequence.value()} - expected.value();
+        if (skipped > 0 && skipped <= room) expected = facts.base_sequence;
         if (auto text = sequence_contiguous(facts.producer_id, expected, facts.base_sequence)) {
             keep_worse(worst,
                        Evidence{.text = *std::move(text),

@@ -95,6 +95,24 @@ TEST_F(StoragePropertiesTest, OnlyTheFirstEpochOfAProducerMayBeginWithAnyNumber)
     EXPECT_EQ(judgement_of(sequences_contiguous(log_)), Judgement::is_violated);
 }
 
+TEST_F(StoragePropertiesTest, SequencesMaySkipOnlyAsManyNumbersAsOffsetsWereCompacted) {
+    const auto after_two_compacted = [&](std::int32_t sequence) {
+        log_.cut_to(Offset(0));
+        write(0, 10);
+        log_.add({.facts = {.base_offset = Offset(3), .last_offset = Offset(3)}}, {now_});
+        write(sequence, 11);
+        return judgement_of(sequences_contiguous(log_));
+    };
+
+    EXPECT_EQ(after_two_compacted(0), Judgement::is_violated);
+    EXPECT_EQ(after_two_compacted(4), Judgement::is_violated);
+    EXPECT_EQ(after_two_compacted(3), Judgement::holds);
+
+    write(5, 12);
+
+    EXPECT_EQ(judgement_of(sequences_contiguous(log_)), Judgement::is_violated);
+}
+
 TEST_F(StoragePropertiesTest, ARetryMayBeStoredAgainOnlyAfterItsProducerHasExpired) {
     write(0, 10);
     wait(expiration_ms);
