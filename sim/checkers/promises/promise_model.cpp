@@ -287,7 +287,8 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             if (!is_open(e)) return;
             replica->log.cut_to(e.to);
             replica->log.start = std::min(replica->log.start, e.to);
-            replica->log_start = std::min(replica->log_start, e.to);
+            if (e.to < replica->log_start)
+                replica->former_start = std::exchange(replica->log_start, e.to);
             replica->local_start = Offset(0);
             replica->synced = e.to;
             replica->synced_max = std::max(replica->synced_max, e.to);
@@ -352,6 +353,7 @@ void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) 
     TrackedReplica& replica = partition.replicas.at(node);
     note_missed_deletes(partition, replica, batch);
     replica.log.append(batch);
+    replica.former_start = Offset(0);
     replica.limits.see_work(now);
     if (reads_records_ && replica.leads())
         partition.records.see_append(batch.base, batch.leader_epoch, now);

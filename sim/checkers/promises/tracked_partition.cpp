@@ -102,7 +102,10 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     if (replica.shortage && replica.damage == LossReason::disk_replaced &&
         !is_beyond_protection(replica.shortage->reason))
         replica.shortage->reason = LossReason::disk_replaced;
-    const bool has_new_start = log_start > replica.log_start && !replica.damage;
+    // A replica that was sent back saves its lower start only afterwards, so a crash can restore
+    // the former one. Nothing is deleted by that, unless the replica has appended meanwhile.
+    const bool has_new_start =
+        log_start > replica.log_start && log_start != replica.former_start && !replica.damage;
     recovered.leader_epoch = former.leader_epoch;
     replica.log = std::move(recovered);
     replica.log_start = log_start;

@@ -52,8 +52,8 @@ struct TrackedReplica {
     NodeId broker = no_node;  // differs from `machine` on a clone
     ReplicaLog log;           // its start is that of the local files
     Offset log_start{0};
-    Offset local_start{0};  // from its last LocalStartMoved
-    Offset opened_end{0};   // the log end when it was last opened
+    Offset local_start{0};   // from its last LocalStartMoved
+    Offset opened_end{0};    // the log end when it was last opened
     Offset previous_high_watermark{0};
     Offset synced{0};
     Offset synced_max{0};                  // no truncation lowers it
@@ -70,6 +70,7 @@ struct TrackedReplica {
     bool is_unassigned = false;                // so its broker deletes it
     bool is_rotten = false;
     MissedDeletes missed;
+    Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 
     bool leads() const { return log.is_open && log.leader == broker; }
 };
