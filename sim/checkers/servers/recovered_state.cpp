@@ -17,6 +17,8 @@ using KeptProducer = log::ProducerState::Producer;
 // Beyond this number, further segments are not judged.
 constexpr std::size_t copied_segment_count_max = 20'000;
 
+constexpr std::string_view restart_suffix = ".restart.deleted";
+
 // A producer that remembers a batch which is gone would take its retry for a duplicate. Its batches
 // can lie below the files or in a gap, because a snapshot outlives them.
 Complaint judge_memory(ProducerId id, const KeptProducer& kept, const ReplicaMirror& mirror) {
@@ -93,6 +95,20 @@ Complaint judge_producers(const ReplicaMirror& mirror, const PartitionPast& past
         if (Complaint complaint = judge_knowledge(id, logged, kept, is_exact)) return complaint;
     }
     return std::nullopt;
+}
+
+// Without batches, only the snapshot at the log end can describe a producer. Suppose that a power
+// loss cuts a log below its saved start, and recovery drops the rest but keeps its producers. A
+// transaction whose marker was in the lost part would stay open for ever (KAFKA-10101).
+Complaint judge_empty_log(const ReplicaMirror& mirror,
+                          std::span<const FileSegment> segments,
+                          const DiskImage& disk) {
+    const auto& producers = mirror.replica().state()->producers.producers();
+    if (producers.empty() || segments.empty() || segments.front().base != mirror.end() ||
+        disk.find(segments.front().path(storage::SegmentFile::snapshot)))
+        return std::nullopt;
+    return fmt::format("producer {} is remembered, but no batch or snapshot has it",
+                       producers.begin()->first);
 }
 
 Complaint judge_epochs(const ReplicaMirror& mirror) {
@@ -207,15 +223,25 @@ Complaint judge_recovery(const ReplicaMirror& mirror,
                            mirror.end());
     if (Complaint complaint = judge_progress(log)) return complaint;
     if (Complaint complaint = judge_producers(mirror, past)) return complaint;
+    if (Complaint complaint = judge_empty_log(mirror, segments, disk)) return complaint;
     if (Complaint complaint = judge_epochs(mirror)) return complaint;
     if (Complaint complaint = judge_aborted_index(mirror)) return complaint;
     if (Complaint complaint = judge_summaries(log, segments)) return complaint;
     return judge_index_files(segments, disk);
 }
 
+std::vector<std::string> restart_markers(const DiskImage& disk) {
+    std::vector<std::string> paths;
+    for (const std::string& path : disk.files()) {
+        if (path.ends_with(restart_suffix)) paths.push_back(path);
+    }
+    return paths;
+}
+
 // An offset that is too high is from a former topic with this name, or from another partition.
 Complaint judge_checkpoints(const replication::Replica& replica,
                             const PartitionPast& past,
+                            std::span<const std::string> markers,
                             const DiskImage& disk) {
     const replication::State& state = *replica.state();
     if (state.high_watermark > past.high_watermark)
@@ -224,7 +250,15 @@ Complaint judge_checkpoints(const replication::Replica& replica,
                            past.high_watermark);
     if (state.log_end == Offset(0)) return std::nullopt;  // a new log inherits nothing
     const Offset start = checkpointed("log-start", replica, disk);
-    if (state.log_start < std::min(start, past.log_start))
+    // A follower can be sent back below its log start, like in Kafka's truncateFullyAndStartAt. If
+    // it crashes meanwhile, recovery completes that restart, and then lowers the saved start.
+    const std::string marker = fmt::format("{}/{:020}{}",
+                                           replica.log().directory(),
+                                           state.log_start.value(),
+                                           restart_suffix);
+    const bool is_sent_back =
+        state.log_start == state.log_end && std::ranges::count(markers, marker) > 0;
+    if (state.log_start < std::min(start, past.log_start) && !is_sent_back)
         return fmt::format("the log start is {}, but {} was saved", state.log_start, start);
     const Offset committed = checkpointed("replication", replica, disk);
     if (state.high_watermark >= std::min({committed, state.log_end, past.high_watermark}))

@@ -39,9 +39,14 @@ Offset checkpointed(std::string_view kind,
                     const replication::Replica& replica,
                     const DiskImage& disk);
 
-// Judges the log start and the high watermark of a replica that was just opened.
+// Returns the paths of the files that mark an interrupted restart of a log.
+std::vector<std::string> restart_markers(const DiskImage& disk);
+
+// Judges the log start and the high watermark of a replica that was just opened. `markers` are the
+// restart_markers() from the start of its process.
 Complaint judge_checkpoints(const replication::Replica& replica,
                             const PartitionPast& past,
+                            std::span<const std::string> markers,
                             const DiskImage& disk);
 
 // CopiedSegments: each segment that __remote_log_metadata has ever listed as copied. A replica may

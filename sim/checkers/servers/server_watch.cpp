@@ -297,7 +297,8 @@ void ServerWatch::judge_files(ReplicaMirror& mirror, bool is_opened) {
     const PartitionPast& past = view_.past.partitions[replica.id()];
     const std::vector<FileSegment> segments = intact_segments(disk, replica.log().directory());
     mirror.load(segments);
-    Complaint complaint = is_opened ? judge_checkpoints(replica, past, disk) : Complaint();
+    Complaint complaint =
+        is_opened ? judge_checkpoints(replica, past, restart_markers_, disk) : Complaint();
     if (!complaint && !segments.empty()) complaint = judge_recovery(mirror, segments, past, disk);
     if (complaint || !mirror.batches().empty())
         view_.report(property::recovery_matches_files, complaint, &mirror);

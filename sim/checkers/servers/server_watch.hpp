@@ -70,6 +70,7 @@ private:
     void judge_snapshot(const metadata::Image& loaded);
 
     ServerView view_;
+    std::vector<std::string> restart_markers_ = restart_markers(view_.world.disk(view_.node));
     TimeoutWatch timeouts_;
     Duration response_delay_max_;
     bool is_look_planned_ = false;

@@ -203,7 +203,9 @@ public:
     }
 
     // Stops the broker cleanly, so that its next start trusts the files as `change` leaves them.
-    void restart_with(const std::function<void(DiskImage&)>& change) {
+    // The checks do not know of a `hidden` change when the process begins.
+    void restart_with(const std::function<void(DiskImage&)>& change,
+                      const std::function<void(DiskImage&)>& hidden = {}) {
         World& world = cluster_.world();
         const NodeId broker = *world.find_node("b1");
         cluster_.stop(broker);
@@ -211,6 +213,7 @@ public:
             world.run_until([&] { return !world.is_running(broker); }, Duration::seconds(60)));
         change(world.disk(broker));
         world.restart(broker);
+        if (hidden) hidden(world.disk(broker));
         world.run_for(Duration::seconds(2));
     }
 
@@ -476,6 +479,23 @@ TEST(ServerChecksTest, ObjectsIfAnEmptyMemberOfTheIsrIsSentBack) {
         WatchedCluster({.cluster = replicated_cluster, .empties_followers = true}).complaints,
         testing::Not(wrong_epoch));
     EXPECT_THAT(WatchedCluster(sent_back).complaints, wrong_epoch);
+}
+
+TEST(ServerChecksTest, OnlyAnInterruptedRestartMayLowerTheSavedLogStart) {
+    const auto restart_at = [](int start) {
+        return [start](DiskImage& disk) {
+            disk.put(fmt::format("data/idle-0/{:020}.restart.deleted", start), Bytes());
+        };
+    };
+    WatchedCluster cluster({.further_lines = "topic idle partitions 1 replicas 1\n"});
+    cluster.restart_with(restart_at(30));
+    cluster.violated.clear();
+
+    cluster.restart_with(restart_at(20));
+    EXPECT_THAT(cluster.violated, IsEmpty());
+
+    cluster.restart_with([](DiskImage&) {}, restart_at(10));
+    EXPECT_THAT(cluster.violated, ElementsAre("recovery-matches-files"));
 }
 
 TEST(ServerChecksTest, ObjectsToARecoveryThatTrustsAWrongFile) {
