@@ -433,7 +433,7 @@ private:
             add_reader("a", ReassignLoad{rounds_of(3, 12)});
         if (plan_.has(Feature::voters)) add("a", "", VotersLoad{rounds_of(4, 12)});
         if (dice_.percent(8)) add_reader("a", PipelineLoad{rounds_of(4, 20)});
-        if (dice_.percent(30)) add("a", "", InspectLoad{rounds_of(16, 64)});
+        if (dice_.percent(30)) add_inspectors();
         if (dice_.percent(25)) add("x", "", MisfitLoad{rounds_of(24, 80)});
         const std::size_t local_percent = plan_.has_cleanup() ? 40 : 15;
         if (dice_.percent(plan_.has(Feature::tiers) ? 85 : local_percent))
@@ -442,6 +442,16 @@ private:
             add("a",
                 "",
                 TopicsLoad{dice_.magnitude(1, 8), dice_.between(1, 2), dice_.magnitude(2, 10)});
+    }
+
+    // No other load opens fetch sessions, so only a second inspector can evict one.
+    void add_inspectors() {
+        add("a", "", InspectLoad{rounds_of(16, 64)});
+        if (!dice_.percent(20)) return;
+        add("a", "", InspectLoad{rounds_of(16, 64)});
+        put(scenario_.broker_configs,
+            settings::max_incremental_fetch_session_cache_slots.key,
+            std::to_string(scenario_.reactors));
     }
 
     void add_drifters() {

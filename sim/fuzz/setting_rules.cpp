@@ -386,6 +386,9 @@ std::string draw_value(const config::Definition& setting,
         const std::int64_t ms = draw_time(rule.scale, plan, dice).milliseconds();
         number = std::max((ms + unit_ms - 1) / unit_ms, rule.range.low);
     }
+    // A delay of zero often has code of its own.
+    if (rule.scale == Scale::period && mentions_any(setting.key, {"delay"}) && dice.percent(10))
+        number = 0;
     if (!is_number(setting.type)) return std::to_string(number);
     const config::Bounds bounds = config::integer_bounds(setting);
     return std::to_string(std::clamp(number, bounds.first, bounds.last));

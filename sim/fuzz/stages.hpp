@@ -26,6 +26,13 @@ std::vector<Branch> draw_routine(const Plan& plan,
                                  const Scenario& setup,
                                  const TopicSpec& topic);
 
+// Returns a few steps and faults that only matter together, or nothing if none fit the features.
+// Their times count from 0.
+std::vector<Branch> draw_coincidence(const Plan& plan,
+                                     Dice& dice,
+                                     const Scenario& setup,
+                                     const TopicSpec& topic);
+
 // Returns the roles of the servers that hold the state which the step changes, each as often as it
 // matters. The list can be empty.
 std::vector<std::string> holders_of(const Scenario& scenario, const Step& step);

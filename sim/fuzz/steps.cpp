@@ -134,6 +134,8 @@ public:
 
     Episode routine() { return draw_routine(plan_, dice_, setup_, any_topic()); }
 
+    Episode coincidence() { return draw_coincidence(plan_, dice_, setup_, any_topic()); }
+
     // --- replicas and brokers
 
     Episode reassign() {
@@ -650,6 +652,10 @@ std::multimap<Duration, EpisodeKind> draw_episodes(const Plan& plan,
         plan.has_any({Feature::reassignment, Feature::deleted_records, Feature::topic_changes});
     if (plan.has_brokers && dice.percent(has_routine_work ? 40 : 20))
         aim(draw_routine_start(plan, dice), &Operator::routine);
+    if (plan.has_brokers && dice.percent(50)) {
+        const Duration latest = plan.end() - plan.routine_time_max();
+        aim(std::min(plan.draw_late_moment(dice), latest), &Operator::coincidence);
+    }
     if (plan.has(Feature::deleted_records) && dice.percent(plan.has(Feature::tiers) ? 85 : 35))
         aim(plan.draw_late_moment(dice), &Operator::trim_oldest);
     for (const auto restart : {&Operator::restart_member, &Operator::restart_writer}) {
@@ -701,7 +707,8 @@ private:
     bool names_unknown_node(const Step& step) const {
         const auto* const fault = std::get_if<FaultStep>(&step);
         const auto is_known = [this](const std::string& name) {
-            return name == other_nodes_word || is_name_used(setup_, name);
+            const bool is_role = name == "controller" || name == "follower";
+            return is_role || name == other_nodes_word || is_name_used(setup_, name);
         };
         return fault != nullptr && !std::ranges::all_of(fault->nodes, is_known);
     }

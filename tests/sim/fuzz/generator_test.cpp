@@ -179,6 +179,17 @@ TEST(GeneratorTest, ATopicOfATransactionalProducerOftenStaysDeleted) {
     EXPECT_GT(std::ranges::count_if(sample(), has_removal), std::ssize(sample()) / 40);
 }
 
+TEST(GeneratorTest, DrawsEveryCoincidence) {
+    std::set<std::string_view> faults;
+    for (const FaultStep& step : drawn_steps<FaultStep>())
+        faults.insert(step.kind->name);
+
+    // No other episode has these faults.
+    EXPECT_THAT(
+        faults,
+        testing::IsSupersetOf({"clog", "cut-off", "half-open", "move-replicas", "slow-store"}));
+}
+
 TEST(GeneratorTest, KnowsWhichServersHoldWhatAStepChanges) {
     const Scenario scenario = parsed(
         "cluster brokers 2 controllers 1\ntopic t partitions 2 replicas 2\n"
