@@ -278,6 +278,20 @@ void count_results(const History& history,
     }
 }
 
+// Returns the visible records that no replica may have removed. Each replica compacts and deletes
+// on its own (Kafka's design, "Log Compaction"), so the audit can find a record on one leader that
+// the group could not get from another.
+std::vector<AuditedRecord> due_inputs(const History& history, const TopicPartition& partition) {
+    const auto log = history.visible_log().find(partition);
+    if (log == history.visible_log().end()) return {};
+    std::vector<AuditedRecord> inputs;
+    for (const AuditedRecord& record : log->second) {
+        if (history.promises().first_due(partition, record.offset, record.offset + 1, false))
+            inputs.push_back(record);
+    }
+    return inputs;
+}
+
 // Inputs below the first one that the group has received do not count: it may start at `latest`.
 std::optional<Evidence> exactly_once(const ResultCounts& counts,
                                      const std::vector<AuditedRecord>& inputs,
@@ -320,19 +334,17 @@ void check_results(const History& history,
                    const GroupPositions& committed,
                    const ExcusesOfGroup& excuses_of,
                    const Reporter& report) {
-    static const std::vector<AuditedRecord> empty;
     std::map<std::pair<std::string, TopicPartition>, ResultCounts> all;
     for (const auto& [name, client] : history.transactions().clients())
         count_results(history, visible, name, all);
     for (const auto& [key, counts] : all) {
         const auto& [group, partition] = key;
         if (history.promises().of_topic(partition.topic).incarnation > 0) continue;
-        const auto log = history.visible_log().find(partition);
         const auto position = committed.find(key);
         GroupExcuses excuses = excuses_of ? excuses_of(group, partition) : GroupExcuses();
         if (excuses.for_none.empty()) excuses.for_none = history.transactions().obstacle();
         auto found = exactly_once(counts,
-                                  log == history.visible_log().end() ? empty : log->second,
+                                  due_inputs(history, partition),
                                   position == committed.end() ? no_offset : position->second,
                                   excuses);
         report.compared(property::exactly_once, std::ssize(counts));

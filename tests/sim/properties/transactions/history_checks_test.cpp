@@ -196,6 +196,23 @@ TEST_F(HistoryChecksTest, FindsAnOffsetThatIsCommittedWithoutItsResult) {
     EXPECT_THAT(broken(past_input, {.for_none = "commit before"}), IsEmpty());
 }
 
+TEST_F(HistoryChecksTest, OnlyAnInputThatAReplicaMayHaveRemovedNeedsNoResult) {
+    commit_inputs();
+    read({"producer t 1 idempotent", "transaction t 0 1 aborted", "input t g in 0 0"});
+    const TopicPartition input{"in", PartitionIndex(0)};
+    const GroupPositions past_input{{{"g", input}, Offset(1)}};
+    PartitionFate& fate = history_.promises().edit(input);
+
+    fate = {.offsets = {{.is_obsolete = true}}};
+    EXPECT_THAT(broken(past_input), ElementsAre("exactly-once"));
+    fate = {.compacted_end = Offset(1)};
+    EXPECT_THAT(broken(past_input), ElementsAre("exactly-once"));
+    fate = {.offsets = {{.is_obsolete = true}}, .compacted_end = Offset(1)};
+    EXPECT_THAT(broken(past_input), IsEmpty());
+    fate = {.log_start = Offset(1)};
+    EXPECT_THAT(broken(past_input), IsEmpty());
+}
+
 TEST_F(HistoryChecksTest, FindsTransactionsThatReadEachOther) {
     read({"transaction p 0 1 unknown", "input p g in 1 0", "transaction p 1 2 unknown"});
     EXPECT_THAT(broken(), IsEmpty());
