@@ -26,6 +26,15 @@ bool is_of_quorum(const std::string& path) {
     return path.find(metadata::metadata_topic) != std::string::npos;
 }
 
+// The default replication factors of the internal topics follow the number of brokers. An added
+// broker must not raise them: they would differ between the brokers, and once the cluster has
+// shrunk to its first size, that broker could never create an internal topic.
+Scenario with_brokers_at_most(Scenario setup, std::size_t count, const std::string& kept) {
+    std::ranges::stable_partition(setup.brokers, [&](const auto& name) { return name == kept; });
+    setup.brokers.resize(std::min(setup.brokers.size(), std::max<std::size_t>(count, 1)));
+    return setup;
+}
+
 WorldConfig world_config(const Scenario& scenario, std::uint64_t seed, Chooser choose) {
     WorldConfig config;
     config.seed = seed;
@@ -127,7 +136,8 @@ void ScenarioCluster::add_server(const std::string& name) {
 
 // A server that is about to be added gets the next number.
 broker::Properties ScenarioCluster::properties_of(const std::string& name) const {
-    broker::Properties properties = server_properties(scenario_, name);
+    const Scenario setup = with_brokers_at_most(scenario_, first_.brokers.size(), name);
+    broker::Properties properties = server_properties(setup, name);
     const NodeId node = world_.find_node(name).value_or(NodeId(world_.node_count() + 1));
     properties[settings::node_id.key] = std::to_string(node.value());
     if (first_.is_quorum_static) {
