@@ -49,6 +49,26 @@ std::vector<DiskOp> make_durably(const std::string& path) {
     return operations;
 }
 
+// Replaces the syncs of several atomic writes by two syncs of the tree `root`. The renames wait for
+// the first, because a power loss could otherwise keep the final name of a file without its
+// content.
+std::vector<DiskOp> with_shared_syncs(std::vector<DiskOp> writes, const std::string& root) {
+    std::vector<DiskOp> operations;
+    std::vector<DiskOp> renames;
+    for (DiskOp& operation : writes) {
+        if (std::holds_alternative<SyncFile>(operation) ||
+            std::holds_alternative<SyncDirectory>(operation))
+            continue;
+        const bool is_rename = std::holds_alternative<RenamePath>(operation);
+        (is_rename ? renames : operations).push_back(std::move(operation));
+    }
+    operations.emplace_back(SyncTree{root});
+    for (DiskOp& operation : renames)
+        operations.push_back(std::move(operation));
+    operations.emplace_back(SyncTree{root});
+    return operations;
+}
+
 // Segments, indexes and snapshots begin with an offset of 20 digits.
 bool is_file_of_partition(const runtime::DirectoryEntry& entry) {
     return entry.name.find_first_not_of("0123456789") == 20 ||
@@ -162,7 +182,7 @@ private:
 
     void run(Job job, runtime::IoDone<void> done);
     void run_next();
-    static std::vector<DiskOp> create_one(const NewPartition& one, bool is_synced);
+    static std::vector<DiskOp> create_each(const std::vector<NewPartition>& partitions);
     Job create_waiting(std::shared_ptr<std::vector<NewPartition>> created);
     void read_file(const std::string& path, runtime::IoDone<Content> done);
     void list();
@@ -448,19 +468,15 @@ void LogDirectory::State::create_partition(const PartitionName& name,
     });
 }
 
-// Returns the operations that create a partition, without syncs if everything is synced afterwards.
-// After a power loss, partition.metadata can then be empty, but nobody has used the folder.
-std::vector<DiskOp> LogDirectory::State::create_one(const NewPartition& one, bool is_synced) {
-    std::vector<DiskOp> operations =
-        write_atomically(one.folder + "/partition.metadata",
-                         bytes_of(encode_partition_metadata(one.topic_id)));
-    if (!is_synced) {
-        std::erase_if(operations, [](const DiskOp& operation) {
-            return std::holds_alternative<SyncFile>(operation) ||
-                   std::holds_alternative<SyncDirectory>(operation);
-        });
+std::vector<DiskOp> LogDirectory::State::create_each(const std::vector<NewPartition>& partitions) {
+    std::vector<DiskOp> operations;
+    for (const NewPartition& one : partitions) {
+        operations.emplace_back(MakeDirectory{one.folder});
+        for (DiskOp& operation :
+             write_atomically(one.folder + "/partition.metadata",
+                              bytes_of(encode_partition_metadata(one.topic_id))))
+            operations.push_back(std::move(operation));
     }
-    operations.insert(operations.begin(), MakeDirectory{one.folder});
     return operations;
 }
 
@@ -468,13 +484,12 @@ Job LogDirectory::State::create_waiting(std::shared_ptr<std::vector<NewPartition
     return [this, created = std::move(created), job = Job()](Completion completion) mutable {
         if (job) return job(std::move(completion));
         *created = std::exchange(to_create_, {});
-        const bool are_few = created->size() <= few_partitions;
-        std::vector<DiskOp> operations;
-        for (const NewPartition& one : *created) {
-            for (DiskOp& operation : create_one(one, are_few))
-                operations.push_back(std::move(operation));
+        std::vector<DiskOp> operations = create_each(*created);
+        if (created->size() <= few_partitions) {
+            operations.emplace_back(SyncDirectory{path_});
+        } else {
+            operations = with_shared_syncs(std::move(operations), path_);
         }
-        operations.push_back(are_few ? DiskOp(SyncDirectory{path_}) : DiskOp(SyncTree{path_}));
         job = run_in_order(std::move(operations));
         return job(std::move(completion));
     };

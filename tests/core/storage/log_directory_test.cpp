@@ -2,6 +2,7 @@
 
 #include "tests/core/storage/storage_lab.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -293,6 +294,35 @@ TEST_F(LogDirectoryTest, SurvivesAPowerLossAtEveryBoundary) {
             ASSERT_EQ((*again)->partitions.size(), 1U) << k << " " << text(model);
             EXPECT_EQ((*again)->partitions[0].topic_id, topic_id);
             EXPECT_GE((*again)->partitions[0].recovery_point, saved);
+        }
+    }
+}
+
+// So many partitions are created together that the whole directory is synced for them.
+TEST_F(LogDirectoryTest, APowerLossLeavesNoIncompleteTopicIdAmongManyNewPartitions) {
+    constexpr int count = 6;
+    for (const sim::CrashModel& model : sim::all_crash_models()) {
+        bool is_over = false;
+        for (std::uint64_t k = 0; !is_over; ++k) {
+            StorageLab lab({}, k + 1);
+            LogDirectory directory(lab.lab().runtime(), "data2");
+            lab.await<OpenedDirectory>([&](auto done) { directory.open(how(), std::move(done)); });
+            lab.lab().crash_at(lab.lab().boundaries() + k, model);
+
+            lab.await<std::string>([&](auto done) {
+                for (int i = 1; i < count; ++i)
+                    directory.create_partition({"t", PartitionIndex(i)}, topic_id, [](auto) {});
+                directory.create_partition({"t", PartitionIndex(0)}, topic_id, std::move(done));
+            });
+            is_over = !lab.lab().has_crashed();
+            if (is_over) lab.lab().crash(model);
+
+            for (int i = 0; i < count; ++i) {
+                const std::string path = fmt::format("data2/t-{}/partition.metadata", i);
+                const auto file = lab.lab().image().contents(path);
+                ASSERT_TRUE(file ? decode_partition_metadata(file->view()).has_value() : !is_over)
+                    << path << " " << k << " " << text(model);
+            }
         }
     }
 }
