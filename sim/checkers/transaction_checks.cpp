@@ -118,6 +118,10 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::StartedFromStore& e) { of(e).replicas[node].log_start = e.log_start; },
         [&](const kinds::LeaderChanged& e) { of(e).replicas[node].is_leader = e.leader == node; },
         [&](const kinds::HighWatermarkMoved& e) { see_high_watermark(node, of(e), e.to); },
+        [&](const kinds::LogTruncated& e) {
+            Offset& high_watermark = of(e).replicas[node].high_watermark;
+            high_watermark = std::min(high_watermark, e.to);
+        },
         [&](const kinds::LastStableOffsetMoved& e) {
             of(e).replicas[node].held_at = e.is_held ? std::optional(e.to) : std::nullopt;
         },

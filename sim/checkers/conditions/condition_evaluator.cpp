@@ -132,6 +132,9 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             PartitionValues& values = partitions_[partition_text(e)].replicas[node];
             values.log_end = e.to.value();
             values.synced = e.to.value();
+            // After an unclean election a truncation can lower the high watermark, as in Kafka's
+            // UnifiedLog.truncateTo, and no HighWatermarkMoved follows.
+            values.high_watermark = std::min(values.high_watermark, values.log_end);
         },
         [&](const kinds::SegmentsCompacted& e) {
             PartitionValues& values = partitions_[partition_text(e)].replicas[node];
