@@ -80,7 +80,10 @@ public:
         }
         std::string excuse = anomaly.kind == duplicate ? excuse_of_duplicate(anomaly)
                                                        : excuse_of_record(anomaly.value);
-        if (excuse.empty() && anomaly.kind == unseen && is_behind_open_transaction(anomaly))
+        // After a loss, the polls that have passed this offset may have read the former log.
+        const bool may_be_delayed =
+            anomaly.kind == unseen || (anomaly.kind == lost_write && damage);
+        if (excuse.empty() && may_be_delayed && is_behind_open_transaction(anomaly))
             excuse = history_.transactions().obstacle();
         if (excuse.empty() && anomaly.kind == inconsistent_offsets)
             excuse = excuse_of_record(anomaly.other);
