@@ -52,8 +52,8 @@ struct TrackedReplica {
     NodeId broker = no_node;  // differs from `machine` on a clone
     ReplicaLog log;           // its start is that of the local files
     Offset log_start{0};
-    Offset local_start{0};   // from its last LocalStartMoved
-    Offset opened_end{0};    // the log end when it was last opened
+    Offset local_start{0};  // from its last LocalStartMoved
+    Offset opened_end{0};   // the log end when it was last opened
     Offset previous_high_watermark{0};
     Offset synced{0};
     Offset synced_max{0};                  // no truncation lowers it
