@@ -242,6 +242,11 @@ void Producer::Sender::discard_waiting(const ClientError& error) {
 }
 
 ClientError Producer::Sender::delivery_timeout_of(const TopicPartition& partition) const {
+    // Metadata hides the leader from a user who may not describe the topic. A timeout would invite
+    // the application to try again.
+    const TopicView* const topic = cluster_.view().find_topic(partition.topic);
+    if (topic != nullptr && topic->error == protocol::WireError::topic_authorization_failed)
+        return refused(topic->error, topic->name);
     ClientError error{
         .cause = Cause::timed_out,
         .detail =
