@@ -16,13 +16,6 @@ constexpr Duration hold_time_max = Duration::seconds(2);
 constexpr Duration hold_check_interval = Duration::milliseconds(25);
 constexpr Duration insisting_backoff = Duration::milliseconds(100);
 
-// An ACL can outlast the scenario: a broker may forward a CreateAcls that has timed out after the
-// DeleteAcls that follows it (KIP-590). The property `acls-respected` judges each denial.
-bool is_denial(const client::ClientError& error) {
-    return error.cause == client::Cause::refused &&
-           error.code == protocol::WireError::topic_authorization_failed;
-}
-
 client::ProducerConfig producer_config(const ProduceLoad& work) {
     client::ProducerConfig config;
     config.acks = client::Acks::all;

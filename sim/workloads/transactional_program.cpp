@@ -68,6 +68,7 @@ std::int64_t TransactionalProgram::next_number() {
 client::ClientDone<client::RecordPlace> TransactionalProgram::acknowledgement(std::int64_t number) {
     return [this, number](const Place& place) {
         if (!place && is_flaw_of_record(place.error())) has_flawed_record_ = true;
+        if (!place && is_denial(place.error())) has_denied_record_ = true;
         place ? history_.acked(load_.client, number, *place)
               : history_.failed(load_.client, number, place.error());
     };
@@ -86,7 +87,9 @@ std::pair<std::int64_t, client::NewRecord> TransactionalProgram::next_result(
     const client::ConsumedRecord& input) {
     const std::int64_t number = next_number();
     client::NewRecord output{.topic = std::get<MemberLoad>(load_.work).output, .key = input.key};
-    output.value = record_value(load_.client, number, input.value ? input.value->size() : 0);
+    // A result as large as its input can exceed a limit of the output, and would do so for ever.
+    const std::size_t size = input.value && !has_flawed_record_ ? input.value->size() : 0;
+    output.value = record_value(load_.client, number, size);
     history_.set_key(load_.client, number, output);
     history_.processed(load_.client, input);
     return {number, std::move(output)};
@@ -157,15 +160,18 @@ void TransactionProgram::open() {
 }
 
 void TransactionProgram::recovered(bool is_fenced) {
-    if (is_insisting_ && record_count_ > 0) {
+    const bool has_tried = is_insisting_ && record_count_ > 0;
+    if (has_tried) {
         const auto& last = history_.transactions().client(load_.client).transactions.back();
-        is_insisting_ = last.outcome != TransactionOutcome::committed && !has_flawed_record_;
+        is_insisting_ = last.outcome != TransactionOutcome::committed && !has_flawed_record_ &&
+                        !has_denied_record_;
     }
     if (is_insisting_ && sent_.empty()) sent_.push_back({load_.client});
     record_count_ = 0;
     is_replaced_ = is_fenced && has_rival_;
     if (is_fenced) return handle_fencing();
     history_.transactions().initialized(load_.client);
+    if (has_tried && is_insisting_) return after(transaction_backoff, [this] { produce_next(); });
     produce_next();
 }
 
@@ -177,7 +183,7 @@ bool TransactionProgram::is_done() const {
 void TransactionProgram::send_record(const SendStep& step) {
     if (is_finished_) {
         is_insisting_ = true;
-        has_flawed_record_ = false;
+        has_flawed_record_ = has_denied_record_ = false;
         options_.hold = Duration();
         options_.abort_every = 0;
     }
@@ -270,7 +276,7 @@ void ResultWriter::begin() {
         auto [number, output] = next_result(input);
         const Result accepted = producer_->produce(std::move(output), acknowledgement(number));
         if (accepted) continue;
-        history_.failed(load_.client, number, accepted.error());
+        acknowledgement(number)(Unexpected{accepted.error()});
         is_whole = false;
     }
     after(options_.hold, [this, is_whole] {
@@ -377,7 +383,7 @@ void ProcessorProgram::process_next() {
                     trace::kinds::RecordProcessed{member().group, topic, index, input.offset});
         auto [number, output] = next_result(input);
         const Result accepted = processor_->produce(std::move(output), acknowledgement(number));
-        if (!accepted) history_.failed(load_.client, number, accepted.error());
+        if (!accepted) acknowledgement(number)(Unexpected{accepted.error()});
         process_next();
     });
 }

@@ -71,6 +71,7 @@ protected:
     std::int32_t partitions_ = 1;  // how many the load's topic has
     bool is_finished_ = false;
     bool has_flawed_record_ = false;  // see is_flaw_of_record()
+    bool has_denied_record_ = false;  // see is_denial()
 
 private:
     runtime::Timer timer_;
@@ -97,7 +98,7 @@ class TransactionProgram final : public TransactionalProducer {
 public:
     using TransactionalProducer::TransactionalProducer;
 
-    // After finish(), it goes on with further records until one is committed or has a flaw.
+    // After finish(), it goes on with further records until one is committed, flawed or denied.
     void send_record(const SendStep& step) override;
     void finish() override;
 

@@ -66,4 +66,9 @@ bool is_flaw_of_record(const client::ClientError& error) {
            error.code == unsupported_compression_type;
 }
 
+bool is_denial(const client::ClientError& error) {
+    return error.cause == client::Cause::refused &&
+           error.code == protocol::WireError::topic_authorization_failed;
+}
+
 }  // namespace glasslog::sim

@@ -32,4 +32,8 @@ Duration gap_before(const Tuning& tuning, std::int64_t number, Duration gap);
 // cluster would return it too. The property `errors-legal` judges whether it is true.
 bool is_flaw_of_record(const client::ClientError& error);
 
+// An ACL can outlast the scenario: a broker may forward a CreateAcls that has timed out after the
+// DeleteAcls that follows it (KIP-590). The property `acls-respected` judges each denial.
+bool is_denial(const client::ClientError& error);
+
 }  // namespace glasslog::sim
