@@ -4,6 +4,7 @@
 #include "core/coordinator/transaction/machine/coordinator.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/raft/machine/raft.hpp"
+#include "sim/specification/storage.hpp"
 
 #include <fmt/format.h>
 
@@ -37,10 +38,14 @@ void check_machines(broker::BrokerRules& rules,
     };
     rules.on_quorum_step = quorum_observer(name, report);
     rules.on_transaction_step = [name, report](const coordinator::transaction::State& state) {
-        const auto broken = check_invariants(state);
+        const auto own = check_invariants(state);
+        const auto broken = own ? own : check_producer_ids(state);
         if (!broken) return;
-        report(
-            {"transaction-invariants", "transaction coordinator on " + name, std::string(*broken)});
+        // Controllers that have lost their metadata hand out a block of ids again (KIP-730).
+        report({.invariants = "transaction-invariants",
+                .machine = "transaction coordinator on " + name,
+                .text = std::string(*broken),
+                .premise = own ? nullptr : &property::producer_id_unique});
     };
     rules.on_share_step = [name, report](const coordinator::share::PartitionStep& step) {
         auto broken = check_step(step.before, step.after);

@@ -7,6 +7,7 @@
 
 #include "core/broker/broker.hpp"
 #include "sim/specification/evidence.hpp"
+#include "sim/specification/property.hpp"
 
 #include <functional>
 #include <string>
@@ -19,6 +20,9 @@ struct BrokenRule {
     std::string machine;     // "partition orders-0 on b1"
     std::string text;        // the violation: "the high watermark has decreased"
     Affected affected = {};  // the partition or the group, if the machine has one
+
+    // The machine can keep the rule only while its cluster keeps this property.
+    const Property* premise = nullptr;
 };
 
 // Sets the step observers in `rules` for the server `name`. `report` is called for each step that

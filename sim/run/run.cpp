@@ -44,7 +44,7 @@ struct Run::Parts {
             add_application(load);
         // The checks of transactions must see the logs from their beginning.
         for (const LoadSpec& load : declared.loads) {
-            if (transactions_of(load) != nullptr) history.transactions().client(load.client);
+            if (transactions_of(load) != nullptr) declare_transactions(load);
         }
         checkers.emplace(Checkers::Context{scenario,
                                            cluster,
@@ -116,6 +116,7 @@ struct Run::Parts {
     bool has_ended = false;  // the time of `end at` has passed
     std::size_t next_branch = 0;
 
+    TransactionalClient& declare_transactions(const LoadSpec& load);
     void add_application(const LoadSpec& load);
     void add_partitions(const LoadSpec& load, std::int32_t from);
     void see_change(const Step& step);
@@ -169,15 +170,22 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.steps.begin();
 }
 
+// A client without its id would pass for the owner of every producer id that the checks do not
+// know.
+TransactionalClient& Run::Parts::declare_transactions(const LoadSpec& load) {
+    TransactionalClient& client = history.transactions().client(load.client);
+    client.transactional_id = transactional_id_of(load);
+    client.coordinator_log = {std::string(coordinator::transaction_topic),
+                              transaction_partition_of(scenario, client.transactional_id)};
+    return client;
+}
+
 void Run::Parts::add_application(const LoadSpec& load) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (transactions_of(load) != nullptr) {
-        TransactionalClient& client = history.transactions().client(load.client);
-        client.transactional_id = transactional_id_of(load);
+        TransactionalClient& client = declare_transactions(load);
         client.topic = member == nullptr ? load.topic : member->output;
         if (member != nullptr) client.group = member->group;
-        client.coordinator_log = {std::string(coordinator::transaction_topic),
-                                  transaction_partition_of(scenario, client.transactional_id)};
         conditions.coordinates(load.client, client.coordinator_log.partition);
     }
     if (const auto* const worker = std::get_if<WorkerLoad>(&load.work)) {
@@ -283,6 +291,7 @@ void Run::Parts::run_branch(const Step& step) {
 
 // The event is emitted in the middle of the step, so that the trace shows what caused it.
 void Run::Parts::abort_run(const BrokenRule& rule) {
+    if (rule.premise != nullptr && history.promises().why_not_promised(*rule.premise)) return;
     if (std::exchange(is_aborted, true)) return;
     World& world = cluster.world();
     const std::string text = fmt::format("{}: {} (seed {}, event {})",

@@ -3,9 +3,11 @@
 #include "sim/cluster/machine_checks.hpp"
 
 #include "core/coordinator/share/machine/share_partition.hpp"
+#include "core/coordinator/transaction/machine/coordinator.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/raft/machine/raft.hpp"
 #include "sim/checkers/parse.hpp"
+#include "sim/history/promises.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>
@@ -111,6 +113,26 @@ TEST(MachineChecksTest, ReportsABrokenRuleOfASharePartition) {
     EXPECT_THAT(broken,
                 testing::ElementsAre("share-invariants: offsets-monotonic",
                                      "share-invariants: records-consecutive"));
+}
+
+TEST(MachineChecksTest, OnlyARepeatedProducerIdCanBeBlamedOnTheController) {
+    std::vector<BrokenRule> broken;
+    broker::BrokerRules rules;
+    check_machines(rules, "b1", [&broken](const BrokenRule& rule) { broken.push_back(rule); });
+    coordinator::transaction::State state;
+    state.entries = {{"a", {}}, {"b", {}}};
+
+    rules.on_transaction_step(state);
+    state.timers.set("a", Instant());
+    state.timers.set("b", Instant());
+    rules.on_transaction_step(state);
+
+    ASSERT_EQ(broken.size(), 2U);
+    EXPECT_EQ(broken[0].text, "EveryStateEnds");
+    EXPECT_EQ(broken[0].premise, nullptr);
+    EXPECT_EQ(broken[1].text, "ProducerIdUnique");
+    ASSERT_NE(broken[1].premise, nullptr);
+    EXPECT_EQ(Promises().why_not_promised(*broken[1].premise), std::nullopt);
 }
 
 TEST(MachineChecksTest, ReportsABrokenRuleOfTheController) {

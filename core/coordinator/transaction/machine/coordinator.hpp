@@ -112,4 +112,7 @@ private:
 std::optional<std::string_view> check_invariants(const State& state);
 std::optional<std::string_view> check_step(const State& before, const State& after);
 
+// Like check_invariants(), for the rule that holds only if the controller never repeats an id.
+std::optional<std::string_view> check_producer_ids(const State& state);
+
 }  // namespace glasslog::coordinator::transaction

@@ -50,12 +50,18 @@ std::optional<std::string_view> check_invariants(const State& state) {
     std::set<std::string_view> uncommitted;
     for (const auto& [position, id] : state.uncommitted)
         uncommitted.insert(id);
-    std::set<ProducerId> producer_ids;
     for (const auto& [id, entry] : state.entries) {
-        if (!producer_ids.insert(entry.stored.producer.id).second) return "ProducerIdUnique";
         if (const auto broken =
                 check_entry(entry, uncommitted.contains(id), state.timers.contains(id)))
             return broken;
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string_view> check_producer_ids(const State& state) {
+    std::set<ProducerId> producer_ids;
+    for (const auto& [id, entry] : state.entries) {
+        if (!producer_ids.insert(entry.stored.producer.id).second) return "ProducerIdUnique";
     }
     return std::nullopt;
 }

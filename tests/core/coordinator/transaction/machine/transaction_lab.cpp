@@ -89,6 +89,7 @@ void TransactionLab::mark(std::size_t nth) {
     decision.marked["orders"].insert(*one.partitions.at("orders").begin());
     coordinator_.on_marked(one.id, one.partitions, now_);
     report(check_invariants(state()));
+    report(check_producer_ids(state()));
 }
 
 void TransactionLab::settle() {
@@ -152,6 +153,7 @@ void TransactionLab::take_markers() {
         }
     }
     report(check_invariants(state()));
+    report(check_producer_ids(state()));
 }
 
 void TransactionLab::report(std::optional<std::string_view> violation) {
