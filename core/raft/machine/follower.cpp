@@ -22,6 +22,11 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
         if (response.error != WireError::none || state_.is_leader_gone) back_off(sent.to);
         return;
     }
+    // A leader that has resigned never leads this epoch again, and notifies only the voters. If it
+    // has left the quorum, it does not hear of its successor either. A ZooKeeper server that went
+    // on waiting for it would keep its clients without renewing their sessions.
+    if (response.error == WireError::not_leader_or_follower && !state_.is_voter())
+        state_.is_leader_gone = true;
     // With an error, or from another epoch, the response shows neither that the logs were compared
     // nor that the leader still leads, so it does not postpone the election either.
     if (response.error != WireError::none || response.view.epoch != state_.epoch) {

@@ -191,6 +191,22 @@ TEST_F(EdgeCasesTest, AnObserverFetchesAgainWhenItsLeaderIsFound) {
     EXPECT_FALSE(raft.state().is_leader_gone);
 }
 
+TEST_F(EdgeCasesTest, AnObserverAsksTheOthersAsSoonAsItsLeaderHasResigned) {
+    options_.self = key_of(voter(4));
+    options_.can_vote = false;
+    opened_.quorum = {LeaderEpoch(1), NodeId(2), {}};
+    Raft raft(options_, opened_);
+    const Effects first = step(raft, Start{});
+    ASSERT_TRUE(sends_to(first, NodeId(2)));
+    FetchResponse refusal;
+    refusal.error = WireError::not_leader_or_follower;
+    refusal.view = {LeaderEpoch(1), no_node, {}};
+
+    const Effects looks = step(raft, Answered{first.send.at(0).id, refusal});
+
+    EXPECT_TRUE(sends_to(looks, NodeId(1)) || sends_to(looks, NodeId(3)));
+}
+
 TEST_F(EdgeCasesTest, ASnapshotInstallationContinuesUnderANewLeader) {
     Raft raft(options_, opened_);
     const View view{LeaderEpoch(1), NodeId(2), {}};
