@@ -7,6 +7,7 @@
 #include "core/zookeeper_mode/znodes.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace glasslog::zookeeper::kafka {
@@ -58,7 +59,12 @@ ConfigWatch::ConfigWatch(const runtime::Runtime& runtime,
       changed_(std::move(changed)) {}
 
 void ConfigWatch::load(runtime::Task done) {
+    listed_.reset();
     read_notifications();
+    read_all(std::move(done));
+}
+
+void ConfigWatch::read_all(runtime::Task done) {
     Entities known;
     for (const auto& [entity, stored] : stored_)
         known.insert(entity);
@@ -97,6 +103,7 @@ void ConfigWatch::read_notifications() {
         [this](Replies listed) {
             std::vector<std::string>& names = listed.front().names;
             std::ranges::sort(names);
+            if (listed.front().error == Error::ok) see_listing(names, listed.front().stat);
             std::erase_if(notifications_, [&](const auto& one) {
                 return !std::ranges::binary_search(names, one.first);
             });
@@ -108,8 +115,23 @@ void ConfigWatch::read_notifications() {
         });
 }
 
+// Suppose that A's clock is an hour ahead, so that it deletes each notification as soon as it has
+// read it. A slower broker never sees the notification, and would keep the former settings until
+// its next session. But `cversion` counts the creations and deletions of children, so it shows that
+// a child has come and gone. The scenario `notification-deleted-before-it-is-read` checks it.
+void ConfigWatch::see_listing(const std::vector<std::string>& names, const Stat& stat) {
+    const auto cversion = static_cast<std::uint32_t>(stat.cversion);  // it wraps around
+    const std::optional<Listing> before = std::exchange(listed_, Listing{names, cversion});
+    if (!before) return;
+    std::vector<std::string> changed;
+    std::ranges::set_symmetric_difference(before->names, names, std::back_inserter(changed));
+    if (cversion - before->cversion != changed.size()) read_all([] {});
+}
+
 void ConfigWatch::take_notifications(const std::vector<std::string>& names,
                                      const Replies& replies) {
+    // A notification that was deleted after the listing may have named any entity.
+    if (std::ranges::count(replies, Error::no_node, &Reply::error) > 0) read_all([] {});
     Entities entities;
     for (std::size_t at = 0; at < names.size(); ++at) {
         if (replies[at].error != Error::ok) continue;

@@ -1,12 +1,13 @@
 #pragma once
 
 // ConfigWatch: a broker's copy of the znodes below /config. It watches only /config/changes, and
-// reads an entity again when a notification names it.
+// reads an entity again when a notification names it. If it has missed one, it reads them all.
 
 #include "core/zookeeper_mode/config_znodes.hpp"
 #include "core/zookeeper_mode/session.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 
 namespace glasslog::zookeeper::kafka {
@@ -50,6 +51,14 @@ public:
     const metadata::Image& image() const { return image_; }
 
 private:
+    // The children of /config/changes.
+    struct Listing {
+        std::vector<std::string> names;  // sorted
+        std::uint32_t cversion = 0;
+    };
+
+    void read_all(runtime::Task done);
+    void see_listing(const std::vector<std::string>& names, const Stat& stat);
     void list(std::vector<std::string> folders, Entities found, runtime::Task done);
     void take_notifications(const std::vector<std::string>& names, const Replies& replies);
     void take(const std::string& entity,
@@ -67,6 +76,7 @@ private:
     std::map<std::string, Stored> stored_;
     Entities unreadable_;
     std::map<std::string, WallTime> notifications_;  // that were read, with their creation time
+    std::optional<Listing> listed_;                  // the last one since load()
     metadata::Image image_;
 };
 
