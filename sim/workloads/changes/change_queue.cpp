@@ -412,6 +412,8 @@ void ChangeQueue::change_voters(NodeId leaving,
 
 ChangeQueue::Turn ChangeQueue::take_turn(const changes::Retire& change) {
     if (machines_.is_voter(change.broker)) return leave_quorum(change.broker);
+    // The client that creates the first topics may know no other broker.
+    if (!machines_.are_topics_created()) machines_.wake(change.broker);
     if (!machines_.are_topics_created() || !reassignments_) return Turn::waits;
     bool has_replicas = false;
     for (const auto& [name, topic] : view().topics())
