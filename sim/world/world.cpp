@@ -343,6 +343,10 @@ std::uint64_t World::boundaries(NodeId node) const {
     return parts_->at(node).drive().boundaries();
 }
 
+Instant World::disk_slow_until(NodeId node) const {
+    return parts_->at(node).drive().slow_until();
+}
+
 void World::add_filter(LinkFilter& filter) {
     parts_->network.add_filter(filter);
 }

@@ -149,6 +149,9 @@ public:
 
     DiskImage& disk(NodeId node);
 
+    // When the last operation ends that was started while the disk was slow.
+    Instant disk_slow_until(NodeId node) const;
+
     SimStore& store();
 
     // The next random number of the node, from the same sequence as runtime::Random: H(seed,

@@ -79,6 +79,8 @@ bool ServerView::is_stopping() const {
 }
 
 bool ServerView::was_slowed_since(Instant since) const {
+    // An operation keeps its duration when the fault heals.
+    if (world.disk_slow_until(node) > std::max(since, Instant())) return true;
     const auto slows = overloaded{[this](const Pause& fault) { return fault.node == node; },
                                   [this](const Busy& fault) { return fault.node == node; },
                                   [this](const SlowDisk& fault) { return fault.node == node; },

@@ -37,6 +37,7 @@ void DiskDrive::process_died() {
         state.dirty_bytes = 0;
     }
     std::ranges::fill(slots_free_at_, engine_.now());
+    slow_until_ = std::min(slow_until_, engine_.now());
     for (Held& held : held_)
         engine_.after_event([effect = std::move(held.effect)] {});
     held_.clear();

@@ -363,6 +363,7 @@ Instant DiskDrive::work(Instant begin, Duration time) {
 
 template <typename F>
 void DiskDrive::plan(Instant when, Lane& lane, Owner owner, F effect) {
+    if (find_fault<SlowDisk>() != nullptr) slow_until_ = std::max(slow_until_, when);
     engine_.plan(when, lane, Owner{}, [this, owner, effect = std::move(effect)]() mutable {
         if (!engine_.is_alive(owner)) return;
         ActiveFault* const stall = find_fault<StallDisk>();

@@ -45,6 +45,9 @@ public:
 
     std::uint64_t boundaries() const { return boundaries_; }
 
+    // When the last operation ends that was started while the disk was slow.
+    Instant slow_until() const { return slow_until_; }
+
     // `crash` is called instead of the change with this number.
     void crash_at(std::uint64_t boundary, runtime::Task crash);
 
@@ -149,6 +152,7 @@ private:
 
     Lane lane_;
     std::vector<Instant> slots_free_at_;
+    Instant slow_until_;
     std::uint64_t name_operations_ = 0;
     std::deque<Held> held_;  // by a stall, in order
 
