@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::sim {
@@ -57,7 +58,7 @@ std::optional<std::string> BrokerEpochs::see(Offset offset,
 
 void ControllerExclusion::see_committed(NodeId node, LeaderEpoch epoch, Offset upto) {
     Epoch& one = epochs_.at(epoch);
-    if (one.leader == node && one.start != no_offset && upto > one.start) one.is_open = true;
+    if (one.leader == node) one.committed_end = std::max(one.committed_end, upto);
 }
 
 std::optional<std::string> ControllerExclusion::see_batch(NodeId node,
@@ -69,13 +70,11 @@ std::optional<std::string> ControllerExclusion::see_batch(NodeId node,
         return fmt::format("node {} stores a batch of epoch {}, which has had no leader",
                            node,
                            epoch);
-    if (node != one.leader || base < one.end) return std::nullopt;
-    one.end = base + 1;
-    if (one.start == no_offset) one.start = base;
-    if (is_control || one.is_open) return std::nullopt;
+    if (one.start == no_offset || base < one.start) one.start = base;
+    if (is_control || one.committed_end > one.start) return std::nullopt;
     return fmt::format(
         "node {} writes metadata at {} before the first record of its epoch {} is committed",
-        node,
+        one.leader,
         base,
         epoch);
 }

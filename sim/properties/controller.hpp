@@ -72,8 +72,9 @@ public:
 
     void see_committed(NodeId node, LeaderEpoch epoch, Offset upto);
 
-    // `node` has stored this batch. A follower can store it before the leader. is_control: a
-    // control batch, which a leader can write at any time.
+    // `node` has stored this batch. The followers can store and even commit it before the leader
+    // stores it (Raft thesis 10.2.1). is_control: a control batch, which a leader can write at any
+    // time.
     std::optional<std::string> see_batch(NodeId node,
                                          LeaderEpoch epoch,
                                          Offset base,
@@ -83,8 +84,7 @@ private:
     struct Epoch {
         NodeId leader = no_node;
         Offset start = no_offset;  // the offset of its first record
-        Offset end{0};             // the end of what its leader has written
-        bool is_open = false;
+        Offset committed_end{0};   // the high watermark of its leader
     };
 
     ByEpoch<Epoch> epochs_;

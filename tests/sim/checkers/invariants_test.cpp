@@ -123,6 +123,20 @@ TEST(ControllerExclusionTest, ReportsADecisionBeforeTheFirstCommitOfTheEpoch) {
     EXPECT_EQ(check.see_batch(b1, three, Offset(6), false), std::nullopt);
 }
 
+TEST(ControllerExclusionTest, JudgesTheCopiesOfALeaderWhoseDiskIsBehind) {
+    ControllerExclusion check;
+    const LeaderEpoch three(3);
+    const NodeId follower(2);
+    check.see_leader(b1, three);
+    EXPECT_EQ(check.see_batch(follower, three, Offset(4), true), std::nullopt);
+
+    EXPECT_THAT(check.see_batch(follower, three, Offset(5), false),
+                Optional(HasSubstr("node 1 writes metadata at 5 before")));
+    check.see_committed(b1, three, Offset(5));
+    EXPECT_EQ(check.see_batch(b1, three, Offset(4), true), std::nullopt);
+    EXPECT_EQ(check.see_batch(b1, three, Offset(6), false), std::nullopt);
+}
+
 TEST(AckedTopicsKeptTest, ReportsAMissingTopicAndOneWithAnotherId) {
     History history;
     const Uuid id = Uuid::version_4(1, 1);
