@@ -120,9 +120,10 @@ void RaftChecks::look_at_leader(NodeId node,
     if (!state.leading.has_committed) return;
     const LoggedBatch* const last = batch_ending_at(log, state.high_watermark);
     if (last == nullptr) return;
-    // The records may have been committed by the previous voters.
+    // New voters apply as soon as their record is in the log (Raft thesis 4.1), so the previous
+    // ones can have committed only the records before it.
     const auto& history = state.voter_history;
-    if (history.size() > 1) {
+    if (history.size() > 1 && last->end <= history.back().offset) {
         const Backing before = backing_of(*last, history[history.size() - 2].voters);
         if (!quorum_backed(node, state.high_watermark, before))
             return report_.compared(property::quorum_backed);
