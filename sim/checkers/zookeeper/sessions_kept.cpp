@@ -45,6 +45,11 @@ bool SessionsKept::is_restricted(NodeId client) const {
     });
 }
 
+bool SessionsKept::is_protected(std::int64_t session) const {
+    const NodeId client = history_.client_of(session);
+    return history_.client(client).session == session && !is_restricted(client);
+}
+
 void SessionsKept::see_append(NodeId node, const trace::kinds::BatchAppended& batch) {
     if (!servers_.contains(node)) return;
     LastAppend& last = last_appends_[batch.leader_epoch];
@@ -55,8 +60,7 @@ std::optional<std::string> SessionsKept::see(const trace::kinds::SessionChanged&
     if (change.change == trace::SessionChange::opened)
         timeouts_.emplace(change.session, Duration::milliseconds(change.timeout_ms));
     const NodeId client = history_.client_of(change.session);
-    const bool is_wanted = history_.client(client).session == change.session;
-    if (change.change != trace::SessionChange::expired || !is_wanted || is_restricted(client))
+    if (change.change != trace::SessionChange::expired || !is_protected(change.session))
         return std::nullopt;
     const Duration excused = timeouts_[change.session] * 2 + look_interval;
     const Instant decided =

@@ -22,6 +22,9 @@ public:
     // Looks at the faults ten times a second from now on.
     SessionsKept(const Scenario& scenario, World& world, const EnsembleHistory& history);
 
+    // True if the client still uses this session, and may use every server.
+    bool is_protected(std::int64_t session) const;
+
     void see_append(NodeId node, const trace::kinds::BatchAppended& batch);
     std::optional<std::string> see(const trace::kinds::SessionChanged& change);
 

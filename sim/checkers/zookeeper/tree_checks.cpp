@@ -1,6 +1,5 @@
 #include "sim/checkers/zookeeper/tree_checks.hpp"
 
-#include "core/base/random.hpp"
 #include "sim/properties/zookeeper/ensemble.hpp"
 
 #include <fmt/format.h>
@@ -10,22 +9,6 @@
 
 namespace glasslog::sim {
 namespace {
-
-void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& znode) {
-    hash.add(path).add(znode.data.value_or("")).add(std::uint64_t{znode.acl.size()});
-    hash.add(static_cast<std::uint64_t>(znode.kind));
-    for (const std::int64_t field : {znode.czxid.value(),
-                                     znode.mzxid.value(),
-                                     znode.pzxid.value(),
-                                     znode.ctime,
-                                     znode.mtime,
-                                     znode.owner.value(),
-                                     znode.ttl_ms})
-        hash.add(static_cast<std::uint64_t>(field));
-    for (const std::int32_t field :
-         {znode.version, znode.aversion, znode.created_count, znode.child_count})
-        hash.add(static_cast<std::uint64_t>(field));
-}
 
 // Larger trees are written to a snapshot only when a server does so itself.
 constexpr std::size_t round_trip_znodes_max = 200;
@@ -73,7 +56,10 @@ void TreeChecks::see(NodeId node, const trace::AnyKind& kind) {
     if (scenario_.is_zookeeper_mode) mode_.see(node, kind);
     kind.match(
         [&](const kinds::SessionChanged& e) {
-            report_(property::sessions_kept, sessions_kept_.see(e));
+            if (const auto loss = sessions_kept_.see(e)) report_(property::sessions_kept, loss);
+        },
+        [&](const kinds::SessionRenewed& e) {
+            if (sessions_kept_.is_protected(e.session)) report_.compared(property::sessions_kept);
         },
         [&](const kinds::BatchAppended& e) { sessions_kept_.see_append(node, e); },
         [&](const kinds::TokenChecked& e) { see_write(e); },
@@ -96,19 +82,11 @@ void TreeChecks::see_applied(NodeId server,
     see_tree(server, tree.state());
 }
 
-// The digest omits what changes without a zxid: the connections of sessions, and the configuration.
 void TreeChecks::see_tree(NodeId server, const zookeeper::TreeState& tree) {
-    StableHash hash;
-    tree.znodes.for_each_below("/", [&](std::string_view path, const zookeeper::Znode& znode) {
-        if (path != "/zookeeper/config") add_znode(hash, path, znode);
-    });
-    for (const auto& [id, session] : tree.sessions)
-        hash.add(static_cast<std::uint64_t>(id.value()));
+    const std::uint64_t own = zk::digest_of(tree);
     frames_.see_server(server, tree.zxid, zk::ephemerals_of(tree));
-    const auto [first, digest] =
-        digests_.try_emplace(tree.zxid, server, hash.value()).first->second;
-    if (digest == hash.value())
-        return report_.compared(property::trees_equal, first == server ? 0 : 1);
+    const auto [first, digest] = digests_.try_emplace(tree.zxid, server, own).first->second;
+    if (digest == own) return report_.compared(property::trees_equal, first == server ? 0 : 1);
     report_(property::trees_equal,
             fmt::format("at zxid {} {} and {} have different trees",
                         hex(tree.zxid),

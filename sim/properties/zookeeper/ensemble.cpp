@@ -1,5 +1,6 @@
 #include "sim/properties/zookeeper/ensemble.hpp"
 
+#include "core/base/random.hpp"
 #include "core/zookeeper/wire/codec.hpp"
 
 #include <fmt/format.h>
@@ -51,6 +52,26 @@ std::string visible_text(const Reply& reply, const Request& request) {
     for (std::size_t i = 0; i < reply.parts.size(); ++i)
         out += "; " + visible_text(reply.parts[i], request.parts[i]);
     return out;
+}
+
+void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& znode) {
+    hash.add(path).add(znode.data.value_or("")).add(std::uint64_t{znode.acl.size()});
+    for (const zookeeper::Acl& entry : znode.acl) {
+        hash.add(static_cast<std::uint64_t>(entry.permissions));
+        hash.add(entry.identity.scheme).add(entry.identity.id);
+    }
+    hash.add(static_cast<std::uint64_t>(znode.kind));
+    for (const std::int64_t field : {znode.czxid.value(),
+                                     znode.mzxid.value(),
+                                     znode.pzxid.value(),
+                                     znode.ctime,
+                                     znode.mtime,
+                                     znode.owner.value(),
+                                     znode.ttl_ms})
+        hash.add(static_cast<std::uint64_t>(field));
+    for (const std::int32_t field :
+         {znode.version, znode.aversion, znode.created_count, znode.child_count})
+        hash.add(static_cast<std::uint64_t>(field));
 }
 
 }  // namespace
@@ -178,6 +199,19 @@ Transaction transaction_of(const zookeeper::Command& command,
         }
     }
     return transaction;
+}
+
+std::uint64_t digest_of(const zookeeper::TreeState& tree) {
+    StableHash hash;
+    add_znode(hash, "/", *tree.znodes.find("/"));
+    tree.znodes.for_each_below("/", [&](std::string_view path, const zookeeper::Znode& znode) {
+        if (path != "/zookeeper/config") add_znode(hash, path, znode);
+    });
+    for (const auto& [id, session] : tree.sessions) {
+        hash.add(static_cast<std::uint64_t>(id.value()));
+        hash.add(static_cast<std::uint64_t>(session.timeout_ms));
+    }
+    return hash.value();
 }
 
 Ephemerals ephemerals_of(const zookeeper::TreeState& tree) {

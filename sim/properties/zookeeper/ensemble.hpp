@@ -82,4 +82,8 @@ Transaction transaction_of(const zookeeper::Command& command,
 // Walks the tree, because its index of ephemeral znodes may be what is wrong.
 Ephemerals ephemerals_of(const zookeeper::TreeState& tree);
 
+// For trees-equal. It omits what changes without a zxid: the connections of sessions, and the
+// configuration.
+std::uint64_t digest_of(const zookeeper::TreeState& tree);
+
 }  // namespace glasslog::sim::zk

@@ -94,7 +94,9 @@ void EnsembleChecks::see_reply(Link link, const Reply& reply) {
     // The watches of a session end with it.
     if (reply.op == OpCode::close_session) return;
     report(property::ephemeral_iff_session, served_while_open(model_, connection.session, reply));
-    report(property::watch_before_value, session.watches.see_reply(model_, sent.request, reply));
+    const bool has_watches = session.watches.has_watches();
+    auto missed = session.watches.see_reply(model_, sent.request, reply);
+    if (missed || has_watches) report(property::watch_before_value, std::move(missed));
     report(property::replies_match_model, compare(connection.session, sent, reply));
 }
 

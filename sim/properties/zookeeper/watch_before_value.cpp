@@ -75,6 +75,10 @@ std::optional<std::string> WatchBeforeValue::see_reply(const TreeModel& model,
                            hex(due_.front().zxid));
     if (request.op == OpCode::set_watches || request.op == OpCode::set_watches2)
         return restore(model, request, reply.zxid);
+    // Only setWatches causes events without a zxid, and they come just before its reply.
+    if (const auto stray = std::exchange(at_once_, {}); !stray.empty())
+        return fmt::format("the client receives {} without a zxid, but has not set watches again",
+                           event_text(stray.front()));
     if (request.op == OpCode::ping && !carried_.empty()) return std::nullopt;
     if (!carried_.empty())
         return fmt::format("the watch on {} is not set again", carried_.begin()->second);

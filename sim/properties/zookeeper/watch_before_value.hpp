@@ -16,6 +16,9 @@ public:
                                          const Request& request,
                                          const Reply& reply);
 
+    // True while a change can owe the client an event.
+    bool has_watches() const { return !watches_.empty() || !carried_.empty() || !due_.empty(); }
+
     // The client has left its connection. It must set its watches again on the next one.
     void see_disconnect();
 

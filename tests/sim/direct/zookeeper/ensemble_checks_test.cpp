@@ -76,6 +76,14 @@ TEST_F(EnsembleChecksTest, AnOpenSessionMustNotBeReportedAsExpired) {
     EXPECT_EQ(violated(), "ephemeral-iff-session");
 }
 
+TEST_F(EnsembleChecksTest, AnEventWithoutAZxidMustBelongToSetWatches) {
+    checks.see_reply(link, {.xid = zookeeper::notification_xid, .zxid = Zxid(-1), .path = "/a"});
+
+    checks.see_reply(link, {.op = OpCode::ping, .zxid = zxid});
+
+    EXPECT_EQ(violated(), "watch-before-value");
+}
+
 TEST_F(EnsembleChecksTest, ALockIsGrantedOnlyAfterItsHolderIsGone) {
     for (const char* path : {"/first", "/second"})
         commit(zookeeper::create(path, ""));
@@ -85,6 +93,16 @@ TEST_F(EnsembleChecksTest, ALockIsGrantedOnlyAfterItsHolderIsGone) {
     EXPECT_FALSE(lock.see_granted(checks.model(), "/first", zxid - 1));
     EXPECT_FALSE(lock.see_granted(checks.model(), "/second", zxid));
     EXPECT_TRUE(lock.see_granted(checks.model(), "/second", zxid - 1));
+}
+
+TEST(TreesEqualTest, TheDigestCoversTheRootAndEachEntryOfAnAcl) {
+    zookeeper::TreeState tree = zookeeper::Tree().state();
+    tree.znodes.set_acl("/", {{1, {"sasl", "alice"}}});
+    const std::uint64_t before = digest_of(tree);
+
+    tree.znodes.set_acl("/", {{1, {"sasl", "bob"}}});
+
+    EXPECT_NE(digest_of(tree), before);
 }
 
 TEST(SoleControllerTest, AnEpochHasOneWinner) {
