@@ -29,6 +29,9 @@ void Stepper::on(const Lead& event) {
     state_.proposed.reset();
     if (leads_already) {
         adopt_followers(event);
+        // The proposal that was dropped may have been the confirmation. A partition without
+        // followers has no other reason to ask again, and would stay in the state RECOVERING.
+        if (event.is_recovering) propose(state_.isr);
         return isr_changed();
     }
 
