@@ -81,6 +81,7 @@ public:
     std::size_t member_count() const { return member_count_; }
 
     std::size_t member_count_at(const std::string& listener) const;
+    std::size_t buffered_bytes() const;
 
     Responder make_responder(std::uint64_t number,
                              std::uint64_t sequence,
@@ -301,6 +302,13 @@ Responder Server::Reactor::make_responder(std::uint64_t number,
 
 // --- memory --------------------------------------------------------------------------------------
 
+std::size_t Server::Reactor::buffered_bytes() const {
+    std::size_t bytes = 0;
+    for (const auto& [number, connection] : connections_)
+        bytes += connection->buffered_bytes();
+    return bytes;
+}
+
 void Server::Reactor::hold_answer(std::size_t bytes) {
     budget.take(bytes);
     answer_bytes += bytes;
@@ -478,6 +486,10 @@ std::size_t Server::memory_bytes() const {
 
 std::size_t Server::memory_bytes_left() const {
     return reactor_->budget.left_bytes();
+}
+
+std::size_t Server::buffered_bytes() const {
+    return reactor_->buffered_bytes();
 }
 
 std::size_t Server::answer_bytes_left() const {

@@ -259,6 +259,10 @@ public:
     std::size_t memory_bytes() const;
     std::size_t memory_bytes_left() const;
 
+    // The part of memory_bytes() that open connections have received, but not yet passed to the
+    // handler. It visits every connection.
+    std::size_t buffered_bytes() const;
+
     // The remaining part of answer_bytes_max. Requests do not reduce it.
     std::size_t answer_bytes_left() const;
     const ServerCounters& counters() const;

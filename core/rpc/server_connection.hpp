@@ -123,6 +123,8 @@ public:
     // Bytes of received frames, or of the reserve for them, and of unsent responses.
     std::size_t held_bytes() const;
 
+    std::size_t buffered_bytes() const { return is_over_ ? 0 : frames_.held_bytes(); }
+
     const ConnectionFacts& facts() const { return facts_; }
 
 private:

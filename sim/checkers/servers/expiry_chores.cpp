@@ -82,6 +82,9 @@ void list_leaks(const ServerView& server, std::vector<Chore>& into) {
     };
     const auto count = static_cast<std::size_t>(server.program.reactor(0).runtime().reactor_count);
     std::size_t request_bytes = 0;
+    // The start of a request counts until its connection ends (KIP-72). If the client has vanished,
+    // that takes connections.max.idle.ms.
+    std::size_t unanswered_bytes = server.open_request_bytes;
     std::int64_t unexplained_count = 0;
     for (const auto& [host, own] : server.program.reactor(0).connection_counts())
         unexplained_count += own;
@@ -92,10 +95,11 @@ void list_leaks(const ServerView& server, std::vector<Chore>& into) {
         if (reactor.server().member_count() > reactor.server().connection_count())
             add(fmt::format("reactor {} counts closed connections for max.connections", i));
         request_bytes += reactor.server().memory_bytes();
+        unanswered_bytes += reactor.server().buffered_bytes();
         unexplained_count -= static_cast<std::int64_t>(reactor.server().connection_count());
     }
     if (unexplained_count > 0) add("closed connections count for max.connections.per.ip");
-    if (request_bytes > server.open_request_bytes && server.replicas.size() <= replica_count_max)
+    if (request_bytes > unanswered_bytes && server.replicas.size() <= replica_count_max)
         add("answered requests count for queued.max.request.bytes");
     if (into.size() == former_count && !server.replicas.empty())
         into.push_back(done_chore(property::state_expires, {}));
