@@ -24,14 +24,24 @@ HogProgram::~HogProgram() {
     clear_in_order(connections_);
 }
 
+// A load that restarts after the end of the run is finished before it starts.
+void HogProgram::start() {
+    if (!is_finished_) begin_round();
+}
+
 void HogProgram::finish() {
+    is_finished_ = true;
+    end_round();
+}
+
+void HogProgram::end_round() {
     ++round_;
     timer_.cancel();
     clear_in_order(connections_);
 }
 
 void HogProgram::begin_round() {
-    finish();
+    end_round();
     const auto& broker = brokers_[below(runtime_.random.draw("hog", ""), brokers_.size())];
     const auto connected = [this, round = round_](Expected<ConnectionPtr, IoError> connection) {
         if (connection && round == round_) hold(*std::move(connection));

@@ -19,12 +19,12 @@ public:
                const HogLoad& load);
     ~HogProgram() override;
 
-    void start() override { begin_round(); }
-
+    void start() override;
     void finish() override;
 
 private:
     void begin_round();
+    void end_round();
     void hold(ConnectionPtr connection);
 
     runtime::Runtime runtime_;
@@ -33,6 +33,7 @@ private:
     Bytes unfinished_request_;
     std::vector<ConnectionPtr> connections_;
     std::int64_t round_ = 0;  // a connection that an earlier one has asked for is dropped
+    bool is_finished_ = false;
     runtime::Timer timer_;
     runtime::Gate gate_;
 };
