@@ -93,7 +93,7 @@ struct ServerView {
     bool is_stopping() const;
 
     // True if a fault is delaying the tasks, the disk or the timers of this node, or has begun to
-    // since that time.
+    // since that time. A slow operation of the disk can outlast its fault.
     bool was_slowed_since(Instant since) const;
 
     // True if an operation of its disk has ever failed, also in an earlier process.

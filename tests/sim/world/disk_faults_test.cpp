@@ -82,6 +82,20 @@ TEST_F(DiskFaultTest, ASlowDiskTakesLonger) {
     EXPECT_GT(run(Duration::seconds(1)).size(), healthy / 2);
 }
 
+TEST_F(DiskFaultTest, OnlyOperationsThatBeganOnASlowDiskCountAsSlowed) {
+    run(Duration::milliseconds(100));
+    EXPECT_EQ(world_.disk_slow_until(node_), Instant());
+    const FaultId slow = world_.inject(SlowDisk{node_, 1000});
+    run(Duration::milliseconds(100));
+
+    world_.heal(slow);
+    const Instant until = world_.disk_slow_until(node_);
+
+    EXPECT_GT(until, world_.now());
+    run(until - world_.now() + Duration::seconds(1));
+    EXPECT_EQ(world_.disk_slow_until(node_), until);
+}
+
 TEST_F(DiskFaultTest, AStalledDiskContinuesWhenItHeals) {
     const FaultId stall = world_.inject(StallDisk{node_});
     run(Duration::milliseconds(100));
