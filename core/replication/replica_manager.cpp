@@ -200,6 +200,11 @@ public:
 
     bool has_failed(std::size_t directory) const { return replicas_.has_failed(directory); }
 
+    bool is_throttling(Role role) const {
+        const Instant now = runtime_.clock.now();
+        return (role == Role::leader ? throttles_.leader : throttles_.follower).free_at(now) > now;
+    }
+
     std::unique_ptr<ShardLog> shard_log(const PartitionId& id, ShardLogListener* listener) {
         shards_.listen(id, listener);
         const Replica* const replica = replicas_.find(id);
@@ -566,6 +571,14 @@ WireError ReplicaManager::move(const PartitionId& partition, std::size_t directo
 
 bool ReplicaManager::has_failed(std::size_t directory) const {
     return core_->has_failed(directory);
+}
+
+bool ReplicaManager::is_throttling_as_leader() const {
+    return core_->is_throttling(Role::leader);
+}
+
+bool ReplicaManager::is_throttling_as_follower() const {
+    return core_->is_throttling(Role::follower);
 }
 
 std::vector<LogSize> ReplicaManager::log_sizes() const {

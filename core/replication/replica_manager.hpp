@@ -114,6 +114,10 @@ public:
     // Returns nullptr if the partition is not on this reactor, or not open yet.
     const State* find(const PartitionId& partition) const;
 
+    // True while throttled replicas must wait, because this reactor has exceeded its rate.
+    bool is_throttling_as_leader() const;
+    bool is_throttling_as_follower() const;
+
     std::size_t partition_count() const;
     std::size_t parked_fetch_count() const;
 

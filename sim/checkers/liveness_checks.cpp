@@ -4,6 +4,7 @@
 #include "core/broker/reactor.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/replication/fetch/throttle.hpp"
 #include "sim/properties/replication.hpp"
 #include "sim/workloads/workload.hpp"
 
@@ -37,6 +38,39 @@ Duration recovery_time_max(const broker::Config& config) {
 // The ISR stays, because its other members can still be elected.
 metadata::PartitionState without_followers(metadata::PartitionState state) {
     state.replicas = {state.leader};
+    return state;
+}
+
+// True if this broker throttles the partition in this role, and has exceeded its rate.
+bool is_throttling(World& world,
+                   NodeId node,
+                   const replication::PartitionId& id,
+                   const metadata::TopicSettings& topic,
+                   replication::Role role) {
+    const bool leads = role == replication::Role::leader;
+    const auto& listed =
+        leads ? topic.leader_throttled_replicas : topic.follower_throttled_replicas;
+    if (!replication::is_throttled(listed, id.index, node)) return false;
+    auto* const program = dynamic_cast<BrokerProgram*>(world.program(node));
+    if (program == nullptr || !program->is_ready()) return false;
+    const auto owner = replication::reactor_of(id, program->reactor(0).runtime().reactor_count);
+    const auto& replicas = program->reactor(static_cast<std::size_t>(owner.value())).replicas();
+    return leads ? replicas.is_throttling_as_leader() : replicas.is_throttling_as_follower();
+}
+
+// A throttled replica that is out of sync gets nothing while its broker or its leader has exceeded
+// the rate (KIP-73). After a large batch at a low rate, that lasts longer than any timeout.
+metadata::PartitionState without_throttled(World& world,
+                                           const Topology& topology,
+                                           const replication::PartitionId& id,
+                                           const metadata::TopicSettings& topic,
+                                           metadata::PartitionState state) {
+    std::erase_if(state.replicas, [&](NodeId node) {
+        return std::ranges::count(state.isr, node) == 0 &&
+               topology.are_linked(node, state.leader) &&
+               (is_throttling(world, state.leader, id, topic, replication::Role::leader) ||
+                is_throttling(world, node, id, topic, replication::Role::follower));
+    });
     return state;
 }
 
@@ -156,8 +190,16 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
             auto text = partition_available(topology_, controller, state, leader);
-            if (text && is_filled_by_hog(state.leader))
-                text = partition_available(topology_, controller, without_followers(state), leader);
+            if (!text) continue;
+            const metadata::PartitionState unhindered =
+                is_filled_by_hog(state.leader)
+                    ? without_followers(state)
+                    : without_throttled(cluster_.world(),
+                                        topology_,
+                                        {topic->id, own},
+                                        metadata::topic_settings(layers, name),
+                                        state);
+            text = partition_available(topology_, controller, unhindered, leader);
             if (text)
                 found.push_back(
                     {&property::partitions_available, partition + ": " + *text, partition});

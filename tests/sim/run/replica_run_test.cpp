@@ -138,6 +138,20 @@ TEST(ReplicaRunTest, AHogExcusesNoFollowerWhileTheLeaderHasRoom) {
     EXPECT_THAT(report.verdict, HasSubstr("but not in sync"));
 }
 
+TEST(ReplicaRunTest, AThrottleExcusesNoFollowerWhileItsRateIsNotExceeded) {
+    const RunReport report =
+        run("cluster brokers 2 controllers 1 listener.name.plaintext.max.connections=40 "
+            "replica.lag.time.max.ms=1000 replica.socket.timeout.ms=1000\n"
+            "topic t partitions 2 replicas 2\n"
+            "load h1 hog connections 60 size 0 every 60s\n"
+            "always partitions-available\n"
+            "at 1s throttle-replicas t to 100\n"
+            "at 3s reset b1 | b2\n"
+            "end at 30s\n");
+
+    EXPECT_THAT(report.verdict, HasSubstr("but not in sync"));
+}
+
 TEST(ReplicaRunTest, DemandsNothingWithoutALinkedMajorityOfVoters) {
     EXPECT_TRUE(holds(impatient + "when acked(p1) >= 1 cut c1 | c2\n"
                                   "     crash c3\n"
