@@ -48,6 +48,8 @@ Expected<void, std::string> BatchFilter::decode(const BatchView& batch) {
 Expected<bool, std::string> BatchFilter::map(const log::BatchFacts& facts, ByteView bytes) {
     if (facts.base_offset >= end_) return false;
     CHECK(survey_ || !facts.is_transactional, "the outcome of the transaction is unknown");
+    if (!facts.is_control && plan_.producers.contains(facts.producer_id))
+        last_mapped_[facts.producer_id] = facts.last_offset;
     // If an aborted a=2 replaced the committed a=1, read_committed consumers would get neither. The
     // property `compaction-keeps-latest` checks it.
     if (facts.is_control || is_aborted(facts)) return true;
@@ -153,6 +155,12 @@ bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
     const LastBatch& last = found->second;
     if (facts.producer_epoch == last.epoch && log::last_sequence(facts) == last.committed)
         return true;
+    // The last committed batch is then the last mapped one, or lies beyond this pass. If no batch
+    // of the producer is mapped, it can be any of the older ones.
+    if (last.is_committed_unknown && !facts.is_control) {
+        const auto mapped = last_mapped_.find(facts.producer_id);
+        return mapped == last_mapped_.end() || mapped->second == facts.last_offset;
+    }
     if (last.last_offset != no_offset) return facts.last_offset == last.last_offset;
     return facts.is_control && facts.producer_epoch == last.epoch;
 }

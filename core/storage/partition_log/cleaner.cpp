@@ -123,8 +123,9 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
         const auto uncommitted = std::ranges::find_if(batches, [&](const auto& batch) {
             return batch.last_offset >= request.high_watermark;
         });
-        if (uncommitted != batches.end() && uncommitted->last_sequence != no_sequence)
-            plan.producers[id].committed = log::sequence_before(uncommitted->base_sequence(), 1);
+        if (uncommitted == batches.end() || uncommitted->last_sequence == no_sequence) continue;
+        plan.producers[id].committed = log::sequence_before(uncommitted->base_sequence(), 1);
+        plan.producers[id].is_committed_unknown = uncommitted == batches.begin();
     }
     plan.segment_bytes = log_.config_.segment_bytes;
     plan.indexes = log_.config_.indexes;

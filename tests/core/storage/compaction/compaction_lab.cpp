@@ -94,9 +94,10 @@ void CompactionLab::write(const KeyedBatch& batch) {
     options.is_control = batch.marker.has_value();
     if (batch.producer >= 0) {
         options.producer_id = ProducerId(batch.producer);
-        options.producer_epoch = ProducerEpoch(0);
-        if (!batch.marker) options.base_sequence = Sequence(sequences_[batch.producer]);
-        sequences_[batch.producer] += static_cast<std::int32_t>(batch.words.size());
+        options.producer_epoch = ProducerEpoch(batch.producer_epoch);
+        std::int32_t& sequence = sequences_[{batch.producer, batch.producer_epoch}];
+        if (!batch.marker) options.base_sequence = Sequence(sequence);
+        sequence += static_cast<std::int32_t>(batch.words.size());
     }
     protocol::BatchBuilder builder(options);
     std::int64_t time = request.now.milliseconds();

@@ -16,6 +16,7 @@ struct KeyedBatch {
     std::int64_t producer = -1;  // from `first_transactional` on, it writes transactions
     protocol::Compression codec = protocol::Compression::none;
     std::optional<log::EndMarker::Kind> marker = {};
+    std::int16_t producer_epoch = 0;
 };
 
 inline constexpr std::int64_t first_transactional = 10;
@@ -68,7 +69,7 @@ private:
     std::vector<Bytes> written_;
     Offset end_{0};
     bool has_truncated_ = false;  // then the last batch of a producer can be one that was removed
-    std::map<std::int64_t, std::int32_t> sequences_;
+    std::map<std::pair<std::int64_t, std::int16_t>, std::int32_t> sequences_;
     std::shared_ptr<bool> is_compacting_ = std::make_shared<bool>(false);
 };
 

@@ -81,6 +81,19 @@ TEST_F(CleanerTest, KeepsTheHeaderOfTheLastCommittedBatchOfAProducer) {
     EXPECT_EQ(lab_.text(), "0:b=1 (2) 3:a=3 4:c=1");
 }
 
+TEST_F(CleanerTest, KeepsTheLastCommittedHeaderOfAProducerWhoseNewEpochIsNotCommitted) {
+    lab_.write({.words = {"b=1"}});
+    lab_.write({.words = {"a=1"}, .producer = 1});
+    lab_.write({.words = {"a=2"}, .producer = 1});
+    segment({"a=3"});
+    lab_.write({.words = {"c=1"}, .producer = 1, .producer_epoch = 1});
+    lab_.high_watermark = Offset(4);
+
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "0:b=1 (2) 3:a=3 4:c=1");
+}
+
 TEST_F(CleanerTest, RemovesATombstoneAtItsHorizonEvenIfNothingIsAppended) {
     segment({"a=1", "a", "b=1"});
     compact_after(5000);
