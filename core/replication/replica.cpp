@@ -117,6 +117,7 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
     if (!loaded) {
         fail(loaded.error());
     } else {
+        log_.on_failure([this](const IoError& error) { fail(error); });
         const Offset start = loaded->log_start;
         // Only committed records leave the disk, so the high watermark is at least the local start.
         OpenedLog log{
@@ -131,7 +132,8 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
                            setup_.options.rules);
         if (observer_ != nullptr) observer_->on_recovered(*this);
         report_local_start();
-        if (setup_.high_watermark > loaded->log_end || setup_.how.log_start > start) {
+        if (setup_.high_watermark > loaded->log_end || setup_.how.log_start > start ||
+            setup_.how.clean_end > log_.clean_end()) {
             lower_saved_high_watermark();
         } else {
             take_due_role();
@@ -146,8 +148,10 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
 // checks it. The saved log start is too high if recovery has completed a restart below it.
 void Replica::lower_saved_high_watermark() {
     save_lowered(log_.log_end(), setup_.how.log_start > log_.log_start(), [this] {
-        cut_at_.reset();
-        take_due_role();
+        save_clean_end(setup_.how.clean_end, [this] {
+            cut_at_.reset();
+            take_due_role();
+        });
     });
 }
 

@@ -235,6 +235,7 @@ private:
     void note_read_error(const IoError& error);
     void lower_saved_high_watermark();
     void save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done);
+    void save_clean_end(Offset before, UniqueFunction<void()> done);
     bool may_change_role() const;
     void take_due_role();
     bool admit_epoch(LeaderEpoch epoch, NodeId leader);

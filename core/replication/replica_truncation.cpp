@@ -28,14 +28,29 @@ void Replica::truncate(const Truncate& how) {
 // deleted records again, or a tiered log would take the offsets below its first segment for those
 // of the store. The scenario `crash-while-sent-back` checks it.
 void Replica::move_back(Offset start) {
-    log_.restart_at(start, gate_.wrap([this, start](const Expected<void, IoError>& outcome) {
+    auto done = [this, start, before = log_.clean_end()](const Expected<void, IoError>& outcome) {
         if (!outcome || is_closing_) return truncated(outcome);
-        save_lowered(start, true, [this] { truncated({}); });
-    }));
+        save_lowered(start, true, [this, before] {
+            save_clean_end(before, [this] { truncated({}); });
+        });
+    };
+    log_.restart_at(start, gate_.wrap(std::move(done)));
+}
+
+// A checkpoint of the cleaner that has fallen below `before` is saved before the log is refilled.
+// After a restart, the new records would otherwise count as compacted, and older values of their
+// keys would stay for ever. The scenario `cleaner-checkpoint-after-a-cut` checks it.
+void Replica::save_clean_end(Offset before, UniqueFunction<void()> done) {
+    if (log_.clean_end() >= before) return done();
+    listener_.save_checkpoint(storage::CheckpointKind::clean_end, gate_.wrap(std::move(done)));
 }
 
 void Replica::truncate_log(const Truncate& how) {
-    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
+    const Offset before = log_.clean_end();
+    auto done = gate_.wrap([this, before](const Expected<void, IoError>& outcome) {
+        if (!outcome || is_closing_) return truncated(outcome);
+        save_clean_end(before, [this] { truncated({}); });
+    });
     CHECK(!history_ || history_->end > state()->log_end, "the store covers all that is dropped");
     if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
     if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));

@@ -227,6 +227,7 @@ void MetadataLog::finish_open() {
     found_.log_start = log_.log_start();
     found_.log_end = log_.log_end();
     found_.epochs = log_.epochs();
+    log_.on_failure([this](IoError error) { fail(std::move(error)); });
     requested_end_ = found_.log_end;
     synced_count_ = change_count_;
     std::exchange(opening_, {})(std::move(found_));

@@ -90,7 +90,8 @@ void PartitionLog::Flusher::flushed(Offset base, Offset end) {
     log_.flushed_end_ = end;
     log_.recovery_point_ = std::max(log_.recovery_point_, end);
     if (log_.recovery_point_ > log_.unsaved_epochs_) log_.save_epochs();
-    durable_to(std::min(end, log_.log_end_));
+    // A truncation that waits for this flush has lowered the log end, but not yet cut the files.
+    durable_to(end);
     if (const Segment* segment = log_.find_segment(base))
         log_.search_.keep_index(base, segment->index);
     sync_step();

@@ -428,6 +428,10 @@ void PartitionLog::State::fail(const IoError& error) {
     flusher_.refuse_syncs(error);
     resume_reads();
     check_settled();
+    if (!report_failure_ || mover_) return;
+    runtime_.executor.post(gate_.wrap([this] {
+        if (!is_closed_) std::exchange(report_failure_, {})(*failure_);
+    }));
 }
 
 std::vector<SegmentSummary> PartitionLog::State::summaries() const {
@@ -530,6 +534,10 @@ void PartitionLog::recovery_point_saved(Offset point) {
 
 void PartitionLog::set_config(const LogConfig& config) {
     state_->config_ = config;
+}
+
+void PartitionLog::on_failure(UniqueFunction<void(IoError)> report) {
+    state_->report_failure_ = std::move(report);
 }
 
 void PartitionLog::close(runtime::IoDone<void> done) {

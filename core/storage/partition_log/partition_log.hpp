@@ -234,6 +234,10 @@ public:
 
     void set_config(const LogConfig& config);
 
+    // Flushes and writes of the epochs run in the background, so no call returns their errors.
+    // `report` gets the error by which the log fails, unless move() or close() returns it.
+    void on_failure(UniqueFunction<void(IoError)> report);
+
     // Copies the files while all other calls are served, except compaction, and then continues in
     // the copy (partition_log/mover.hpp). Only one move can run at a time. If the copy fails or is
     // cancelled, also by close(), the log stays where it is; only an error of a rename makes it

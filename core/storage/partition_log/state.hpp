@@ -143,6 +143,7 @@ private:
     log::EpochCache epochs_;
     log::ProducerState producers_;
     std::optional<IoError> failure_;
+    UniqueFunction<void(IoError)> report_failure_;
     Cleaner cleaner_{*this};
     std::deque<Segment> segments_;
     std::unique_ptr<SegmentIndexes> active_;
