@@ -87,6 +87,9 @@ void StorageChecks::see_start(NodeId node) {
         has_run = true;
         const TrackedReplica& replica = own->second;
         if (!spares_synced_data(replica.damage) || replica.is_unassigned) continue;
+        // A failed directory keeps the folder of a deleted topic, with its line in the checkpoint.
+        if (topic_id_on(disk, partition.text).value_or(partition.topic_id) != partition.topic_id)
+            continue;
         const Found found{&partition, &replica};
         const Offset point = saved_offset(disk, "recovery-point", name);
         if (point > replica.synced_max &&
@@ -307,8 +310,9 @@ void StorageChecks::conclude_table(const LoadSpec& load, const TrackedPartition&
     const std::int64_t kept_ms =
         std::min<std::int64_t>(partition.loosest.delete_retention_ms, INT32_MAX) -
         model_.clock_error_ms() - 1;
-    const auto table = read.tables.find(partition.name);
-    auto evidence = table_matches_log(table == read.tables.end() ? KeyTable() : table->second,
+    const auto own = read.tables.find(partition.name);
+    const KeyTable table = own == read.tables.end() ? KeyTable() : own->second;
+    auto evidence = table_matches_log(after_unread_tombstones(table, log, next->second),
                                       log,
                                       partition.fate,
                                       world_.now() - Duration::milliseconds(kept_ms));

@@ -2,6 +2,7 @@
 
 // Reads the segments of a partition from a simulated disk, without the broker's recovery.
 
+#include "core/base/uuid.hpp"
 #include "core/client/cluster_view.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/storage/names.hpp"
@@ -48,6 +49,9 @@ std::vector<std::string> log_directories_on(const DiskImage& disk);
 // The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it. A
 // failed directory can keep that of a deleted topic, so the youngest one counts.
 std::string folder_of(const DiskImage& disk, const std::string& partition);
+
+// The topic id in that folder, if it has a readable partition.metadata.
+std::optional<Uuid> topic_id_on(const DiskImage& disk, const std::string& partition);
 
 // Reads the offset from the file `kind`-offset-checkpoint. Returns 0 if the partition is not
 // listed.

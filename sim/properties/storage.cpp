@@ -116,6 +116,17 @@ log::ProducerState producers_at(const UncompactedLog& log, Offset end) {
     return state;
 }
 
+// After two unclean elections, lost records can return with a replica that has deleted the first
+// of them. Their offsets are then missing in `log`, but their producers are still in snapshots.
+bool has_unseen_offsets(const UncompactedLog& log, Offset end) {
+    Offset next{0};
+    for (const CommittedBatch& batch : log.batches()) {
+        if (batch.facts.base_offset > next) break;
+        next = batch.facts.last_offset + 1;
+    }
+    return next < end;
+}
+
 }  // namespace
 
 std::optional<std::string> checkpoints_complete(const DiskImage& disk) {
@@ -214,6 +225,7 @@ std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files,
     const log::ProducerState state = producers_at(files.log, at);
     for (const auto& [id, producer] : saved.producers()) {
         const log::ProducerState::Producer* const right = state.find(id);
+        if (right == nullptr && has_unseen_offsets(files.log, at)) continue;
         if (right == nullptr)
             return fmt::format("snapshot {} has producer {}, but the log does not", at, id);
         if (right->batches().empty() ||
@@ -341,6 +353,13 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files) {
                            batch.marker);
     }
     return std::nullopt;
+}
+
+KeyTable after_unread_tombstones(KeyTable table, const UncompactedLog& log, Offset next) {
+    for (const auto& [key, record] : log.latest()) {
+        if (record.offset >= next && record.value_hash == 0) table.erase(key);
+    }
+    return table;
 }
 
 std::optional<Evidence> table_matches_log(KeyTable table,

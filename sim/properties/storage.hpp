@@ -87,6 +87,10 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files);
 
 // --- table-matches-log
 
+// Applies the tombstones from `next` on. A consumer counts as finished before it reaches those that
+// the cleaner has passed, because Kafka may remove them (delete.retention.ms).
+KeyTable after_unread_tombstones(KeyTable table, const UncompactedLog& log, Offset next);
+
 // The consumer has read the partition to its end. It may have missed a tombstone that compaction
 // has removed, and any record below the log start. A tombstone that was committed after
 // `expired_before` is still in every log.

@@ -34,13 +34,6 @@ const std::vector<std::string>& first_voters(const Scenario& scenario) {
     return is_single ? scenario.brokers : scenario.controllers;
 }
 
-std::optional<Uuid> topic_id_on(const DiskImage& disk, const std::string& partition) {
-    const auto text = disk.contents(folder_of(disk, partition) + "/partition.metadata");
-    if (!text) return std::nullopt;
-    const auto id = storage::decode_partition_metadata(text->view());
-    return id ? std::optional(*id) : std::nullopt;
-}
-
 // The files can differ from what the trace has shown: a failed write can leave whole batches, a
 // power loss can undo a truncation, and the disk can be another one.
 ReplicaLog log_in_files(const DiskImage& disk,

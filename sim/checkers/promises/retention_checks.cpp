@@ -200,7 +200,11 @@ void RetentionChecks::conclude() {
     for (const auto& [name, partition] : model_.partitions()) {
         // A new leader can have a lower log start than the last one, but not for long.
         const auto leader = partition.replicas.find(partition.leader);
-        if (leader != partition.replicas.end()) check_store(partition, leader->second.log_start);
+        if (leader == partition.replicas.end()) continue;
+        // A replica that does not lead serves nobody, and keeps the start of its last checkpoint.
+        const TrackedReplica& last = leader->second;
+        const Offset deleted_end = last.leads() ? Offset(0) : partition.fate.log_start;
+        check_store(partition, std::max(last.log_start, deleted_end));
     }
 }
 

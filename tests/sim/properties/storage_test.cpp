@@ -113,6 +113,38 @@ TEST_F(StoragePropertiesTest, SequencesMaySkipOnlyAsManyNumbersAsOffsetsWereComp
     EXPECT_EQ(judgement_of(sequences_contiguous(log_)), Judgement::is_violated);
 }
 
+TEST_F(StoragePropertiesTest, ASnapshotMayHaveAnUnknownProducerOnlyAfterUnseenOffsets) {
+    log::ProducerState saved;
+    saved.apply(
+        {.producer_id = ProducerId(8), .producer_epoch = epoch_, .base_sequence = Sequence(0)});
+    DiskImage disk;
+    const FileSegment at{"data", Offset(2), ""};
+    disk.put(at.path(storage::SegmentFile::snapshot), log::encode_snapshot(saved));
+    const auto holds = [&] {
+        return !snapshot_is_a_fold({log_, {at}, log_.end(), log_.end(), now_}, disk, expiration_ms);
+    };
+    write(0, 10);
+    write(1, 11);
+    EXPECT_FALSE(holds());
+
+    log_.cut_to(Offset(0));
+    log_.add({.facts = {.base_offset = Offset(1), .last_offset = Offset(1)}}, {now_});
+
+    EXPECT_TRUE(holds());
+}
+
+TEST_F(StoragePropertiesTest, ATableMayKeepAKeyOnlyUntilItsConsumerHasPassedTheTombstone) {
+    write(0, 10);
+    write(1, tombstone);
+    const auto judgement_at = [&](Offset next) {
+        const KeyTable table = after_unread_tombstones({{key, 10}}, log_, next);
+        return judgement_of(table_matches_log(table, log_, fate_, now_));
+    };
+
+    EXPECT_EQ(judgement_at(Offset(1)), Judgement::holds);
+    EXPECT_EQ(judgement_at(Offset(2)), Judgement::is_violated);
+}
+
 TEST_F(StoragePropertiesTest, ARetryMayBeStoredAgainOnlyAfterItsProducerHasExpired) {
     write(0, 10);
     wait(expiration_ms);
