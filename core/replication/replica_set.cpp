@@ -4,6 +4,7 @@
 #include "core/replication/partition/isr.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/disk.hpp"
+#include "core/trace/marks.hpp"
 
 #include <fmt/format.h>
 
@@ -227,6 +228,7 @@ void ReplicaSet::add(const Topic& topic,
     // folder, to which the old log start and high watermark do not apply.
     const storage::FoundPartition* folder = has_started_ ? nullptr : find_folder(id, topic.name);
     if (folder != nullptr) {
+        if (!folder->topic_id) trace::mark(runtime_.trace, trace::Mark::folder_without_id);
         const bool was_clean = options_.opened->clean_shutdown.has_value();
         if (!was_clean) setup.how.shutdown = storage::Shutdown::unclean;
         setup.how.recovery_point = folder->recovery_point;

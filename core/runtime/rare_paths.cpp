@@ -113,6 +113,14 @@ constexpr RarePathKind rare_path_table[]{
      "A client looks for its coordinator again before a request."},
     {RarePath::lost_first_response, "lost-first-response", "clients", 1,
      "A client loses the first successful response of each API from its coordinator."},
+    {RarePath::last_idempotent_epoch, "last-idempotent-epoch", "clients", 0,
+     "An idempotent producer starts with its last epoch, so it needs a new id after a failure."},
+
+    {RarePath::dropped_share_session, "dropped-share-session", "share groups", 20,
+     "A broker has closed the share session that a request continues."},
+
+    {RarePath::small_store_blocks, "small-store-blocks", "tiered storage", 1,
+     "A small copy in the store is read in several blocks, as a large one is."},
 };
 // clang-format on
 

@@ -63,6 +63,9 @@ enum class RarePath : std::uint8_t {
     early_metadata_refresh,
     forgotten_coordinator,
     lost_first_response,
+    last_idempotent_epoch,
+    dropped_share_session,
+    small_store_blocks,
 };
 
 // One row of the catalogue.

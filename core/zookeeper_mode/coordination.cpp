@@ -3,11 +3,13 @@
 #include "core/base/check.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "core/trace/log.hpp"
+#include "core/trace/marks.hpp"
 #include "core/zookeeper_mode/active_controller.hpp"
 #include "core/zookeeper_mode/first_contact.hpp"
 #include "core/zookeeper_mode/metadata_cache.hpp"
 
 #include <algorithm>
+#include <type_traits>
 #include <utility>
 
 namespace glasslog::zookeeper::kafka {
@@ -97,6 +99,12 @@ public:
         CHECK(request.broker_epoch == BrokerEpoch(-1) || request.broker_epoch >= self_.epoch,
               "the request is not meant for an earlier registration");
         response = cache_->take(request);
+        if constexpr (std::is_same_v<Command, protocol::StopReplicaRequest>) {
+            for (const auto& partition : response.partition_errors) {
+                if (partition.error_code == WireError::fenced_leader_epoch)
+                    trace::mark(runtime_.trace, trace::Mark::late_stop_replica);
+            }
+        }
         follow_topics();
         return response;
     }

@@ -6,9 +6,11 @@
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "core/trace/marks.hpp"
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -79,6 +81,19 @@ constexpr std::array named_events{
     EventWord{"session-expired", is_expired_session},
     EventWord{"lock-won", is_won_role}};
 
+template <std::size_t Index>
+bool is_mark(const trace::Event& event) {
+    const auto line = trace::decode<kinds::LogLine>(event);
+    return line && line->room == trace::mark_room && line->text == trace::mark_words[Index];
+}
+
+template <std::size_t... Index>
+constexpr auto events_of_marks(std::index_sequence<Index...> /*indexes*/) {
+    return std::array{EventWord{trace::mark_words[Index], is_mark<Index>}...};
+}
+
+constexpr auto mark_events = events_of_marks(std::make_index_sequence<trace::mark_words.size()>());
+
 }  // namespace
 
 const std::vector<std::string>& event_words() {
@@ -93,7 +108,9 @@ const std::vector<std::string>& event_words() {
 
 const EventWord* find_event_word(std::string_view word) {
     const auto found = std::ranges::find(named_events, word, &EventWord::word);
-    return found == named_events.end() ? nullptr : &*found;
+    if (found != named_events.end()) return &*found;
+    const auto marked = std::ranges::find(mark_events, word, &EventWord::word);
+    return marked == mark_events.end() ? nullptr : &*marked;
 }
 
 std::vector<std::string> event_words_in(std::span<const trace::Event> events) {

@@ -24,7 +24,7 @@ struct EventWord {
 
 const std::vector<std::string>& event_words();
 
-// Null if the word is not one of event_words().
+// Null if the word is neither one of event_words() nor of trace::mark_words.
 const EventWord* find_event_word(std::string_view word);
 
 // Returns the words that match at least one of the events.

@@ -247,6 +247,9 @@ void Producer::Sender::identified(
     if (answer && answer->response.error_code == protocol::WireError::none) {
         is_identity_asked_ = false;
         identity_ = {answer->response.producer_id, answer->response.producer_epoch};
+        // An idempotent producer raises its epoch by itself, so it may also skip some.
+        if (is_forced(runtime_, runtime::RarePath::last_idempotent_epoch))
+            identity_.epoch = ProducerEpoch(INT16_MAX);
         return pump_soon();
     }
     const ClientError error =

@@ -2,6 +2,7 @@
 
 #include "core/client/producer/sender.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/marks.hpp"
 
 #include <fmt/ranges.h>
 
@@ -292,7 +293,10 @@ std::optional<ProducerIdentity> Producer::Sender::next_identity(const ProducerId
     if (last.epoch.value() < INT16_MAX)
         return ProducerIdentity{last.id,
                                 ProducerEpoch(static_cast<std::int16_t>(last.epoch.value() + 1))};
-    if (identity_.id == last.id) identity_ = {};
+    if (identity_.id == last.id) {
+        trace::mark(runtime_.trace, trace::Mark::last_producer_epoch);
+        identity_ = {};
+    }
     return identity_.is_known() ? std::optional(identity_) : std::nullopt;
 }
 

@@ -1,6 +1,7 @@
 #include "core/client/share/share_consumer.hpp"
 
 #include "core/client/consumer/fetcher.hpp"
+#include "core/trace/marks.hpp"
 
 namespace glasslog::client {
 namespace {
@@ -369,6 +370,8 @@ void ShareConsumer::end_session(NodeId broker, const ClientError& why) {
 }
 
 void ShareConsumer::note_error(NodeId broker, const ClientError& error) {
+    if (error.code == WireError::share_session_not_found)
+        trace::mark(cluster_.runtime().trace, trace::Mark::lost_share_session);
     if (!passes_in_share_group(error)) failure_ = error;
     sessions_.at(broker).not_before = now() + cluster_.config().retry_backoff;
     refresh_metadata();

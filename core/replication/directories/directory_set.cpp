@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/trace/kinds/disk.hpp"
 #include "core/trace/log.hpp"
+#include "core/trace/marks.hpp"
 
 #include <fmt/format.h>
 
@@ -113,8 +114,10 @@ void DirectorySet::create(const ReplicaFolder& folder, Done done) {
 }
 
 void DirectorySet::remove(const ReplicaFolder& folder, Done done) {
-    if (const auto future = futures_.extract(folder.id))
+    if (const auto future = futures_.extract(folder.id)) {
+        trace::mark(runtime_.trace, trace::Mark::removed_while_moving);
         members_[future.mapped()].host->release(folder.name);
+    }
     const auto known = places_.find(folder.id);
     if (known == places_.end()) return done({});
     const std::size_t index = known->second;

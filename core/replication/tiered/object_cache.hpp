@@ -44,6 +44,8 @@ public:
     // Called when an object has wrong bytes, which may have been damaged on the way.
     void evict(const std::string& object);
 
+    const runtime::Runtime& runtime() const { return runtime_; }
+
     std::size_t size_bytes() const { return size_bytes_; }
 
 private:

@@ -1,7 +1,9 @@
 #include "core/replication/tiered/remote_scan.hpp"
 
 #include "core/base/check.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/storage/segment/batch_scan.hpp"
+#include "core/trace/marks.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -12,9 +14,18 @@ using storage::SegmentFile;
 
 namespace {
 
-constexpr std::size_t block_bytes = 1 << 20;
+constexpr std::size_t usual_block_bytes = 1 << 20;
 constexpr std::size_t blocks_ahead = 3;
 constexpr std::size_t remote_read_bytes_max = 4 << 20;  // unless one batch is larger
+
+// A fixed small size would need so many calls of the store that a large segment times out.
+std::uint64_t block_bytes_for(const RemoteSegment& segment, const runtime::Runtime& runtime) {
+    constexpr std::uint64_t forced_block_count = 6;
+    const auto size = static_cast<std::uint64_t>(segment.size_bytes);
+    if (size >= usual_block_bytes || !is_forced(runtime, runtime::RarePath::small_store_blocks))
+        return usual_block_bytes;
+    return size / forced_block_count + 1;
+}
 
 // Returns the last entry of an index whose leading number, a T, is at most `limit`, or nullptr
 // without one.
@@ -131,6 +142,7 @@ void RemoteScan::add_aborted(const Bytes& index) {
 void RemoteScan::begin_span() {
     sought_ = std::max(query_.read.from, span().from);
     scanned_end_ = span().segment.base;
+    block_bytes_ = block_bytes_for(span().segment, cache_.runtime());
     if (query_.timestamp)
         return get(span(), SegmentFile::time_index, whole_object, &RemoteScan::seek_time);
     query_.read.upto = aborted_.upto;
@@ -161,15 +173,16 @@ void RemoteScan::read_block() {
     const auto size = static_cast<std::uint64_t>(span().segment.size_bytes);
     if (position_ >= size)
         return partial_.empty() ? end_span() : fail("the last batch is incomplete");
-    const std::uint64_t begin = position_ - position_ % block_bytes;
-    get(span(), SegmentFile::log, {begin, block_bytes}, &RemoteScan::parse);
-    for (std::uint64_t ahead = 1; ahead <= blocks_ahead && begin + ahead * block_bytes < size;
+    const std::uint64_t begin = position_ - position_ % block_bytes_;
+    if (!partial_.empty()) trace::mark(cache_.runtime().trace, trace::Mark::next_block_of_copy);
+    get(span(), SegmentFile::log, {begin, block_bytes_}, &RemoteScan::parse);
+    for (std::uint64_t ahead = 1; ahead <= blocks_ahead && begin + ahead * block_bytes_ < size;
          ++ahead)
-        cache_.prefetch({object_, {begin + ahead * block_bytes, block_bytes}});
+        cache_.prefetch({object_, {begin + ahead * block_bytes_, block_bytes_}});
 }
 
 void RemoteScan::parse(const Bytes& block) {
-    const auto skipped = static_cast<std::size_t>(position_ % block_bytes);
+    const auto skipped = static_cast<std::size_t>(position_ % block_bytes_);
     if (block.size() <= skipped) return fail("it is shorter than its metadata says");
     partial_.append(block.slice(skipped, block.size() - skipped));
     position_ += block.size() - skipped;

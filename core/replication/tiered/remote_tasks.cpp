@@ -7,6 +7,7 @@
 #include "core/config/settings/tiered_storage.hpp"
 #include "core/replication/log_settings.hpp"
 #include "core/trace/log.hpp"
+#include "core/trace/marks.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -246,7 +247,10 @@ const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Ta
         // is cut off. B is elected uncleanly with ten records, appends 10 to 19, copies them and
         // deletes its local segment. By its own log start, A would delete their only copy.
         // `check_deletable` asserts it.
-        if (is_from_later_leader(segment, state)) return false;
+        if (is_from_later_leader(segment, state)) {
+            trace::mark(runtime_.trace, trace::Mark::copy_of_later_leader);
+            return false;
+        }
         // Three kinds of segment are due:
         // - It is `copying` or `deleting`, so no replica relies on it. A partition takes one step
         //   at a time, so this task is not uploading it. If another broker still is, the order of

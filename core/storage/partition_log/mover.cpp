@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/partition_log/state.hpp"
+#include "core/trace/marks.hpp"
 
 #include <fmt/format.h>
 
@@ -177,6 +178,7 @@ void PartitionLog::Mover::end_pass() {
 void PartitionLog::Mover::begin_last_pass() {
     if (log_.failure_) return finish({});
     if (rewrite_count_ == log_.rewrite_count_) return begin_pass();
+    trace::mark(log_.runtime_.trace, trace::Mark::rewritten_while_moving);
     // Everything must be copied again, and the log does not wait for that.
     if (log_.is_closed_) return finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, {}}});
     is_last_pass_ = false;

@@ -6,6 +6,7 @@
 #include "core/storage/partition_log/state.hpp"
 #include "core/storage/segment/batch_scan.hpp"
 #include "core/trace/log.hpp"
+#include "core/trace/marks.hpp"
 
 #include <fmt/format.h>
 
@@ -484,6 +485,7 @@ PartitionLog::Search::RecordDone PartitionLog::Search::again_if_overtaken(
 void PartitionLog::Search::offset_for_timestamp(WallTime timestamp, RecordDone done) {
     if (log_.refuse_failed(done)) return;
     if (log_.is_rebuilding_) {
+        trace::mark(log_.runtime_.trace, trace::Mark::search_during_rebuild);
         search_after_rebuild([this, timestamp, done = std::move(done)]() mutable {
             offset_for_timestamp(timestamp, std::move(done));
         });

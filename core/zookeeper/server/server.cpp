@@ -19,6 +19,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/raft/driver/snapshot_schedule.hpp"
 #include "core/trace/log.hpp"
+#include "core/trace/marks.hpp"
 #include "core/zookeeper/server/client_links.hpp"
 #include "core/zookeeper/server/four_letter_words.hpp"
 #include "core/zookeeper/server/quorum_port.hpp"
@@ -374,6 +375,10 @@ private:
                               batch.max_timestamp()};
             CHECK(!has_failed_, "the applied commands have no gap");
             execute(member_.apply(now(), command, stamp));
+            if (command.kind == CommandKind::remove_unused &&
+                member_.tree().state().znodes.find(std::string(as_text(command.payload.view()))) !=
+                    nullptr)
+                trace::mark(runtime_.trace, trace::Mark::znode_used_again);
             if (rules_.on_applied) rules_.on_applied(command, stamp, member_);
         }
         if (records.error()) return Unexpected{*records.error()};

@@ -2,6 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/trace/marks.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/applicability.hpp"
 #include "sim/language/event_words.hpp"
@@ -66,6 +67,7 @@ std::vector<std::string> names_after_always(bool has_no) {
 std::vector<std::string> marked_events() {
     std::vector<std::string> events = event_words();
     events.emplace_back(unclean_election_word);
+    events.insert(events.end(), trace::mark_words.begin(), trace::mark_words.end());
     return events;
 }
 

@@ -77,7 +77,7 @@ const std::string one_quiet_broker =
 
 TEST(RarePathTest, TheRegressionScenariosTakeEveryPathAndHold) {
     std::set<std::string> taken;
-    for (const char* const name : {"rare-paths", "rare-paths-zookeeper"}) {
+    for (const char* const name : {"rare-paths", "rare-paths-zookeeper", "rare-paths-clients"}) {
         std::ifstream file(
             fmt::format("{}/scenarios/regressions/harsh/{}.scenario", GLASSLOG_SOURCE_DIR, name));
         const std::string text(std::istreambuf_iterator<char>(file), {});

@@ -3,6 +3,7 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/image/features.hpp"
+#include "core/runtime/rare_paths.hpp"
 
 namespace glasslog::broker {
 namespace {
@@ -43,6 +44,12 @@ void Shares::visit_session(ShareVisit visit, UniqueFunction<void(Visited)> done)
     if (visit.epoch == opens_session) openers_.insert(visit.from.id);
     auto work = [visit = std::move(visit)](Reactor& there, AnswerDone<Visited> reply) {
         Visited visited = there.shares().sessions_.visit(visit);
+        // A member sees this when the connection that opened its session has been closed.
+        if (visited && visit.epoch > opens_session &&
+            is_forced(there.runtime(), runtime::RarePath::dropped_share_session)) {
+            there.shares().sessions_.close(visit.member, visited->opening);
+            visited = Unexpected{protocol::WireError::share_session_not_found};
+        }
         there.shares().announce_endings();
         reply(std::move(visited));
     };

@@ -6,6 +6,7 @@
 #include "core/replication/replica_manager.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/log.hpp"
+#include "core/trace/marks.hpp"
 
 namespace glasslog::coordinator::share {
 namespace {
@@ -126,6 +127,7 @@ void ShareLeader::check_later(WireError error) {
     constexpr Duration retry_backoff = Duration::milliseconds(100);
     const runtime::Runtime& runtime = surroundings_.runtime;
     if (!std::exchange(has_warned_, true)) {
+        trace::mark(runtime.trace, trace::Mark::failed_share_check);
         trace::log(runtime.trace,
                    trace::LogLevel::warning,
                    "share",
@@ -307,6 +309,8 @@ void ShareLeader::write() {
     request.finished_count = partition_->finished_count();
     surroundings_.channel.send(std::move(request), gate_.wrap([this](const StateResult& result) {
         is_writing_ = false;
+        if (result.error == WireError::fenced_state_epoch)
+            trace::mark(surroundings_.runtime.trace, trace::Mark::fenced_share_write);
         if (result.error != WireError::none) return fail(error_for_members(result.error));
         if (partition_) partition_->confirm_writes();
         for (Acknowledged& done : std::exchange(writing_, {}))
