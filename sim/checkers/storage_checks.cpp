@@ -88,8 +88,8 @@ void StorageChecks::see_start(NodeId node) {
         const TrackedReplica& replica = own->second;
         if (!spares_synced_data(replica.damage) || replica.is_unassigned) continue;
         // A failed directory keeps the folder of a deleted topic, with its line in the checkpoint.
-        if (topic_id_on(disk, partition.text).value_or(partition.topic_id) != partition.topic_id)
-            continue;
+        const auto topic_id = topic_id_in(disk, folder_of(disk, partition.text));
+        if (topic_id.value_or(partition.topic_id) != partition.topic_id) continue;
         const Found found{&partition, &replica};
         const Offset point = saved_offset(disk, "recovery-point", name);
         if (point > replica.synced_max &&

@@ -84,8 +84,8 @@ std::string folder_of(const DiskImage& disk, const std::string& partition) {
     return folder;
 }
 
-std::optional<Uuid> topic_id_on(const DiskImage& disk, const std::string& partition) {
-    const auto text = disk.contents(folder_of(disk, partition) + "/partition.metadata");
+std::optional<Uuid> topic_id_in(const DiskImage& disk, const std::string& folder) {
+    const auto text = disk.contents(folder + "/partition.metadata");
     if (!text) return std::nullopt;
     const auto id = storage::decode_partition_metadata(text->view());
     return id ? std::optional(*id) : std::nullopt;

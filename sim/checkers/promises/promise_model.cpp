@@ -34,13 +34,25 @@ const std::vector<std::string>& first_voters(const Scenario& scenario) {
     return is_single ? scenario.brokers : scenario.controllers;
 }
 
+// Two reactors can create the folders of two topics with one name in different log directories, and
+// that of the deleted topic can be the younger one.
+std::string own_folder_of(const DiskImage& disk, const TrackedPartition& partition) {
+    const std::string youngest = folder_of(disk, partition.text);
+    const std::vector<std::string> roots = log_directories_on(disk);
+    if (roots.size() == 1 || topic_id_in(disk, youngest) == partition.topic_id) return youngest;
+    for (const std::string& root : roots) {
+        const std::string folder = root + "/" + partition.text;
+        if (topic_id_in(disk, folder) == partition.topic_id) return folder;
+    }
+    return youngest;
+}
+
 // The files can differ from what the trace has shown: a failed write can leave whole batches, a
 // power loss can undo a truncation, and the disk can be another one.
 ReplicaLog log_in_files(const DiskImage& disk,
-                        const std::string& partition,
+                        const std::string& folder,
                         const kinds::LogOpened& opened) {
     ReplicaLog log;
-    const std::string folder = folder_of(disk, partition);
     const std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
     for (const Offset base : bases) {
         const Bytes bytes =
@@ -133,8 +145,8 @@ void note_uncommitted_aborts(TrackedPartition& partition,
 
 // A move between directories renames the old folder before its complete copy takes the name. The
 // high watermark can advance in between.
-std::string served_folder_of(const DiskImage& disk, const std::string& partition) {
-    const std::string folder = folder_of(disk, partition);
+std::string served_folder_of(const DiskImage& disk, const TrackedPartition& partition) {
+    const std::string folder = own_folder_of(disk, partition);
     if (disk.find(folder)) return folder;
     for (const std::string& root : log_directories_on(disk)) {
         const auto entries = disk.list(root);
@@ -143,7 +155,7 @@ std::string served_folder_of(const DiskImage& disk, const std::string& partition
             const std::string copy = root + "/" + entry.name;
             const auto parsed = storage::parse_partition_directory_name(entry.name);
             if (parsed && parsed->kind == storage::DirectoryKind::future &&
-                storage::partition_directory_name(parsed->name) == partition &&
+                storage::partition_directory_name(parsed->name) == partition.text &&
                 disk.find(copy + "/partition.metadata"))
                 return copy;
         }
@@ -315,14 +327,15 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     if (partition == nullptr) return;
     const DiskImage& disk = cluster_.world().disk(node);
     const bool is_metadata = opened.topic == metadata::metadata_topic;
+    const std::string folder = own_folder_of(disk, *partition);
     if (!is_metadata) {
-        const Uuid id = topic_id_on(disk, partition->text).value_or(partition->topic_id);
+        const Uuid id = topic_id_in(disk, folder).value_or(partition->topic_id);
         if (id != partition->topic_id) return;
         supersede(node);
     }
     TrackedReplica& replica = replica_of(*partition, node);
     partition->previous_log_start = partition->fate.log_start;
-    partition->reopen(replica, log_in_files(disk, partition->text, opened), opened.log_start);
+    partition->reopen(replica, log_in_files(disk, folder, opened), opened.log_start);
     if (!is_metadata) read_limits(*partition, replica);
     note_uncommitted_aborts(*partition, replica, cluster_.world());
 }
@@ -387,7 +400,8 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
 void PromiseModel::see_deleted(NodeId node, const kinds::PartitionDeleted& deleted) {
     TrackedPartition* const partition = partition_of(deleted.topic, deleted.partition);
     if (partition == nullptr || !partition->replicas.contains(node)) return;
-    if (topic_id_on(cluster_.world().disk(node), partition->text) == partition->topic_id) return;
+    const DiskImage& disk = cluster_.world().disk(node);
+    if (topic_id_in(disk, own_folder_of(disk, *partition)) == partition->topic_id) return;
     TrackedReplica& replica = partition->replicas.at(node);
     TrackedReplica empty;
     empty.generation = replica.generation + 1;
@@ -404,7 +418,7 @@ void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& lea
     if (reads_records_) {
         const DiskImage& disk = world.disk(leader.machine);
         partition.records.read(disk,
-                               served_folder_of(disk, partition.text),
+                               served_folder_of(disk, partition),
                                leader.log.high_watermark,
                                {world.now(), producer_expiration_ms()});
         for (const auto& [machine, replica] : partition.replicas)
