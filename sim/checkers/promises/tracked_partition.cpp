@@ -62,6 +62,12 @@ const Loss* TrackedPartition::loss_up_to(Offset end) const {
 
 void TrackedPartition::damage(TrackedReplica& replica, LossReason reason) const {
     if (replica.damage && spares_synced_data(reason)) return;
+    // A copy of a new disk leaves both machines without the directory that the controller knows.
+    if (replica.damage == LossReason::disk_replaced && reason == LossReason::clone) {
+        if (!replica.shortage) replica.shortage = {reason, state.leader_epoch, Offset(INT64_MAX)};
+        if (!is_beyond_protection(replica.shortage->reason))
+            replica.shortage->reason = LossReason::disk_replaced;
+    }
     // A backup of a new disk has its directory id, so the disk still counts as replaced.
     if (replica.damage != LossReason::disk_replaced || reason != LossReason::disk_restored)
         replica.damage = reason;
