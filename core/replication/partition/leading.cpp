@@ -44,6 +44,9 @@ void Stepper::on(const Lead& event) {
     state_.leader = event.self;
     state_.leader_epoch = event.epoch;
     state_.epoch_start = state_.log_end;
+    // A former leader's high watermark can lie above this log after an unclean election. If it
+    // stayed, a write that ends after this replica has resigned would count as committed.
+    state_.leader_high_watermark = state_.high_watermark;
     state_.followers.clear();
     adopt_followers(event);
     state_.epochs.assign(event.epoch, state_.log_end);

@@ -99,6 +99,21 @@ TEST(PartitionTest, SendsAnEmptyFollowerBackOnlyIfItCannotBeElected) {
     EXPECT_EQ(end_for_empty(4, Offset(8)), no_offset) << "it was compared in this epoch";
 }
 
+// The former leader had committed ten records. This replica has none, and wins an unclean election.
+TEST(PartitionTest, AWriteThatEndsAfterTheLeaderHasResignedIsNotCommitted) {
+    PartitionScript script;
+    for (const char* const line : {"follow 1 leader=2 replicas=1,2 isr=2",
+                                   "replicated 0 epoch=1 high=10",
+                                   "lead 2 isr=1,2 replicas=1,2",
+                                   "produce 1 n=1 acks=-1",
+                                   "resign"})
+        script.run(line);
+
+    const std::string state = script.run("appended 1");
+
+    EXPECT_NE(state.find("committed 0 local 1"), std::string::npos) << state;
+}
+
 // Broker 1 leads with ten records, of which seven are committed. Broker 2 has five.
 State leader_with_lagging_follower() {
     State state;
