@@ -278,10 +278,12 @@ private:
     }
 
     void join_cluster() {
+        protocol::BrokerRegistrationRequest request = registration();
+        incarnation_ = request.incarnation_id;
         registrar_ = std::make_unique<Registrar>(runtimes_.front(),
                                                  *channel_,
                                                  *service_,
-                                                 registration(),
+                                                 std::move(request),
                                                  config_.life);
         open_controller_clients(registrar_->epoch());
         registrar_->start([this](LifeStage stage) { enter(stage); },
@@ -416,6 +418,7 @@ private:
         there.set_cluster_id(opened->meta.cluster_id);
         replication::ReplicaOptions options = replica_options(config_, rules_);
         options.opened = std::move(opened);
+        options.fetcher.incarnation = incarnation_;
         there.set_image(image);
         there.open_replicas(*places_, std::move(options));
         there.replicas().on_failure([this, &there](IoError error) {
@@ -545,6 +548,7 @@ private:
     std::unique_ptr<ControllerRegistrar>
         // Only a controller with listeners has this.
         controller_registrar_;
+    Uuid incarnation_;                      // set before any reactor opens its logs
     std::unique_ptr<Registrar> registrar_;  // only a broker has this
     std::unique_ptr<ProducerIds> producer_ids_;
     std::unique_ptr<IsrChanges> isr_changes_;

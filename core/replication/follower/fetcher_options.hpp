@@ -3,6 +3,7 @@
 // The settings of a follower's Fetch requests.
 
 #include "core/base/time.hpp"
+#include "core/base/uuid.hpp"
 #include "core/config/settings/replication.hpp"
 
 #include <cstdint>
@@ -12,6 +13,7 @@ namespace glasslog::replication {
 
 struct FetcherOptions {
     std::string listener;  // inter.broker.listener.name
+    Uuid incarnation;      // with which this process registers; zero in ZooKeeper mode
     Duration wait_max = settings::replica_fetch_wait_max.default_value;
     std::int32_t bytes_min = settings::replica_fetch_min_bytes.default_value;
     std::int32_t partition_bytes_max = settings::replica_fetch_max_bytes.default_value;

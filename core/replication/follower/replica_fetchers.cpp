@@ -96,13 +96,18 @@ void ReplicaFetchers::retire(NodeId leader) {
     runtime_.executor.post(gate_.wrap([fetcher = std::move(retired.mapped())] {}));
 }
 
-// Returns nullptr if the broker is not registered, or has no listener for brokers.
+// Returns nullptr if the leader or this process is not registered, or if the leader has no listener
+// for brokers.
 ReplicaFetcher* ReplicaFetchers::fetcher_to(NodeId leader) {
     const metadata::Broker* const broker = image_->find_broker(leader);
     const metadata::Broker* const own = image_->find_broker(self_);
     const auto* const listener =
         broker == nullptr ? nullptr : broker->find_endpoint(options_.listener);
     if (listener == nullptr || own == nullptr) return nullptr;
+    // Another process has taken over this node.id. Fetches with its broker epoch would confirm
+    // records that it lacks, and it could be elected without them (KIP-903).
+    if (options_.incarnation != Uuid() && own->incarnation_id != options_.incarnation)
+        return nullptr;
     const runtime::Endpoint endpoint{listener->host, listener->port};
     const auto known = fetchers_.find(leader);
     if (known != fetchers_.end()) {
