@@ -136,6 +136,26 @@ private:
         return history_.promises().loss_since(record.partition, record.sent_at);
     }
 
+    // A coordinator that has lost records gives out a producer epoch again. The leader knows a
+    // batch only by its producer, epoch and sequence, so it can take a new one for a retry, and
+    // answer with the offset of the stored one (Kafka's ProducerStateEntry.findDuplicateBatch).
+    std::optional<LossReason> why_taken_for_retry(std::int64_t number) const {
+        const ProducedRecord& record = producer_.records[static_cast<std::size_t>(number)];
+        const auto& clients = history_.transactions().clients();
+        const auto own = clients.find(name_);
+        const auto log = history_.log().find(record.partition);
+        if (own == clients.end() || log == history_.log().end()) return std::nullopt;
+        const auto stored =
+            std::ranges::lower_bound(log->second, record.offset, {}, &AuditedRecord::offset);
+        if (stored == log->second.end() || stored->offset != record.offset) return std::nullopt;
+        const auto writer = clients.find(stored->producer);
+        if (writer == clients.end() ||
+            writer->second.transactional_id != own->second.transactional_id ||
+            (writer == own && stored->number > number))
+            return std::nullopt;
+        return history_.promises().damage(own->second.coordinator_log);
+    }
+
     void look_for(std::int64_t number) {
         const ProducedRecord& record = producer_.records[static_cast<std::size_t>(number)];
         const Finding& finding = findings_[static_cast<std::size_t>(number)];
@@ -145,8 +165,9 @@ private:
             ++audit_.compared;
             return;
         }
-        const auto reason =
+        auto reason =
             has_offset ? history_.why_gone(name_, number) : why_gone_without_offset(record);
+        if (!reason) reason = why_taken_for_retry(number);
         if (reason && is_intended(*reason)) return;
         ++audit_.lost;
         if (!record.delivery.has_response) return;

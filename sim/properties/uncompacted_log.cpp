@@ -118,6 +118,11 @@ void UncompactedLog::cut_to(Offset end) {
     last_.clear();
     for (std::size_t i = 0; i < batches_.size(); ++i) {
         CommittedBatch& batch = batches_[i];
+        // The lost marker has allowed compaction to remove these, even if they are committed later.
+        if (batch.marker >= end && batch.is_aborted) {
+            for (const FileRecord& record : batch.records)
+                facts_at(record.offset).is_obsolete = true;
+        }
         if (batch.marker >= end) {
             batch.marker = no_offset;
             batch.is_aborted = false;

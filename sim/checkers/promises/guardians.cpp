@@ -43,6 +43,12 @@ bool has_steady_candidate(const PartitionChange& change) {
     return false;
 }
 
+bool hides_unclean_election(const PartitionChange& change) {
+    return change.after.leader_recovery_state != 0 &&
+           change.after.leader_epoch != change.before.leader_epoch &&
+           change.after.partition_epoch > change.before.partition_epoch + 1;
+}
+
 std::vector<NodeId> next_guardians(const std::vector<NodeId>& guardians,
                                    const PartitionChange& change) {
     std::vector<NodeId> next = change.after.isr;

@@ -28,6 +28,10 @@ struct PartitionChange {
 // operator allows an unclean election then.
 bool has_steady_candidate(const PartitionChange& change);
 
+// True if the change has several steps, and ends with the winner of an unclean election (KIP-704).
+// That winner can have left the ISR in one of the steps.
+bool hides_unclean_election(const PartitionChange& change);
+
 // Returns the guardians after the change. They include a replica that the controller should have
 // kept eligible, so that a controller which forgets one cannot excuse the loss that follows.
 std::vector<NodeId> next_guardians(const std::vector<NodeId>& guardians,

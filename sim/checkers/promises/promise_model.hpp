@@ -89,6 +89,7 @@ private:
         bool is_wiped = false;    // the controller still knows the directories of its former disk
         bool is_superseded = false;  // a later process on another machine has its node.id
         bool is_rotten = false;
+        bool has_started_clean = false;  // each log directory had the marker of a clean shutdown
     };
 
     Machine& machine_of(NodeId node);

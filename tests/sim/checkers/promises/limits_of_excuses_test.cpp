@@ -82,6 +82,70 @@ TEST(LimitsOfExcusesTest, OnlyAnEmptyReplicaThatCannotBeElectedOwesNoLogEnd) {
     EXPECT_EQ(owed_by(Offset(10), {NodeId(1), NodeId(2)}), Offset(10));
 }
 
+TEST(LimitsOfExcusesTest, ACopyLeavesAPartitionWithoutItsDirectoryOnlyAfterAWipe) {
+    const auto lacks_directory = [](LossReason before_copy) {
+        PartitionFate fate;
+        const TrackedPartition partition({"t", PartitionIndex(0)}, fate, false);
+        TrackedReplica replica;
+        partition.damage(replica, before_copy);
+        partition.damage(replica, LossReason::clone);
+        return replica.shortage && replica.shortage->reason == LossReason::disk_replaced;
+    };
+
+    EXPECT_TRUE(lacks_directory(LossReason::disk_replaced));
+    EXPECT_FALSE(lacks_directory(LossReason::disk_restored));
+    EXPECT_FALSE(lacks_directory(LossReason::power_loss));
+}
+
+TEST(LimitsOfExcusesTest, OnlyALostAbortMarkerLetsCompactionTakeACommittedRecord) {
+    using Kind = log::EndMarker::Kind;
+    const auto may_be_compacted = [](Kind lost) {
+        PartitionFate fate{.compacted_end = Offset(1)};
+        UncompactedLog records(fate, false);
+        const auto add = [&](FileBatch batch) {
+            batch.facts.base_offset = batch.facts.last_offset = records.end();
+            batch.facts.producer_id = ProducerId(7);
+            batch.facts.is_transactional = true;
+            records.add(std::move(batch), {Instant()});
+        };
+        add({.records = {{Offset(0), 1, 1}}});
+        add({.facts = {.is_control = true, .marker = log::EndMarker{lost, 0}}});
+        records.cut_to(Offset(1));
+        add({.facts = {.is_control = true, .marker = log::EndMarker{Kind::commit, 0}}});
+        return fate.may_be_compacted(Offset(0));
+    };
+
+    EXPECT_TRUE(may_be_compacted(Kind::abort));
+    EXPECT_FALSE(may_be_compacted(Kind::commit));
+}
+
+// Record 1 of `p` is acknowledged at offset 0, but the log has the record `number` of `writer`
+// there.
+bool is_replacement_excused(const std::string& writer, std::int64_t number, bool has_lost_state) {
+    const TopicPartition partition{"t", PartitionIndex(0)};
+    const TopicPartition states{"__transaction_state", PartitionIndex(0)};
+    History history;
+    history.transactions().client("p") = {.transactional_id = "x", .coordinator_log = states};
+    history.transactions().client("twin").transactional_id = "x";
+    history.transactions().client("other").transactional_id = "y";
+    for (int i = 0; i < 3; ++i)
+        history.produced("p");
+    history.acked("p", 1, {partition, Offset(0)});
+    history.audited(
+        {.partition = partition, .offset = Offset(0), .value = record_value(writer, number, 0)});
+    if (has_lost_state)
+        history.promises().edit(states).losses = {{LossReason::power_loss, Offset(1), Offset(2)}};
+    return !audit_producer(history, "p").loss.value().excuse.empty();
+}
+
+TEST(LimitsOfExcusesTest, ABatchMayPassForARetryOnlyIfItsCoordinatorHasLostRecords) {
+    EXPECT_TRUE(is_replacement_excused("p", 0, true));
+    EXPECT_TRUE(is_replacement_excused("twin", 0, true));
+    EXPECT_FALSE(is_replacement_excused("p", 0, false));
+    EXPECT_FALSE(is_replacement_excused("p", 2, true));
+    EXPECT_FALSE(is_replacement_excused("other", 0, true));
+}
+
 TEST(LimitsOfExcusesTest, OnlyARecordWithoutADefiniteAnswerMayFailAndBeStored) {
     const auto evidence_after = [](const client::ClientError& error) {
         History history;
