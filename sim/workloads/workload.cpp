@@ -210,6 +210,15 @@ client::ConsumerConfig consumer_config(client::Isolation isolation, const Tuning
     return config;
 }
 
+// True if the audit with read_uncommitted has found a record at `from` or later, and before `end`.
+bool has_audited(const History& history, const TopicPartition& partition, Offset from, Offset end) {
+    const auto log = history.log().find(partition);
+    return log != history.log().end() &&
+           std::ranges::any_of(log->second, [&](const AuditedRecord& record) {
+               return from <= record.offset && record.offset < end;
+           });
+}
+
 }  // namespace
 
 ConsumerProgram::ConsumerProgram(const runtime::Runtime& runtime,
@@ -321,12 +330,17 @@ void AuditProgram::read_from_start(client::Consumer& consumer) {
     read();
 }
 
-// A transaction that hangs ends the committed records early.
+// A transaction that hangs ends the committed records early. If an unclean election has removed its
+// marker, compaction may have left a gap before it. As in Kafka, a position moves only with a
+// batch, and no batch from the last stable offset on is returned, so the reader stays before that
+// gap.
 bool AuditProgram::is_complete() const {
     return std::ranges::all_of(ends_, [this](const client::ListedOffset& end) {
         const auto position = consumer_->position(end.partition);
         const auto stable = committed_.last_stable_offset(end.partition);
-        return position && *position >= std::min(end.offset, stable.value_or(end.offset));
+        if (!position) return false;
+        if (!stable || *stable >= end.offset) return *position >= end.offset;
+        return *position >= *stable || !has_audited(history_, end.partition, *position, *stable);
     });
 }
 
