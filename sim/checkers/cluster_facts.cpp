@@ -35,11 +35,12 @@ metadata::ImagePtr ClusterFacts::image_of(NodeId broker) {
 }
 
 bool ClusterFacts::has_former_topic(NodeId broker, const std::string& topic) {
-    const std::optional<Uuid> id = cluster_.topic_id(topic);
+    const metadata::ImagePtr latest = latest_image_();
+    const metadata::Topic* const present = latest == nullptr ? nullptr : latest->find_topic(topic);
     const auto is_behind = [&](NodeId node) {
         const metadata::ImagePtr image = image_of(node);
         const metadata::Topic* const own = image == nullptr ? nullptr : image->find_topic(topic);
-        return own == nullptr || (id ? own->id != *id : broker == no_node);
+        return own == nullptr || present == nullptr || own->id != present->id;
     };
     if (broker != no_node) return is_behind(broker);
     World& world = cluster_.world();

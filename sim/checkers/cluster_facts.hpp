@@ -5,13 +5,20 @@
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/history/broker_facts.hpp"
 
+#include <functional>
 #include <string>
+#include <utility>
 
 namespace glasslog::sim {
 
 class ClusterFacts final : public BrokerFacts {
 public:
-    explicit ClusterFacts(ScenarioCluster& cluster) : cluster_(cluster) {}
+    // Returns the latest metadata that any node has had, or nullptr. The servers that are running
+    // may all have older metadata.
+    using LatestImage = std::function<metadata::ImagePtr()>;
+
+    ClusterFacts(ScenarioCluster& cluster, LatestImage latest_image)
+        : cluster_(cluster), latest_image_(std::move(latest_image)) {}
 
     bool has_former_topic(NodeId broker, const std::string& topic) override;
     GroupLimits group_limits(NodeId broker, const std::string& group) override;
@@ -22,6 +29,7 @@ private:
     metadata::ImagePtr image_of(NodeId broker);
 
     ScenarioCluster& cluster_;
+    LatestImage latest_image_;
 };
 
 }  // namespace glasslog::sim

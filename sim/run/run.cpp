@@ -82,7 +82,8 @@ struct Run::Parts {
     std::list<Testbed> testbeds;
     std::optional<Checkers> checkers;  // empty while the cluster is destroyed
     ScenarioCluster cluster;
-    ClusterFacts facts{cluster};
+    ClusterFacts facts{cluster,
+                       [this] { return checkers ? checkers->promises->image() : nullptr; }};
     Expectations expectations;
     StepRunner steps;
     std::optional<Marks> marks;                          // only if the scenario has some
