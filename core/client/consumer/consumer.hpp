@@ -47,7 +47,7 @@ struct Assignment {
 
     // The leader epoch of the record before `start`, if known. A leader of an older epoch may lack
     // that record, so its OFFSET_OUT_OF_RANGE resets the position only if no broker knows a later
-    // leader. Source: KIP-320.
+    // leader. Without an epoch, every leader is doubted in this way. Source: KIP-320.
     LeaderEpoch leader_epoch = no_leader_epoch;
 };
 
@@ -91,8 +91,8 @@ public:
     // Offset of the next record that poll() returns; empty until the start offset is known.
     std::optional<Offset> position(const TopicPartition& partition) const;
 
-    // Returns the leader epoch of the last record that poll() has returned, or else that of the
-    // Assignment.
+    // Returns the leader epoch of the last record or marker that poll() has passed, or else that of
+    // the Assignment.
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
 
     // Returns the id of the topic to which an offset belongs: the position, or one among the

@@ -16,6 +16,9 @@ constexpr std::size_t chunks_max = 2;
 
 constexpr std::size_t bookmarks_max = 8;  // per partition
 
+// Stands for the epoch of an offset that was given without one. Every leader seems older.
+constexpr LeaderEpoch unknown_epoch{INT32_MAX};
+
 std::int64_t timestamp_of(const StartAt& start) {
     return std::visit(overloaded{[](Offset) { return protocol::latest_timestamp; },
                                  [](Earliest) { return protocol::earliest_timestamp; },
@@ -43,7 +46,8 @@ void Consumer::Fetcher::add(const Assignment& assignment, const Uuid& topic_id) 
     cluster_.watch(assignment.partition.topic);
     Position& added = positions_[assignment.partition];
     start_at(added, assignment.start);
-    added.consumed_epoch = added.fetched_epoch = assignment.leader_epoch;
+    if (assignment.leader_epoch != no_leader_epoch)
+        added.consumed_epoch = added.fetched_epoch = assignment.leader_epoch;
     added.topic_id = topic_id;
     added.is_read_by_id = !topic_id.is_zero();
     // The view may be older than the offset, and must not reset it before it has been refreshed.
@@ -71,6 +75,8 @@ void Consumer::Fetcher::start_at(Position& position, const StartAt& start) {
     position.generation = ++last_generation_;
     if (const Offset* const offset = std::get_if<Offset>(&start)) {
         position.consumed = position.decoded = position.fetched = *offset;
+        // A deposed leader may lack this offset, and a reset would then repeat or skip records.
+        if (config_.out_of_range != OutOfRange::fail) position.fetched_epoch = unknown_epoch;
     } else {
         position.looking_for = start;
     }
@@ -256,9 +262,12 @@ void Consumer::Fetcher::look_up(NodeId leader,
     protocol::ListOffsetsRequest::Partition asked_for;
     asked_for.partition_index = partition.partition;
     asked_for.timestamp = timestamp_of(*position.looking_for);
+    const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
+    // A leader that has restarted can be its own successor, with an earlier log start. It rejects
+    // our epoch (KIP-320), so looked_up() learns of the change.
+    if (position.refusal) asked_for.current_leader_epoch = epoch;
     request.topics.push_back({.name = partition.topic, .partitions = {asked_for}});
     position.is_asked = true;
-    const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
     cluster_.send<protocol::ListOffsetsResponse>(
         leader,
         std::move(request),
@@ -576,6 +585,9 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
         position.consumed_epoch = records.back().leader_epoch;
         position.returned_topic_id = position.is_read_by_id ? position.topic_id : Uuid();
     }
+    // Markers after the last record can be from a later leader.
+    if (position.consumed == position.fetched)
+        position.consumed_epoch = std::max(position.consumed_epoch, position.fetched_epoch);
     counters_.record_count += taken;
     trace::emit(runtime_.trace,
                 trace::kinds::RecordConsumed{.topic = partition.topic,

@@ -185,6 +185,9 @@ void FakeBroker::list_offsets(rpc::Request request) {
             result.partition_index = partition.partition_index;
             if (brokers.contains(log.leader) && brokers.at(log.leader) != endpoint_)
                 result.error_code = WireError::not_leader_or_follower;
+            const LeaderEpoch epoch = partition.current_leader_epoch;
+            if (epoch != no_leader_epoch && epoch < log.leader_epoch)
+                result.error_code = WireError::fenced_leader_epoch;
             result.offset = Offset{partition.timestamp == -2 ? log.start : log.end};
             answered.partitions.push_back(result);
         }

@@ -151,6 +151,15 @@ TEST_F(TwoBrokersTest, KeepsItsPositionIfAnOutdatedLeaderLacksIt) {
     expect_to_stay_at_20();
 }
 
+TEST_F(TwoBrokersTest, KeepsAPositionWithoutAnEpochIfAnOutdatedLeaderLacksIt) {
+    second_.logs[0].leader_epoch = LeaderEpoch{1};
+    make({.out_of_range = OutOfRange::earliest});
+
+    consumer_->add({partition_, Offset{20}});
+
+    expect_to_stay_at_20();
+}
+
 TEST_F(TwoBrokersTest, KeepsItsPositionIfALeaderIsOlderThanTheRecordsThatItHasRead) {
     const FakeBroker::Log outdated = broker_.logs[0];
     broker_.logs[0].leader_epoch = second_.logs[0].leader_epoch = LeaderEpoch{1};
@@ -208,11 +217,39 @@ TEST_F(TwoBrokersTest, DoesNotGoBackWithoutEpochsIfTheNextLeaderStillHasItsOffse
     broker_.logs[0].start = 8;
     make({.out_of_range = OutOfRange::earliest});
     consumer_->add({partition_, Offset{5}});
-    ASSERT_TRUE(run_until([&] { return !broker_.fetched.empty(); }));
+    ASSERT_TRUE(run_until([&] { return broker_.fetched.size() == 2; }));
 
     broker_.logs[0].leader = second_.logs[0].leader = NodeId{2};
 
     EXPECT_EQ(take(5), numbers(5, 10));
+}
+
+TEST_F(ConsumerTest, DoesNotGoBackIfItsLeaderRestartsWithAnEarlierLogStart) {
+    broker_.append(0, batch_of(0, 10));
+    broker_.logs[0].start = 8;
+    make({.out_of_range = OutOfRange::earliest});
+    consumer_->add({partition_, Offset{5}, LeaderEpoch{0}});
+    ASSERT_TRUE(run_until([&] { return !broker_.fetched.empty(); }));
+
+    broker_.logs[0].start = 0;
+    broker_.logs[0].leader_epoch = LeaderEpoch{2};
+
+    EXPECT_EQ(take(5), numbers(5, 10));
+}
+
+TEST_F(ConsumerTest, TakesTheLeaderEpochOfAMarkerThatItHasPassed) {
+    broker_.append(0, batch_of(0, 2));
+    broker_.logs[0].leader_epoch = LeaderEpoch{3};
+    protocol::BatchBuilder marker({.is_control = true});
+    marker.append({});
+    broker_.append(0, marker.build());
+    make({});
+    consumer_->add({partition_, Earliest{}});
+
+    ASSERT_EQ(take(2), numbers(0, 2));
+
+    EXPECT_EQ(consumer_->position(partition_), Offset{3});
+    EXPECT_EQ(consumer_->leader_epoch(partition_), LeaderEpoch{3});
 }
 
 TEST_F(ConsumerTest, StartsInTheMiddleOfABatch) {
