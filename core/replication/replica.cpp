@@ -356,12 +356,19 @@ Effects Replica::step(const Event& event) {
     return effects;
 }
 
+// These effects are not executed, but the first step after recovery finds the last stable offset.
+Effects Replica::step_question(const Event& event) {
+    Effects effects = step(event);
+    trace_stable_end(effects);
+    return effects;
+}
+
 // Asks a question that the machine answers within its step, also while effects of another are
 // executed.
 template <typename T>
 T Replica::ask(const Event& event) {
     if (!partition_) return T{.error = WireError::kafka_storage_error};
-    const Effects effects = step(event);
+    const Effects effects = step_question(event);
     CHECK(effects.reply.size() == 1);
     if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
     return std::get<T>(effects.reply.front().reply);
@@ -380,6 +387,7 @@ void Replica::execute(const Effects& effects, Input& input) {
     if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
     trace_step(effects);
     trace_transactions(effects, input);
+    trace_stable_end(effects);
     report_changes(effects);
     for (const WakeAt& alarm : effects.wake_at)
         wake_at(alarm);
@@ -517,7 +525,7 @@ Expected<Offset, WireError> Replica::propose(const Bytes& batch) {
 
 VerifyReply Replica::verify(const Verify& event) {
     if (!partition_) return {.error = WireError::kafka_storage_error};
-    return std::get<VerifyReply>(step(event).reply.at(0).reply);
+    return std::get<VerifyReply>(step_question(event).reply.at(0).reply);
 }
 
 void Replica::append_marker(const Marker& marker, Answer<AppendResult> done) {
@@ -657,7 +665,7 @@ void Replica::list_offset(ListOffset event, Answer<ListOffsetReply> done) {
     if (state()->role == Role::leader && log_start > state()->log_start)
         run({LogStartMoved{log_start}});
     event.token = RequestToken(++last_token_);
-    const Effects effects = step(event);
+    const Effects effects = step_question(event);
     if (!effects.reply_by_time) return done(std::get<ListOffsetReply>(effects.reply.at(0).reply));
     by_time_.emplace(event.token, std::move(done));
     search_by_time(*effects.reply_by_time);
@@ -874,7 +882,10 @@ void Replica::trace_transactions(const Effects& effects, const Input& input) {
         for (const log::BatchFacts& facts : std::get<Replicated>(input.event).batches)
             trace_batch(runtime_.trace, setup_.name, facts);
     }
-    if (!effects.is_stable_end_changed) return;
+}
+
+void Replica::trace_stable_end(const Effects& effects) {
+    if (!effects.is_stable_end_changed || !runtime_.trace.wants(runtime::TraceLevel::state)) return;
     const State& state = partition_->state();
     trace::emit(runtime_.trace,
                 kinds::LastStableOffsetMoved{setup_.name.topic,

@@ -243,6 +243,7 @@ private:
     WireError error_before_batch(const AppendRequest& request) const;
     void run(Input&& input);
     Effects step(const Event& event);
+    Effects step_question(const Event& event);
     void execute(const Effects& effects, Input& input);
     void run_waiting();
     void execute_later(Effects effects, Input input);
@@ -262,6 +263,7 @@ private:
     void wake_at(const WakeAt& alarm);
     void trace_step(const Effects& effects);
     void trace_transactions(const Effects& effects, const Input& input);
+    void trace_stable_end(const Effects& effects);
     template <typename T>
     T ask(const Event& event);
 
