@@ -189,7 +189,8 @@ private:
     }
 
     // A consumer that fetches by name can read a recreated topic twice (KIP-516). History has
-    // judged each of its steps back, and keeps one without an excuse before all others.
+    // judged each of its steps back, and keeps one without an excuse before all others. It keeps
+    // no step back among records that were sent before the deletion.
     bool has_started_over(const jepsen::Anomaly& anomaly) const {
         using enum jepsen::AnomalyKind;
         if (anomaly.kind != nonmonotonic_poll && anomaly.kind != int_nonmonotonic_poll)
@@ -199,7 +200,7 @@ private:
             return false;
         const std::optional<Evidence>& misstep = consumer->second.misstep;
         const auto& fate = history_.promises().of(partitions_.at(std::size_t(anomaly.key)));
-        return misstep && !misstep->excuse.empty() &&
+        return (!misstep || !misstep->excuse.empty()) &&
                std::ranges::count(fate.losses, LossReason::topic_deleted, &Loss::reason) > 0;
     }
 
