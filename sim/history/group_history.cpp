@@ -362,14 +362,18 @@ void GroupHistory::see_answer(NodeId node, const kinds::CommitAnswered& answer) 
     GroupRecord& group = groups_.at(answer.group);
     const std::string name = partition_text(answer);
     GroupPartition& partition = group.partitions[name];
+    ApplicationView& application = group.applications.at(node);
+    if (const auto own = application.owned.find(name); own != application.owned.end()) {
+        // The owner may have gone to the end of the log, and processed nothing there yet.
+        if (may_be_at_latest(application, partition, own->second, promises()))
+            partition.progress.reset_to_latest(answer.offset);
+        own->second.committed = answer.offset;
+    }
     const auto open = partition.commits_since(partition.acknowledged);
     const auto found = std::ranges::find(open, answer.offset, &AppendedCommit::offset);
     if (found != open.begin() && !partition.is_awaiting_marker())
         partition.settled = partition.acknowledged;
     if (found != open.end()) partition.acknowledged += std::size_t(found - open.begin());
-    auto& owned = group.applications.at(node).owned;
-    if (const auto own = owned.find(name); own != owned.end())
-        own->second.committed = answer.offset;
 }
 
 // --- views --------------------------------------------------------------------------------------

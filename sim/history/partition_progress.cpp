@@ -64,14 +64,16 @@ void PartitionProgress::add_gaps(Offset to, const GroupInput& input, Gaps& gaps)
     to = std::min(to, Offset(std::ssize(fate.offsets)));
     for (Offset offset = end_; offset < to; ++offset) {
         if (flag_at(sought_over_, offset) == nullptr && is_input(offset, input))
-            gaps.set({offset, offset}, bypass_at(offset, fate));
+            gaps.set({offset, offset}, bypass_at(offset, input));
     }
 }
 
 // A position that was taken before a loss lies behind the records that get the lost offsets.
-Bypass PartitionProgress::bypass_at(Offset offset, const PartitionFate& fate) const {
+Bypass PartitionProgress::bypass_at(Offset offset, const GroupInput& input) const {
+    const PartitionFate& fate = input.promises.of(input.partition);
     if (flag_at(reset_over_, offset) != nullptr) return Bypass::latest;
     if (offset < fate.log_start) return Bypass::deleted;
+    if (input.is_read_committed && fate.facts_at(offset).may_have_lost_marker) return Bypass::lost;
     const bool is_lost = std::ranges::any_of(fate.losses, [offset](const Loss& loss) {
         return !is_intended(loss.reason) && loss.from <= offset && offset < loss.to;
     });

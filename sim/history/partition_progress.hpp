@@ -17,7 +17,7 @@ enum class Bypass : std::uint8_t {
     unexplained,
     deleted,  // it was below the log start
     latest,   // auto.offset.reset has moved the position to the end of the log
-    lost,     // another record has had its offset
+    lost,     // another record has had its offset, or the marker that has aborted it is lost
 };
 
 // A partition as one group reads it.
@@ -54,7 +54,7 @@ private:
     using Offsets = coordinator::share::OffsetRanges<bool>;
 
     void add_gaps(Offset to, const GroupInput& input, Gaps& gaps) const;
-    Bypass bypass_at(Offset offset, const PartitionFate& fate) const;
+    Bypass bypass_at(Offset offset, const GroupInput& input) const;
 
     Offsets processed_;  // false: a seek has asked for the record again
     Offset end_{0};

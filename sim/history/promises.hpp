@@ -83,6 +83,10 @@ struct OffsetFacts {
     bool is_marker : 1 = false;
     bool is_aborted : 1 = false;
     bool is_obsolete : 1 = false;  // it is a tombstone, or a later record has its key
+
+    // Its transaction was open in the log of a leader that took over with a loss. A reader may
+    // have seen a marker that only the former leader had.
+    bool may_have_lost_marker : 1 = false;
 };
 
 // The facts about one partition. All but `losses` describe the present topic with its name.

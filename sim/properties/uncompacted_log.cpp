@@ -106,6 +106,15 @@ OffsetFacts& UncompactedLog::facts_at(Offset offset) {
     return fate_.offsets[static_cast<std::size_t>(index)];
 }
 
+// The former leader can still commit the marker of a transaction that is open now.
+void UncompactedLog::doubt_markers_from(Offset end) {
+    for (const CommittedBatch& batch : batches_) {
+        if (!batch.is_open() && batch.marker < end) continue;
+        for (const FileRecord& record : batch.records)
+            facts_at(record.offset).may_have_lost_marker = true;
+    }
+}
+
 // A record stays obsolete although its successor is lost, because it may be compacted already.
 void UncompactedLog::cut_to(Offset end) {
     batches_.resize(batches_.size() - from(end).size());

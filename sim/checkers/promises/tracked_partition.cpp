@@ -159,6 +159,7 @@ void TrackedPartition::give_up(TrackedReplica& replica, LossReason reason, Insta
     const Offset from = committed.agreed_end(replica.log, fate.compacted_end);
     fate.losses.push_back({reason, from, committed.end(), now, replica.log.leader_epoch});
     replica.shortage.reset();
+    records.doubt_markers_from(from);
     if (from == committed.end()) return;
     // Followers find the end of the common records only by the epochs (KIP-101).
     if (replica.log.leader_epoch == leader_epoch) fate.corruption = reason;

@@ -414,6 +414,35 @@ TEST_F(GroupChecksTest, LatestIsNoExcuseForAMemberWithAPosition) {
     EXPECT_THAT(broken_, ElementsAre("at-least-once"));
 }
 
+TEST_F(GroupChecksTest, AWriterMayCommitTheLogEndOnlyIfItsOffsetWasDeleted) {
+    declare({.group = "g", .from = "latest", .output = "results"});
+    fate().log_start = Offset(7);
+    commit_with_response(Offset(10));
+    process(a_, {10});
+    checks_.check_convergence();
+    EXPECT_THAT(broken_, testing::Not(testing::Contains("at-least-once")));
+
+    commit_with_response(Offset(12));
+    process(a_, {12});
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, testing::Contains("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, ALossExcusesAnEarlierSkipOnlyIfItMayHaveTakenTheMarker) {
+    declare({.group = "g", .is_read_committed = true});
+    fate().losses.push_back({LossReason::unclean_election, Offset(10), Offset(15), now_});
+    fate().offsets[5].may_have_lost_marker = true;
+    process(a_, {6});
+    checks_.check_convergence();
+    EXPECT_THAT(broken_, testing::Not(testing::Contains("at-least-once")));
+
+    process(a_, {8});
+    checks_.check_convergence();
+
+    EXPECT_THAT(broken_, testing::Contains("at-least-once"));
+}
+
 TEST_F(GroupChecksTest, OnlyALossOfTheCoordinatorsLogExcusesALostCommit) {
     history_.promises()
         .edit({"__consumer_offsets", zero_})
