@@ -50,7 +50,7 @@ std::vector<std::string> log_directories_on(const DiskImage& disk);
 // failed directory can keep that of a deleted topic, so the youngest one counts.
 std::string folder_of(const DiskImage& disk, const std::string& partition);
 
-// The topic id in that folder, if it has a readable partition.metadata.
+// The topic id in a folder, if it has a readable partition.metadata.
 std::optional<Uuid> topic_id_in(const DiskImage& disk, const std::string& folder);
 
 // Reads the offset from the file `kind`-offset-checkpoint. Returns 0 if the partition is not
