@@ -55,12 +55,16 @@ public:
         number_servers();
         if (names_of('b').empty()) return std::nullopt;
         std::erase_if(topics_, [](const auto& one) { return one.first.starts_with("__"); });
+        // A scenario must not name a property that cannot apply.
+        const bool has_load =
+            std::ranges::any_of(topics_, [](const auto& one) { return one.second.has_load(); });
         return "# Drafted from a trace, which has no settings and no consumers, and not the "
                "delay of a slow link.\n"
                "# Add those that matter. The times are 3 s later than in the trace.\n\n"
                "scenario \"What a real cluster went through\"\n" +
                cluster_line() + topic_lines() + "\n" + step_lines() +
-               fmt::format("\nalways   acked-records-kept\nend      at {}\n",
+               fmt::format("\n{}end      at {}\n",
+                           has_load ? "always   acked-records-kept\n" : "",
                            time_text(end_ + Duration::seconds(1)));
     }
 
@@ -77,6 +81,8 @@ private:
         std::int64_t record_count = 0;
         std::int64_t bytes = 0;
         Instant first_batch_at;
+
+        bool has_load() const { return !replicas.empty() && record_count > 0; }
     };
 
     struct Happened {
@@ -177,7 +183,7 @@ private:
                                   name,
                                   std::min(topic.replicas.size(), drafted_partitions_max),
                                   topic.replicas.begin()->second.size());
-            if (topic.record_count <= 0) continue;
+            if (!topic.has_load()) continue;
             const std::int64_t ms =
                 std::max<std::int64_t>((end_ - topic.first_batch_at).milliseconds(), 1);
             loads += fmt::format(
