@@ -196,6 +196,7 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
     const bool is_twin = !scenario.twin_of.empty();
     // Lessons have few records, so that each one can be seen.
     const std::int64_t load_min = GetParam().starts_with("lessons/") ? 5 : 100;
+    std::map<std::string, bool> is_reached;  // by the text of a `sometimes` line
 
     for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
         const RunReport report = run_scenario(scenario, seed);
@@ -205,9 +206,12 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
         const std::int64_t kafka_load = report.acked + 30 * report.topics_acked;
         ASSERT_GT(scenario.brokers.empty() ? report.znode_changes : kafka_load, load_min)
             << report_text(report);
+        for (const Mark& mark : report.marks)
+            is_reached[mark.text] |= mark.is_reached;
         if (!is_twin) continue;
         ASSERT_THAT(report.verdict, HasSubstr(expected_failure(GetParam()))) << seed;
     }
+    EXPECT_THAT(is_reached, testing::Each(testing::Pair(testing::_, true)));
 }
 
 // Otherwise the twin would fail for another reason than its mistake.
