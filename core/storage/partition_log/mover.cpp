@@ -33,11 +33,18 @@ PartitionLog::Mover::Mover(State& log, MovePlan plan, runtime::IoDone<void> done
       done_(std::move(done)),
       runner_(log.runtime_.executor, log.runtime_.disk) {
     run(run_in_order({MakeDirectory{plan_.future}, SyncDirectory{parent_of(plan_.future)}}),
-        [this] { begin_pass(); });
+        [this] {
+            has_folder_ = true;
+            is_cancelled_ ? cancel() : begin_pass();
+        });
 }
 
+// The owner removes the folder of the copy when the move has ended. If the disk were still creating
+// it, the removal could come first, and the folder would stay until the next start.
 void PartitionLog::Mover::cancel() {
-    if (!is_last_pass_) finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, "cancelled"}});
+    if (is_last_pass_) return;
+    is_cancelled_ = true;
+    if (has_folder_) finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, "cancelled"}});
 }
 
 void PartitionLog::Mover::run(Job job, UniqueFunction<void()> then) {
@@ -234,6 +241,7 @@ void PartitionLog::Mover::finish(Expected<void, IoError> outcome) {
     if (!log.refuse_failed(done_)) log.answer<void>(std::move(done_), std::move(outcome));
     log.mover_.reset();
     log.cleaner_.release_reads();
+    log.check_settled();
     if (was_exclusive) log.exclusive_over();
 }
 

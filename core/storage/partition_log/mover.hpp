@@ -24,8 +24,11 @@ class PartitionLog::Mover {
 public:
     Mover(State& log, MovePlan plan, runtime::IoDone<void> done);
 
-    // Destroys this object, unless the last pass has begun.
+    // Destroys this object as soon as the folder of the copy exists, unless the last pass has
+    // begun.
     void cancel();
+
+    bool is_cancelled() const { return is_cancelled_; }
 
     std::uint64_t moved_bytes() const { return moved_bytes_; }
 
@@ -61,6 +64,8 @@ private:
     std::uint64_t pass_bytes_ = 0;
     std::uint64_t left_bytes_ = 0;  // the size of to_copy_
     std::uint64_t moved_bytes_ = 0;
+    bool has_folder_ = false;
+    bool is_cancelled_ = false;
     bool is_last_pass_ = false;
     bool is_renaming_ = false;
     runtime::Gate gate_;

@@ -355,6 +355,26 @@ TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
     EXPECT_THAT(lab.folders("data"), ElementsAre("orders-0"));
 }
 
+TEST(ReplicaMovesTest, AMoveThatIsCancelledWhileItsFolderIsCreatedLeavesNothing) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders");
+    const PartitionId id = lab.id("orders");
+    lab.append(id, {.count = 3});
+
+    // Each round cancels one step later, until the folder has appeared in time.
+    bool has_folder = false;
+    for (int step_count = 0; !has_folder; ++step_count) {
+        ASSERT_EQ(lab.manager().move(id, 1), WireError::none);
+        int left = step_count;
+        ASSERT_TRUE(lab.lab().run_until([&] { return left-- <= 0; }));
+        has_folder = !lab.folders("data2").empty();
+        ASSERT_EQ(lab.manager().move(id, 0), WireError::none);
+        lab.pass();
+        ASSERT_THAT(lab.folders("data2"), IsEmpty()) << "after " << step_count << " steps";
+    }
+}
+
 TEST(ReplicaMovesTest, DoesNotBeginToFillADisk) {
     TwoDirectories lab;
     ASSERT_TRUE(lab.start());
