@@ -75,7 +75,8 @@ void ProducerProgram::open_producer() {
     cluster_.request_timeout = work_.request_timeout;
     producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
     ProducerHistory& mine = history_.producer(load_.client);
-    mine.starts.push_back(std::ssize(mine.records));
+    // The new client also gets the records that are held.
+    mine.starts.push_back(held_.empty() ? std::ssize(mine.records) : held_.front().first);
     mine.delivery = {.has_response = config.acks != client::Acks::none,
                      .waits_for_commit = config.acks == client::Acks::all,
                      .is_idempotent = config.idempotence == client::Idempotence::on,
