@@ -190,12 +190,14 @@ void TrackedPartition::move_log_start(TrackedReplica& replica, Offset start) {
 }
 
 // A pass swaps its segments in several groups, so the records that replace others can lie beyond
-// `end`. A deposed leader goes on compacting until it learns of a loss.
+// `end`. A deposed leader goes on compacting until it learns of a loss. So does a replica that has
+// restarted, up to its saved high watermark, which the trace does not show.
 void TrackedPartition::compact(const TrackedReplica& replica, Offset end) {
+    const Offset replacing_end = std::max(end, replica.log.high_watermark);
     fate.compacted_end = std::max(fate.compacted_end, end);
-    compacted_by_end_ = std::max({compacted_by_end_, end, replica.log.high_watermark});
+    compacted_by_end_ = std::max(compacted_by_end_, replacing_end);
     const Loss* const loss = pending_loss(replica);
-    if (loss != nullptr && loss->from < replica.log.high_watermark) compaction_loss = loss->reason;
+    if (loss != nullptr && loss->from < replacing_end) compaction_loss = loss->reason;
 }
 
 }  // namespace glasslog::sim
