@@ -91,6 +91,23 @@ struct ConsumedLog {
     }
 };
 
+// A transaction whose coordinator is unavailable ends the audit of the committed records early. A
+// replica that has begun its log after the records of that transaction does not know it, and has a
+// later last stable offset: Kafka's followers learn of transactions only from the batches they
+// fetch (UnifiedLog.truncateFullyAndStartAt).
+std::string why_beyond_audit(const History& history,
+                             const TopicPartition& partition,
+                             const AuditedRecord& record) {
+    const auto visible = history.visible_log().find(partition);
+    if (visible != history.visible_log().end() && visible->second.back().offset >= record.offset)
+        return {};
+    const ClientTransaction* const own =
+        history.transactions().find(record.producer, record.number);
+    const bool is_readable = own == nullptr || own->outcome == TransactionOutcome::committed ||
+                             own->outcome == TransactionOutcome::in_doubt;
+    return is_readable ? history.transactions().obstacle() : "";
+}
+
 // Empty unless the log still stores the record.
 std::string why_hidden(const History& history,
                        const TopicPartition& partition,
@@ -101,7 +118,9 @@ std::string why_hidden(const History& history,
         std::ranges::lower_bound(log->second, record.offset, {}, &AuditedRecord::offset);
     const bool is_stored = at != log->second.end() && at->offset == record.offset &&
                            at->value_hash == record.value_hash;
-    return is_stored ? why_hidden_later(history, *at) : "";
+    if (!is_stored) return {};
+    const std::string excuse = why_hidden_later(history, *at);
+    return excuse.empty() ? why_beyond_audit(history, partition, *at) : excuse;
 }
 
 }  // namespace

@@ -245,6 +245,20 @@ TEST_F(HistoryChecksTest, OnlyACommitWithoutAtomicityMayBeReceivedAndThenHidden)
     EXPECT_EQ(consumed_is_in_log(history_).value().excuse, "");
 }
 
+TEST_F(HistoryChecksTest, AConsumerMayPassAHangingTransactionOnAnotherReplica) {
+    read({"transaction p 0 2 aborted", "log in 0 1 q/0 ", "consumed c in 0 1 q/0 "});
+    EXPECT_EQ(consumed_is_in_log(history_).value().excuse, "");
+
+    history_.transactions().set_obstacle("the coordinator is unavailable");
+    EXPECT_NE(consumed_is_in_log(history_).value().excuse, "");
+
+    // The audit has passed this record, and the other one is aborted.
+    read({"log in 0 2 q/1 ", "visible in 0 2 q/1 ", "consumed c in 1 0 p/1 "});
+    for (const int index : {0, 1})
+        EXPECT_EQ(consumed_is_in_log(history_, "c", {"in", PartitionIndex(index)}).value().excuse,
+                  "");
+}
+
 TEST_F(HistoryChecksTest, AConsumerMayStartOverOnceForEachDeletionOfItsTopic) {
     const auto excuse_of = [&](const std::string& name, std::initializer_list<int> offsets) {
         history_.consumer(name).fetches_by_name = true;
