@@ -182,6 +182,21 @@ const Excuse excuses[]{
          "after 1900ms crash {L} for 2s\nend at 9s\n",
      "mistake tier-counts-twice\n",
      "retention-legal violated"},
+    {"AQueueThatAnUncleanElectionHasEmptied",
+     regression("groups/unclean-election-empties-a-queue") +
+         "load p produce t count 3 later\n"
+         "load w consume t share q from earliest poison 1 work 500ms later\n"
+         "branch at 14100ms restart p\nbranch at 14100ms restart w\n",
+     "mistake share-no-delivery-limit\n",
+     "queue-drains violated"},
+    {"AQueueThatIsLoadedForADeletedTopic",
+     "cluster brokers b1 controllers c1\ntopic t\ntopic u\nload p produce t count 3 later\n"
+     "load w0 consume u share h from earliest\n"
+     "load w consume t share g from earliest poison 1 work 500ms later\n"
+     "at 1s hold-message c1 -> b1 Fetch response 1 for 2s\nat 1050ms recreate t\n"
+     "at 1100ms restart w\nat 1150ms crash c1 for 1s\nat 4500ms restart p\nend at 9s\n",
+     "mistake share-no-delivery-limit\n",
+     "delivery-limit violated"},
 };
 
 class ExcusesTest : public testing::TestWithParam<Excuse> {};
@@ -206,7 +221,9 @@ TEST(UncleanElectionTest, OnlyTheSettingExcusesAWinnerThatLeavesOrRecordsThatRet
         "\nload p produce t rate 20/s idempotent\n" + lagging_follower +
         "when leader(t-0) != {L} and leader(t-0) >= 0 stop leader(t-0) for 100ms\nend at 9s\n";
 
-    for (std::string text : {winner_leaves, regression("replication/log-start-repeated")}) {
+    for (std::string text : {winner_leaves,
+                             regression("replication/log-start-repeated"),
+                             regression("replication/unclean-election-in-one-commit")}) {
         EXPECT_EQ(run_excused(text).code, RunCode::holds) << text;
 
         text.erase(text.find(setting), setting.size());

@@ -1,21 +1,29 @@
 // A fault excuses only what it can have caused.
 
+#include "core/broker/reactor.hpp"
 #include "core/client/client_error.hpp"
+#include "core/storage/checkpoints.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "sim/checkers/history_check.hpp"
 #include "sim/checkers/history_reader.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/checkers/promises/clock_errors.hpp"
+#include "sim/checkers/promises/guardians.hpp"
 #include "sim/checkers/promises/majorities.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/run/run.hpp"
+#include "sim/world/sim_store.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include <fstream>
 #include <functional>
 #include <initializer_list>
+#include <iterator>
+#include <map>
 #include <string>
 
 namespace glasslog::sim {
@@ -242,6 +250,133 @@ TEST(LimitsOfExcusesTest, AResumedProducerMayStayUnservedOnlyIfAnAclDeniesIt) {
     EXPECT_THAT(report_text(run_with_denial(deny_wrongly)), HasSubstr("which the ACLs allow"));
     EXPECT_THAT(report_text(run_with_denial(ignore_the_other)),
                 HasSubstr("does not serve a client"));
+}
+
+std::string allowed_scenario(const std::string& name) {
+    std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/regressions/allowed/" + name + ".scenario");
+    return {std::istreambuf_iterator<char>(file), {}};
+}
+
+// Calls `mistake` at that time of the run, and returns the report.
+std::string report_with(const std::string& text,
+                        std::int64_t at_ms,
+                        const std::function<void(World&)>& mistake) {
+    const auto scenario = parse_scenario(text, "limits");
+    CHECK(scenario.has_value(), "{}", scenario.error().text());
+    sim::Run run(*scenario, scenario->seed, {});
+    run.run_until(Instant() + Duration::milliseconds(at_ms));
+    mistake(run.world());
+    return report_text(run.finish());
+}
+
+void put_file(World& world,
+              const std::string& node,
+              const std::string& path,
+              const std::string& text) {
+    DiskImage& disk = world.disk(*world.find_node(node));
+    ignore(disk.remove(path), "the file need not exist");
+    disk.put(path, Bytes::copy_of(as_bytes(text)));
+}
+
+TEST(LimitsOfExcusesTest, ALogWithoutALeaderStillNeedsTheStoreFromTheLogStartOn) {
+    const auto empty_the_store = [](World& world) {
+        const_cast<std::map<std::string, Bytes>&>(world.store().objects()).clear();
+    };
+
+    EXPECT_THAT(report_with(allowed_scenario("storage/old-log-start-without-a-leader"),
+                            4800,
+                            empty_the_store),
+                HasSubstr("neither on the disk nor in the store"));
+}
+
+// The broker b2 then seems to start cleanly, so the controller has no reason to do without it.
+TEST(LimitsOfExcusesTest, OnlyAnUncleanStartEndsTheDutyOfADroppedGuardian) {
+    const auto mark_as_clean = [](World& world) {
+        const std::string marker = storage::encode_clean_shutdown(BrokerEpoch(1));
+        put_file(world, "b2", "data/.kafka_cleanshutdown", marker);
+        put_file(world, "b2", "data2/.kafka_cleanshutdown", marker);
+    };
+
+    EXPECT_THAT(
+        report_with(allowed_scenario("replication/dropped-then-unclean"), 3100, mark_as_clean),
+        HasSubstr("leader-candidate-complete violated"));
+}
+
+// The leak must exceed the frame of the auditor's waiting Fetch, which counts as unanswered.
+TEST(LimitsOfExcusesTest, HalfARequestDoesNotHideASmallerLeak) {
+    const auto leak = [](World& world) {
+        auto& program = dynamic_cast<BrokerProgram&>(*world.program(*world.find_node("b1")));
+        rpc::Responder unanswerable;
+        program.reactor(0).server().charge(unanswerable, 100);
+    };
+
+    EXPECT_THAT(
+        report_with(allowed_scenario("clients/half-a-request-of-a-vanished-client"), 1500, leak),
+        HasSubstr("answered requests count for queued.max.request.bytes"));
+}
+
+TEST(LimitsOfExcusesTest, OnlySeveralStepsThatEndWithARecoveringLeaderHideAnUncleanElection) {
+    const auto hides = [](std::int32_t step_count, std::int32_t leader_epoch, bool recovers) {
+        const metadata::Image image;
+        metadata::PartitionState before;
+        before.leader_epoch = LeaderEpoch(0);
+        metadata::PartitionState after = before;
+        after.partition_epoch = before.partition_epoch + step_count;
+        after.leader_epoch = LeaderEpoch(leader_epoch);
+        after.leader_recovery_state = recovers ? 1 : 0;
+        return hides_unclean_election({image, image, "t", before, after});
+    };
+
+    EXPECT_TRUE(hides(2, 2, true));
+    EXPECT_FALSE(hides(2, 2, false));
+    EXPECT_FALSE(hides(2, 0, true));
+    EXPECT_FALSE(hides(1, 1, true));
+}
+
+// A truncation has lowered the start of the replica from 10 to 3.
+TEST(LimitsOfExcusesTest, ARecoveryDeletesNothingOnlyAtExactlyTheFormerStart) {
+    const auto deleted_below = [](Offset recovered_start) {
+        PartitionFate fate;
+        TrackedPartition partition({"t", PartitionIndex(0)}, fate, false);
+        TrackedReplica replica{.log_start = Offset(3), .former_start = Offset(10)};
+        partition.reopen(replica, {}, recovered_start);
+        return fate.log_start;
+    };
+
+    EXPECT_EQ(deleted_below(Offset(10)), Offset(0));
+    EXPECT_EQ(deleted_below(Offset(9)), Offset(9));
+    EXPECT_EQ(deleted_below(Offset(11)), Offset(11));
+}
+
+// A cluster without steps and without checkers.
+struct BareCluster {
+    explicit BareCluster(const std::string& text) : scenario(*parse_scenario(text, "bare")) {}
+
+    Scenario scenario;
+    History history;
+    EnsembleHistory sessions;
+    ScenarioCluster cluster{scenario, 1, history, sessions};
+    World& world = cluster.world();
+};
+
+// The records need more than one poll, so the audit learns of the open transaction before its end.
+TEST(LimitsOfExcusesTest, TheAuditReadsEveryRecordBeforeAnOpenTransaction) {
+    BareCluster bare(
+        "cluster brokers 1 controllers 1\ntopic t\n"
+        "load p produce t rate 2000/s linger 100ms count 1001\n"
+        "load x produce t count 1 transaction 1 hold 50s timeout 60s later\nend at 9s\n");
+    const TopicPartition partition{"t", PartitionIndex(0)};
+    bare.cluster.begin();
+    bare.world.run_for(Duration::seconds(2));
+    bare.world.restart(*bare.world.find_node("x"));
+    bare.world.run_for(Duration::seconds(2));
+
+    bare.cluster.audit([](const std::optional<std::string>&) {});
+    bare.world.run_for(Duration::seconds(2));
+
+    ASSERT_TRUE(bare.history.is_audited());
+    EXPECT_EQ(bare.history.log().at(partition).size(), 1002U);
+    EXPECT_EQ(bare.history.visible_log().at(partition).size(), 1001U);
 }
 
 class MajoritiesTest : public testing::Test {
