@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <map>
 #include <tuple>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -190,8 +191,8 @@ private:
 
     // A consumer that fetches by name can read a recreated topic twice (KIP-516). History has
     // judged each of its steps back, and keeps one without an excuse before all others. It keeps
-    // no step back among records that were sent before the deletion.
-    bool has_started_over(const jepsen::Anomaly& anomaly) const {
+    // no step back among records that were sent before the deletion, so those are counted here.
+    bool has_started_over(const jepsen::Anomaly& anomaly) {
         using enum jepsen::AnomalyKind;
         if (anomaly.kind != nonmonotonic_poll && anomaly.kind != int_nonmonotonic_poll)
             return false;
@@ -200,8 +201,10 @@ private:
             return false;
         const std::optional<Evidence>& misstep = consumer->second.misstep;
         const auto& fate = history_.promises().of(partitions_.at(std::size_t(anomaly.key)));
-        return (!misstep || !misstep->excuse.empty()) &&
-               std::ranges::count(fate.losses, LossReason::topic_deleted, &Loss::reason) > 0;
+        const auto deletion_count =
+            std::ranges::count(fate.losses, LossReason::topic_deleted, &Loss::reason);
+        if (misstep) return !misstep->excuse.empty() && deletion_count > 0;
+        return ++step_back_counts_[{anomaly.process, anomaly.key}] <= deletion_count;
     }
 
     // True if the log has the record, but read_committed consumers do not get that far.
@@ -404,6 +407,7 @@ private:
     std::vector<TopicPartition> partitions_;  // by key
     std::map<jepsen::Value, jepsen::Key> places_;
     std::map<jepsen::Key, std::string> disturbed_;  // with the excuse
+    std::map<std::pair<Process, jepsen::Key>, std::int64_t> step_back_counts_;
     std::map<std::string, Client> clients_;
     std::vector<std::string> loads_;  // by process
     std::optional<Process> auditor_;

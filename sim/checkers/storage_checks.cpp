@@ -61,7 +61,8 @@ void StorageChecks::note(const Property& property,
 }
 
 std::string StorageChecks::folder(Found found) const {
-    return folder_of(world_.disk(found.replica->machine), found.partition->text);
+    const auto [partition, replica] = found;
+    return folder_of(world_.disk(replica->machine), partition->text, partition->topic_id);
 }
 
 void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -87,11 +88,11 @@ void StorageChecks::see_start(NodeId node) {
         has_run = true;
         const TrackedReplica& replica = own->second;
         if (!spares_synced_data(replica.damage) || replica.is_unassigned) continue;
-        // A failed directory keeps the folder of a deleted topic, with its line in the checkpoint.
-        const auto topic_id = topic_id_in(disk, folder_of(disk, partition.text));
-        if (topic_id.value_or(partition.topic_id) != partition.topic_id) continue;
         const Found found{&partition, &replica};
-        const Offset point = saved_offset(disk, "recovery-point", name);
+        // A failed directory keeps the folder of a deleted topic, with its line in the checkpoint.
+        const Uuid topic_id = topic_id_in(disk, folder(found)).value_or(partition.topic_id);
+        if (topic_id != partition.topic_id && name.topic != metadata::metadata_topic) continue;
+        const Offset point = saved_offset(disk, "recovery-point", name, topic_id);
         if (point > replica.synced_max &&
             !bases_in(disk, folder(found), SegmentFile::log).empty()) {
             note(property::synced_is_durable,
@@ -231,7 +232,7 @@ void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
     const Offset start = partition.fate.log_start;
     const auto lack = compaction_keeps_latest(files, start);
     if (!lack && files.compacted_end == Offset(0)) return;
-    const Offset clean_end = saved_offset(disk, "cleaner", partition.name);
+    const Offset clean_end = saved_offset(disk, "cleaner", partition.name, partition.topic_id);
     note(property::compaction_keeps_latest, found, lack, excuse);
     note(property::compaction_keeps_latest, found, horizons_late_enough(files), excuse);
     note(property::compaction_keeps_latest,

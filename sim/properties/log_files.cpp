@@ -84,6 +84,17 @@ std::string folder_of(const DiskImage& disk, const std::string& partition) {
     return folder;
 }
 
+std::string folder_of(const DiskImage& disk, const std::string& partition, const Uuid& topic_id) {
+    const std::string youngest = folder_of(disk, partition);
+    const std::vector<std::string> roots = log_directories_on(disk);
+    if (roots.size() == 1 || topic_id_in(disk, youngest) == topic_id) return youngest;
+    for (const std::string& root : roots) {
+        const std::string folder = root + "/" + partition;
+        if (topic_id_in(disk, folder) == topic_id) return folder;
+    }
+    return youngest;
+}
+
 std::optional<Uuid> topic_id_in(const DiskImage& disk, const std::string& folder) {
     const auto text = disk.contents(folder + "/partition.metadata");
     if (!text) return std::nullopt;
@@ -93,9 +104,10 @@ std::optional<Uuid> topic_id_in(const DiskImage& disk, const std::string& folder
 
 Offset saved_offset(const DiskImage& disk,
                     std::string_view kind,
-                    const client::TopicPartition& partition) {
+                    const client::TopicPartition& partition,
+                    const Uuid& topic_id) {
     const storage::PartitionName name{partition.topic, partition.partition};
-    const std::string folder = folder_of(disk, storage::partition_directory_name(name));
+    const std::string folder = folder_of(disk, storage::partition_directory_name(name), topic_id);
     const std::string root = folder.substr(0, folder.find('/'));
     const Bytes text =
         disk.contents(fmt::format("{}/{}-offset-checkpoint", root, kind)).value_or(Bytes());

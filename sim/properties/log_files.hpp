@@ -50,14 +50,19 @@ std::vector<std::string> log_directories_on(const DiskImage& disk);
 // failed directory can keep that of a deleted topic, so the youngest one counts.
 std::string folder_of(const DiskImage& disk, const std::string& partition);
 
+// Prefers the folder with this topic id. Two reactors can create the folders of two topics with one
+// name in different log directories, and that of the deleted topic can be the younger one.
+std::string folder_of(const DiskImage& disk, const std::string& partition, const Uuid& topic_id);
+
 // The topic id in a folder, if it has a readable partition.metadata.
 std::optional<Uuid> topic_id_in(const DiskImage& disk, const std::string& folder);
 
-// Reads the offset from the file `kind`-offset-checkpoint. Returns 0 if the partition is not
-// listed.
+// Reads the offset from the file `kind`-offset-checkpoint beside the folder with this topic id.
+// Returns 0 if the partition is not listed.
 Offset saved_offset(const DiskImage& disk,
                     std::string_view kind,
-                    const client::TopicPartition& partition);
+                    const client::TopicPartition& partition,
+                    const Uuid& topic_id);
 
 // The base offsets of the files of this kind, ascending.
 std::vector<Offset> bases_in(const DiskImage& disk,

@@ -29,6 +29,11 @@ void ClockErrors::see(NodeId node, const trace::kinds::ClockJumped& jump, Instan
     own.push_back({.from = now, .error = error, .drift_ppm = jump.drift_ppm});
 }
 
+Duration ClockErrors::error_of(NodeId node, Instant now) const {
+    const auto own = stretches_.find(node);
+    return own == stretches_.end() ? Duration() : own->second.back().error_at(now);
+}
+
 // No clock runs backwards within a stretch, so its highest reading is the last one.
 std::int64_t ClockErrors::lead_ms(NodeId node, Instant since, Instant now) const {
     const auto own = stretches_.find(node);

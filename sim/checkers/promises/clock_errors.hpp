@@ -16,6 +16,9 @@ class ClockErrors {
 public:
     void see(NodeId node, const trace::kinds::ClockJumped& jump, Instant now);
 
+    // How far this clock is ahead at present; negative if it is behind.
+    Duration error_of(NodeId node, Instant now) const;
+
     // How far the highest reading of this clock since `since` lies after `now`; at least 0. A node
     // can act on a reading long after it has taken it.
     std::int64_t lead_ms(NodeId node, Instant since, Instant now) const;

@@ -34,17 +34,8 @@ const std::vector<std::string>& first_voters(const Scenario& scenario) {
     return is_single ? scenario.brokers : scenario.controllers;
 }
 
-// Two reactors can create the folders of two topics with one name in different log directories, and
-// that of the deleted topic can be the younger one.
 std::string own_folder_of(const DiskImage& disk, const TrackedPartition& partition) {
-    const std::string youngest = folder_of(disk, partition.text);
-    const std::vector<std::string> roots = log_directories_on(disk);
-    if (roots.size() == 1 || topic_id_in(disk, youngest) == partition.topic_id) return youngest;
-    for (const std::string& root : roots) {
-        const std::string folder = root + "/" + partition.text;
-        if (topic_id_in(disk, folder) == partition.topic_id) return folder;
-    }
-    return youngest;
+    return folder_of(disk, partition.text, partition.topic_id);
 }
 
 // The files can differ from what the trace has shown: a failed write can leave whole batches, a
@@ -381,9 +372,8 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
     // reports that value.
     if (loss_count > 0 && replica.log.high_watermark == Offset(0)) {
         const DiskImage& disk = cluster_.world().disk(replica.machine);
-        replica.log.high_watermark = std::min({saved_offset(disk, "replication", partition.name),
-                                               replica.opened_end,
-                                               replica.log.end});
+        const Offset saved = saved_offset(disk, "replication", partition.name, partition.topic_id);
+        replica.log.high_watermark = std::min({saved, replica.opened_end, replica.log.end});
     }
     commit(partition, replica);
     if (partition.name.topic != metadata::remote_log_metadata_topic ||

@@ -1,13 +1,27 @@
 #include "sim/checkers/zookeeper/sessions_kept.hpp"
 
+#include "core/runtime/rare_paths.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string_view>
 
 namespace glasslog::sim {
 namespace {
 
 constexpr Duration look_interval = Duration::milliseconds(100);
+
+// The ensemble and its clients run the code of these areas, where a path can delay or drop a ping.
+constexpr std::string_view areas_of_ensemble[]{"storage", "quorum", "connections", "ZooKeeper"};
+
+bool can_reach_ensemble(const ForceRarePath& fault) {
+    if (fault.path < ForceRarePath::first_named) return true;
+    const runtime::RarePathKind& kind =
+        runtime::rare_paths()[static_cast<std::size_t>(fault.path - ForceRarePath::first_named)];
+    return kind.path != runtime::RarePath::late_broker_list &&
+           std::ranges::count(areas_of_ensemble, kind.area) > 0;
+}
 
 }  // namespace
 
@@ -25,9 +39,13 @@ void SessionsKept::look() {
     }
 }
 
-bool SessionsKept::disturbs(const Fault& fault, NodeId client) const {
+bool SessionsKept::disturbs(const FaultReport& report, NodeId client) const {
+    const Fault& fault = report.fault;
     if (std::holds_alternative<Crash>(fault) || std::holds_alternative<Restart>(fault))
         return false;
+    if (const auto* const forced = std::get_if<ForceRarePath>(&fault))
+        return report.effects > 0 && can_reach_ensemble(*forced);
+    if (kind_of(fault).part == FaultPart::store) return false;
     std::vector<NodeId> nodes = nodes_of(fault);
     // The node that gets the misdirected connections does not suffer.
     if (std::holds_alternative<WrongHost>(fault)) nodes.pop_back();
@@ -68,7 +86,7 @@ std::optional<std::string> SessionsKept::see(const trace::kinds::SessionChanged&
     for (const FaultReport& report : world_.faults()) {
         const auto active = last_active_.find(report.id);
         const Instant end = active == last_active_.end() ? report.injected_at : active->second;
-        if (disturbs(report.fault, client) && decided <= end + excused) return std::nullopt;
+        if (disturbs(report, client) && decided <= end + excused) return std::nullopt;
     }
     return fmt::format("the session of {} expires, although it is running and can reach a server",
                        world_.name_of(client));

@@ -36,7 +36,7 @@ private:
     };
 
     void look();
-    bool disturbs(const Fault& fault, NodeId client) const;
+    bool disturbs(const FaultReport& report, NodeId client) const;
 
     bool is_restricted(NodeId client) const;
 

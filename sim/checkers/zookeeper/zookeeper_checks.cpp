@@ -74,6 +74,8 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
 void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
     if (cluster_.ensemble().has_server(node)) raft_.see(node, kind);
     trees_.see(node, kind);
+    if (const auto* const jump = kind.as<trace::kinds::ClockJumped>())
+        clocks_.see(node, *jump, cluster_.world().now());
     const auto* const token = kind.as<trace::kinds::TokenChecked>();
     const auto* const mode = token && token->is_accepted ? cluster_.zookeeper_mode(node) : nullptr;
     if (mode != nullptr) trees_.mode().see_broker_epoch(node, mode->epoch());
@@ -94,15 +96,12 @@ void ZooKeeperChecks::list_chores(std::vector<Chore>& into) {
         trees_.mode().list_chores(into);
         list_mode_chores(cluster_, member.tree(), into);
     }
-    const bool is_clock_exact = std::ranges::none_of(
-        cluster_.world().faults(),
-        [](const FaultReport& report) { return kind_of(report.fault).part == FaultPart::clock; });
-    const std::int64_t now_ms = wall_ms(cluster_.world().now());
+    const Instant now = cluster_.world().now();
+    const std::int64_t now_ms = wall_ms(now) + clocks_.error_of(*leader, now).milliseconds();
     const auto list = [&](std::string_view path, const zookeeper::Znode& znode) {
         const bool is_emptied =
             znode.kind == zookeeper::ZnodeKind::container && znode.created_count > 0;
-        const bool is_old =
-            is_clock_exact && znode.ttl_ms > 0 && now_ms - znode.mtime > znode.ttl_ms;
+        const bool is_old = znode.ttl_ms > 0 && now_ms - znode.mtime > znode.ttl_ms;
         if (znode.child_count > 0 || (!is_emptied && !is_old)) return;
         into.push_back({&property::state_expires,
                         fmt::format("the ensemble does not delete {}", path),

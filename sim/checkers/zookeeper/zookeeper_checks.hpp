@@ -4,6 +4,7 @@
 // TreeChecks.
 
 #include "sim/checkers/checker.hpp"
+#include "sim/checkers/promises/clock_errors.hpp"
 #include "sim/checkers/raft_checks.hpp"
 #include "sim/checkers/zookeeper/tree_checks.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
@@ -39,6 +40,7 @@ private:
     Reporter report_;
     RaftChecks raft_;
     TreeChecks trees_;
+    ClockErrors clocks_;
 };
 
 }  // namespace glasslog::sim

@@ -11,6 +11,7 @@
 #include "sim/checkers/promises/guardians.hpp"
 #include "sim/checkers/promises/majorities.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
+#include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/run/run.hpp"
@@ -19,6 +20,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <fstream>
 #include <functional>
 #include <initializer_list>
@@ -167,6 +169,18 @@ TEST(LimitsOfExcusesTest, OnlyARecordWithoutADefiniteAnswerMayFailAndBeStored) {
     EXPECT_EQ(evidence_after({}).value().excuse, "");
 }
 
+std::string violations_in(const Scenario& scenario, History& history) {
+    history.audit_is_complete();
+    Expectations expectations(scenario);
+    expectations.on_now([] { return Instant(); });
+    expectations.on_violation([](const Violation&) {});
+    HistoryChecks(scenario, history, expectations, {}).conclude();
+    std::string text;
+    for (const Violation& violation : expectations.violations())
+        text += violation.property + " ";
+    return text;
+}
+
 // The consumer `all` receives the records 0 to 2, each from its own transaction, and `some` skips
 // record 1. Returns the violations.
 std::string judge_skip(const std::string& excuse, bool is_visible) {
@@ -193,15 +207,7 @@ std::string judge_skip(const std::string& excuse, bool is_visible) {
     read("consumed some t 0 0 p/0 ");
     read("consumed some t 0 2 p/2 ");
     history.transactions().client("p").excuse = excuse;
-    history.audit_is_complete();
-    Expectations expectations(scenario);
-    expectations.on_now([] { return Instant(); });
-    expectations.on_violation([](const Violation&) {});
-    HistoryChecks(scenario, history, expectations, {}).conclude();
-    std::string text;
-    for (const Violation& violation : expectations.violations())
-        text += violation.property + " ";
-    return text;
+    return violations_in(scenario, history);
 }
 
 TEST(LimitsOfExcusesTest, AConsumerMaySkipOnlyACommitThatHasLostItsAtomicityAndIsHidden) {
@@ -377,6 +383,113 @@ TEST(LimitsOfExcusesTest, TheAuditReadsEveryRecordBeforeAnOpenTransaction) {
     ASSERT_TRUE(bare.history.is_audited());
     EXPECT_EQ(bare.history.log().at(partition).size(), 1002U);
     EXPECT_EQ(bare.history.visible_log().at(partition).size(), 1001U);
+}
+
+// Gives a stopped broker a checkpoint whose recovery point lies beyond its log.
+std::string report_of_wrong_point(
+    const std::string& topic, const std::function<void(World&)>& also = [](World&) {}) {
+    const std::string text =
+        "cluster brokers b1 controllers c1 directories 2\ntopic t\n"
+        "load p produce t rate 10/s count 3\nat 1s stop b1 for 500ms\nend at 2s\n";
+    return report_with(text, 1400, [&](World& world) {
+        put_file(world,
+                 "b1",
+                 "data/recovery-point-offset-checkpoint",
+                 "0\n1\n" + topic + " 0 999\n");
+        also(world);
+    });
+}
+
+TEST(LimitsOfExcusesTest, OnlyTheRecoveryPointOfADeletedTopicIsNotJudged) {
+    const auto deleted_topic_in = [](const std::string& root) {
+        return [root](World& world) {
+            const std::string other = "version: 0\ntopic_id: b3RoZXItdG9waWMtaWQhIQ";
+            put_file(world, "b1", root + "/t-0/partition.metadata", other);
+        };
+    };
+    const auto objects = HasSubstr("the saved recovery point is 999");
+
+    EXPECT_THAT(report_of_wrong_point("t", deleted_topic_in("data")), testing::Not(objects));
+    EXPECT_THAT(report_of_wrong_point("t"), objects);
+    EXPECT_THAT(report_of_wrong_point("t", deleted_topic_in("data2")), objects);
+    EXPECT_THAT(report_of_wrong_point("__cluster_metadata"), objects);
+}
+
+// Both records were sent before their topic was deleted, and are stored in its successor.
+TEST(LimitsOfExcusesTest, DelayedRecordsMayBeReadAgainOnlyOnceForEachDeletion) {
+    const auto violations_after = [](int reading_count) {
+        const Scenario scenario = *parse_scenario(
+            "cluster brokers 1\ntopic t\nload p produce t\nload c consume t\nend at 1s\n",
+            "again");
+        History history;
+        history.journal().begin([] { return Instant(); });
+        history.promises().edit({"t", PartitionIndex(0)}).losses = {{LossReason::topic_deleted}};
+        history.consumer("c").fetches_by_name = true;
+        HistoryReader reader(history, "again");
+        EXPECT_TRUE(reader.line("producer p 2 idempotent"));
+        for (const int number : {0, 1}) {
+            history.set_key("p", number, {.topic = "t", .value = Bytes()});
+            EXPECT_TRUE(reader.line(fmt::format("acked p {0} t 0 {0}", number)));
+            EXPECT_TRUE(reader.line(fmt::format("log t 0 {0} p/{0} ", number)));
+        }
+        for (int i = 0; i < 2 * reading_count; ++i)
+            EXPECT_TRUE(reader.line(fmt::format("consumed c t 0 {0} p/{0} ", i % 2)));
+        return violations_in(scenario, history);
+    };
+
+    EXPECT_EQ(violations_after(2), "");
+    EXPECT_THAT(violations_after(3), HasSubstr("nonmonotonic-poll"));
+}
+
+TEST(LimitsOfExcusesTest, OnlyAFaultThatCanReachTheEnsembleExcusesAnExpiry) {
+    const auto report_during = [](const std::string& fault) {
+        return report_text(run_with_fault(
+            "mistake zk-timeouts-not-renewed\ncluster brokers 1 controllers 1 ensemble 3 "
+            "remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=100\n"
+            "topic t remote.storage.enable=true segment.ms=500\nload p produce t rate 2/s\n"
+            "load w1 present /workers session 1s\nload w2 present /workers session 1s\n"
+            "load w3 present /workers session 1s\nchaos at 0s " +
+            fault + " for 5s\nat 3s crash ensemble-leader for 1s\nend at 5s\n"));
+    };
+    const auto objects = HasSubstr("sessions-kept violated");
+
+    EXPECT_THAT(report_during("rare-path slow-apply every 1"), testing::Not(objects));
+    EXPECT_THAT(report_during("rare-path slow-apply every 1000"), objects);
+    EXPECT_THAT(report_during("rare-path early-retention every 1"), objects);
+    EXPECT_THAT(report_during("dead-store"), objects);
+}
+
+TEST(LimitsOfExcusesTest, OnlyALeaderWhoseClockIsBehindMayKeepAnExpiredZnode) {
+    BareCluster bare(
+        "cluster ensemble 3 extendedTypesEnabled=true\n"
+        "load x random /shop every 10ms varied\nend at 9s\n");
+    const auto ignore_all = [](const auto&...) {};
+    ZooKeeperChecks checks(bare.scenario,
+                           bare.cluster,
+                           bare.history,
+                           bare.sessions,
+                           Reporter(ignore_all, ignore_all));
+    bare.world.observe([&](const trace::Event& event) {
+        if (const auto jump = trace::decode<kinds::ClockJumped>(event))
+            checks.see(event.node, *jump);
+    });
+    const auto is_due_after_jump = [&](NodeId server, std::int64_t seconds) {
+        bare.world.inject(ClockJump{server, {}, Duration::seconds(seconds)});
+        std::vector<Chore> chores;
+        checks.list_chores(chores);
+        return std::ranges::count(chores,
+                                  "the ensemble does not delete /shop/brief",
+                                  &Chore::text) > 0;
+    };
+    bare.cluster.begin();
+    bare.world.run_for(Duration::seconds(2));
+    bare.cluster.finish_loads();
+    bare.world.run_for(Duration::seconds(2));
+    const NodeId leader = bare.cluster.ensemble().leader().value();
+
+    EXPECT_TRUE(is_due_after_jump(bare.cluster.ensemble().follower().value(), -60));
+    EXPECT_FALSE(is_due_after_jump(leader, -60));
+    EXPECT_TRUE(is_due_after_jump(leader, 120));
 }
 
 class MajoritiesTest : public testing::Test {
