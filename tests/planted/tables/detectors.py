@@ -19,6 +19,11 @@ MUTANTS = {
         "    effects_.has_role_changed = true;\n",
         "",
         "raft", "local-sanity"),
+    "a voter refuses a log that is exactly as new as its own": (
+        "core/raft/machine/votes.cpp",
+        "request.end} >= LogTail{",
+        "request.end} > LogTail{",
+        "ensemble.scenario", "ensemble-eventual-leader"),
     "recovery keeps only the records below the recovery point": (
         "core/storage/recovery/recovery_segment.cpp",
         "    if (!fits) return fmt::format(\"offset {} is outside this segment\", facts.base_offset);\n",

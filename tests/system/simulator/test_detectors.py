@@ -66,7 +66,7 @@ FULL = [
     (f"{SEARCHES}/queue", "share-letter-unsent", "dead-letters-exact"),
     (f"{SEARCHES}/quorum", "kraft-no-flush", "metadata-log-matching broker-epochs acked-topics-kept"),
     (f"{SEARCHES}/ensemble", "zab-ack-newleader-early",
-     "ensemble-leader-completeness ensemble-log-matching ensemble-eventual-leader"),
+     "ensemble-leader-completeness ensemble-log-matching"),
     (f"{SEARCHES}/votes", "vote-not-persisted",
      "ensemble-vote-once ensemble-election-safety ensemble-never-two-leaders-in-same-epoch"),
     (f"{SEARCHES}/replicas", "unclean-election",
