@@ -450,11 +450,17 @@ private:
         });
     }
 
+    // The controller takes a replica that leaves a failed directory for a new, empty one. So it
+    // must first hear of the replicas that have left before, or they would lose their place in the
+    // ELR. The scenario `moved-from-a-failed-directory` checks it.
     void report_failed(const Uuid& directory) {
         const metadata::ImagePtr now = image();
         const metadata::Broker* const self = now->find_broker(config_.node_id);
-        if (metadata::has_directory_ids(*now) && self != nullptr && !self->log_directories.empty())
-            return registrar_->report_failed(directory);
+        if (metadata::has_directory_ids(*now) && self != nullptr &&
+            !self->log_directories.empty()) {
+            const auto report = [this, directory] { registrar_->report_failed(directory); };
+            return assignments_ ? assignments_->await_moves(report) : report();
+        }
         lose({.subject = settings::log_dirs.key,
               .detail = "the broker has registered with a metadata.version below 3.7, so only its "
                         "end moves the leadership; remove the cause, then restart the broker"});

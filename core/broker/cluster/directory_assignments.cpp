@@ -187,6 +187,21 @@ void DirectoryAssignments::note_move(const replication::PartitionId& partition,
     if (has_had_another || moved_.contains(partition)) moved_[partition] = directory;
 }
 
+void DirectoryAssignments::await_moves(runtime::Task done) {
+    const auto is_pending = [this](const auto& move) { return wanted_.contains(move.first); };
+    if (std::ranges::none_of(moved_, is_pending)) return done();
+    waits_.push_back(std::move(done));
+    send();
+}
+
+void DirectoryAssignments::end_waits(std::size_t count) {
+    for (; count > 0; --count) {
+        runtime::Task done = std::move(waits_.front());
+        waits_.pop_front();
+        done();
+    }
+}
+
 // Suppose that a replica moves from A to B and back, and the controller resigns before the report
 // of B is committed. The image still shows A, so nothing seems to be left to report. The next
 // controller commits B, and would then keep this leader when A fails.
@@ -221,13 +236,19 @@ void DirectoryAssignments::send() {
         corrected_.erase(id);
         if (++count == replicas_per_request_max) break;
     }
-    if (count == 0) return send_later();
+    if (count == 0) return answered(true, waits_.size());
     is_asking_ = true;
-    // The response is ignored: the image shows what was assigned.
-    channel_.ask(std::move(request), gate_.wrap([this](const auto& /*response*/) {
-        is_asking_ = false;
-        send_later();
-    }));
+    auto done = [this, covered_count = waits_.size()](const auto& response) {
+        answered(response && response->error_code == protocol::WireError::none, covered_count);
+    };
+    channel_.ask(std::move(request), gate_.wrap(std::move(done)));
+}
+
+// A request ends only the waits that began before it. The image shows what it has assigned.
+void DirectoryAssignments::answered(bool is_accepted, std::size_t covered_count) {
+    is_asking_ = false;
+    if (is_accepted) end_waits(covered_count);
+    is_accepted && !waits_.empty() ? send() : send_later();
 }
 
 void DirectoryAssignments::send_later() {

@@ -12,6 +12,7 @@
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/log_directories.hpp"
 
+#include <deque>
 #include <map>
 #include <set>
 
@@ -45,6 +46,9 @@ public:
     // Has no effect on a partition without other replicas.
     void report_lost(const replication::PartitionId& partition);
 
+    // Calls `done` when the controller knows of the moves that have ended; at once if it does.
+    void await_moves(runtime::Task done);
+
     // Reports a replica again if a new image shows that an earlier report has replaced the last.
     void follow_image();
 
@@ -56,6 +60,8 @@ private:
     void report_all();
     void send();
     void send_later();
+    void answered(bool is_accepted, std::size_t covered_count);
+    void end_waits(std::size_t count);
 
     const runtime::Runtime& runtime_;
     ControllerChannel& channel_;
@@ -72,6 +78,7 @@ private:
     // The last directory of each replica that has had two. A request that has failed can still take
     // effect at any later time, because the requests of one broker epoch have no order.
     std::map<replication::PartitionId, Uuid> moved_;
+    std::deque<runtime::Task> waits_;  // from await_moves(), at most one for each directory
     bool is_asking_ = false;
     runtime::Timer retry_timer_;
     runtime::Gate gate_;
