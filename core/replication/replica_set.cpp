@@ -56,6 +56,13 @@ bool is_folder_of(const Topic& topic, const storage::FoundPartition& folder, Nod
     return is_needed && is_member(partition->replicas, self);
 }
 
+// True if another process has taken over the node.id of this one.
+bool is_replaced(const metadata::Image& image, const ReplicaOptions& options) {
+    const metadata::Broker* const registered = image.find_broker(options.node);
+    const Uuid& own = options.fetcher.incarnation;
+    return registered != nullptr && !own.is_zero() && registered->incarnation_id != own;
+}
+
 }  // namespace
 
 ReplicaSet::ReplicaSet(const runtime::Runtime& runtime,
@@ -167,7 +174,12 @@ void ReplicaSet::configure_topic(const Topic& topic) {
 }
 
 void ReplicaSet::assign_role(Replica& replica, const PartitionState& partition) {
-    if (partition.leader == options_.node) {
+    // The metadata names a leader only by its id. A replaced process would lead in the epoch of its
+    // successor, and acknowledge other records at the same offsets. It is elected in a later epoch
+    // if it registers again. The scenario `replaced-process-leads` checks it.
+    const bool is_successor = partition.leader == options_.node && is_replaced(*image_, options_);
+    const NodeId leader = is_successor ? no_node : partition.leader;
+    if (leader == options_.node) {
         std::vector<NodeId> offline = partition.replicas;
         std::erase_if(offline, [&](NodeId node) {
             return !metadata::is_in_offline_directory(*image_, partition, node);
@@ -181,7 +193,7 @@ void ReplicaSet::assign_role(Replica& replica, const PartitionState& partition) 
                              .offline = std::move(offline),
                              .eligible_leader_replicas = partition.eligible_leader_replicas});
     }
-    replica.follow({.leader = partition.leader,
+    replica.follow({.leader = leader,
                     .epoch = partition.leader_epoch,
                     .partition_epoch = partition.partition_epoch,
                     .self = options_.node,
