@@ -48,8 +48,12 @@ Expected<void, std::string> BatchFilter::decode(const BatchView& batch) {
 Expected<bool, std::string> BatchFilter::map(const log::BatchFacts& facts, ByteView bytes) {
     if (facts.base_offset >= end_) return false;
     CHECK(survey_ || !facts.is_transactional, "the outcome of the transaction is unknown");
-    if (!facts.is_control && plan_.producers.contains(facts.producer_id))
-        last_mapped_[facts.producer_id] = facts.last_offset;
+    // A marker of an epoch without batches makes the earlier batches obsolete, as a batch does.
+    if (const auto last = plan_.producers.find(facts.producer_id); last != plan_.producers.end()) {
+        const bool is_fence =
+            last->second.last_offset == no_offset && facts.producer_epoch == last->second.epoch;
+        if (!facts.is_control || is_fence) last_mapped_[facts.producer_id] = facts.last_offset;
+    }
     // If an aborted a=2 replaced the committed a=1, read_committed consumers would get neither. The
     // property `compaction-keeps-latest` checks it.
     if (facts.is_control || is_aborted(facts)) return true;

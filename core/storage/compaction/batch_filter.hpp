@@ -82,7 +82,7 @@ private:
     std::optional<WallTime> latest_horizon_;
     std::optional<LeaderEpoch> leader_epoch_;  // the epoch of the previous batch
     std::map<ProducerId, Transaction> transactions_;
-    std::map<ProducerId, Offset> last_mapped_;  // the last batch with records, by its last offset
+    std::map<ProducerId, Offset> last_mapped_;  // the last offset of each producer; see map()
     std::uint64_t decoded_bytes_ = 0;
 
     // These buffers belong to the current batch.

@@ -22,8 +22,8 @@ struct LastBatch {
     Offset last_offset = no_offset;  // no_offset: this epoch has only markers
     // The last sequence below the high watermark, if batches above it can still be truncated.
     std::optional<Sequence> committed = {};
-    // All batches that the state remembers can be truncated, so it does not show the last committed
-    // one. That can belong to an earlier epoch.
+    // All batches that the state remembers, or the marker that has begun the epoch, may be
+    // truncated. The last committed batch can then belong to an earlier epoch.
     bool is_committed_unknown = false;
 };
 

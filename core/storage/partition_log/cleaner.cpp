@@ -120,6 +120,9 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
         const auto batches = producer.batches();
         plan.producers[id] = {producer.epoch,
                               batches.empty() ? no_offset : batches.back().last_offset};
+        // The state does not show where a marker has raised the epoch.
+        if (batches.empty() && request.high_watermark < log_.log_end_)
+            plan.producers[id].is_committed_unknown = true;
         const auto uncommitted = std::ranges::find_if(batches, [&](const auto& batch) {
             return batch.last_offset >= request.high_watermark;
         });

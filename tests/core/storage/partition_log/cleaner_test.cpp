@@ -94,6 +94,25 @@ TEST_F(CleanerTest, KeepsTheLastCommittedHeaderOfAProducerWhoseNewEpochIsNotComm
     EXPECT_EQ(lab_.text(), "0:b=1 (2) 3:a=3 4:c=1");
 }
 
+TEST_F(CleanerTest, KeepsTheLastHeaderOfAProducerUntilTheMarkerOfItsNewEpochIsCommitted) {
+    lab_.write({.words = {"b=1"}});
+    lab_.write({.words = {"a=1"}, .producer = 10});
+    lab_.write({.words = {"a=2"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    segment({"a=3"});
+    lab_.write({.producer = 10, .marker = Kind::abort, .producer_epoch = 1});
+    lab_.high_watermark = Offset(5);
+    compact_after(0);
+    EXPECT_EQ(lab_.text(), "0:b=1 (2) 3:commit 4:a=3 5:abort");
+
+    segment({"a=4"});
+    lab_.write({.words = {"c=1"}});
+    lab_.high_watermark = Offset(7);
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "0:b=1 3:commit 5:abort 6:a=4 7:c=1");
+}
+
 TEST_F(CleanerTest, RemovesATombstoneAtItsHorizonEvenIfNothingIsAppended) {
     segment({"a=1", "a", "b=1"});
     compact_after(5000);
