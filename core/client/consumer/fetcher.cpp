@@ -254,40 +254,56 @@ void Consumer::Fetcher::want_metadata() {
 void Consumer::Fetcher::look_up(NodeId leader,
                                 const TopicPartition& partition,
                                 Position& position) {
+    const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
+    const Asked asked{partition, position.generation, leader, epoch};
+    position.is_asked = true;
+    // A leader that has restarted can be its own successor, with an earlier log start. It rejects
+    // our epoch (KIP-320), so looked_up() learns of the change.
+    list_offset(asked,
+                timestamp_of(*position.looking_for),
+                position.refusal ? epoch : no_leader_epoch,
+                [this, asked](std::optional<Offset> offset) { looked_up(asked, offset); });
+}
+
+// `done` gets no offset if the request has failed.
+void Consumer::Fetcher::list_offset(const Asked& asked,
+                                    std::int64_t timestamp,
+                                    LeaderEpoch current_epoch,
+                                    UniqueFunction<void(std::optional<Offset>)> done) {
     protocol::ListOffsetsRequest request;
     request.replica_id = no_node;
     request.isolation_level = config_.isolation;
     request.timeout_ms =
         static_cast<std::int32_t>(cluster_.config().request_timeout.milliseconds());
     protocol::ListOffsetsRequest::Partition asked_for;
-    asked_for.partition_index = partition.partition;
-    asked_for.timestamp = timestamp_of(*position.looking_for);
-    const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
-    // A leader that has restarted can be its own successor, with an earlier log start. It rejects
-    // our epoch (KIP-320), so looked_up() learns of the change.
-    if (position.refusal) asked_for.current_leader_epoch = epoch;
-    request.topics.push_back({.name = partition.topic, .partitions = {asked_for}});
-    position.is_asked = true;
+    asked_for.partition_index = asked.partition.partition;
+    asked_for.timestamp = timestamp;
+    asked_for.current_leader_epoch = current_epoch;
+    request.topics.push_back({.name = asked.partition.topic, .partitions = {asked_for}});
+    auto answered = [done = std::move(done)](const OffsetsAnswer& answer) mutable {
+        const bool is_whole = answer && answer->response.topics.size() == 1 &&
+                              answer->response.topics.front().partitions.size() == 1;
+        if (!is_whole) return done(std::nullopt);
+        const auto& found = answer->response.topics.front().partitions.front();
+        if (found.error_code != protocol::WireError::none) return done(std::nullopt);
+        done(found.offset);
+    };
     cluster_.send<protocol::ListOffsetsResponse>(
-        leader,
+        asked.leader,
         std::move(request),
         rpc::SendOptions{.timeout = cluster_.config().request_timeout},
-        gate_.wrap([this, asked = Asked{partition, position.generation, leader, epoch}](
-                       const OffsetsAnswer& answer) { looked_up(asked, answer); }));
+        gate_.wrap(std::move(answered)));
 }
 
-void Consumer::Fetcher::looked_up(const Asked& asked, const OffsetsAnswer& answer) {
+void Consumer::Fetcher::looked_up(const Asked& asked, std::optional<Offset> found) {
     Position* const position = find(asked);
     if (position == nullptr) return;
     position->is_asked = false;
-    const bool is_whole = answer && answer->response.topics.size() == 1 &&
-                          answer->response.topics.front().partitions.size() == 1;
-    if (!is_whole || answer->response.topics.front().partitions.front().error_code !=
-                         protocol::WireError::none) {
+    if (!found) {
         again_later(*position);
         return want_metadata();
     }
-    const Offset offset = answer->response.topics.front().partitions.front().offset;
+    const Offset offset = *found;
     if (offset < Offset{0}) {  // no record has such a late timestamp: start at the end
         position->looking_for = Latest{};
         return pump_soon();
@@ -453,6 +469,7 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
 // would wait for ever. So the next refusal counts if no broker knows of a later leader.
 void Consumer::Fetcher::confirm_leader(const Asked& asked, Position& position) {
     if (std::exchange(position.is_confirming, true)) return;
+    if (position.fetched_epoch == unknown_epoch) confirm_deletion(asked);
     auto done = [this, asked, doubted = position.fetched_epoch](bool is_confirmed) {
         Position* const found = find(asked);
         if (found == nullptr) return;
@@ -462,6 +479,17 @@ void Consumer::Fetcher::confirm_leader(const Asked& asked, Position& position) {
     };
     cluster_.confirm({asked.partition, asked.leader, asked.leader_epoch},
                      gate_.wrap(std::move(done)));
+}
+
+// An offset below the leader's log start is deleted, so it does not show that the leader is behind.
+// Its reset must not wait for other brokers, because this client may never reach one of them.
+void Consumer::Fetcher::confirm_deletion(const Asked& asked) {
+    auto done = [this, asked](std::optional<Offset> log_start) {
+        Position* const found = find(asked);
+        if (found != nullptr && found->fetched_epoch == unknown_epoch && log_start > found->fetched)
+            found->fetched_epoch = no_leader_epoch;
+    };
+    list_offset(asked, protocol::earliest_timestamp, asked.leader_epoch, std::move(done));
 }
 
 void Consumer::Fetcher::out_of_range(const TopicPartition& partition, Position& position) {

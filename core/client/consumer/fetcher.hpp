@@ -144,13 +144,18 @@ private:
     bool may_fetch(const Position& position) const;
 
     void look_up(NodeId leader, const TopicPartition& partition, Position& position);
-    void looked_up(const Asked& asked, const OffsetsAnswer& answer);
+    void looked_up(const Asked& asked, std::optional<Offset> found);
     void fetch(NodeId leader, const std::vector<Positions::iterator>& partitions);
     void fetched(NodeId leader, const std::vector<Asked>& asked, const FetchAnswer& answer);
     void take_topic(const protocol::FetchResponse::Topic& topic,
                     std::map<TopicPartition, Asked>& open);
     void take(const Asked& asked, const protocol::FetchResponse::Partition& answer);
     void confirm_leader(const Asked& asked, Position& position);
+    void confirm_deletion(const Asked& asked);
+    void list_offset(const Asked& asked,
+                     std::int64_t timestamp,
+                     LeaderEpoch current_epoch,
+                     UniqueFunction<void(std::optional<Offset>)> done);
     void out_of_range(const TopicPartition& partition, Position& position);
     Position* find(const Asked& asked);
     void again_later(Position& position);

@@ -193,6 +193,16 @@ TEST_F(TwoBrokersTest, KeepsItsPositionWhileABrokerCannotConfirmTheLeader) {
     expect_to_stay_at_20();
 }
 
+TEST_F(TwoBrokersTest, ResetsADeletedOffsetWhileAnotherBrokerIsUnreachable) {
+    second_server_.reset();
+    broker_.logs[0].start = 5;
+    make({.out_of_range = OutOfRange::earliest});
+
+    consumer_->add({partition_, Offset{3}});
+
+    EXPECT_EQ(take(5), numbers(5, 10));
+}
+
 TEST_F(TwoBrokersTest, ResetsADeletedOffsetWithoutEpochs) {
     hide_epochs();
     broker_.logs[0].start = 5;
