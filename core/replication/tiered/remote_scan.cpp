@@ -19,12 +19,12 @@ constexpr std::size_t blocks_ahead = 3;
 constexpr std::size_t remote_read_bytes_max = 4 << 20;  // unless one batch is larger
 
 // A fixed small size would need so many calls of the store that a large segment times out.
-std::uint64_t block_bytes_for(const RemoteSegment& segment, const runtime::Runtime& runtime) {
+std::size_t block_bytes_for(const RemoteSegment& segment, const runtime::Runtime& runtime) {
     constexpr std::uint64_t forced_block_count = 6;
     const auto size = static_cast<std::uint64_t>(segment.size_bytes);
     if (size >= usual_block_bytes || !is_forced(runtime, runtime::RarePath::small_store_blocks))
         return usual_block_bytes;
-    return size / forced_block_count + 1;
+    return static_cast<std::size_t>(size / forced_block_count + 1);
 }
 
 // Returns the last entry of an index whose leading number, a T, is at most `limit`, or nullptr

@@ -66,11 +66,11 @@ private:
     std::size_t span_ = 0;
     std::size_t aborted_span_ = 0;
     log::AbortedSearch aborted_;
-    std::string object_;             // the key that was requested last
-    Offset sought_;                  // the scan of the segment begins at or before it
-    Offset scanned_end_;             // where the previous batch ends
-    std::uint64_t position_ = 0;     // in the segment, after `partial_`
-    std::uint64_t block_bytes_ = 0;  // the segment is read in ranges of this size
+    std::string object_;           // the key that was requested last
+    Offset sought_;                // the scan of the segment begins at or before it
+    Offset scanned_end_;           // where the previous batch ends
+    std::uint64_t position_ = 0;   // in the segment, after `partial_`
+    std::size_t block_bytes_ = 0;  // the segment is read in ranges of this size
     bool is_at_index_entry_ = false;
     Payload partial_;  // the start of a batch that continues in the next block
     std::size_t partial_bytes_needed_ = 0;
