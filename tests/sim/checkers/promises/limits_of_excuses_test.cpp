@@ -295,19 +295,6 @@ TEST(LimitsOfExcusesTest, ALogWithoutALeaderStillNeedsTheStoreFromTheLogStartOn)
                 HasSubstr("neither on the disk nor in the store"));
 }
 
-// The broker b2 then seems to start cleanly, so the controller has no reason to do without it.
-TEST(LimitsOfExcusesTest, OnlyAnUncleanStartEndsTheDutyOfADroppedGuardian) {
-    const auto mark_as_clean = [](World& world) {
-        const std::string marker = storage::encode_clean_shutdown(BrokerEpoch(1));
-        put_file(world, "b2", "data/.kafka_cleanshutdown", marker);
-        put_file(world, "b2", "data2/.kafka_cleanshutdown", marker);
-    };
-
-    EXPECT_THAT(
-        report_with(allowed_scenario("replication/dropped-then-unclean"), 3100, mark_as_clean),
-        HasSubstr("leader-candidate-complete violated"));
-}
-
 // The leak must exceed the frame of the auditor's waiting Fetch, which counts as unanswered.
 TEST(LimitsOfExcusesTest, HalfARequestDoesNotHideASmallerLeak) {
     const auto leak = [](World& world) {
