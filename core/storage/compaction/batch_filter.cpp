@@ -159,11 +159,12 @@ bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
     const LastBatch& last = found->second;
     if (facts.producer_epoch == last.epoch && log::last_sequence(facts) == last.committed)
         return true;
-    // The last committed batch is then the last mapped one, or lies beyond this pass. If no batch
-    // of the producer is mapped, it can be any of the older ones.
-    if (last.is_committed_unknown && !facts.is_control) {
+    // The last committed batch is then the last mapped one, or lies beyond this pass. A marker
+    // after it can have the last committed epoch. If no batch of the producer is mapped, any of the
+    // older batches and markers can be the last one.
+    if (last.is_committed_unknown) {
         const auto mapped = last_mapped_.find(facts.producer_id);
-        return mapped == last_mapped_.end() || mapped->second == facts.last_offset;
+        if (mapped == last_mapped_.end() || mapped->second <= facts.last_offset) return true;
     }
     if (last.last_offset != no_offset) return facts.last_offset == last.last_offset;
     return facts.is_control && facts.producer_epoch == last.epoch;

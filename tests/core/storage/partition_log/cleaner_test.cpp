@@ -113,6 +113,31 @@ TEST_F(CleanerTest, KeepsTheLastHeaderOfAProducerUntilTheMarkerOfItsNewEpochIsCo
     EXPECT_EQ(lab_.text(), "0:b=1 3:commit 5:abort 6:a=4 7:c=1");
 }
 
+// After the truncation, only that marker fences epoch 0 on a replica that copies the log.
+TEST_F(CleanerTest, KeepsTheLastCommittedMarkerOfAProducerUntilALaterBatchIsCommitted) {
+    lab_.write({.words = {"b=1"}});
+    lab_.write({.words = {"a=1"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::abort, .producer_epoch = 1});
+    segment({"a=2"});
+    compact_after(0);
+    segment({"a=3"});
+    lab_.write({.words = {"c=1"}, .producer = 10, .producer_epoch = 2});
+    lab_.high_watermark = Offset(5);
+    compact_after(0);
+    compact_after(1000);
+    EXPECT_EQ(lab_.text(), "0:b=1 2:abort 4:a=3 5:c=1");
+
+    lab_.write({.producer = 10, .marker = Kind::commit, .producer_epoch = 2});
+    lab_.roll();
+    lab_.write({.words = {"d=1"}, .producer = 10, .producer_epoch = 3});
+    lab_.high_watermark = Offset(7);
+    compact_after(0);
+    lab_.high_watermark.reset();
+    compact_after(1000);
+
+    EXPECT_EQ(lab_.text(), "0:b=1 4:a=3 5:c=1 6:commit 7:d=1");
+}
+
 TEST_F(CleanerTest, RemovesATombstoneAtItsHorizonEvenIfNothingIsAppended) {
     segment({"a=1", "a", "b=1"});
     compact_after(5000);
