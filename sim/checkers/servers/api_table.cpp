@@ -272,7 +272,7 @@ void add_transaction_apis(Table& t) {
           {unknown_topic_or_partition, operation_not_attempted})
         .echoes(Echo::partitions).waits(waits_for_coordinator_log).checks(check_add_partitions);
     t.add(api<protocol::AddOffsetsToTxnRequest>, of_transactions)
-        .waits(waits_for_coordinator_log).checks(check_add_offsets);
+        .waits(add_offsets_waits).checks(check_add_offsets);
     t.add(api<protocol::EndTxnRequest>, of_transactions)
         .waits(end_transaction_waits).checks(check_end_transaction);
     t.add(api<protocol::TxnOffsetCommitRequest>, of_transactions,

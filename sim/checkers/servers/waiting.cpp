@@ -3,6 +3,7 @@
 #include "core/broker/cluster/producer_ids.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/config/settings/transactions.hpp"
+#include "core/coordinator/group/driver/service.hpp"
 #include "core/protocol/messages/groups/join_group.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
@@ -95,6 +96,12 @@ bool waits_for_coordinator_log(const Unanswered& request) {
     return std::ranges::any_of(request.server.coordinators, [&](const auto& entry) {
         return leads_uncommitted_records(&request.server.replicas.at(entry.first));
     });
+}
+
+bool add_offsets_waits(const Unanswered& request) {
+    const broker::Reactor& first = request.server.program.reactor(0);
+    return waits_for_coordinator_log(request) ||
+           (first.is_ready() && first.image().find_topic(coordinator::offsets_topic) == nullptr);
 }
 
 // From version 5 on, each end raises the epoch, and the producer gets a new id after the last one

@@ -22,6 +22,9 @@ bool never_waits(const Unanswered& request);
 // A coordinator waits until its records are committed.
 bool waits_for_coordinator_log(const Unanswered& request);
 
+// AddOffsetsToTxn also waits for the creation of __consumer_offsets.
+bool add_offsets_waits(const Unanswered& request);
+
 // The end of a transaction also waits for a new producer id, if it uses up the epochs.
 bool end_transaction_waits(const Unanswered& request);
 

@@ -5,6 +5,7 @@
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
 #include "core/protocol/messages/topics/delete_topics.hpp"
+#include "core/protocol/messages/transactions/add_offsets_to_txn.hpp"
 #include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"
 #include "core/protocol/messages/transactions/describe_transactions.hpp"
 #include "core/protocol/messages/transactions/end_txn.hpp"
@@ -259,6 +260,19 @@ TEST(TransactionClusterTest, CompletesATransactionWhoseTopicWasDeleted) {
     cluster.end(true);
 
     cluster.await_state("CompleteCommit");
+}
+
+// KafkaJS does not repeat this request.
+TEST(TransactionClusterTest, TheFirstAddOffsetsToTxnOfAClusterSucceeds) {
+    TransactionCluster cluster;
+    cluster.init();
+
+    const auto added =
+        cluster.send(cluster.coordinator(),
+                     protocol::AddOffsetsToTxnRequest{"t", cluster.id, cluster.epoch, "g"});
+
+    ASSERT_TRUE(added);
+    EXPECT_EQ(added->error_code, WireError::none);
 }
 
 TEST(TransactionClusterTest, ListsTheIdsThatPassAllFilters) {
