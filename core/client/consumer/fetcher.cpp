@@ -401,7 +401,7 @@ void Consumer::Fetcher::take_topic(const protocol::FetchResponse::Topic& topic,
         if (position != nullptr && has_topic) {
             position->is_read_by_id = known != nullptr;
             std::erase_if(position->bookmarks,
-                          [&](const Bookmark& one) { return one.topic_id == position->topic_id; });
+                          [&](const Bookmark& old) { return old.topic_id == position->topic_id; });
         }
         take(one->second, partition);
         open.erase(one);
