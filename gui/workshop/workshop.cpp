@@ -33,16 +33,16 @@ Layer layer_of(const workshop::Script& script) {
     return layer == sim::StageLayer::replicas ? Layer::replicas : Layer::protocol;
 }
 
-// What stays on the screen while the run catches up.
-struct LastPicture {
-    StageModel model;
-    std::vector<Moment> moments;
-    std::optional<Narration> narration;
-};
-
 }  // namespace
 
 struct Workshop::Parts {
+    // What stays on the screen while the run catches up.
+    struct LastPicture {
+        StageModel model;
+        std::vector<Moment> moments;
+        std::optional<Narration> narration;
+    };
+
     explicit Parts(const workshop::Script& script)
         : history(script, script.last_move_time()), layer(layer_of(script)) {
         passes_stops = !script.moves.empty();
