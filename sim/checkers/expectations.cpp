@@ -321,7 +321,13 @@ std::string Expectations::summary(const std::string& limit) const {
                            met == 1 ? "" : "s");
     }
     if (!limit.empty()) out += (out.empty() ? "" : ", but ") + limit;
-    if (out.empty()) out = "no promise was broken";
+    if (out.empty()) {
+        out = "no promise was broken";
+        const std::vector<PropertyResult> all = results();
+        const auto allowed = std::ranges::find(all, Standing::allowed, &PropertyResult::standing);
+        if (allowed != all.end())
+            out += fmt::format(", but {}, as Kafka allows", allowed->property->violated);
+    }
     for (const Waiver& waiver : scenario_.waivers)
         out += fmt::format("; {} is waived: {}", waiver.name, waiver.reason);
     return out;

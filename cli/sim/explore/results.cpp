@@ -230,9 +230,11 @@ std::string Summary::text_of(const Finding& finding) {
         if (!shape.empty()) shapes.push_back(&group);
     }
     std::ranges::stable_sort(shapes, std::greater(), &Group::count);
+    if (!shapes.empty())
+        text += "  by shape, which is the last fault and the last change after it:\n";
     for (std::size_t i = 0; i < std::min(shapes.size(), shown_shapes_max); ++i) {
         const RunResult& run = shapes[i]->first;
-        text += fmt::format("  {} after {}; the first: {}seed {}{}\n",
+        text += fmt::format("    {} after {}; the first: {}seed {}{}\n",
                             counted(shapes[i]->count, "run"),
                             run.shape,
                             run.is_generated() ? "" : run.key.strategy + " ",
@@ -241,7 +243,7 @@ std::string Summary::text_of(const Finding& finding) {
     }
     if (shapes.size() > shown_shapes_max)
         text +=
-            fmt::format("  … and {}\n", counted(shapes.size() - shown_shapes_max, "other shape"));
+            fmt::format("    … and {}\n", counted(shapes.size() - shown_shapes_max, "other shape"));
     if (!finding.file.empty())
         return text + fmt::format("  run it: {} sim run {}\n", program_name(), finding.file);
     if (first.is_generated())

@@ -2,6 +2,8 @@
 
 #include "core/trace/kinds/metadata.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -17,6 +19,15 @@ constexpr std::int64_t staged_bytes = 100;
 
 Offset end_of(const StagedLog& log) {
     return log.batches.empty() ? log.start : log.batches.back().last + 1;
+}
+
+// The offset from which `now` lacks batches of `before`, or else the end of `before`.
+Offset end_of_kept(const StagedLog& before, const StagedLog& now) {
+    for (const StoredBatch& batch : before.batches) {
+        if (batch.last >= now.start && std::ranges::count(now.batches, batch) == 0)
+            return batch.base;
+    }
+    return end_of(before);
 }
 
 }  // namespace
@@ -72,6 +83,10 @@ void Stage::show(const std::vector<StagedNode>& nodes, trace::CrashSort how) {
             StagedLog earlier = found == before.logs.end() ? StagedLog() : *found;
             if (!before.is_up || found == before.logs.end()) {
                 earlier = {.batches = earlier.batches, .start = earlier.start};
+                // What the process lacks at its start was lost in the crash, and not truncated.
+                const Offset kept_end = end_of_kept(earlier, log);
+                std::erase_if(earlier.batches,
+                              [&](const auto& one) { return one.base >= kept_end; });
                 emit(node.id,
                      kinds::LogOpened{log.topic, log.partition, earlier.start, end_of(earlier)});
             }
@@ -100,11 +115,7 @@ void Stage::show_process(const StagedNode& before, const StagedNode& now, trace:
 }
 
 void Stage::show_batches(NodeId node, const StagedLog& before, const StagedLog& now) {
-    Offset kept_end = end_of(before);
-    for (const StoredBatch& batch : before.batches) {
-        const bool is_kept = batch.last < now.start || std::ranges::count(now.batches, batch) > 0;
-        if (!is_kept) kept_end = std::min(kept_end, batch.base);
-    }
+    const Offset kept_end = end_of_kept(before, now);
     if (kept_end < end_of(before))
         emit(node, kinds::LogTruncated{now.topic, now.partition, kept_end, 0});
     for (const StoredBatch& batch : now.batches) {
@@ -156,7 +167,7 @@ void Stage::judge(const std::optional<Finding>& finding) {
     const std::string summary = Phrase{finding->property->violated, {}}.packed();
     verdict_ = {false, name + " is violated", name, summary};
     emit(no_node, kinds::InvariantViolated{name, finding->text, name, summary});
-    say("here a rule breaks: " + finding->text);
+    say(fmt::format("the property {} is violated: {}", name, finding->text));
 }
 
 Expected<void, IoError> Stage::finish() {

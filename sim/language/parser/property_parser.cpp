@@ -20,6 +20,9 @@ namespace {
 template <typename T>
 using Read = Expected<T, InputError>;
 
+constexpr std::array direct_simulations{
+    Simulation::raft, Simulation::partitions, Simulation::zookeeper};
+
 // A property about one partition, as a sentence. "*" stands for the partition.
 struct Sentence {
     const Property& property;
@@ -64,6 +67,26 @@ std::vector<std::string> names_after_always(bool has_no) {
     return names;
 }
 
+// Takes one of `names`. They are too many for an error to list.
+Read<std::string> take_property(TokenReader& line, const std::vector<std::string>& names) {
+    for (const std::string& name : names) {
+        if (line.skip(name)) return name;
+    }
+    InputError error = line.error("a property from 'glasslog reference properties'", names);
+    const std::string& word = line.peek().text;
+    const auto has_word = [&word](Simulation simulation) {
+        return std::ranges::count(property_names(simulation), word) > 0;
+    };
+    if (word == property::history.name) {
+        error.hint = "name one of its anomalies, or write the line 'history kafka'";
+    } else if (has_word(Simulation::scenario)) {
+        error.hint = fmt::format("write 'always {}{}'", is_anomaly(word) ? "no " : "", word);
+    } else if (std::ranges::any_of(direct_simulations, has_word)) {
+        error.hint = "only 'glasslog sim direct' checks this one";
+    }
+    return Unexpected{std::move(error)};
+}
+
 std::vector<std::string> marked_events() {
     std::vector<std::string> events = event_words();
     events.emplace_back(unclean_election_word);
@@ -95,10 +118,10 @@ Read<Always> take_always(TokenReader& line, const Vocabulary& words) {
         return begins_sentence(line, one.words);
     });
     if (line.skip("no")) {
-        always.name = TRY(line.take_one_of(names_after_always(true)));
+        always.name = TRY(take_property(line, names_after_always(true)));
         always.subject = TRY(take_owner(line, always.name, words));
     } else if (sentence == sentences.end()) {
-        always.name = TRY(line.take_one_of(names_after_always(false)));
+        always.name = TRY(take_property(line, names_after_always(false)));
     } else {
         always.name = sentence->property.name;
         always.subject = TRY(take_sentence(line, sentence->words, words));
@@ -117,7 +140,7 @@ Read<Always> take_history(TokenReader& line) {
 Read<Waiver> take_waiver(TokenReader& line) {
     Waiver waiver;
     waiver.place = line.place();
-    waiver.name = TRY(line.take_one_of(property_names(Simulation::scenario)));
+    waiver.name = TRY(take_property(line, property_names(Simulation::scenario)));
     const TextPlace place = line.place();
     if (!line.is_at_end()) waiver.reason = TRY(line.take_text());
     if (waiver.reason.find_first_not_of(' ') != std::string::npos) return waiver;
@@ -187,7 +210,7 @@ Read<void> take_expect(TokenReader& line, const Vocabulary& words, std::vector<E
     if (line.skip("violation")) {
         std::vector<std::string> names = property_names(Simulation::scenario);
         std::erase(names, property::history.name);
-        ExpectViolation violation{TRY(line.take_one_of(names)), place};
+        ExpectViolation violation{TRY(take_property(line, names)), place};
         if (is_anomaly(violation.name))
             violation.load = TRY(take_owner(line, violation.name, words));
         expects.emplace_back(std::move(violation));

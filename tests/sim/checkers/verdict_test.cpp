@@ -51,6 +51,16 @@ TEST(VerdictTest, ChecksAPropertyThatNoLineNames) {
     EXPECT_EQ(result_of(report, property::high_watermark_sound).standing, Standing::violated);
 }
 
+TEST(VerdictTest, SaysWhatWasBrokenAsKafkaAllows) {
+    const RunReport report = run(one_broker +
+                                 "disk crash-model lose-unsynced\n"
+                                 "load p1 produce orders rate 20/s\n"
+                                 "at 1s power-loss b1 for 200ms\nend at 3s");
+
+    EXPECT_EQ(report.code, RunCode::holds);
+    EXPECT_THAT(report.verdict, HasSubstr("lost, as Kafka allows"));
+}
+
 TEST(VerdictTest, TellsHeldFromNeverExercisedAndNotApplicable) {
     const RunReport report = run(one_producer + "topic idle\nload c1 consume idle\n");
 

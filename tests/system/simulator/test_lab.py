@@ -101,6 +101,16 @@ def test_a_copy_of_the_program_needs_no_other_file(terminal, tmp_path, flag):
     assert "exists already" in alone(f"sim lab mine.cpp {flag}", code=2)
 
 
+def test_records_that_a_power_loss_took_are_not_shown_as_truncated(terminal):
+    terminal(f"sim lab {EXAMPLES}/last-leader.cpp --trace lost.trace", code=1)
+
+    events = terminal("sim trace show lost.trace")
+
+    assert "how=power" in events
+    assert "log_truncated" not in events
+    assert "The property leader-completeness is violated" in events
+
+
 def test_rapidcheck_draws_the_steps(terminal):
     output = terminal("sim lab --link rapidcheck", EXAMPLES / "with-rapidcheck.cpp", code=1,
                       env={**os.environ, "RC_PARAMS": "seed=1"})
