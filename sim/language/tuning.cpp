@@ -26,6 +26,7 @@ constexpr auto version_words = [] {
 
 constexpr std::string_view codec_words[]{"none", "gzip", "snappy", "lz4", "zstd"};
 constexpr std::string_view subscription_words[]{"name", "pattern"};
+constexpr std::string_view timestamp_words[]{"all", "some", "none"};
 
 constexpr TuningOption tuning_table[]{
     {.key = "versions", .word = &Tuning::versions, .choices = version_words},
@@ -58,6 +59,10 @@ constexpr TuningOption tuning_table[]{
      .time = &Tuning::time_jitter,
      .legal = {0, year_ms},
      .drawn = {1, 60'000}},
+    {.key = "timestamps",
+     .audience = Audience::producers,
+     .word = &Tuning::timestamps,
+     .choices = timestamp_words},
     {.key = "pause",
      .audience = Audience::applications,
      .time = &Tuning::pause,

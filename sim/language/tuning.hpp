@@ -22,6 +22,7 @@ struct Tuning {
     std::string versions;  // one of client_releases(), or random_versions
     std::string compression;
     std::string subscribe;
+    std::string timestamps;
     std::int64_t batch_bytes = 0;
     std::int64_t size_bytes_max = 0;
     std::int64_t burst_count = 0;

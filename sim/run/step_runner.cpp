@@ -1,14 +1,17 @@
 #include "sim/run/step_runner.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/metadata/configs/configs.hpp"
 #include "core/trace/log.hpp"
 #include "sim/checkers/conditions/condition_table.hpp"
 #include "sim/language/parser/step_parser.hpp"
+#include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace glasslog::sim {
@@ -19,6 +22,23 @@ namespace {
 constexpr std::size_t open_changes_max = 1'000;
 
 constexpr Duration look_again = Duration::milliseconds(5);  // while a node stops in order
+
+constexpr const char* topics_are_missing = "the topics of the scenario are still being created";
+
+// True if the controller would refuse to create one of the topics after the step. The retention of
+// a tiered topic must fit the defaults of the brokers (KIP-405).
+bool prevents_creation(const SetBrokerStep& step,
+                       Scenario setup,
+                       std::span<const TopicSpec> topics) {
+    change_setup(setup, step);
+    const metadata::Image image;
+    const broker::Properties file = server_properties(setup, setup.brokers.front());
+    return std::ranges::any_of(topics, [&](const TopicSpec& topic) {
+        const metadata::ConfigValues values(topic.configs.begin(), topic.configs.end());
+        return metadata::tiering_complaint({image, file, NodeId(1)}, {topic.name, {}, values})
+            .has_value();
+    });
+}
 
 // This is the only name that stands for several nodes: "followers(orders-0)".
 constexpr std::string_view followers_of = "followers(";
@@ -238,33 +258,35 @@ std::optional<std::string> StepRunner::change_refusal(const Step& step) {
         return "too many changes wait for the cluster";
     };
     return std::visit(
-        overloaded{[&](const SendStep& s) -> Refusal {
-                       if (cluster_.waits_for_topics(s.producer)) return std::nullopt;
-                       const auto state =
-                           unmet_need(NodeNeed::running_not_paused, *node_of(s.producer));
-                       return state ? Refusal(s.producer + " " + *state) : std::nullopt;
-                   },
-                   [&](const GrowStep& s) -> Refusal {
-                       const std::int32_t count = find_topic(setup, s.topic)->partitions;
-                       if (!cluster_.is_workshop() || s.partitions > count) return std::nullopt;
-                       return fmt::format("{} already has {} partitions", s.topic, count);
-                   },
-                   [&](const RemoveStep& s) -> Refusal {
-                       const bool is_broker = std::ranges::count(setup.brokers, s.name) > 0;
-                       const bool is_needed =
-                           std::ranges::any_of(scenario_.topics, [&](const auto& topic) {
-                               return topic.replicas >= std::ssize(setup.brokers);
-                           });
-                       if (!is_broker || !is_needed || cluster_.are_topics_created())
-                           return std::nullopt;
-                       return "the topics of the scenario are still being created";
-                   },
-                   [&](const SeekStep& s) { return seek_refusal(s); },
-                   [&](const AdminStep&) { return queue_refusal(); },
-                   [&](const SetTopicStep&) { return queue_refusal(); },
-                   [&](const SetBrokerStep&) { return queue_refusal(); },
-                   [&](const SpreadStep&) { return queue_refusal(); },
-                   [](const auto&) { return Refusal(); }},
+        overloaded{
+            [&](const SendStep& s) -> Refusal {
+                if (cluster_.waits_for_topics(s.producer)) return std::nullopt;
+                const auto state = unmet_need(NodeNeed::running_not_paused, *node_of(s.producer));
+                return state ? Refusal(s.producer + " " + *state) : std::nullopt;
+            },
+            [&](const GrowStep& s) -> Refusal {
+                const std::int32_t count = find_topic(setup, s.topic)->partitions;
+                if (!cluster_.is_workshop() || s.partitions > count) return std::nullopt;
+                return fmt::format("{} already has {} partitions", s.topic, count);
+            },
+            [&](const RemoveStep& s) -> Refusal {
+                const bool is_broker = std::ranges::count(setup.brokers, s.name) > 0;
+                const bool is_needed = std::ranges::any_of(
+                    scenario_.topics,
+                    [&](const auto& topic) { return topic.replicas >= std::ssize(setup.brokers); });
+                if (!is_broker || !is_needed || cluster_.are_topics_created()) return std::nullopt;
+                return topics_are_missing;
+            },
+            [&](const SeekStep& s) { return seek_refusal(s); },
+            [&](const AdminStep&) { return queue_refusal(); },
+            [&](const SetTopicStep&) { return queue_refusal(); },
+            [&](const SetBrokerStep& s) -> Refusal {
+                if (!cluster_.are_topics_created() && prevents_creation(s, setup, scenario_.topics))
+                    return topics_are_missing;
+                return queue_refusal();
+            },
+            [&](const SpreadStep&) { return queue_refusal(); },
+            [](const auto&) { return Refusal(); }},
         step);
 }
 

@@ -45,6 +45,12 @@ void vary(const runtime::Runtime& runtime,
                                           tuning.size_bytes_max);
         record.value = record_value(load.client, number, static_cast<std::size_t>(size));
     }
+    if (tuning.timestamps == "none" ||
+        (tuning.timestamps == "some" &&
+         runtime.random.draw("no timestamp", load.client) % 2 == 0)) {
+        record.timestamp = WallTime::from_milliseconds(-1);  // as the protocol writes "none"
+        return;
+    }
     if (tuning.time_shift == Duration() && tuning.time_jitter == Duration()) return;
     const std::int64_t jitter_ms = tuning.time_jitter.milliseconds();
     const std::int64_t drawn_ms =
