@@ -1,6 +1,7 @@
 // The APIs of transactions that partitions and group coordinators handle: WriteTxnMarkers,
 // DescribeProducers, TxnOffsetCommit.
 
+#include "core/broker/handlers/coordinator_wait.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/scatter.hpp"
 #include "core/broker/verifier.hpp"
@@ -10,6 +11,7 @@
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/protocol/messages/transactions/write_txn_markers.hpp"
 
+#include <optional>
 #include <set>
 
 namespace glasslog::broker {
@@ -208,9 +210,22 @@ Version as_offset_commit(Version version) {
 struct CommitPart {
     PendingWrite write;
     coordinator::Request request;
+    bool may_wait = false;
 };
 
-void commit_offsets(Reactor& there, CommitPart part, AnswerDone<coordinator::Response> done) {
+// Empty if the coordinator is starting, and the request has had no effect.
+using CommitAnswer = std::optional<coordinator::Response>;
+
+// True until this reactor learns of the partition, and while it leads it but has not loaded it.
+bool is_coordinator_starting(Reactor& there, const PartitionId& id) {
+    const metadata::PartitionState* const state = there.image().find_partition(id.topic, id.index);
+    return state == nullptr ||
+           (state->leader == there.config().node_id && there.groups().state(id.index) == nullptr);
+}
+
+void commit_offsets(Reactor& there, CommitPart part, AnswerDone<CommitAnswer> done) {
+    if (part.may_wait && is_coordinator_starting(there, part.write.partition))
+        return done(std::nullopt);
     const PartitionIndex index = part.write.partition.index;
     there.verifier().verify(
         std::move(part.write),
@@ -263,29 +278,46 @@ void respond(CommitCall& call, const coordinator::Response& result) {
     call.answer(response);
 }
 
-void handle_txn_offset_commit(Reactor& reactor, CommitCall call) {
+void attempt_commit(Reactor& reactor, CommitCall call, Instant deadline);
+
+void postpone_commit(Reactor& reactor, CommitCall call, Instant deadline) {
+    const std::uint64_t connection = call.connection;
+    try_again_soon(reactor, connection, [&reactor, call = std::move(call), deadline]() mutable {
+        attempt_commit(reactor, std::move(call), deadline);
+    });
+}
+
+void attempt_commit(Reactor& reactor, CommitCall call, Instant deadline) {
+    const bool may_wait = reactor.runtime().clock.now() < deadline;
     const metadata::Topic* const topic = reactor.image().find_topic(coordinator::offsets_topic);
+    if (topic == nullptr && may_wait) return postpone_commit(reactor, std::move(call), deadline);
     if (topic == nullptr) return respond(call, coordinator::Failure{WireError::not_coordinator});
     const protocol::TxnOffsetCommitRequest& body = call.body;
     const PartitionId partition{topic->id,
                                 coordinator::partition_of(body.group_id, topic->partitions.size())};
     std::vector<Owned<CommitPart>> parts;
-    parts.push_back(
-        {owner_of(reactor, partition),
-         {{.partition = partition,
-           .connection = call.connection,
-           .transactional_id = Bytes::copy_of(as_bytes(body.transactional_id)),
-           .producer_id = body.producer_id,
-           .producer_epoch = body.producer_epoch,
-           .adds_partition = call.version >= adds_partition_from},
-          {body.group_id, {.version = as_offset_commit(call.version)}, commit_of(body)}}});
-    scatter<CommitPart, coordinator::Response>(
+    parts.push_back({owner_of(reactor, partition),
+                     {{.partition = partition,
+                       .connection = call.connection,
+                       .transactional_id = Bytes::copy_of(as_bytes(body.transactional_id)),
+                       .producer_id = body.producer_id,
+                       .producer_epoch = body.producer_epoch,
+                       .adds_partition = call.version >= adds_partition_from},
+                      {body.group_id, {.version = as_offset_commit(call.version)}, commit_of(body)},
+                      may_wait}});
+    scatter<CommitPart, CommitAnswer>(
         reactor,
         std::move(parts),
         commit_offsets,
-        [call = std::move(call)](const std::vector<coordinator::Response>& results) mutable {
-            respond(call, results.front());
+        [&reactor, call = std::move(call), deadline](
+            const std::vector<CommitAnswer>& answers) mutable {
+            if (!answers.front()) return postpone_commit(reactor, std::move(call), deadline);
+            respond(call, *answers.front());
         });
+}
+
+void handle_txn_offset_commit(Reactor& reactor, CommitCall call) {
+    attempt_commit(reactor, std::move(call), reactor.runtime().clock.now() + coordinator_wait_max);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "core/base/text/pattern.hpp"
 #include "core/broker/handlers/auto_create.hpp"
+#include "core/broker/handlers/coordinator_wait.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/scatter.hpp"
 #include "core/coordinator/group/driver/service.hpp"
@@ -17,7 +18,6 @@
 #include "core/protocol/messages/transactions/list_transactions.hpp"
 
 #include <algorithm>
-#include <memory>
 #include <set>
 
 namespace glasslog::broker {
@@ -149,29 +149,15 @@ void handle_end_txn(Reactor& reactor, Call<protocol::EndTxnRequest> call) {
     ask_for_producer(reactor, call, {body.transactional_id, end});
 }
 
-// Runs `task` after `delay`, unless the reactor has stopped by then.
-void run_after(Reactor& reactor, Duration delay, runtime::Task task) {
-    auto owned = std::make_unique<runtime::Timer>();
-    runtime::Timer& timer = *owned;
-    const std::uint64_t token = reactor.parked().park<bool>(
-        1,
-        [kept = std::move(owned), task = std::move(task)](bool) mutable { task(); });
-    timer = reactor.runtime().executor.at(reactor.runtime().clock.now() + delay, [&reactor, token] {
-        reactor.parked().resume(token, true);
-    });
-}
-
-// Waits for __consumer_offsets until the deadline. After that, the coordinator refuses the unknown
-// partition with an error that asks for another attempt, which KafkaJS does not make.
+// If __consumer_offsets is still missing at the deadline, the coordinator refuses its partition.
 void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, Instant deadline) {
-    constexpr Duration look_interval = Duration::milliseconds(20);
     const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
     if (topic == nullptr && reactor.runtime().clock.now() < deadline) {
-        auto again = [&reactor, call = std::move(call), deadline]() mutable {
-            if (reactor.is_connected(call.connection))
-                add_offsets(reactor, std::move(call), deadline);
+        const std::uint64_t connection = call.connection;
+        auto attempt = [&reactor, call = std::move(call), deadline]() mutable {
+            add_offsets(reactor, std::move(call), deadline);
         };
-        return run_after(reactor, look_interval, std::move(again));
+        return try_again_soon(reactor, connection, std::move(attempt));
     }
     transaction::AddPartitions add{.producer = {call.body.producer_id, call.body.producer_epoch},
                                    .addition = Addition::for_offsets};
@@ -188,11 +174,10 @@ void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, 
 }
 
 void handle_add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call) {
-    constexpr Duration creation_time_max = Duration::seconds(3);
     // A producer looks up the group only after this request, so nobody else may create the topic.
     if (reactor.image().find_topic(coordinator::offsets_topic) == nullptr)
         prepare_offsets_topic(reactor);
-    add_offsets(reactor, std::move(call), reactor.runtime().clock.now() + creation_time_max);
+    add_offsets(reactor, std::move(call), reactor.runtime().clock.now() + coordinator_wait_max);
 }
 
 // ------------------------------------------------------------------------ requests for several ids

@@ -11,6 +11,7 @@
 #include "core/protocol/messages/transactions/end_txn.hpp"
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
 #include "core/protocol/messages/transactions/list_transactions.hpp"
+#include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
@@ -47,19 +48,20 @@ public:
     template <typename Request>
     std::optional<typename Request::Response> send(NodeId broker,
                                                    const Request& request,
-                                                   Version version = Version(12)) {
+                                                   Version version = Version(12),
+                                                   Duration timeout = Duration::seconds(1)) {
         std::optional<typename Request::Response> response;
         if (broker == no_node) return response;
         rpc::Client client(*runtime_, {world.name_of(broker), 9092}, {});
         bool is_over = false;
-        client.send<typename Request::Response>(
-            request,
-            {.timeout = Duration::seconds(1), .version_max = version},
-            [&](auto reply) {
-                is_over = true;
-                if (reply) response = std::move(reply->response);
-            });
-        EXPECT_TRUE(world.run_until([&] { return is_over; }, Duration::seconds(2)));
+        client.send<typename Request::Response>(request,
+                                                {.timeout = timeout, .version_max = version},
+                                                [&](auto reply) {
+                                                    is_over = true;
+                                                    if (reply)
+                                                        response = std::move(reply->response);
+                                                });
+        EXPECT_TRUE(world.run_until([&] { return is_over; }, timeout + Duration::seconds(1)));
         return response;
     }
 
@@ -93,6 +95,18 @@ public:
         });
         for (std::int32_t i = 0; i < partition_count; ++i)
             retry([&] { return produce_to(PartitionIndex(i)); });
+    }
+
+    // One attempt to commit an offset of the group g. Version 5 needs no AddOffsetsToTxn.
+    WireError commit_offset(NodeId broker) {
+        const protocol::TxnOffsetCommitRequest request{
+            .transactional_id = "t",
+            .group_id = "g",
+            .producer_id = id,
+            .producer_epoch = epoch,
+            .topics = {{.name = "orders", .partitions = {{PartitionIndex(0), Offset(0)}}}}};
+        const auto committed = send(broker, request, Version(5), Duration::seconds(5));
+        return committed.value().topics.at(0).partitions.at(0).error_code;
     }
 
     void end(bool commits) {
@@ -273,6 +287,29 @@ TEST(TransactionClusterTest, TheFirstAddOffsetsToTxnOfAClusterSucceeds) {
 
     ASSERT_TRUE(added);
     EXPECT_EQ(added->error_code, WireError::none);
+}
+
+// Nor does it repeat this one, which reaches a coordinator that has only just got its partition.
+TEST(TransactionClusterTest, TheFirstTxnOffsetCommitOfAClusterSucceeds) {
+    for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+        SCOPED_TRACE(fmt::format("seed {}", seed));
+        TransactionCluster cluster(seed);
+        cluster.init();
+        NodeId coordinator = no_node;
+        for (int attempt = 0; attempt < 1'000 && coordinator == no_node; ++attempt) {
+            const protocol::FindCoordinatorRequest find{.coordinator_keys = {"g"}};
+            coordinator = cluster.send(NodeId(1), find).value().coordinators.at(0).node_id;
+        }
+
+        EXPECT_EQ(cluster.commit_offset(coordinator), WireError::none);
+    }
+}
+
+TEST(TransactionClusterTest, ATxnOffsetCommitGivesUpIfNoCoordinatorStarts) {
+    TransactionCluster cluster;
+    cluster.init();
+
+    EXPECT_EQ(cluster.commit_offset(NodeId(1)), WireError::not_coordinator);
 }
 
 TEST(TransactionClusterTest, ListsTheIdsThatPassAllFilters) {
