@@ -7,6 +7,10 @@
 
 namespace glasslog::broker {
 
+bool may_wait(const Reactor& reactor, Instant deadline) {
+    return !reactor.is_stopping() && reactor.runtime().clock.now() < deadline;
+}
+
 // The parked callback owns the timer, so a reactor that stops drops both.
 void try_again_soon(Reactor& reactor, std::uint64_t connection, runtime::Task attempt) {
     constexpr Duration pause = Duration::milliseconds(20);

@@ -16,8 +16,10 @@ class Reactor;
 // After this time, the request gets the error that Kafka sends.
 constexpr Duration coordinator_wait_max = Duration::seconds(3);
 
-// Runs `attempt` after a short pause, unless the connection has been closed by then. Its client may
-// have gone on to another transaction, which the request must not join.
+// False once the deadline has passed. A reactor that is stopping lets no request wait.
+bool may_wait(const Reactor& reactor, Instant deadline);
+
+// Runs `attempt` after a short pause, unless the broker has dropped the connection by then.
 void try_again_soon(Reactor& reactor, std::uint64_t connection, runtime::Task attempt);
 
 }  // namespace glasslog::broker

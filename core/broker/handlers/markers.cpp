@@ -210,7 +210,7 @@ Version as_offset_commit(Version version) {
 struct CommitPart {
     PendingWrite write;
     coordinator::Request request;
-    bool may_wait = false;
+    bool is_patient = false;
 };
 
 // Empty if the coordinator is starting, and the request has had no effect.
@@ -224,7 +224,7 @@ bool is_coordinator_starting(Reactor& there, const PartitionId& id) {
 }
 
 void commit_offsets(Reactor& there, CommitPart part, AnswerDone<CommitAnswer> done) {
-    if (part.may_wait && is_coordinator_starting(there, part.write.partition))
+    if (part.is_patient && is_coordinator_starting(there, part.write.partition))
         return done(std::nullopt);
     const PartitionIndex index = part.write.partition.index;
     there.verifier().verify(
@@ -288,9 +288,9 @@ void postpone_commit(Reactor& reactor, CommitCall call, Instant deadline) {
 }
 
 void attempt_commit(Reactor& reactor, CommitCall call, Instant deadline) {
-    const bool may_wait = reactor.runtime().clock.now() < deadline;
+    const bool is_patient = may_wait(reactor, deadline);
     const metadata::Topic* const topic = reactor.image().find_topic(coordinator::offsets_topic);
-    if (topic == nullptr && may_wait) return postpone_commit(reactor, std::move(call), deadline);
+    if (topic == nullptr && is_patient) return postpone_commit(reactor, std::move(call), deadline);
     if (topic == nullptr) return respond(call, coordinator::Failure{WireError::not_coordinator});
     const protocol::TxnOffsetCommitRequest& body = call.body;
     const PartitionId partition{topic->id,
@@ -304,7 +304,7 @@ void attempt_commit(Reactor& reactor, CommitCall call, Instant deadline) {
                        .producer_epoch = body.producer_epoch,
                        .adds_partition = call.version >= adds_partition_from},
                       {body.group_id, {.version = as_offset_commit(call.version)}, commit_of(body)},
-                      may_wait}});
+                      is_patient}});
     scatter<CommitPart, CommitAnswer>(
         reactor,
         std::move(parts),

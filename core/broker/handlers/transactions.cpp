@@ -152,7 +152,7 @@ void handle_end_txn(Reactor& reactor, Call<protocol::EndTxnRequest> call) {
 // If __consumer_offsets is still missing at the deadline, the coordinator refuses its partition.
 void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, Instant deadline) {
     const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
-    if (topic == nullptr && reactor.runtime().clock.now() < deadline) {
+    if (topic == nullptr && may_wait(reactor, deadline)) {
         const std::uint64_t connection = call.connection;
         auto attempt = [&reactor, call = std::move(call), deadline]() mutable {
             add_offsets(reactor, std::move(call), deadline);

@@ -244,14 +244,18 @@ void check_add_partitions(const Exchange& exchange) {
 
 void check_add_offsets(const Exchange& exchange) {
     const auto& request = exchange.asked.as<protocol::AddOffsetsToTxnRequest>();
-    const metadata::Topic* const topic = exchange.asked.image->find_topic(GroupLog::topic());
+    const WireError error = exchange.response_to<protocol::AddOffsetsToTxnRequest>().error_code;
+    const metadata::Topic* topic = exchange.asked.image->find_topic(GroupLog::topic());
+    // The first request of a cluster waits for the topic.
+    if (topic == nullptr && error == WireError::none)
+        topic = exchange.image->find_topic(GroupLog::topic());
     const auto home = topic == nullptr ? std::nullopt : home_of(request.group_id, *topic);
     if (!home) return;
     check_added(exchange,
                 request.transactional_id,
                 {request.producer_id, request.producer_epoch},
                 {topic->name, {}, *home},
-                exchange.response_to<protocol::AddOffsetsToTxnRequest>().error_code);
+                error);
 }
 
 void check_end_transaction(const Exchange& exchange) {

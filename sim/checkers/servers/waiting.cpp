@@ -1,6 +1,7 @@
 #include "sim/checkers/servers/waiting.hpp"
 
 #include "core/broker/cluster/producer_ids.hpp"
+#include "core/broker/handlers/coordinator_wait.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/config/settings/transactions.hpp"
 #include "core/coordinator/group/driver/service.hpp"
@@ -101,7 +102,8 @@ bool waits_for_coordinator_log(const Unanswered& request) {
 bool add_offsets_waits(const Unanswered& request) {
     const broker::Reactor& first = request.server.program.reactor(0);
     return waits_for_coordinator_log(request) ||
-           (first.is_ready() && first.image().find_topic(coordinator::offsets_topic) == nullptr);
+           (request.waited <= broker::coordinator_wait_max && first.is_ready() &&
+            first.image().find_topic(coordinator::offsets_topic) == nullptr);
 }
 
 // From version 5 on, each end raises the epoch, and the producer gets a new id after the last one

@@ -1,6 +1,7 @@
 // The transaction coordinator in a simulated cluster of three brokers, with a producer that sends
 // single requests and retries them.
 
+#include "core/broker/handlers/coordinator_wait.hpp"
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
@@ -155,6 +156,8 @@ public:
         });
     }
 
+    void stop(NodeId broker) { cluster_.stop(broker); }
+
     NodeId coordinator() {
         return coordinator::find_transaction_home(*cluster_.latest_image(), "t").value().leader;
     }
@@ -308,8 +311,20 @@ TEST(TransactionClusterTest, TheFirstTxnOffsetCommitOfAClusterSucceeds) {
 TEST(TransactionClusterTest, ATxnOffsetCommitGivesUpIfNoCoordinatorStarts) {
     TransactionCluster cluster;
     cluster.init();
+    const Instant sent = cluster.world.now();
 
     EXPECT_EQ(cluster.commit_offset(NodeId(1)), WireError::not_coordinator);
+    EXPECT_GE(cluster.world.now() - sent, coordinator_wait_max);
+}
+
+TEST(TransactionClusterTest, ABrokerThatStopsLetsNoTxnOffsetCommitWait) {
+    TransactionCluster cluster;
+    cluster.init();
+    const Instant sent = cluster.world.now();
+    cluster.world.at(sent + Duration::milliseconds(100), [&] { cluster.stop(NodeId(1)); });
+
+    EXPECT_EQ(cluster.commit_offset(NodeId(1)), WireError::not_coordinator);
+    EXPECT_LT(cluster.world.now() - sent, coordinator_wait_max);
 }
 
 TEST(TransactionClusterTest, ListsTheIdsThatPassAllFilters) {
