@@ -52,6 +52,10 @@ Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
     // mismatch, a segment with the log start in its middle could not be read.
     if (lineage.epochs.entries().empty()) return end;
     const Offset known_from = std::max(lineage.epochs.entries().front().start, segment.base);
+    // The segment, in turn, lacks the epochs below the log start at the time of its copy. After an
+    // unclean election, a replica can have other records there. Only a later offset with the same
+    // epoch proves that they are equal.
+    Offset matched = std::min(known_from, end);
     for (std::size_t i = 0; i < segment.epochs.size(); ++i) {
         const auto& [epoch, start] = segment.epochs[i];
         const Offset from = std::max(start, known_from);
@@ -60,11 +64,11 @@ Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
         if (from >= upto) continue;
         // The match ends where the epochs differ, or where the replica's copy of an epoch ends
         // first.
-        if (lineage.epochs.epoch_at(from) != epoch) return from;
-        const Offset own_end = lineage.epochs.end_offset_for(epoch, lineage.log_end).end;
-        if (own_end < upto) return own_end;
+        if (lineage.epochs.epoch_at(from) != epoch) break;
+        matched = std::min(upto, lineage.epochs.end_offset_for(epoch, lineage.log_end).end);
+        if (matched < upto) break;
     }
-    return end;
+    return matched;
 }
 
 std::size_t Chain::span_from(Offset offset) const {

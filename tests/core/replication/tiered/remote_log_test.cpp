@@ -129,6 +129,16 @@ TEST_F(RemoteLogTest, UsesOnlyWhatAnUncleanElectionHasKept) {
     EXPECT_EQ(spans(lineage_of({{0, 0}}, 0, 12)), "[0,10) [10,12) whole 10");
 }
 
+// The log started at 8 when the segment was copied.
+TEST_F(RemoteLogTest, UsesOffsetsWithoutAnEpochOnlyIfALaterOneMatches) {
+    RemoteSegment segment{.base = Offset(0), .last = Offset(9), .state = RemoteState::copied};
+    segment.epochs.push_back({LeaderEpoch(1), Offset(8)});
+
+    EXPECT_EQ(matching_end(segment, lineage_of({{1, 0}})), Offset(10));
+    EXPECT_EQ(matching_end(segment, lineage_of({{5, 0}})), Offset(0));
+    EXPECT_EQ(matching_end(segment, lineage_of({{5, 0}}, 0, 4)), Offset(0));
+}
+
 TEST_F(RemoteLogTest, CoversOnlyUpToAHole) {
     copy(9, {{0, 0}});
     copy(29, {{0, 20}});
