@@ -23,6 +23,7 @@ struct SegmentSummary {
     Offset end;  // the next segment's base, or the log end
     std::uint64_t size_bytes = 0;
     WallTime largest_timestamp;  // if no record has one, the time when the file last changed
+    bool has_timestamp = true;   // at least one record has one
 
     friend bool operator==(const SegmentSummary&, const SegmentSummary&) = default;
 };

@@ -250,7 +250,7 @@ void RemoteReads::search_largest(OffsetRequest request,
     // As in a log without a store, nothing is found while the record with the largest timestamp is
     // not readable. The property `offsets-match-log` checks it.
     const auto is_newer = [&](const storage::SegmentSummary& segment) {
-        return segment.size_bytes > 0 &&
+        return segment.has_timestamp &&
                segment.largest_timestamp.milliseconds() > request.timestamp;
     };
     const Candidate candidate{local, std::max<std::int64_t>(local.timestamp, 0), request.timestamp};

@@ -65,7 +65,8 @@ SegmentSummary Segment::summary() const {
     return {.base = base,
             .end = end,
             .size_bytes = size_bytes,
-            .largest_timestamp = has_timestamp ? largest.timestamp : modified_at};
+            .largest_timestamp = has_timestamp ? largest.timestamp : modified_at,
+            .has_timestamp = has_timestamp};
 }
 
 }  // namespace glasslog::storage
