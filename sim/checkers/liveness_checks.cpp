@@ -136,7 +136,9 @@ Topology LivenessChecks::present_topology() {
 }
 
 std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
-    if (!topology_.is_exact() || cluster_.has_damaged_server()) return {};
+    if (!topology_.is_exact() || cluster_.has_damaged_server() ||
+        cluster_.security().disturbs_servers())
+        return {};
     const auto controller = cluster_.controller();
     if (controller && is_linked_to_majority(*controller)) {
         report_.compared(property::quorum_available);

@@ -376,6 +376,17 @@ void TransactionChecks::check_hanging(const Obstacles& obstacles) {
     }
 }
 
+// Such a transaction shows only when an emptied log gets records again, which can be after
+// check_hanging(). A former leader counts too, because a consumer may go on reading from it.
+void TransactionChecks::note_lost_markers() {
+    for (const auto& [name, one] : partitions_) {
+        const auto is_held = [](const auto& entry) { return entry.second.held_at.has_value(); };
+        if (!one.ledger.open.empty() || std::ranges::none_of(one.replicas, is_held)) continue;
+        const std::string excuse = evidence_in(one, no_producer_id, "").excuse;
+        if (!excuse.empty()) history_.transactions().set_obstacle(excuse);
+    }
+}
+
 void TransactionChecks::conclude() {
     if (!history_.is_audited() || !history_.has_transactions()) return;
     GroupPositions committed;

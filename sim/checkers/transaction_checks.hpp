@@ -56,6 +56,9 @@ public:
     // Called when all transactions have had enough time to end.
     void check_hanging(const Obstacles& obstacles);
 
+    // Sets the obstacle of readers if an allowed loss has left a transaction open on some replica.
+    void note_lost_markers();
+
     void conclude() override;
 
 private:

@@ -174,8 +174,7 @@ void ScenarioSecurity::attack(runtime::Trace& trace, std::int64_t connection, By
     };
     if (is_attacked(FaultSort::eavesdropper, connection)) report(overhear(message));
     if (!is_attacked(FaultSort::meddler, connection)) return;
-    const bool have_servers_tls = spec_.has_tls && !scenario_.is_zookeeper_mode;
-    if (have_servers_tls || is_load(world_.name_of(ends(connection).client)))
+    if (have_servers_tls() || is_load(world_.name_of(ends(connection).client)))
         report(meddle(message));
 }
 
@@ -201,6 +200,16 @@ void ScenarioSecurity::heal(FaultId id) {
 void ScenarioSecurity::heal_all() {
     for (Attack& one : attacks_)
         one.is_over = true;
+}
+
+bool ScenarioSecurity::disturbs_servers() const {
+    const auto is_server = [this](NodeId node) {
+        return node == no_node || !is_load(world_.name_of(node));
+    };
+    return have_servers_tls() && std::ranges::any_of(attacks_, [&](const Attack& one) {
+               return (one.is(FaultSort::meddler) || one.is(FaultSort::certificate_expired)) &&
+                      is_server(one.node) && is_server(one.other);
+           });
 }
 
 // The names are those that the node uses, prefixes of them, and others that almost match.

@@ -69,6 +69,9 @@ public:
     void heal(FaultId id);
     void heal_all();
 
+    // True while a meddler or an expired certificate breaks TLS connections between servers.
+    bool disturbs_servers() const;
+
     // For `change-acl`: removes one of the first ACLs, or adds one that may concern this node.
     AclStep random_acl_change(NodeId node);
 
@@ -117,6 +120,9 @@ private:
     ConnectionPtr wrap(const std::string& name,
                        const runtime::Runtime& runtime,
                        ConnectionPtr inner);
+
+    bool have_servers_tls() const { return spec_.has_tls && !scenario_.is_zookeeper_mode; }
+
     bool is_attacked(FaultSort attacker, std::int64_t connection) const;
     void attack(runtime::Trace& trace, std::int64_t connection, Bytes& message);
     void see_access(const trace::AnyKind& kind);

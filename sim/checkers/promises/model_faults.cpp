@@ -73,6 +73,10 @@ void PromiseModel::see_quorum(NodeId node, const trace::AnyKind& kind) {
     if (cluster_.ensemble().has_server(node) || kind.is<trace::kinds::QuorumCommitted>())
         quorum_of(node).see(node, kind);
     const raft::State* const state = cluster_.quorum_state(node);
+    const auto* const changed = kind.as<trace::kinds::QuorumVotersChanged>();
+    if (state != nullptr && changed != nullptr &&
+        std::ranges::count(cluster_.setup().controllers, cluster_.world().name_of(node)) > 0)
+        controllers_.see_own_set(node, changed->offset, state->voters());
     if (state != nullptr && state->role == raft::Role::leader)
         controllers_.see_leader(state->epoch, state->voters());
     check_majorities();

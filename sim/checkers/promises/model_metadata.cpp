@@ -37,10 +37,26 @@ void PromiseModel::see_metadata(NodeId node) {
     const metadata::ImagePtr former = std::exchange(machine_of(node).image, own);
     if (!cluster_.setup().is_zookeeper_mode && own->offset > image_->offset)
         adopt(own, former.get());
-    if (former == nullptr || former == own || !has_new_settings(*former, *own)) return;
+    if (former == nullptr || former == own) return;
+    if (cluster_.setup().is_zookeeper_mode) see_begun_deletions(node, *former, *own);
+    if (!has_new_settings(*former, *own)) return;
     for (auto& [name, partition] : partitions_) {
         if (name.topic != metadata::metadata_topic && find(node, name.topic, name.partition))
             read_limits(partition, partition.replicas.at(node));
+    }
+}
+
+// In ZooKeeper mode, a topic keeps its znodes until all brokers have deleted their replicas. A
+// broker that restarts meanwhile opens an empty log, for which it gets no leader.
+void PromiseModel::see_begun_deletions(NodeId node,
+                                       const metadata::Image& former,
+                                       const metadata::Image& own) {
+    for (auto& [name, partition] : partitions_) {
+        const auto replica = partition.replicas.find(node);
+        if (replica != partition.replicas.end() && promises_.of_topic(name.topic).may_be_deleted &&
+            former.find_topic(partition.topic_id) != nullptr &&
+            own.find_topic(partition.topic_id) == nullptr)
+            replica->second.is_unassigned = true;
     }
 }
 

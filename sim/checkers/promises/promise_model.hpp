@@ -108,6 +108,9 @@ private:
     // These are in model_metadata.cpp.
     void see_znode(const std::string& path);
     void see_metadata(NodeId node);
+    void see_begun_deletions(NodeId node,
+                             const metadata::Image& former,
+                             const metadata::Image& own);
     void read_limits(TrackedPartition& partition, TrackedReplica& replica);
     void adopt(metadata::ImagePtr image, const metadata::Image* ancestor);
     void end_topic(const metadata::Topic& topic);

@@ -5,6 +5,16 @@
 #include <algorithm>
 
 namespace glasslog::sim {
+namespace {
+
+std::vector<NodeId> ids_of(const raft::VoterSet& voters) {
+    std::vector<NodeId> ids;
+    for (const raft::Voter& voter : voters.all())
+        ids.push_back(voter.voter_id);
+    return ids;
+}
+
+}  // namespace
 
 void VoterMemory::see(NodeId node, const trace::AnyKind& kind) {
     kind.match(
@@ -30,12 +40,20 @@ void VoterMemory::see_leader(LeaderEpoch epoch, const raft::VoterSet& voters) {
     if (epoch < epoch_) return;
     epoch_ = epoch;
     voting_directories_.clear();
-    std::vector<NodeId> ids;
-    for (const raft::Voter& voter : voters.all()) {
-        ids.push_back(voter.voter_id);
+    for (const raft::Voter& voter : voters.all())
         name_directory(raft::key_of(voter));
+    set_voters(ids_of(voters));
+}
+
+void VoterMemory::see_own_set(NodeId node, Offset offset, const raft::VoterSet& voters) {
+    const bool has_gone_back = own_sets_.contains(node) && offset < own_sets_.at(node).offset;
+    own_sets_.insert_or_assign(node, OwnSet{offset, voters});
+    const OwnSet* newest = nullptr;
+    for (const auto& [owner, own] : own_sets_) {
+        if (ids_of(own.voters) == voters_) return;
+        if (newest == nullptr || own.offset > newest->offset) newest = &own;
     }
-    set_voters(std::move(ids));
+    if (has_gone_back && !newest->voters.all().empty()) see_leader(epoch_, newest->voters);
 }
 
 void VoterMemory::set_voters(std::vector<NodeId> voters) {

@@ -32,6 +32,10 @@ public:
     // The set of the latest leader counts, because it truncates the uncommitted sets of others.
     void see_leader(LeaderEpoch epoch, const raft::VoterSet& voters);
 
+    // The latest set in the log of a controller begins at this offset. If power losses and wipes
+    // have taken an uncommitted set from all controllers, the newest remaining one counts again.
+    void see_own_set(NodeId node, Offset offset, const raft::VoterSet& voters);
+
     // The node has got a disk with this directory id, which is zero if the disk names no id.
     void see_directory(NodeId node, const Uuid& directory);
 
@@ -57,6 +61,11 @@ public:
     bool has_lost_majority() const;
 
 private:
+    struct OwnSet {
+        Offset offset;
+        raft::VoterSet voters;
+    };
+
     void set_voters(std::vector<NodeId> voters);
     bool is_absent(NodeId voter) const;
 
@@ -66,6 +75,7 @@ private:
     std::map<NodeId, Uuid> directories_;         // on the disks that have replaced others
     Offset voters_offset_ = no_offset;           // locates their VotersRecord, if they have one
     Offset log_end_{0};                          // the highest of all nodes
+    std::map<NodeId, OwnSet> own_sets_;
     std::map<NodeId, Offset> forgotten_ends_;
     std::set<NodeId> forgetful_;
     std::set<NodeId> distrusted_;  // voters that may never start again

@@ -76,6 +76,26 @@ TEST(LimitsOfExcusesTest, ARunThatLosesItsMetadataSaysSo) {
     EXPECT_THAT(report_text(report), testing::Not(HasSubstr("the producer had expired")));
 }
 
+// A wipe leaves one of two voters without a majority, but two of three have one.
+TEST(LimitsOfExcusesTest, AWipeEndsThePromisesOnlyIfTheThirdVoterWasNeverSynced) {
+    const auto after_power_loss = [](const std::string& time) {
+        return run_with_fault(fmt::format(
+            "cluster brokers 1 controllers 3\ndisk fsync 200ms crash-model lose-unsynced\n"
+            "topic orders replicas 1\nload p1 produce orders rate 2/s\n"
+            "at 5s remove-voter c3\nat 9s add-voter c3\nat {0} power-loss c1\n"
+            "at {0} power-loss c2 for 100ms\nat {0} power-loss c3 for 100ms\n"
+            "at 12s wipe c1 for 100ms\nend at 13s\n",
+            time));
+    };
+
+    const RunReport unsynced = after_power_loss("9100ms");
+    const RunReport synced = after_power_loss("10s");
+
+    EXPECT_TRUE(unsynced.have_promises_ended) << report_text(unsynced);
+    EXPECT_FALSE(synced.have_promises_ended);
+    EXPECT_EQ(synced.code, RunCode::holds) << report_text(synced);
+}
+
 TEST(LimitsOfExcusesTest, OnlyAnEmptyReplicaThatCannotBeElectedOwesNoLogEnd) {
     const auto owed_by = [](Offset log_start, std::vector<NodeId> guardians) {
         PartitionFate fate;
