@@ -132,13 +132,14 @@ Topology LivenessChecks::present_topology() {
         const NodeId node = *world.find_node(name);
         if (world.is_running(node) && !world.is_paused(node)) live.insert(node);
     }
-    return {std::move(live), world.faults()};
+    std::vector<FaultReport> faults = world.faults();
+    for (const Cut& link : cluster_.security().meddled_links())
+        faults.emplace_back().fault = link;
+    return {std::move(live), faults};
 }
 
 std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
-    if (!topology_.is_exact() || cluster_.has_damaged_server() ||
-        cluster_.security().disturbs_servers())
-        return {};
+    if (!topology_.is_exact() || cluster_.has_damaged_server()) return {};
     const auto controller = cluster_.controller();
     if (controller && is_linked_to_majority(*controller)) {
         report_.compared(property::quorum_available);

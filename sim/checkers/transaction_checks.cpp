@@ -378,12 +378,15 @@ void TransactionChecks::check_hanging(const Obstacles& obstacles) {
 
 // Such a transaction shows only when an emptied log gets records again, which can be after
 // check_hanging(). A former leader counts too, because a consumer may go on reading from it.
-void TransactionChecks::note_lost_markers() {
+void TransactionChecks::note_lost_marker(const std::string& topic) {
+    const Promises& promises = history_.promises();
+    const auto is_held = [](const auto& entry) { return entry.second.held_at.has_value(); };
     for (const auto& [name, one] : partitions_) {
-        const auto is_held = [](const auto& entry) { return entry.second.held_at.has_value(); };
-        if (!one.ledger.open.empty() || std::ranges::none_of(one.replicas, is_held)) continue;
-        const std::string excuse = evidence_in(one, no_producer_id, "").excuse;
-        if (!excuse.empty()) history_.transactions().set_obstacle(excuse);
+        if (name.topic != topic || one.incarnation != promises.of_topic(topic).incarnation ||
+            !one.ledger.open.empty() || std::ranges::none_of(one.replicas, is_held))
+            continue;
+        if (const auto loss = promises.damage(name))
+            history_.transactions().set_obstacle(excuse_for(loss));
     }
 }
 

@@ -56,8 +56,9 @@ public:
     // Called when all transactions have had enough time to end.
     void check_hanging(const Obstacles& obstacles);
 
-    // Sets the obstacle of readers if an allowed loss has left a transaction open on some replica.
-    void note_lost_markers();
+    // Sets the obstacle of readers if an allowed loss of records has left a transaction open on a
+    // running replica of the topic.
+    void note_lost_marker(const std::string& topic);
 
     void conclude() override;
 

@@ -202,14 +202,13 @@ void ScenarioSecurity::heal_all() {
         one.is_over = true;
 }
 
-bool ScenarioSecurity::disturbs_servers() const {
-    const auto is_server = [this](NodeId node) {
-        return node == no_node || !is_load(world_.name_of(node));
-    };
-    return have_servers_tls() && std::ranges::any_of(attacks_, [&](const Attack& one) {
-               return (one.is(FaultSort::meddler) || one.is(FaultSort::certificate_expired)) &&
-                      is_server(one.node) && is_server(one.other);
-           });
+std::vector<Cut> ScenarioSecurity::meddled_links() const {
+    std::vector<Cut> links;
+    for (const Attack& one : attacks_) {
+        if (have_servers_tls() && one.is(FaultSort::meddler))
+            links.push_back({one.node, one.other});
+    }
+    return links;
 }
 
 // The names are those that the node uses, prefixes of them, and others that almost match.

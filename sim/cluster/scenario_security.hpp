@@ -14,6 +14,7 @@
 #include <list>
 #include <map>
 #include <set>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -69,8 +70,8 @@ public:
     void heal(FaultId id);
     void heal_all();
 
-    // True while a meddler or an expired certificate breaks TLS connections between servers.
-    bool disturbs_servers() const;
+    // If the servers use TLS, each connection that a meddler touches is closed, as by these cuts.
+    std::vector<Cut> meddled_links() const;
 
     // For `change-acl`: removes one of the first ACLs, or adds one that may concern this node.
     AclStep random_acl_change(NodeId node);

@@ -469,7 +469,8 @@ void Settling::wait_for_consumers() {
                            is_blocked ? help_interval : patience_.readers,
                            Scope::unaffected))
         return;
-    if (checkers_.transactions != nullptr) checkers_.transactions->note_lost_markers();
+    if (checkers_.transactions != nullptr && std::get<ConsumeLoad>(behind->work).is_read_committed)
+        checkers_.transactions->note_lost_marker(behind->topic);
     if (!obstacle_of_readers().empty() || !late_problems_.empty() ||
         !context_.expectations.violations().empty())
         return;
