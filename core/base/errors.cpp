@@ -16,6 +16,8 @@ const char* name(IoCode code) {
             return "timed out";
         case IoCode::full:
             return "full";
+        case IoCode::damaged:
+            return "damaged";
         case IoCode::poisoned:
             return "unusable after a failed sync";
         case IoCode::closed:

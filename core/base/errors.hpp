@@ -21,6 +21,7 @@ enum class IoCode {
     poisoned,  // an earlier sync of this file failed
     closed,    // this side closed the handle
     failed,    // anything else; see `detail`
+    damaged,   // the disk has returned other bytes than were written
 };
 
 const char* name(IoCode code);

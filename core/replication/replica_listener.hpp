@@ -32,6 +32,10 @@ public:
     // The disk of a log directory other than the first has failed. May be called more than once.
     virtual void on_directory_failure(std::size_t directory, const IoError& error) = 0;
 
+    // The replica asks the controller to take it out of the ISR and the ELR, and to elect others,
+    // because it lacks records or cannot store new ones. It calls again when that is over.
+    virtual void on_withdrawn(const Replica& replica, bool is_withdrawn) = 0;
+
     // Asks the controller to change the ISR. The answer goes to Replica::isr_altered.
     virtual void on_alter_isr(const Replica& replica, AlterIsr change) = 0;
 

@@ -143,6 +143,8 @@ public:
         offline_ = std::move(report);
     }
 
+    void on_online(UniqueFunction<void(const PartitionId&)> report) { online_ = std::move(report); }
+
     void append(AppendRequest request, Answer<AppendResult> done) {
         if (appends_.is_full() || is_forced(runtime_, runtime::RarePath::refused_append))
             return reject(WireError::request_timed_out, std::move(done));
@@ -331,6 +333,11 @@ public:
         if (topic != nullptr && offline_) offline_({topic->id, partition.index});
     }
 
+    void on_withdrawn(const Replica& replica, bool is_withdrawn) override {
+        auto& report = is_withdrawn ? offline_ : online_;
+        if (report) report(replica.id());
+    }
+
 private:
     static constexpr std::int64_t largest_timestamp = -3;  // in ListOffsets
 
@@ -456,6 +463,7 @@ private:
     RemoteTasks remote_tasks_;
     UniqueFunction<void(IoError)> failed_;
     UniqueFunction<void(const PartitionId&)> offline_;
+    UniqueFunction<void(const PartitionId&)> online_;
     UniqueFunction<void(const PartitionId&, AlterIsr)> alter_isr_;
     ShardListeners shards_{runtime_.executor};
     Turns appends_{runtime_};
@@ -503,6 +511,10 @@ void ReplicaManager::on_missing_metadata_topic(UniqueFunction<void()> create) {
 
 void ReplicaManager::on_offline(UniqueFunction<void(const PartitionId&)> report) {
     core_->on_offline(std::move(report));
+}
+
+void ReplicaManager::on_online(UniqueFunction<void(const PartitionId&)> report) {
+    core_->on_online(std::move(report));
 }
 
 void ReplicaManager::on_failure(UniqueFunction<void(IoError)> report) {

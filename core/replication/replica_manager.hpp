@@ -73,9 +73,12 @@ public:
     // The node must then stop.
     void on_failure(UniqueFunction<void(IoError)> report);
 
-    // `report` is called for a partition that has failed alone, for lack of space or of file
-    // descriptors. It stays offline on this broker until a restart.
+    // `report` is called for a replica that has failed alone, or has withdrawn. Other replicas
+    // should lead its partition.
     void on_offline(UniqueFunction<void(const PartitionId&)> report);
+
+    // `report` is called for a replica that was reported as offline, and can serve again.
+    void on_online(UniqueFunction<void(const PartitionId&)> report);
 
     // `create` is called while a tiered partition needs __remote_log_metadata, and it is missing.
     void on_missing_metadata_topic(UniqueFunction<void()> create);

@@ -21,6 +21,26 @@ inline constexpr EventId no_event{0};
 // log: what an operator reads. Each level includes the levels before it.
 enum class TraceLevel : std::uint8_t { log, state, messages, bytes };
 
+// What one reactor has noticed in the files of its node, for the metrics. The functions of
+// core/storage/integrity/report.hpp count it.
+struct DamageCounters {
+    std::int64_t found_count = 0;
+    std::int64_t repaired_count = 0;
+    std::int64_t torn_count = 0;
+    std::int64_t unsealed_count = 0;
+    std::int64_t set_aside_bytes = 0;
+    std::int64_t scrubbed_bytes = 0;
+
+    void add(const DamageCounters& more) {
+        found_count += more.found_count;
+        repaired_count += more.repaired_count;
+        torn_count += more.torn_count;
+        unsealed_count += more.unsealed_count;
+        set_aside_bytes += more.set_aside_bytes;
+        scrubbed_bytes += more.scrubbed_bytes;
+    }
+};
+
 class Trace {
 public:
     virtual ~Trace() = default;
@@ -41,6 +61,11 @@ public:
     // reactor's executor), and by the server for each request. Tasks, timers and completions have
     // the cause of the code that started them: docs/reference/trace-format.md.
     virtual void set_current_cause(EventId /*cause*/) {}
+
+    DamageCounters& damage_counters() { return damage_counters_; }
+
+private:
+    DamageCounters damage_counters_;
 };
 
 }  // namespace glasslog::runtime

@@ -269,6 +269,23 @@ void write_own_metrics(const NodeSample& sample, Exposition& to) {
         out.value(count, one_label("quota", quota));
 }
 
+void write_damage_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "glasslog_storage_");
+    const runtime::DamageCounters& damage = sample.damage;
+    out.metric("damage_found_total", "Times that a file was found damaged or missing")
+        .value(damage.found_count);
+    out.metric("damage_repaired_total", "Times that a damaged file was repaired")
+        .value(damage.repaired_count);
+    out.metric("torn_tails_total", "Unsynced ends of files that recovery has cut")
+        .value(damage.torn_count);
+    out.metric("unsealed_logs_total", "Logs that were verified because they had no seal")
+        .value(damage.unsealed_count);
+    out.metric("set_aside_bytes_total", "Bytes that were removed from logs, and kept beside them")
+        .value(damage.set_aside_bytes);
+    out.metric("scrubbed_bytes_total", "Bytes that the scrubber has verified")
+        .value(damage.scrubbed_bytes);
+}
+
 Exposition exposition_of(const NodeSample& sample) {
     Exposition to;
     if (sample.is_broker) {
@@ -280,6 +297,7 @@ Exposition exposition_of(const NodeSample& sample) {
     }
     if (sample.is_controller) write_controller_metrics(sample, to);
     write_quorum_metrics(sample.quorum, to);
+    write_damage_metrics(sample, to);
     write_socket_metrics(sample, to);
     write_request_metrics(sample, to);
     write_process_metrics(sample, to);

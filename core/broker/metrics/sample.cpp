@@ -97,6 +97,7 @@ void add_sample(Broker& node, ReactorId reactor, NodeSample& sample) {
     Reactor& here = node.reactor(static_cast<std::size_t>(reactor.value()));
     sample_server(here.server(), sample);
     sample.activity.add(here.activity().counters());
+    sample.damage.add(here.runtime().trace.damage_counters());
     sample.session_count += here.consumer_sessions().size();
     sample.session_partition_count += here.consumer_sessions().partition_count();
     sample.session_eviction_count += here.consumer_sessions().eviction_count();

@@ -6,6 +6,7 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/protocol/api.hpp"
 #include "core/rpc/request_times.hpp"
+#include "core/runtime/trace.hpp"
 
 #include <cstdint>
 #include <map>
@@ -54,6 +55,7 @@ struct NodeSample {
     QuorumSample quorum;
     std::vector<ReplicaSample> replicas;
     ActivityCounters activity;
+    runtime::DamageCounters damage;
     GroupCounts classic_groups;
     GroupCounts consumer_groups;
     GroupCounts share_groups;

@@ -123,4 +123,20 @@ inline constexpr Setting<Duration> log_flush_start_offset_checkpoint_interval{
     .bounds = at_least(1),
     .about = "The broker saves the start offsets of its logs at this interval."};
 
+inline constexpr Setting<std::int64_t> scrub_bytes_per_second{
+    .key = "glasslog.scrub.bytes.per.second",
+    .default_value = 8 << 20,
+    .bounds = at_least(0),
+    .about =
+        "The scrubber reads all replicas of a broker at this rate, so that damage is repaired "
+        "before anybody needs the records. 0 turns it off."};
+
+inline constexpr Setting<Duration> scrub_interval{
+    .key = "glasslog.scrub.interval.ms",
+    .default_value = Duration::seconds(86'400),
+    .bounds = at_least(1),
+    .about =
+        "The scrubber begins a pass at this interval. The first pass begins after a minute, or "
+        "after this time if it is shorter."};
+
 }  // namespace glasslog::settings

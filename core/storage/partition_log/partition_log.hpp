@@ -62,6 +62,9 @@ struct LogConfig {
     std::size_t waiting_bytes_max = 64 << 20;  // appends that wait behind a roll
     std::size_t cached_index_count_max = 4;    // indexes of sealed segments
     bool saves_epochs_at_once = false;         // also while an epoch has no records
+    // sync() also makes the synced end durable in the seal, which takes a second sync. Otherwise
+    // damage to the last records can pass for a torn write after a power loss.
+    bool syncs_seal = false;
     std::shared_ptr<TailBudget> tail_budget = std::make_shared<TailBudget>();  // cannot be changed
 };
 
@@ -77,6 +80,7 @@ struct StorageRules {
     } sync = Sync::before_answer;
 
     CompactionRule compaction = CompactionRule::correct;
+    IntegrityRule integrity = IntegrityRule::checks;
 };
 
 struct Loaded {
@@ -237,6 +241,32 @@ public:
     // Flushes and writes of the epochs run in the background, so no call returns their errors.
     // `report` gets the error by which the log fails, unless move() or close() returns it.
     void on_failure(UniqueFunction<void(IoError)> report);
+
+    // Returns the damage that repair() would work on. A read that meets damage fails with
+    // IoCode::damaged, and the log has reported it (integrity/report.hpp).
+    const std::optional<Damage>& damage() const;
+
+    // True if recovery, at the opening or in a truncation, has stopped at damage. The log then
+    // shows only the records before it, and changes no file. Only reads, repair(),
+    // abandon_damage(), restart_at() and close() may be called.
+    bool is_incomplete() const;
+
+    // `notify` is called in a later task when damage() gets a value, except by open().
+    void on_damage(UniqueFunction<void()> notify);
+
+    // Rewrites the damaged segment. It keeps the intact batches, asks `source` for the others, and
+    // rebuilds the indexes. If the source fails, the progress so far is kept, and damage() remains.
+    // An incomplete log is recovered again, so its end, epochs and producers change. Only one
+    // repair can run at a time; a truncation or close() ends it early.
+    void repair(BatchSource source, runtime::IoDone<void> done);
+
+    // Gives up the records from the damage on, and sets their files aside. The log is intact
+    // afterwards, but shorter. A log that compaction has changed gives up all its records.
+    void abandon_damage(runtime::IoDone<void> done);
+
+    // Verifies up to about `max_bytes` on the disk, from the offset `from` on, and the small files
+    // of each segment that it begins. What it finds goes to damage().
+    void scrub(Offset from, std::size_t max_bytes, runtime::IoDone<Scrubbed> done);
 
     // Copies the files while all other calls are served, except compaction, and then continues in
     // the copy (partition_log/mover.hpp). Only one move can run at a time. If the copy fails or is

@@ -48,6 +48,7 @@
 #include "core/base/time.hpp"
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
+#include "core/storage/integrity/damage.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/segment/segment.hpp"
 
@@ -76,6 +77,12 @@ struct OpenLog {
     bool is_compacted = false;  // cleanup.policy: Kafka can have removed the ends of segments
     Offset clean_end{0};        // from cleaner-offset-checkpoint, or 0
     bool is_tiered = false;     // the log start can be below the first segment
+    Uuid topic_id = {};         // goes into the seal
+    // Another node has this log, too. Then a bad batch above the synced end is not cut at once if
+    // intact ones follow it (DamageExtent::perhaps_torn).
+    bool has_replicas = false;
+    // No log of this data directory has a seal, so a missing one is no damage.
+    bool is_foreign = true;
 };
 
 // Holds what a log needs from the records of [log_start, end), which are only in the store.

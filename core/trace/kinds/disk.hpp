@@ -124,8 +124,62 @@ struct DiskCrashed {
     }
 };
 
-struct DiskKinds
-    : KindList<ReplicaPlaced, DirectoryFailed, DiskSynced, DiskFailed, DiskState, DiskCrashed> {
+struct DamageFound {
+    static constexpr KindFacts kind{104, "damage_found", Level::state};
+    static constexpr auto about =
+        "A file is missing, or does not have what the node wrote. No crash explains that.";
+
+    std::string path;
+    std::string reason;
+
+    Sentence sentence() const { return tr_later("finds {path} damaged: {reason}"); }
+
+    static void walk(auto& self, auto& w) {
+        w.field("path", self.path);
+        w.field("reason", self.reason);
+    }
+};
+
+struct DamageRepaired {
+    static constexpr KindFacts kind{105, "damage_repaired", Level::state};
+    static constexpr auto about =
+        "A damaged file was rebuilt, or its content was fetched from another replica.";
+
+    std::string path;
+
+    Sentence sentence() const { return tr_later("has repaired {path}"); }
+
+    static void walk(auto& self, auto& w) { w.field("path", self.path); }
+};
+
+struct BytesSetAside {
+    static constexpr KindFacts kind{106, "bytes_set_aside", Level::state};
+    static constexpr auto about = "Bytes were removed from a log, and are kept in the file `path`.";
+
+    std::string path;
+    std::int64_t bytes = 0;
+
+    Sentence sentence() const {
+        return Sentence::plural("sets {bytes} byte aside in {path}",
+                                "sets {bytes} bytes aside in {path}",
+                                bytes);
+    }
+
+    static void walk(auto& self, auto& w) {
+        w.field("path", self.path);
+        w.field("bytes", self.bytes);
+    }
+};
+
+struct DiskKinds : KindList<ReplicaPlaced,
+                            DirectoryFailed,
+                            DiskSynced,
+                            DiskFailed,
+                            DiskState,
+                            DiskCrashed,
+                            DamageFound,
+                            DamageRepaired,
+                            BytesSetAside> {
     static constexpr auto title = "Disks";
     static constexpr auto about =
         "These events describe the log directories and files of their node.";

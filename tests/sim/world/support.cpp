@@ -100,6 +100,8 @@ const char* word(IoCode code) {
             return "timed_out";
         case IoCode::full:
             return "full";
+        case IoCode::damaged:
+            return "damaged";
         case IoCode::poisoned:
             return "poisoned";
         case IoCode::failed:

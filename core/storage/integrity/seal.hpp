@@ -1,0 +1,94 @@
+#pragma once
+
+// The seal of a log is a file that says what the other files of its folder must contain. Kafka's
+// formats have no checksum for base offsets, leader epochs and indexes, and nothing in them shows
+// that a segment is missing or has lost its end. The seal supplies all this.
+//
+// It is a text of lines, each with a CRC-32C of itself and all lines before it:
+//
+//   seal 1 3 7Tn0LJ1hQ2mYlWx3u8kq5A 2b9f1c07     version, further lines of the head, topic id
+//   start 0 0 0 5d1e88a2                         first segment, log start, has_gaps
+//   epoch 0 0 90c4e7b3
+//   segment 0 104 1047904 …
+//   synced 131 0e6a41fd
+//
+// The head is written atomically, and further lines are appended. A line only ever adds a claim
+// that is already true, so a seal that has lost its last lines is weaker, but not wrong. To
+// withdraw a claim, as before a truncation, the file is replaced.
+//
+// The name ends like that of a deleted file, so Apache Kafka removes it when it opens the log. A
+// seal therefore never describes files that Kafka has changed.
+
+#include "core/base/bytes.hpp"
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+#include "core/base/ids.hpp"
+#include "core/base/uuid.hpp"
+#include "core/log/epoch_cache.hpp"
+#include "core/storage/segment/time_index.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace glasslog::storage {
+
+inline constexpr std::string_view seal_file_name = "seal.deleted";
+
+// The size and the CRC-32C of a small file. A missing file counts as empty.
+struct FileSum {
+    std::uint64_t size_bytes = 0;
+    std::uint32_t crc = 0;
+
+    friend bool operator==(const FileSum&, const FileSum&) = default;
+};
+
+FileSum sum_of(ByteView content);
+
+// Describes the durable files of one segment.
+struct SegmentClaim {
+    Offset base;
+    Offset end;  // after its last batch
+    std::uint64_t log_bytes = 0;
+    TimestampOffset largest = {};
+    FileSum offset_index = {};
+    FileSum time_index = {};
+    FileSum txn_index = {};
+    bool is_compacted = false;  // compaction has written it, or its offsets have gaps
+
+    friend bool operator==(const SegmentClaim&, const SegmentClaim&) = default;
+};
+
+struct Seal {
+    Uuid topic_id;          // zero if it is unknown, as for the metadata log
+    Offset first_base{0};   // no segment from this offset on was deleted
+    Offset log_start{0};    // the log start is at least this
+    bool has_gaps = false;  // batches outside of `segments` may leave gaps in the offsets
+    log::EpochCache epochs;
+    std::map<Offset, SegmentClaim> segments;  // sealed ones, by base offset
+    Offset synced_end{0};
+    std::optional<SegmentClaim> closed;  // the active segment, if nothing was claimed after a close
+};
+
+// Returns a whole file, which consists of a head. `crc` becomes that of its last line.
+std::string encode_seal(const Seal& seal, std::uint32_t& crc);
+
+struct DecodedSeal {
+    Seal seal;
+    bool has_broken_end = false;  // an appended line is torn or damaged; it ends the seal
+    std::size_t line_count = 0;
+    std::uint32_t crc = 0;  // of the last line
+};
+
+// Fails if the head is damaged.
+Expected<DecodedSeal, DecodeError> decode_seal(ByteView text);
+
+// These return a line to append. `crc` is that of the previous line, and becomes that of this one.
+std::string epoch_line(const log::EpochStart& epoch, std::uint32_t& crc);
+std::string segment_line(const SegmentClaim& claim, std::uint32_t& crc);
+std::string closed_line(const SegmentClaim& claim, std::uint32_t& crc);
+std::string synced_line(Offset end, std::uint32_t& crc);
+
+}  // namespace glasslog::storage
