@@ -53,6 +53,7 @@ struct FoundPartition {
     std::optional<Offset> high_watermark;
     Offset clean_end{0};
     std::size_t directory = 0;  // the position of its log directory in log.dirs
+    bool is_foreign = false;    // its log was written by a program that leaves no seal
 };
 
 enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
@@ -70,6 +71,9 @@ struct OpenedDirectory {
     std::vector<std::string> stray;             // folders that belong to no partition
     // Contents of the files, by CheckpointKind; they may name deleted partitions.
     std::array<OffsetCheckpoint, checkpoint_kind_count> checkpoints;
+    // No log has a seal: Apache Kafka or an older Glasslog has written here last, or nobody has.
+    // Checked copies then mean nothing, and a missing seal is no damage.
+    bool is_foreign = true;
 
     // Describes the folder `path` of this directory, with the offsets of its partition in the
     // checkpoints.
