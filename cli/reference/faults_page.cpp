@@ -113,6 +113,7 @@ std::string placeholder_of(const sim::FaultParameter& parameter) {
     }
     if (type == time || type == signed_time) return "TIME";
     if (type == path) return "PATH";
+    if (type == file) return "FILE";
     if (type == directory) return "DIRECTORY";
     if (type == release) return "RELEASE";
     return type == crash_model ? "MODEL" : "N";

@@ -376,10 +376,10 @@ std::vector<std::string> ScenarioCluster::rotten_paths(NodeId node) {
     const auto wiped = wiped_at_.find(node);
     std::vector<std::string> paths;
     for (const FaultReport& report : world_.faults()) {
-        const auto* const rot = std::get_if<BitRot>(&report.fault);
-        if (rot != nullptr && rot->node == node && report.effects > 0 &&
+        const std::string path = damaged_path_of(report.fault);
+        if (!path.empty() && nodes_of(report.fault).front() == node && report.effects > 0 &&
             (wiped == wiped_at_.end() || report.injected_at >= wiped->second))
-            paths.push_back(rot->path);
+            paths.push_back(path);
     }
     return paths;
 }

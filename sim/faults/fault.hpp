@@ -251,17 +251,6 @@ struct FailSync {
     auto arguments() { return std::tie(node, path); }
 };
 
-// Permanently flips one bit of a file, on the disk and in the page cache. It has an effect if a
-// read returns this bit.
-struct BitRot {
-    NodeId node;
-    std::string path;
-    std::uint64_t position = 0;
-    std::uint8_t bit = 0;
-
-    auto arguments() { return std::tie(node, path, position, bit); }
-};
-
 // Reads of files whose path begins with `path` fail.
 struct FailRead {
     NodeId node;
@@ -290,6 +279,61 @@ struct DeadDirectory {
     std::string directory;
 
     auto arguments() { return std::tie(node, directory); }
+};
+
+// --- damage. These change one file for good, on the disk and in the page cache. They have an
+// effect each time the node meets the change: when it reads the place, or looks for a file that is
+// missing or too short.
+
+struct BitRot {
+    NodeId node;
+    std::string path;
+    std::uint64_t position = 0;
+    std::uint8_t bit = 0;
+
+    auto arguments() { return std::tie(node, path, position, bit); }
+};
+
+// The path can also be that of a folder. A process that has the file open can go on using it.
+struct LoseFile {
+    NodeId node;
+    std::string path;
+
+    auto arguments() { return std::tie(node, path); }
+};
+
+// A process that has the file open appends at the former end, which leaves a hole of zeros.
+struct ShortenFile {
+    NodeId node;
+    std::string path;
+    std::uint64_t size_bytes = 0;
+
+    auto arguments() { return std::tie(node, path, size_bytes); }
+};
+
+struct ZeroFile {
+    NodeId node;
+    std::string path;
+
+    auto arguments() { return std::tie(node, path); }
+};
+
+struct ZeroRange {
+    NodeId node;
+    std::string path;
+    std::uint64_t position = 0;
+    std::uint64_t length_bytes = 1;
+
+    auto arguments() { return std::tie(node, path, position, length_bytes); }
+};
+
+// The file gets an earlier durable content; 1 is the latest of those that the disk remembers.
+struct OutdateFile {
+    NodeId node;
+    std::string path;
+    std::uint64_t version_count = 1;
+
+    auto arguments() { return std::tie(node, path, version_count); }
 };
 
 // --- clocks. These have an effect each time a process reads a clock that they changed.
@@ -386,11 +430,16 @@ using Fault = std::variant<Crash,
                            StallDisk,
                            FullDisk,
                            FailSync,
-                           BitRot,
                            FailRead,
                            NoDescriptors,
                            DeadDisk,
                            DeadDirectory,
+                           BitRot,
+                           LoseFile,
+                           ShortenFile,
+                           ZeroFile,
+                           ZeroRange,
+                           OutdateFile,
                            ClockSkew,
                            ClockDrift,
                            ClockJump,

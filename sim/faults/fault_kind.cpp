@@ -114,6 +114,10 @@ std::vector<NodeId> nodes_of(const Fault& fault) {
     return nodes_among(arguments_of(fault));
 }
 
+std::string damaged_path_of(const Fault& fault) {
+    return kind_of(fault).is_damage() ? std::get<std::string>(arguments_of(fault).at(1)) : "";
+}
+
 std::string fault_step_text(const FaultKind& kind,
                             std::span<const std::string> nodes,
                             std::span<const FaultArgument> values) {

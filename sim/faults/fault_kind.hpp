@@ -60,6 +60,7 @@ struct FaultParameter {
         time,
         signed_time,
         path,       // a string that begins with a log directory
+        file,       // a path, or the text of a FileChoice
         directory,  // a string that is a log directory
         release,    // a string such as "4.0"
         crash_model,
@@ -169,6 +170,9 @@ struct FaultKind {
     // A word selects what the fault strikes, so with a fixed one, chaos would test only that.
     bool is_always_varied() const { return parameters.front().type == FaultParameter::Type::word; }
 
+    // Its first parameter is the file, and the seed chooses what the step leaves open.
+    bool is_damage() const { return parameters.front().type == FaultParameter::Type::file; }
+
     // The world counts the effects of its own faults only.
     bool is_in_world() const { return operation == FaultOperation::inject_into_world; }
 };
@@ -191,6 +195,9 @@ bool heals(const Fault& fault);
 
 // Returns the nodes that the fault names, at most two. no_node stands for all others.
 std::vector<NodeId> nodes_of(const Fault& fault);
+
+// Returns the path of the file that the fault damages, or an empty string for any other fault.
+std::string damaged_path_of(const Fault& fault);
 
 // Returns the fault as a scenario writes it: "slow-link b1 | p1 by 5ms". `nodes` has at least as
 // many names as the kind needs, and `values` belong to its parameters.

@@ -100,6 +100,9 @@ constexpr FaultParameter optional_crash_model{.type = ParameterType::crash_model
 constexpr FaultParameter by_duration{
     .keyword = "by", .type = ParameterType::time, .drawn_low = 1, .drawn_high = 5'000};
 constexpr FaultParameter a_path{.type = ParameterType::path};
+constexpr FaultParameter a_file{.type = ParameterType::file};
+constexpr FaultParameter at_byte{
+    .keyword = "byte", .type = ParameterType::number, .is_optional = true};
 constexpr Duration bounce_time = Duration::milliseconds(50);
 
 constexpr FaultKind fault_table[]{
@@ -381,17 +384,6 @@ constexpr FaultKind fault_table[]{
      .world = in_world<FailRead>,
      .harm = FaultHarm::offline_partitions,
      .in_chaos = "data/"},
-    {.name = "bit-rot",
-     .part = FaultPart::disk,
-     .about = "Flips one bit of the file PATH, on the disk and in the page cache. It has an "
-              "effect when a read returns that bit.",
-     .parameters = {{a_path,
-                     {.keyword = "byte", .type = ParameterType::number},
-                     {.keyword = "bit", .type = ParameterType::number, .high = 7}}},
-     .example = "bit-rot b1 data/orders-0/00000000000000000000.log byte 300 bit 3",
-     .world = in_world<BitRot>,
-     .ends_by = FaultEnding::nothing,
-     .harm = FaultHarm::data_loss},
     {.name = "no-descriptors",
      .part = FaultPart::disk,
      .about = "No file can be opened, as if the process had too many open files.",
@@ -414,6 +406,75 @@ constexpr FaultKind fault_table[]{
      .world = in_world<DeadDirectory>,
      .harm = FaultHarm::offline_partitions,
      .in_chaos = "data2"},
+
+    // --- damage
+    {.name = "bit-rot",
+     .part = FaultPart::disk,
+     .about = "Flips one bit of the file. In a segment, the seed favours the fields that the CRC "
+              "leaves out.",
+     .parameters =
+         {{a_file,
+           at_byte,
+           {.keyword = "bit", .type = ParameterType::number, .is_optional = true, .high = 7}}},
+     .example = "bit-rot b1 data/orders-0/00000000000000000000.log byte 300 bit 3",
+     .world = in_world<BitRot>,
+     .ends_by = FaultEnding::nothing,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "any"},
+    {.name = "lose-file",
+     .part = FaultPart::disk,
+     .about = "Removes the file, or the folder with this path. A process that has the file open "
+              "can go on using it.",
+     .parameters = {a_file},
+     .example = "lose-file b1 sealed-segment(orders-0)",
+     .world = in_world<LoseFile>,
+     .ends_by = FaultEnding::nothing,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "any"},
+    {.name = "shorten-file",
+     .part = FaultPart::disk,
+     .about = "Cuts the file to this many bytes. A process that has it open appends at the former "
+              "end, which leaves a hole of zeros.",
+     .parameters = {{a_file,
+                     {.keyword = "to", .type = ParameterType::number, .is_optional = true}}},
+     .example = "shorten-file b1 metadata-segment to 100",
+     .world = in_world<ShortenFile>,
+     .ends_by = FaultEnding::nothing,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "any"},
+    {.name = "zero-file",
+     .part = FaultPart::disk,
+     .about = "Sets all bytes of the file to zero.",
+     .parameters = {a_file},
+     .example = "zero-file b1 log-starts",
+     .world = in_world<ZeroFile>,
+     .ends_by = FaultEnding::nothing,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "any"},
+    {.name = "zero-range",
+     .part = FaultPart::disk,
+     .about = "Sets some bytes of the file to zero.",
+     .parameters =
+         {{a_file,
+           at_byte,
+           {.keyword = "length", .type = ParameterType::number, .is_optional = true, .low = 1}}},
+     .example = "zero-range b1 segment byte 512 length 512",
+     .world = in_world<ZeroRange>,
+     .ends_by = FaultEnding::nothing,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "any"},
+    {.name = "outdate-file",
+     .part = FaultPart::disk,
+     .about = "Gives the file a content that was durable earlier, this many versions back. The "
+              "disk remembers the first version and the last three.",
+     .parameters =
+         {{a_file,
+           {.keyword = "by", .type = ParameterType::number, .is_optional = true, .low = 1}}},
+     .example = "outdate-file b1 quorum-state by 1",
+     .world = in_world<OutdateFile>,
+     .ends_by = FaultEnding::nothing,
+     .harm = FaultHarm::data_loss,
+     .in_chaos = "any"},
 
     // --- whole servers
     {.name = "upgrade",

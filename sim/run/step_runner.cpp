@@ -7,6 +7,7 @@
 #include "sim/language/parser/step_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/run/damage_aim.hpp"
 
 #include <fmt/format.h>
 
@@ -492,7 +493,10 @@ StepRunner::Injected StepRunner::carry_out(const FaultStep& step,
                                            const std::vector<NodeId>& nodes) {
     const FaultOperation operation = step.kind->operation;
     Injected injected{.kind = step.kind, .node = nodes.empty() ? no_node : nodes.front()};
-    if (operation == FaultOperation::inject_into_world) {
+    if (step.kind->is_damage()) {
+        injected.id =
+            cluster_.world().inject(fault_of(aimed(step, injected.node).value_or(step), nodes));
+    } else if (operation == FaultOperation::inject_into_world) {
         injected.id = cluster_.world().inject(fault_of(step, nodes));
     } else if (operation == FaultOperation::attack) {
         injected.id = cluster_.security().inject(*step.kind, nodes);
@@ -507,6 +511,13 @@ StepRunner::Injected StepRunner::carry_out(const FaultStep& step,
         operate(step, injected.node);
     }
     return injected;
+}
+
+// The choice depends on the time and not on earlier faults, so that the shrinker can remove those.
+std::optional<FaultStep> StepRunner::aimed(const FaultStep& step, NodeId node) {
+    World& world = cluster_.world();
+    const std::string key = std::to_string((world.now() - Instant()).nanoseconds());
+    return aim_damage(step, world.disk(node), world.draw(node, "damage", key));
 }
 
 Fault StepRunner::fault_of(const FaultStep& step, const std::vector<NodeId>& nodes) const {
@@ -603,6 +614,8 @@ std::optional<Skip> StepRunner::happen(FaultStep step) {
     if (!nodes.empty() && operation_refusal(kind, nodes.front())) return Skip::no_target;
     if (const auto skip = nodes.empty() ? std::nullopt : admit_by_chance(kind, nodes.front()))
         return skip;
+    if (kind.is_damage() && !aim_damage(step, cluster_.world().disk(nodes.front()), 0))
+        return Skip::no_target;
     if (on_random_fault_) on_random_fault_({cluster_.world().now() - Instant(), step});
     const Injected injected = carry_out(step, nodes);
     if (kind.is_in_world()) by_chance_.insert(injected.id);
@@ -613,8 +626,8 @@ std::optional<Skip> StepRunner::happen(FaultStep step) {
 // Returns why a random fault may not strike the node now.
 std::optional<Skip> StepRunner::admit_by_chance(const FaultKind& kind, NodeId node) {
     World& world = cluster_.world();
-    if (!world.is_running(node) || world.is_paused(node) || cluster_.is_removed(node))
-        return Skip::not_running;
+    const bool is_at_work = world.is_running(node) && !world.is_paused(node);
+    if ((!is_at_work && !kind.is_damage()) || cluster_.is_removed(node)) return Skip::not_running;
     const bool has_demands = !scenario_.always.empty() || !scenario_.expects.empty();
     if (has_demands && is_too_much_(node, kind.harm)) return Skip::data_budget;
     if (kind.operation == FaultOperation::upgrade && cluster_.metadata(node) == nullptr)

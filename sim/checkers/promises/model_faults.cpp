@@ -4,6 +4,7 @@
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/names.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
+#include "sim/properties/server_files.hpp"
 
 #include <algorithm>
 #include <set>
@@ -12,16 +13,6 @@
 
 namespace glasslog::sim {
 namespace {
-
-// Returns the partition of "data/orders-0/00000000000000000000.log", or of "data/orders-0".
-std::optional<TopicPartition> partition_in_path(const std::string& path) {
-    const std::size_t begin = path.find('/');
-    if (begin == std::string::npos) return std::nullopt;
-    const std::string folder = path.substr(begin + 1, path.find('/', begin + 1) - begin - 1);
-    const auto parsed = storage::parse_partition_directory_name(folder);
-    if (!parsed) return std::nullopt;
-    return TopicPartition{parsed->name.topic, parsed->name.index};
-}
 
 // The topic to which the load copies what it reads; empty if it only reads or writes.
 std::string output_of(const LoadSpec& load) {
@@ -185,11 +176,8 @@ void PromiseModel::see_new_faults() {
     const std::vector<FaultReport> faults = cluster_.world().faults();
     for (; fault_count_ < faults.size(); ++fault_count_) {
         const FaultReport& report = faults[fault_count_];
-        const auto* const rot = std::get_if<BitRot>(&report.fault);
-        if (rot == nullptr) continue;
-        const DiskImage& disk = cluster_.world().disk(rot->node);
-        const auto file = disk.find(rot->path);
-        if (file && rot->position < disk.size(*file)) see_rot(rot->node, rot->path);
+        const std::string path = damaged_path_of(report.fault);
+        if (path.find('/') != std::string::npos) see_rot(nodes_of(report.fault).front(), path);
     }
 }
 

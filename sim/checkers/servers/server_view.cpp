@@ -29,9 +29,10 @@ bool depends_on(const ReplicaMirror& mirror, std::string_view path) {
 // covers an offset or an epoch. A copy of the disk has the same bits.
 bool has_flipped_bit(const World& world, NodeId node, const ReplicaMirror& mirror) {
     return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
-        const auto* const rot = std::get_if<BitRot>(&report.fault);
-        return rot != nullptr && depends_on(mirror, rot->path) &&
-               (rot->node == node || world.name_of(node) == world.name_of(rot->node) + copy_suffix);
+        const std::string path = damaged_path_of(report.fault);
+        if (path.empty() || !depends_on(mirror, path)) return false;
+        const NodeId struck = nodes_of(report.fault).front();
+        return struck == node || world.name_of(node) == world.name_of(struck) + copy_suffix;
     });
 }
 

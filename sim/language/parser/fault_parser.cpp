@@ -4,6 +4,7 @@
 #include "core/base/random.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/faults/duration_text.hpp"
+#include "sim/faults/file_kinds.hpp"
 #include "sim/language/parser/security_parser.hpp"
 
 #include <fmt/format.h>
@@ -84,6 +85,21 @@ Read<std::string> take_path(TokenReader& line) {
     return line.take_word(expected);
 }
 
+// Takes a path, or a kind of file: "segment", or "segment(orders-0)".
+Read<std::string> take_file(TokenReader& line) {
+    if (line.peek().text.find('/') != std::string::npos) return take_path(line);
+    std::vector<std::string> names;
+    for (const FileKind& kind : file_kinds())
+        names.emplace_back(kind.name);
+    FileChoice choice{find_file_kind(TRY(line.take_one_of(names)))};
+    const FilePlace place = choice.kind->place;
+    if ((place == FilePlace::partition || place == FilePlace::anywhere) && line.skip("(")) {
+        choice.partition = TRY(line.take_word("a partition, such as orders-0"));
+        TRY(line.take_one_of({")"}));
+    }
+    return choice.text();
+}
+
 std::int64_t index_of_word(const std::vector<std::string>& words, std::string_view word) {
     const auto found = std::ranges::find(words, word);
     CHECK(found != words.end(), "{}", word);
@@ -101,6 +117,8 @@ Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& pa
             return FaultArgument(TRY(line.take_signed_duration()));
         case path:
             return FaultArgument(TRY(take_path(line)));
+        case file:
+            return FaultArgument(TRY(take_file(line)));
         case directory: {
             const std::string whole = TRY(take_path(line));
             return FaultArgument(whole.substr(0, whole.find('/')));

@@ -1,5 +1,6 @@
 // DiskDrive, continued: what crashes and injected faults do to the disk.
 
+#include "core/base/overloaded.hpp"
 #include "core/trace/kinds.hpp"
 #include "sim/faults/fault_kind.hpp"
 #include "sim/world/disk/sim_disk.hpp"
@@ -65,14 +66,104 @@ bool DiskDrive::power_loss(const CrashModel& model) {
     return !report.empty();
 }
 
+// The file must exist, and must not have been changed yet.
+Wound DiskDrive::wound_at(Wound::Sort sort, const std::string& path, std::uint64_t begin) {
+    const InodeId inode = *image_.find(path);
+    const bool was_synced = begin + image_.unsynced_bytes(inode) < image_.size(inode);
+    return {.sort = sort, .path = path, .file = inode, .begin = begin, .was_synced = was_synced};
+}
+
+std::optional<Wound> DiskDrive::zero(const std::string& path,
+                                     std::uint64_t begin,
+                                     std::uint64_t count) {
+    const auto inode = image_.find(path);
+    if (!inode) return std::nullopt;
+    const Bytes bytes =
+        image_.read(*inode, begin, std::size_t(std::min(count, image_.size(*inode))));
+    ByteView changed = bytes.view();
+    for (; !changed.empty() && changed.front() == 0; ++begin)
+        changed = changed.subspan(1);
+    while (!changed.empty() && changed.back() == 0)
+        changed = changed.first(changed.size() - 1);
+    if (changed.empty()) return std::nullopt;
+    Wound wound = wound_at(Wound::Sort::changed, path, begin);
+    wound.end = begin + changed.size();
+    image_.zero(*inode, wound.begin, wound.end);
+    return wound;
+}
+
+// A write that is under way fills the file up again at once.
+std::optional<Wound> DiskDrive::shorten(const std::string& path, std::uint64_t size) {
+    const auto inode = image_.find(path);
+    if (!inode || size >= image_.size(*inode)) return std::nullopt;
+    const auto state = states_.find(*inode);
+    if (state != states_.end() && !state->second.pending.empty())
+        return zero(path, size, UINT64_MAX);
+    const Wound wound = wound_at(Wound::Sort::cut, path, size);
+    if (state != states_.end()) {
+        state->second.cut_bytes += image_.size(*inode) - size;
+        state->second.issued_bytes = size;
+    }
+    image_.cut(*inode, size);
+    return wound;
+}
+
+// A file that has only grown loses its end. Any other is replaced, as by a rename.
+std::optional<Wound> DiskDrive::outdate(const OutdateFile& fault) {
+    const std::vector<Bytes> versions = image_.former_contents(fault.path);
+    if (versions.empty()) return std::nullopt;
+    const auto back = std::clamp<std::uint64_t>(fault.version_count, 1, versions.size());
+    const Bytes& former = versions[std::size_t(back - 1)];
+    const auto inode = image_.find(fault.path);
+    if (inode && image_.read(*inode, 0, former.size()) == former)
+        return shorten(fault.path, former.size());
+    if (!image_.list(fault.path.substr(0, fault.path.rfind('/') + 1))) return std::nullopt;
+    image_.lose(fault.path);
+    image_.put(fault.path, former);
+    return Wound{.path = fault.path, .file = *image_.find(fault.path)};
+}
+
+std::optional<Wound> DiskDrive::damage(const Fault& fault) {
+    using Result = std::optional<Wound>;
+    return std::visit(
+        overloaded{[&](const BitRot& f) -> Result {
+                       const auto inode = image_.find(f.path);
+                       if (!inode || !image_.rot(*inode, f.position, f.bit)) return std::nullopt;
+                       Wound wound = wound_at(Wound::Sort::changed, f.path, f.position);
+                       wound.end = f.position + 1;
+                       return wound;
+                   },
+                   [&](const LoseFile& f) -> Result {
+                       Wound wound{.sort = Wound::Sort::missing, .path = f.path};
+                       if (image_.find(f.path))
+                           wound.was_synced = wound_at(wound.sort, f.path, 0).was_synced;
+                       return image_.lose(f.path) ? Result(wound) : std::nullopt;
+                   },
+                   [&](const ShortenFile& f) { return shorten(f.path, f.size_bytes); },
+                   [&](const ZeroFile& f) { return zero(f.path, 0, UINT64_MAX); },
+                   [&](const ZeroRange& f) { return zero(f.path, f.position, f.length_bytes); },
+                   [&](const OutdateFile& f) { return outdate(f); },
+                   [](const auto&) { return Result(); }},
+        fault);
+}
+
+void DiskDrive::count_effects(const std::vector<FaultId>& met) {
+    for (const FaultId id : met) {
+        const auto fault = std::ranges::find(faults_, id, &ActiveFault::id);
+        if (fault != faults_.end()) ++(*fault)->effects;
+    }
+}
+
 void DiskDrive::inject(ActiveFault& fault) {
     faults_.push_back(&fault);
     if (const auto* full = std::get_if<FullDisk>(&fault.fault)) {
         full_at_[fault.id] = image_.used_bytes() + full->free_bytes;
     }
-    if (const auto* rot = std::get_if<BitRot>(&fault.fault)) {
-        const auto inode = image_.find(rot->path);
-        if (!inode || !image_.rot(*inode, rot->position, rot->bit)) std::erase(faults_, &fault);
+    if (std::optional<Wound> wound = damage(fault.fault)) {
+        wound->fault = fault.id;
+        image_.add_wound(*std::move(wound));
+    } else if (kind_of(fault.fault).is_damage()) {
+        faults_.pop_back();
     }
     engine_.emit(node_, trace::kinds::DiskState{std::string(kind_of(fault.fault).name)});
 }

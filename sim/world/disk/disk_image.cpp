@@ -110,6 +110,7 @@ Expected<void, IoError> DiskImage::rename(const std::string& from, const std::st
             return error(IoCode::exists, to);
         }
     }
+    remember(to, target.inode);
     apply(
         {{source.directory, source.name, nothing}, {target.directory, target.name, source.inode}});
     return {};
@@ -121,6 +122,8 @@ Expected<void, IoError> DiskImage::remove(const std::string& path) {
     if (is_directory(place.inode) && !directories_.at(place.inode).cached.empty()) {
         return error(IoCode::failed, path, "the directory is not empty");
     }
+    // Only the marker of a clean shutdown, which is a hidden file, is removed and created again.
+    if (place.name.starts_with('.')) remember(path, place.inode);
     apply({{place.directory, place.name, nothing}});
     return {};
 }
@@ -200,6 +203,7 @@ void DiskImage::append_part(InodeId id, const Payload& payload, std::uint64_t by
         left -= take;
     }
     used_bytes_ += f.bytes.size() - begin;
+    if (f.bytes.size() > begin) overwrite_wounds(id, Wound::Sort::cut, begin);
     ++f.changes;
     f.unsynced.push_back({true, begin, f.bytes.size(), {}});
 }
@@ -220,6 +224,9 @@ void DiskImage::truncate(InodeId id, std::uint64_t size, WallTime now) {
     used_bytes_ -= f.bytes.size() - size;
     f.bytes.erase(cut, f.bytes.end());
     f.modified = now;
+    std::erase_if(f.synced_sizes, [size](std::uint64_t synced) { return synced > size; });
+    overwrite_wounds(id, Wound::Sort::changed, size);
+    overwrite_wounds(id, Wound::Sort::cut, size);
 }
 
 Bytes DiskImage::read(InodeId id, std::uint64_t position, std::size_t max) const {
@@ -247,6 +254,8 @@ void DiskImage::sync_upto(InodeId id, std::uint64_t change) {
     if (change <= first) return;
     const auto count = static_cast<std::ptrdiff_t>(std::min(change, f.changes) - first);
     f.unsynced.erase(f.unsynced.begin(), f.unsynced.begin() + count);
+    if (std::ranges::all_of(f.unsynced, &Change::is_append))
+        note_synced_size(f, f.unsynced.empty() ? f.bytes.size() : f.unsynced.front().begin);
 }
 
 void DiskImage::fail_sync(InodeId id, std::uint64_t change) {
@@ -297,14 +306,6 @@ void DiskImage::unpin(InodeId id) {
 void DiskImage::drop_pins() {
     for (auto& [id, f] : files_)
         f.pins = 0;
-}
-
-bool DiskImage::rot(InodeId id, std::uint64_t position, std::uint8_t bit) {
-    File& f = file(id);
-    if (position >= f.bytes.size()) return false;
-    std::uint8_t& byte = f.bytes[static_cast<std::size_t>(position)];
-    byte = static_cast<std::uint8_t>(byte ^ (1U << (bit & 7U)));
-    return true;
 }
 
 std::optional<Bytes> DiskImage::contents(const std::string& path) const {

@@ -13,7 +13,7 @@
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/runtime/disk.hpp"
-#include "sim/faults/crash_model.hpp"
+#include "sim/faults/fault.hpp"
 
 #include <cstdint>
 #include <map>
@@ -33,6 +33,21 @@ struct FileCrash {
     std::uint64_t written_bytes = 0;  // unsynced before
     std::uint64_t kept_bytes = 0;     // how many of these survived
     bool is_torn = false;
+};
+
+// What a fault has done to a file. It belongs to the image, so a copy of the disk has it too.
+struct Wound {
+    enum class Sort : std::uint8_t { changed, cut, missing };
+
+    FaultId fault;
+    Sort sort = Sort::changed;
+    std::string path;
+    InodeId file = {};
+    std::uint64_t begin = 0;
+    std::uint64_t end = UINT64_MAX;
+    bool was_synced = true;       // no power loss could have had this effect
+    bool is_met = false;          // a process has read the place, or looked for what is gone
+    bool is_overwritten = false;  // by a truncation, or by an append at the cut
 };
 
 class DiskImage {
@@ -107,6 +122,35 @@ public:
     // Flips one bit in the page cache and on the disk. Returns false when the file is shorter.
     bool rot(InodeId file, std::uint64_t position, std::uint8_t bit);
 
+    // These two change the page cache and the disk. All unsynced bytes of a cut file become
+    // durable.
+    void zero(InodeId file, std::uint64_t begin, std::uint64_t end);
+    void cut(InodeId file, std::uint64_t size);
+
+    // Removes the name of a file or a folder durably. Returns false if it does not exist.
+    bool lose(const std::string& path);
+
+    // Appends zeros, as a write beyond the end of a file does.
+    void append_hole(InodeId file, std::uint64_t bytes);
+
+    // Returns earlier durable contents that differ from the present one, the latest first.
+    std::vector<Bytes> former_contents(const std::string& path) const;
+
+    // Returns the paths of the files that were removed, and have former contents.
+    std::vector<std::string> former_files() const;
+
+    void add_wound(Wound wound) { wounds_.push_back(std::move(wound)); }
+
+    const std::vector<Wound>& wounds() const { return wounds_; }
+
+    // False if the file has been replaced, removed or cut at the place since.
+    bool is_open(const Wound& wound) const;
+
+    // These note that a process reads these bytes, or looks for a file or into a folder. They
+    // return the faults whose wounds it meets.
+    std::vector<FaultId> meet_bytes(InodeId file, std::uint64_t begin, std::uint64_t count);
+    std::vector<FaultId> meet_name(const std::string& path);
+
     // --- for tests and checkers: as the page cache shows it
 
     std::optional<Bytes> contents(const std::string& path) const;
@@ -132,8 +176,9 @@ private:
 
     struct File {
         std::vector<std::uint8_t> bytes;
-        std::vector<Range> missing;    // on the disk, because a sync failed
-        std::vector<Change> unsynced;  // the last of the `changes`
+        std::vector<Range> missing;               // on the disk, because a sync failed
+        std::vector<Change> unsynced;             // the last of the `changes`
+        std::vector<std::uint64_t> synced_sizes;  // the first one and the last few
         std::uint64_t changes = 0;
         WallTime modified;
         std::int32_t pins = 0;
@@ -176,6 +221,9 @@ private:
               const std::string& prefix,
               std::map<InodeId, std::string>& out) const;
     void lose_unsynced_names(Unsynced fate, Draw& draw);
+    void remember(const std::string& path, InodeId id);
+    static void note_synced_size(File& file, std::uint64_t size);
+    void overwrite_wounds(InodeId id, Wound::Sort sort, std::uint64_t from);
     static void clear_missing(File& file);
     static void cut_missing(File& file, FileCrash& crash);
     FileCrash lose_unsynced(File& file,
@@ -186,6 +234,8 @@ private:
     std::map<InodeId, File> files_;
     std::map<InodeId, Directory> directories_;
     std::vector<NameChange> unsynced_names_;
+    std::map<std::string, std::vector<Bytes>> replaced_;  // by path: the first and the last few
+    std::vector<Wound> wounds_;                           // one for each fault
     std::uint64_t last_inode_ = 1;
     std::uint64_t used_bytes_ = 0;
 };

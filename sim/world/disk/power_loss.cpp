@@ -25,6 +25,7 @@ std::vector<FileCrash> DiskImage::power_loss(const CrashModel& model, Draw draw)
         const std::string path = name == names.end() ? "" : name->second;
         FileCrash crash = lose_unsynced(f, path, model, draw);
         cut_missing(f, crash);
+        overwrite_wounds(id, Wound::Sort::changed, f.bytes.size());
         if (!path.empty()) report.push_back(std::move(crash));
     }
     lose_unsynced_names(model.names, draw);

@@ -16,6 +16,7 @@ public:
         : drive_(drive), handle_(handle), path_(std::move(path)), mode_(mode) {
         drive_.handles_.insert(handle_.number);
         drive_.image_.pin(handle_.inode);
+        known_cut_bytes_ = state().cut_bytes;
     }
 
     ~OpenFile() override {
@@ -30,9 +31,10 @@ public:
             refuse(std::move(done));
             return;
         }
+        const std::uint64_t hole = take_hole();
         state().issued_bytes += payload.size();
         state().dirty_bytes += payload.size();
-        submit({handle_, std::move(payload), std::nullopt, std::move(done)});
+        submit({handle_, std::move(payload), std::nullopt, std::move(done), hole});
     }
 
     void truncate(std::uint64_t size, runtime::IoDone<void> done) override {
@@ -41,9 +43,10 @@ public:
             refuse(std::move(done));
             return;
         }
+        const std::uint64_t hole = take_hole();
         CHECK(size <= state().issued_bytes, "to {} of {}", size, state().issued_bytes);
         state().issued_bytes = size;
-        submit({handle_, {}, size, std::move(done)});
+        submit({handle_, {}, size, std::move(done), hole});
     }
 
     void read_at(std::uint64_t position, std::size_t max, runtime::IoDone<Bytes> done) override {
@@ -102,7 +105,9 @@ public:
     }
 
     std::uint64_t size() const override {
-        return is_alive() ? drive_.states_.at(handle_.inode).issued_bytes : 0;
+        if (!is_alive()) return 0;
+        const FileState& file = drive_.states_.at(handle_.inode);
+        return file.issued_bytes + (file.cut_bytes - known_cut_bytes_);
     }
 
     const std::string& path() const override { return path_; }
@@ -111,6 +116,14 @@ private:
     bool is_alive() const { return drive_.engine_.is_alive(handle_.owner); }
 
     FileState& state() { return drive_.states_.at(handle_.inode); }
+
+    // Like a real one, the handle writes where it believes the end of the file to be.
+    std::uint64_t take_hole() {
+        const std::uint64_t hole = state().cut_bytes - known_cut_bytes_;
+        known_cut_bytes_ = state().cut_bytes;
+        state().issued_bytes += hole;
+        return hole;
+    }
 
     // A file that was opened for reading cannot be changed.
     void refuse(runtime::IoDone<void> done) {
@@ -141,6 +154,7 @@ private:
     Handle handle_;
     std::string path_;
     runtime::OpenMode mode_;
+    std::uint64_t known_cut_bytes_ = 0;
 };
 
 class DiskDrive::Lock final : public runtime::DirectoryLock {
@@ -182,6 +196,7 @@ public:
                 }
                 if (creates && !drive_.has_room()) return drive_.failed(IoCode::full, path, "open");
                 if (creates && !drive_.pass_boundary()) return std::nullopt;
+                drive_.count_effects(drive_.image_.meet_name(path));
                 const auto inode = drive_.image_.open(path, mode);
                 if (!inode) return Unexpected{inode.error()};
                 drive_.open_state(*inode, path);
@@ -251,7 +266,10 @@ public:
         plan<std::vector<runtime::DirectoryEntry>>(
             path,
             std::move(done),
-            [this, path]() -> std::optional<Result> { return drive_.image_.list(path); });
+            [this, path]() -> std::optional<Result> {
+                drive_.count_effects(drive_.image_.meet_name(path));
+                return drive_.image_.list(path);
+            });
     }
 
     void modified_at(const std::string& path, runtime::IoDone<WallTime> done) override {
@@ -495,6 +513,7 @@ Expected<void, IoError> DiskDrive::write(FileState& state, const Pending& pendin
         image_.append_part(inode, pending.payload, 0);  // counts as a change of no bytes
         return failed(code, state.path, pending.truncate_to ? "truncate" : "append");
     }
+    if (pending.hole_bytes > 0) image_.append_hole(inode, pending.hole_bytes);
     if (pending.truncate_to) {
         const std::uint64_t size = std::min(*pending.truncate_to, image_.size(inode));
         image_.truncate(inode, size, clock_.wall());
@@ -544,14 +563,8 @@ std::uint64_t DiskDrive::room_for(std::uint64_t bytes) {
 }
 
 Bytes DiskDrive::read(const Handle& handle, std::uint64_t position, std::size_t max) {
-    Bytes bytes = image_.read(handle.inode, position, max);
-    const std::string& path = states_.at(handle.inode).path;
-    for (ActiveFault* fault : faults_) {
-        const auto* rot = std::get_if<BitRot>(&fault->fault);
-        if (rot == nullptr || rot->path != path) continue;
-        if (rot->position >= position && rot->position - position < bytes.size()) ++fault->effects;
-    }
-    return bytes;
+    count_effects(image_.meet_bytes(handle.inode, position, max));
+    return image_.read(handle.inode, position, max);
 }
 
 Expected<void, IoError> DiskDrive::sync(const Handle& handle, std::uint64_t upto) {

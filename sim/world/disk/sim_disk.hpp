@@ -75,6 +75,7 @@ private:
         Payload payload;
         std::optional<std::uint64_t> truncate_to;
         runtime::IoDone<void> done;
+        std::uint64_t hole_bytes = 0;  // a fault has cut them off, and the handle does not know
     };
 
     // The state of a file besides its bytes. The keys are those of its random numbers.
@@ -88,6 +89,7 @@ private:
         Instant syncs_done_at;
         std::uint64_t issued_bytes = 0;  // size() after all that was issued
         std::uint64_t dirty_bytes = 0;   // appended since the last sync began
+        std::uint64_t cut_bytes = 0;     // by all faults so far
         std::deque<Pending> pending;
         std::uint32_t poisoned_incarnation = 0;  // 0: none
     };
@@ -131,6 +133,14 @@ private:
     Unexpected<IoError> failed(IoCode code, const std::string& path, const char* operation);
     ActiveFault* find_dead(const std::string& path);
     ActiveFault* find_failing_read(const std::string& path);
+
+    // Each returns what it has done, or nothing if the fault changes no byte.
+    std::optional<Wound> damage(const Fault& fault);
+    std::optional<Wound> zero(const std::string& path, std::uint64_t begin, std::uint64_t count);
+    std::optional<Wound> shorten(const std::string& path, std::uint64_t size);
+    std::optional<Wound> outdate(const OutdateFile& fault);
+    Wound wound_at(Wound::Sort sort, const std::string& path, std::uint64_t begin);
+    void count_effects(const std::vector<FaultId>& met);
 
     Expected<InodeId, IoError> open(const std::string& path, runtime::OpenMode mode);
     bool has_room();

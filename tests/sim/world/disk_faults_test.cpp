@@ -226,6 +226,70 @@ TEST_F(DiskFaultTest, ARottenBitStaysFlipped) {
     EXPECT_EQ(effects(rot), 1U);
 }
 
+TEST_F(DiskFaultTest, AProcessGoesOnUsingAnOpenFileThatIsLost) {
+    const FaultId lost = world_.inject(LoseFile{node_, "log"});
+
+    EXPECT_THAT(run(Duration::milliseconds(100)), StartsWith("ok ok "));
+    EXPECT_EQ(effects(lost), 0U);
+    world_.inject(PowerLoss{node_, {Unsynced::kept, Unsynced::kept}});
+    EXPECT_FALSE(world_.disk(node_).find("log"));
+    world_.inject(Restart{node_});
+    run(Duration::milliseconds(100));
+    EXPECT_EQ(effects(lost), 1U);
+}
+
+TEST_F(DiskFaultTest, AnAppendToAShortenedFileLeavesAHole) {
+    const DiskImage& disk = world_.disk(node_);
+    const std::size_t size = disk.contents("log")->size();
+
+    world_.inject(ShortenFile{node_, "log", 4});
+    run(Duration::milliseconds(100));
+
+    EXPECT_THAT(std::string(as_text(disk.contents("log")->view())),
+                StartsWith("0123" + std::string(size - 4, '\0') + "0123456789"));
+    EXPECT_TRUE(disk.is_open(disk.wounds().at(0)));
+}
+
+TEST_F(DiskFaultTest, ANewProcessAppendsAtTheCut) {
+    const DiskImage& disk = world_.disk(node_);
+    world_.inject(Crash{node_});
+
+    const FaultId cut = world_.inject(ShortenFile{node_, "log", 4});
+    world_.inject(Restart{node_});
+    run(Duration::milliseconds(100));
+
+    EXPECT_THAT(std::string(as_text(disk.contents("log")->view())), StartsWith("01230123456789"));
+    EXPECT_EQ(effects(cut), 1U);
+    EXPECT_FALSE(disk.is_open(disk.wounds().at(0)));
+}
+
+TEST_F(DiskFaultTest, ZerosReplaceARangeOrAll) {
+    const DiskImage& disk = world_.disk(node_);
+
+    world_.inject(ZeroRange{node_, "log", 2, 3});
+    const std::string partly(as_text(disk.contents("log")->view()));
+    world_.inject(ZeroFile{node_, "log"});
+
+    EXPECT_THAT(partly, StartsWith("01" + std::string(3, '\0') + "56789"));
+    EXPECT_EQ(as_text(disk.contents("log")->view()), std::string(partly.size(), '\0'));
+}
+
+TEST_F(DiskFaultTest, AnOutdatedFileHasAContentThatWasDurable) {
+    DiskImage& disk = world_.disk(node_);
+    world_.inject(Crash{node_});
+    for (const char* const content : {"one", "two", "three"}) {
+        disk.put("state.tmp", Bytes::copy_of(as_bytes(content)));
+        ASSERT_TRUE(disk.rename("state.tmp", "state").has_value());
+    }
+
+    world_.inject(OutdateFile{node_, "state", 2});
+    world_.inject(OutdateFile{node_, "log", 9});
+    world_.inject(PowerLoss{node_, {}});
+
+    EXPECT_EQ(as_text(disk.contents("state")->view()), "one");
+    EXPECT_EQ(as_text(disk.contents("log")->view()), "0123456789");
+}
+
 TEST_F(DiskFaultTest, APowerLossLosesUnsyncedData) {
     world_.inject(SlowDisk{node_, 1000});  // a sync takes seconds now
     run(Duration::milliseconds(500));

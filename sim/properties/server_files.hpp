@@ -1,0 +1,24 @@
+#pragma once
+
+// Sorts the files on the disk of a server into the kinds of sim/faults/file_kinds.hpp.
+
+#include "core/client/cluster_view.hpp"
+#include "sim/faults/file_kinds.hpp"
+#include "sim/world/disk/disk_image.hpp"
+
+#include <optional>
+#include <string>
+
+namespace glasslog::sim {
+
+// Returns the log of "data/orders-0/00000000000000000000.log", or of "data/orders-0". The folder
+// can also be a copy, or wait for its deletion.
+std::optional<client::TopicPartition> partition_in_path(const std::string& path);
+
+// The file need not exist. One in a folder that no server uses has no kind.
+bool is_of_kind(const DiskImage& disk, const std::string& path, const FileKind& kind);
+
+// Returns the kind that is no group, or null.
+const FileKind* kind_of_file(const DiskImage& disk, const std::string& path);
+
+}  // namespace glasslog::sim
