@@ -60,7 +60,9 @@ Expected<void, IoError> format_node(const ClusterPlan& plan,
 }
 
 bool is_formatted(const NodePlan& node) {
-    return os::path_exists(identity_path(node));
+    // A node restores its meta.properties from the copy.
+    return os::path_exists(identity_path(node)) ||
+           os::path_exists(node.data + "/meta.properties.checked");
 }
 
 }  // namespace glasslog::cli

@@ -142,7 +142,9 @@ private:
     void open_directory(std::optional<std::string> cluster_id) {
         if (is_stopping_) return;
         start_watch_.enter(StartStep::logs);
-        const storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
+        storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
+        if (rules_.storage.integrity == storage::IntegrityRule::trusts_disk)
+            how.writers = storage::Writers::unchecked;
         directories_.open(how,
                           gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
                               if (!opened) return fail(std::move(opened).error());
@@ -499,6 +501,7 @@ private:
 
     void become_started() {
         if (is_stopping_ || !started_) return;
+        directories_.end_adoption();
         if (config_.roles.is_broker) start_watch_.end();  // a controller still needs a leader
         for (const auto* group : {&result_.listening, &result_.controllers_listening}) {
             for (const runtime::Endpoint& endpoint : *group)

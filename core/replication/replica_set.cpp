@@ -232,7 +232,7 @@ void ReplicaSet::add(const Topic& topic,
                        .name = name,
                        .path = directory_.path_of(0, name),
                        // A new folder needs no recovery.
-                       .how = {.shutdown = storage::Shutdown::clean},
+                       .how = {.shutdown = storage::Shutdown::clean, .topic_id = topic.id},
                        .high_watermark = {},
                        .settings = settings,
                        .options = options_};
@@ -247,6 +247,7 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.log_start = folder->log_start;
         setup.how.is_compacted = settings.is_compacting;
         setup.how.clean_end = folder->clean_end;
+        setup.how.is_foreign = folder->is_foreign;
         setup.high_watermark = folder->high_watermark;
         wishes_[id] = folder->directory;
     }

@@ -22,7 +22,8 @@ FoundPartition OpenedDirectory::partition_in(const PartitionName& name, std::str
             .recovery_point = at(CheckpointKind::recovery_point).value_or(Offset(0)),
             .log_start = at(CheckpointKind::log_start).value_or(Offset(0)),
             .high_watermark = at(CheckpointKind::high_watermark),
-            .clean_end = at(CheckpointKind::clean_end).value_or(Offset(0))};
+            .clean_end = at(CheckpointKind::clean_end).value_or(Offset(0)),
+            .is_foreign = is_foreign};
 }
 
 LogDirectories::LogDirectories(const runtime::Runtime& runtime,
@@ -121,6 +122,7 @@ void LogDirectories::promote(std::size_t index,
         const std::string path = at(index).partition_path(name);
         opened.partitions.push_back(opened.partition_in(name, path));
         opened.partitions.back().topic_id = *topic_id;
+        opened.partitions.back().is_foreign = true;  // a copy gets its seal when it is opened
         // The move was interrupted, so nobody has closed this log. It is recovered as after a
         // crash.
         opened.clean_shutdown.reset();
@@ -139,6 +141,7 @@ void LogDirectories::merge() {
     OpenedDirectory all;
     all.meta = opened_.front().meta;
     all.clean_shutdown = opened_.front().clean_shutdown;
+    all.is_foreign = opened_.front().is_foreign;
     std::multimap<PartitionName, FoundPartition> sorted;
     for (std::size_t index = 0; index < size(); ++index) {
         const OpenedDirectory& one = opened_[index];
@@ -181,6 +184,11 @@ void LogDirectories::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done, 
             close_clean(epoch, std::move(done), from + 1);
         };
     at(from).close_clean(epoch, std::move(next));
+}
+
+void LogDirectories::end_adoption() {
+    for (const auto& directory : directories_)
+        directory->end_adoption();
 }
 
 void LogDirectories::set_file_delete_delay(Duration delay) {

@@ -24,6 +24,8 @@ public:
     // the first is new: later an empty one can be the mount point of a missing disk.
     void open(OpenDirectory how, runtime::IoDone<OpenedDirectory> done);
 
+    void end_adoption();
+
     // Stops at the first error.
     void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done, std::size_t from = 0);
 

@@ -3,6 +3,9 @@
 #include "core/base/check.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/report.hpp"
+#include "core/storage/integrity/seal.hpp"
+#include "core/storage/integrity/small_files.hpp"
 #include "core/storage/job.hpp"
 #include "core/trace/log.hpp"
 
@@ -19,21 +22,10 @@ namespace glasslog::storage {
 namespace {
 
 constexpr std::string_view node_root = ".";  // as returned by parent_of()
-constexpr std::string_view meta_file = "meta.properties";
-constexpr std::string_view clean_file = ".kafka_cleanshutdown";
 constexpr std::size_t checkpoint_bytes_max = 64U << 20;
 
 // Up to this number of new partitions, syncing each is faster than syncing the file system.
 constexpr std::size_t few_partitions = 4;
-
-std::string_view file_of(CheckpointKind kind) {
-    constexpr std::array<std::string_view, checkpoint_kind_count> names{
-        "recovery-point-offset-checkpoint",
-        "log-start-offset-checkpoint",
-        "replication-offset-checkpoint",
-        "cleaner-offset-checkpoint"};
-    return names.at(static_cast<std::size_t>(kind));
-}
 
 // Creates the folder, then syncs its parent and, for a relative path, every folder up to the node's
 // root. Folders above an absolute path were created by an administrator.
@@ -144,6 +136,7 @@ public:
     void write_checkpoint(CheckpointKind kind,
                           const OffsetCheckpoint& offsets,
                           runtime::IoDone<void> done);
+    void end_adoption();
     void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done);
 
     void set_file_delete_delay(Duration delay) {
@@ -187,13 +180,14 @@ private:
     void read_file(const std::string& path, runtime::IoDone<Content> done);
     void list();
     void read_meta();
-    void check_meta(const MetaProperties& meta);
-    void write_meta();
+    void check_meta(const Bytes& content);
     void read_clean_marker();
     void sync_all();
-    void read_checkpoint(CheckpointKind kind);
+    void read_checkpoints();
     void sort_folders();
     void read_next_topic_id();
+    void check_topic_id(const Content& file);
+    void take_topic_id(const Content& file, const Uuid& sealed);
     void check_is_partition(const std::string& folder);
     void opened();
     void fail_open(IoError error);
@@ -212,7 +206,7 @@ private:
     JobRunner runner_;
     std::deque<Queued> queue_;
     std::vector<NewPartition> to_create_;
-    std::array<std::unique_ptr<AtomicFile>, checkpoint_kind_count> checkpoints_;
+    SmallFiles small_files_;
 
     struct Removal {
         Instant deleted_at;
@@ -225,12 +219,10 @@ private:
 };
 
 LogDirectory::State::State(const runtime::Runtime& runtime, std::string path)
-    : path_(std::move(path)), runtime_(runtime), runner_(runtime.executor, runtime.disk) {
-    for (std::size_t i = 0; i < checkpoint_kind_count; ++i) {
-        const std::string file = in(file_of(static_cast<CheckpointKind>(i)));
-        checkpoints_[i] = std::make_unique<AtomicFile>(runtime.executor, runtime.disk, file);
-    }
-}
+    : path_(std::move(path)),
+      runtime_(runtime),
+      runner_(runtime.executor, runtime.disk),
+      small_files_(runtime, path_) {}
 
 // `done` may destroy this object: it runs last.
 void LogDirectory::State::run(Job job, runtime::IoDone<void> done) {
@@ -301,53 +293,37 @@ void LogDirectory::State::list() {
 }
 
 void LogDirectory::State::read_meta() {
-    read_file(in(meta_file), [this](Expected<Content, IoError> content) {
+    auto read = [this](Expected<Content, IoError> content) {
         if (!content) return fail_open(content.error());
-        if (!content->has_value()) return write_meta();
-        const auto meta = decode_meta_properties((*content)->view());
-        if (!meta) return fail_open(unusable(meta_file, meta.error().text()));
-        check_meta(*meta);
-    });
+        if (content->has_value()) return check_meta(**content);
+        if (const auto& format = opening_->how.format)
+            return check_meta(bytes_of(encode_meta_properties(*format)));
+        fail_open(unusable(meta_file_name,
+                           "the directory is not formatted; run glasslog storage format "
+                           "--config FILE --cluster-id ID"));
+    };
+    small_files_.read_meta(opening_->entries, opening_->how.writers, read);
 }
 
 // A directory of another node or cluster is refused. If two disks were mixed up, this node would
 // serve the other's logs as its own, and count as in sync without having its committed records.
-void LogDirectory::State::check_meta(const MetaProperties& meta) {
-    if (const auto complaint = ownership_complaint(meta, opening_->how))
-        return fail_open(unusable(meta_file, *complaint));
-    opening_->result.meta = meta;
-    read_clean_marker();
+void LogDirectory::State::check_meta(const Bytes& content) {
+    const auto meta = decode_meta_properties(content.view());
+    if (!meta) return fail_open(unusable(meta_file_name, meta.error().text()));
+    if (const auto complaint = ownership_complaint(*meta, opening_->how))
+        return fail_open(unusable(meta_file_name, *complaint));
+    opening_->result.meta = *meta;
+    small_files_.keep_meta(content, [this](Expected<void, IoError> kept) {
+        if (!kept) return fail_open(kept.error());
+        read_clean_marker();
+    });
 }
 
-void LogDirectory::State::write_meta() {
-    if (!opening_->how.format)
-        return fail_open(unusable(meta_file,
-                                  "the directory is not formatted; run glasslog storage format "
-                                  "--config FILE --cluster-id ID"));
-    const MetaProperties meta = *opening_->how.format;
-    run(run_in_order(write_atomically(in(meta_file), bytes_of(encode_meta_properties(meta)))),
-        [this, meta](Expected<void, IoError> written) {
-            if (!written) return fail_open(written.error());
-            check_meta(meta);
-        });
-}
-
-// The marker is valid for one start: it is removed, durably, before anything else is written. If it
-// came back after a power loss, the next start would trust logs with torn tails, and the controller
-// would take the replicas for complete. The property `synced-is-durable` checks it.
 void LogDirectory::State::read_clean_marker() {
-    read_file(in(clean_file), [this](Expected<Content, IoError> content) {
-        if (!content) return fail_open(content.error());
-        if (!content->has_value()) return sync_all();
-        const auto epoch = decode_clean_shutdown((*content)->view());
-        if (epoch) opening_->result.clean_shutdown = *epoch;
-        std::vector<DiskOp> operations;
-        operations.emplace_back(RemovePath{in(clean_file), IfMissing::fail});
-        operations.emplace_back(SyncDirectory{path_});
-        run(run_in_order(std::move(operations)), [this](Expected<void, IoError> removed) {
-            if (!removed) return fail_open(removed.error());
-            read_checkpoint(CheckpointKind::recovery_point);
-        });
+    small_files_.take_clean_marker([this](Expected<std::optional<BrokerEpoch>, IoError> epoch) {
+        if (!epoch) return fail_open(epoch.error());
+        opening_->result.clean_shutdown = *epoch;
+        epoch->has_value() ? read_checkpoints() : sync_all();
     });
 }
 
@@ -357,37 +333,20 @@ void LogDirectory::State::read_clean_marker() {
 // here; recovery removes what was lost.
 void LogDirectory::State::sync_all() {
     run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& first) {
-        if (first) return read_checkpoint(CheckpointKind::recovery_point);
+        if (first) return read_checkpoints();
         run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& second) {
             if (!second) return fail_open(second.error());
-            read_checkpoint(CheckpointKind::recovery_point);
+            read_checkpoints();
         });
     });
 }
 
-// An unreadable checkpoint counts as empty: recovery then scans more, and the log starts at the
-// first segment.
-void LogDirectory::State::read_checkpoint(CheckpointKind kind) {
-    read_file(in(file_of(kind)), [this, kind](Expected<Content, IoError> content) {
-        if (!content) return fail_open(content.error());
-        if (content->has_value()) {
-            auto offsets = decode_offset_checkpoint((*content)->view());
-            if (!offsets)
-                trace::log(runtime_.trace,
-                           trace::LogLevel::warning,
-                           "storage",
-                           fmt::format("ignoring the unreadable checkpoint {}: {}",
-                                       in(file_of(kind)),
-                                       offsets.error().text()));
-            if (offsets)
-                opening_->result.checkpoints[static_cast<std::size_t>(kind)] = std::move(*offsets);
-        }
-        if (kind == CheckpointKind::clean_end) return sort_folders();
-        const auto next = static_cast<CheckpointKind>(static_cast<int>(kind) + 1);
-        const auto is_next = [&](const auto& entry) { return entry.name == file_of(next); };
-        const bool is_missing = std::ranges::none_of(opening_->entries, is_next);
-        if (next == CheckpointKind::clean_end && is_missing) return sort_folders();
-        read_checkpoint(next);
+void LogDirectory::State::read_checkpoints() {
+    small_files_.read_checkpoints([this](Expected<SmallFiles::Checkpoints, IoError> all) {
+        if (!all) return fail_open(all.error());
+        opening_->result.checkpoints = std::move(*all);
+        opening_->result.is_foreign = small_files_.is_foreign();
+        sort_folders();
     });
 }
 
@@ -417,15 +376,43 @@ void LogDirectory::State::read_next_topic_id() {
     const FoundPartition& partition = opening_->result.partitions[opening_->next_partition];
     read_file(partition.path + "/partition.metadata", [this](Expected<Content, IoError> content) {
         if (!content) return fail_open(content.error());
-        auto& found = opening_->result.partitions[opening_->next_partition];
-        // The metadata log never has this file.
-        if (!content->has_value() && found.name.topic != "__cluster_metadata")
-            return check_is_partition(found.path);
-        const auto id = decode_partition_metadata(content->value_or(Bytes()).view());
-        if (id) found.topic_id = *id;
-        ++opening_->next_partition;
-        read_next_topic_id();
+        check_topic_id(*content);
     });
+}
+
+// A seal that cannot be read is reported when its log is opened.
+void LogDirectory::State::check_topic_id(const Content& file) {
+    if (opening_->how.writers == Writers::unchecked) return take_topic_id(file, {});
+    const FoundPartition& found = opening_->result.partitions[opening_->next_partition];
+    // The metadata log need not have this file.
+    if (found.name.topic == "__cluster_metadata")
+        return take_topic_id(file, file && !found.is_foreign ? metadata_topic_id : Uuid());
+    read_file(fmt::format("{}/{}", found.path, seal_file_name),
+              [this, file](const Expected<Content, IoError>& text) {
+                  const auto seal = decode_seal(text && *text ? (*text)->view() : ByteView());
+                  take_topic_id(file, seal ? seal->seal.topic_id : Uuid());
+              });
+}
+
+void LogDirectory::State::take_topic_id(const Content& file, const Uuid& sealed) {
+    FoundPartition& found = opening_->result.partitions[opening_->next_partition];
+    if (!file && sealed.is_zero() && found.name.topic != "__cluster_metadata")
+        return check_is_partition(found.path);
+    const TopicIdVerdict verdict = judge_topic_id(file, sealed);
+    found.topic_id = verdict.topic_id;
+    ++opening_->next_partition;
+    if (verdict.damage.empty()) return read_next_topic_id();
+    const std::string path = fmt::format("{}/{}", found.path, partition_metadata_name);
+    const char* const remedy = verdict.topic_id ? "it is restored from the seal"
+                                                : "the metadata decides whether the log is used";
+    report_damage(runtime_.trace, path, verdict.damage, remedy);
+    if (!verdict.topic_id) return read_next_topic_id();
+    // After an error the seal still has the id, and the next start tries again.
+    run(run_in_order(write_atomically(path, bytes_of(encode_partition_metadata(sealed)))),
+        [this, path](const Expected<void, IoError>& written) {
+            if (written) report_repair(runtime_.trace, path, "it was written again");
+            read_next_topic_id();
+        });
 }
 
 // A folder of the operator, such as backup-2024, can have the name of a partition.
@@ -612,17 +599,14 @@ void LogDirectory::State::remove_listed(const std::string& folder,
 void LogDirectory::State::write_checkpoint(CheckpointKind kind,
                                            const OffsetCheckpoint& offsets,
                                            runtime::IoDone<void> done) {
-    std::unique_ptr<AtomicFile>& file = checkpoints_[static_cast<std::size_t>(kind)];
-    // The deletion of a topic writes a checkpoint, and goes on if the disk is full. If that error
-    // stayed with the file, the next checkpoint would stop the broker although it has room again.
-    auto written = [this, kind, &file, done = std::move(done)](
-                       Expected<void, IoError> outcome) mutable {
-        if (!outcome && outcome.error().code == IoCode::full && file->is_idle())
-            file =
-                std::make_unique<AtomicFile>(runtime_.executor, runtime_.disk, in(file_of(kind)));
-        done(std::move(outcome));
-    };
-    file->write(bytes_of(encode_offset_checkpoint(offsets)), gate_.wrap(std::move(written)));
+    small_files_.write_checkpoint(kind, offsets, std::move(done));
+}
+
+// After an error, the next start ends the adoption.
+void LogDirectory::State::end_adoption() {
+    std::vector<DiskOp> operations = small_files_.end_adoption();
+    if (operations.empty()) return;
+    run(run_in_order(std::move(operations)), [](const Expected<void, IoError>&) {});
 }
 
 // The lock is released last. Otherwise another process could begin to write, and this marker would
@@ -630,7 +614,7 @@ void LogDirectory::State::write_checkpoint(CheckpointKind kind,
 // it.
 void LogDirectory::State::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done) {
     remove_timer_.cancel();
-    run(run_in_order(write_atomically(in(clean_file), bytes_of(encode_clean_shutdown(epoch)))),
+    run(run_in_order(write_pair(in(clean_file_name), bytes_of(encode_clean_shutdown(epoch)))),
         [this, done = std::move(done)](Expected<void, IoError> written) mutable {
             lock_.reset();
             done(std::move(written));
@@ -688,6 +672,10 @@ void LogDirectory::write_checkpoint(CheckpointKind kind,
                                     const OffsetCheckpoint& offsets,
                                     runtime::IoDone<void> done) {
     state_->write_checkpoint(kind, offsets, std::move(done));
+}
+
+void LogDirectory::end_adoption() {
+    state_->end_adoption();
 }
 
 void LogDirectory::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done) {

@@ -13,6 +13,7 @@
 #include "core/runtime/disk.hpp"
 #include "core/runtime/runtime.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/names.hpp"
 
 #include <array>
@@ -37,6 +38,7 @@ struct OpenDirectory {
     std::optional<MetaProperties> format;
     Duration file_delete_delay =
         Duration::milliseconds(settings::file_delete_delay_ms.default_value);
+    Writers writers = Writers::also_kafka;
 };
 
 // Returns why a directory with this meta.properties cannot be opened in this way, or nothing if it
@@ -56,10 +58,6 @@ struct FoundPartition {
     bool is_foreign = false;    // its log was written by a program that leaves no seal
 };
 
-enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
-
-inline constexpr std::size_t checkpoint_kind_count = 4;
-
 // Every broker writes these three. The fourth file exists only after a compaction.
 inline constexpr std::array checkpoint_kinds{
     CheckpointKind::recovery_point, CheckpointKind::log_start, CheckpointKind::high_watermark};
@@ -71,8 +69,8 @@ struct OpenedDirectory {
     std::vector<std::string> stray;             // folders that belong to no partition
     // Contents of the files, by CheckpointKind; they may name deleted partitions.
     std::array<OffsetCheckpoint, checkpoint_kind_count> checkpoints;
-    // No log has a seal: Apache Kafka or an older Glasslog has written here last, or nobody has.
-    // Checked copies then mean nothing, and a missing seal is no damage.
+    // Apache Kafka or an older Glasslog has written the logs, or nobody has. A missing seal is then
+    // no damage.
     bool is_foreign = true;
 
     // Describes the folder `path` of this directory, with the offsets of its partition in the
@@ -132,6 +130,9 @@ public:
     void write_checkpoint(CheckpointKind kind,
                           const OffsetCheckpoint& offsets,
                           runtime::IoDone<void> done);
+
+    // Called when all logs have been opened. From then on, a log without a seal is damaged.
+    void end_adoption();
 
     // Writes the clean-shutdown marker and releases the lock. Called after all logs were closed.
     void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done);

@@ -2,6 +2,7 @@
 
 #include "cli/common/messages.hpp"
 #include "cli/node/broker/stored_voters.hpp"
+#include "cli/node/verify/read_directory.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/config/settings/node.hpp"
 #include "core/os/disk/directory_work.hpp"
@@ -20,7 +21,6 @@ namespace {
 using DirectoryEntries = std::vector<runtime::DirectoryEntry>;
 
 constexpr const char* metadata_log_folder = "__cluster_metadata-0";
-constexpr std::size_t identity_file_bytes_max = 1 << 20;
 
 Unexpected<InputError> wrong_directory(const broker::Config& config, std::string text) {
     return Unexpected{InputError{config.log_directory, std::move(text), {}, {}}};
@@ -57,6 +57,7 @@ bool is_written_by_node(const std::string& directory, const runtime::DirectoryEn
     }
     std::string_view file = entry.name;
     if (file.ends_with(".tmp")) file.remove_suffix(4);
+    if (file.ends_with(storage::copy_suffix)) file.remove_suffix(storage::copy_suffix.size());
     return file == "meta.properties" || file == "bootstrap.checkpoint" ||
            file.ends_with("-offset-checkpoint");
 }
@@ -85,7 +86,7 @@ Expected<void, InputError> check_unformatted(const broker::Config& config,
     }
     for (const runtime::DirectoryEntry& entry : entries) {
         if (entry.name == "lost+found" || entry.name == ".lock" ||
-            entry.name == "meta.properties.tmp")
+            entry.name == "meta.properties.tmp" || entry.name == "meta.properties.checked.tmp")
             continue;
         return other_files(config.log_directory, entry, "--data");
     }
@@ -93,8 +94,7 @@ Expected<void, InputError> check_unformatted(const broker::Config& config,
 }
 
 Expected<storage::MetaProperties, InputError> read_own_meta(const broker::Config& config) {
-    const auto text =
-        os::read_file(config.log_directory + "/meta.properties", identity_file_bytes_max);
+    const auto text = read_meta_text(config.log_directory);
     if (!text) return Unexpected{unreadable(text.error(), "a readable file")};
     const auto meta = storage::decode_meta_properties(text->view());
     if (!meta) {
@@ -123,11 +123,13 @@ std::optional<NodeId> other_controller(const broker::Config& config) {
     for (const raft::Voter& voter : voters.all()) {
         if (voter.voter_id != config.node_id) return voter.voter_id;
     }
-    const auto text = os::read_file(fmt::format("{}/{}/{}",
-                                                config.log_directory,
-                                                metadata_log_folder,
-                                                raft::quorum_state_file_name),
-                                    identity_file_bytes_max);
+    // A flipped id in the file would make a single node look like one of a cluster.
+    const auto pair = read_pair_of(fmt::format("{}/{}/{}",
+                                               config.log_directory,
+                                               metadata_log_folder,
+                                               raft::quorum_state_file_name));
+    if (!pair) return std::nullopt;
+    const auto text = judge_pair(*pair, !authorship_of(config.log_directory).has_seal).content;
     if (!text) return std::nullopt;
     const auto state = raft::decode_quorum_state(as_text(text->view()));
     if (!state) return std::nullopt;
@@ -171,7 +173,7 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
 Expected<void, InputError> check_further_are_formatted(const broker::Config& config,
                                                        const std::string& cluster_id) {
     for (const std::string& further : config.further_log_directories) {
-        if (os::path_exists(further + "/meta.properties")) continue;
+        if (is_formatted_directory(further)) continue;
         const std::string text = fmt::format(
             "the directory is not formatted; mount its disk, remove it from log.dirs, or for a new "
             "disk run glasslog storage format --ignore-formatted --config FILE --cluster-id {}",
@@ -196,10 +198,10 @@ Expected<void, InputError> check_foreign_files(const std::string& directory) {
 
 Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& config) {
     for (const std::string& further : config.further_log_directories) {
-        if (!os::path_exists(further + "/meta.properties")) TRY(check_foreign_files(further));
+        if (!is_formatted_directory(further)) TRY(check_foreign_files(further));
     }
     const DirectoryEntries entries = TRY(list_node_directory(config));
-    if (!has_entry(entries, "meta.properties")) {
+    if (!is_formatted_directory(config.log_directory)) {
         TRY(check_unformatted(config, entries));
         return NodeDirectory();
     }

@@ -7,6 +7,7 @@
 #include "cli/node/broker/start_checks.hpp"
 #include "cli/node/storage/config.hpp"
 #include "cli/node/storage/info.hpp"
+#include "cli/node/verify/read_directory.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/access/scram.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
@@ -34,7 +35,6 @@ namespace {
 
 constexpr const char* command_name = "storage";
 constexpr std::size_t config_bytes_max = 1U << 20;
-constexpr std::size_t small_file_bytes_max = 16U << 20;
 
 struct StorageFlags {
     std::string config_file;
@@ -125,7 +125,7 @@ Expected<Quorum, InputError> quorum_of(const StorageFlags& flags, const StorageC
     if (count == 0 && (config.has_configured_voters || !config.is_controller)) {
         return Quorum::configured;
     }
-    const bool is_formatted = os::path_exists(config.metadata + "/meta.properties");
+    const bool is_formatted = is_formatted_directory(config.metadata);
     if (count == 0 && is_formatted && flags.ignores_formatted) return Quorum::none;
     if (count == 0) {
         return Unexpected{InputError{flags.config_file,
@@ -280,7 +280,9 @@ std::vector<storage::DiskOp> operations_of(const std::string& directory,
             operations.emplace_back(storage::MakeDirectory{folder});
             operations.emplace_back(storage::SyncDirectory{directory});
         }
-        std::ranges::move(storage::write_atomically(path, file.content),
+        const bool has_copy = file.name == storage::meta_file_name;
+        std::ranges::move(has_copy ? storage::write_pair(path, file.content)
+                                   : storage::write_atomically(path, file.content),
                           std::back_inserter(operations));
     }
     return operations;
@@ -307,7 +309,7 @@ Expected<void, IoError> format_directory(const Plan& plan,
 
 // Why a formatted directory does not match the options; empty if it does.
 std::string contradiction(const std::string& directory, const Plan& plan, const std::string& id) {
-    const auto text = os::read_file(directory + "/meta.properties", small_file_bytes_max);
+    const auto text = read_meta_text(directory);
     if (!text) return text.error().text();
     const auto meta = storage::decode_meta_properties(text->view());
     if (!meta) return fmt::format("{}: {}", directory, meta.error().text());
@@ -333,7 +335,7 @@ ExitCode format(const StorageFlags& flags) {
     if (!plan) return complain("storage format", plan.error());
     std::vector<std::string> fresh;
     for (const std::string& directory : plan->config.directories()) {
-        if (!os::path_exists(directory + "/meta.properties")) {
+        if (!is_formatted_directory(directory)) {
             if (const auto usable = check_foreign_files(directory); !usable)
                 return complain("storage format", usable.error());
             fresh.push_back(directory);

@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/directories.hpp"
 #include "core/protocol/messages/cluster/assign_replicas_to_dirs.hpp"
+#include "core/storage/integrity/report.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -55,14 +56,16 @@ bool may_be_elected(const metadata::Image& image, const PartitionState& partitio
            has_self(partition.last_known_elr);
 }
 
-void warn_of_missing(const std::vector<storage::PartitionName>& names, runtime::Trace& sink) {
-    trace::log(sink,
-               trace::LogLevel::warning,
-               "broker",
-               fmt::format("no log directory has the folder of {} (replicas without one: {}); they "
-                           "start empty, and are copied from other replicas if there are any",
-                           storage::partition_directory_name(names.front()),
-                           names.size()));
+void report_missing_folders(const std::vector<storage::PartitionName>& names,
+                            runtime::Trace& sink) {
+    const std::string folder = storage::partition_directory_name(names.front());
+    storage::report_damage(
+        sink,
+        folder,
+        fmt::format("no log directory has the folder of {} (replicas without one: {})",
+                    folder,
+                    names.size()),
+        "they start empty, and are copied from other replicas if there are any");
 }
 
 // A replica on a new disk is empty. If it were elected as the last known leader, the other replicas
@@ -130,7 +133,7 @@ void DirectoryAssignments::report_missing(const storage::OpenedDirectory& opened
         if (may_be_elected(*image, state, own_.node_id))
             wanted_[{topic.id, name.index}] = missing_directory;
     }
-    if (!missing.empty()) warn_of_missing(missing, runtime_.trace);
+    if (!missing.empty()) report_missing_folders(missing, runtime_.trace);
     missing_reported_ = std::move(done);
     wanted_.empty() ? report_all() : send();
 }

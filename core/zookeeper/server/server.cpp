@@ -121,6 +121,7 @@ public:
         const NodeId id = config_.member.id;
         storage::OpenDirectory how;
         how.format = storage::MetaProperties{directory_kind(config_), id, directory_id_of(id)};
+        how.writers = storage::Writers::only_glasslog;
         directory_.open(how, gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
             if (is_stopping_) return;
             if (!opened) return fail(std::move(opened).error());

@@ -1,0 +1,86 @@
+#include "core/storage/integrity/directory_check.hpp"
+
+#include "core/storage/integrity/seal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+
+namespace glasslog::storage {
+
+namespace {
+
+// Texts of different lengths count as far apart.
+int differing_bit_count(ByteView a, ByteView b) {
+    if (a.size() != b.size()) return INT32_MAX;
+    int count = 0;
+    for (std::size_t i = 0; i < a.size(); ++i)
+        count += std::popcount(static_cast<unsigned>(a[i] ^ b[i]));
+    return count;
+}
+
+}  // namespace
+
+std::string_view checkpoint_file_name(CheckpointKind kind) {
+    constexpr std::array<std::string_view, checkpoint_kind_count> names{
+        "recovery-point-offset-checkpoint",
+        "log-start-offset-checkpoint",
+        "replication-offset-checkpoint",
+        "cleaner-offset-checkpoint"};
+    return names.at(static_cast<std::size_t>(kind));
+}
+
+bool has_entry_named(const std::vector<runtime::DirectoryEntry>& entries, std::string_view name) {
+    return std::ranges::any_of(entries, [&](const auto& entry) { return entry.name == name; });
+}
+
+void Authorship::add_folder(const std::vector<runtime::DirectoryEntry>& entries) {
+    if (has_entry_named(entries, seal_file_name)) {
+        has_seal = true;
+        return;
+    }
+    for (const runtime::DirectoryEntry& entry : entries)
+        has_unsealed_records |= entry.name.ends_with(suffix(SegmentFile::log)) && entry.size > 0;
+}
+
+bool Authorship::is_meta_foreign(const std::vector<runtime::DirectoryEntry>& entries) const {
+    const std::string copy = fmt::format("{}{}", meta_file_name, copy_suffix);
+    return !has_seal && (has_unsealed_records || !has_entry_named(entries, copy));
+}
+
+OffsetCheckpoint safe_offsets(CheckpointKind kind, const Bytes& copied, const Bytes& rival) {
+    auto offsets = decode_offset_checkpoint(copied.view());
+    if (!offsets) return {};
+    const auto others = decode_offset_checkpoint(rival.view());
+    // A log start that is too low brings deleted records back. If one bit differs, the file is
+    // either damaged, or newer with a higher start; the copy is safe in both cases.
+    const bool is_flip =
+        kind == CheckpointKind::log_start && differing_bit_count(copied.view(), rival.view()) == 1;
+    if (!others || is_flip) return std::move(*offsets);
+    for (auto& [name, offset] : *offsets) {
+        const auto other = others->find(name);
+        offset = other == others->end() ? Offset(0) : std::min(offset, other->second);
+    }
+    return std::move(*offsets);
+}
+
+TopicIdVerdict judge_topic_id(const std::optional<Bytes>& file, const Uuid& sealed) {
+    const ByteView text = file ? file->view() : ByteView();
+    const auto id = decode_partition_metadata(text);
+    if (sealed.is_zero()) return {id ? std::optional(*id) : std::nullopt};
+    const std::string expected = encode_partition_metadata(sealed);
+    if (as_text(text) == expected) return {sealed};
+    if (!file) return {sealed, "it is missing"};
+    // Two random ids differ in about 60 bits. Then one of the two files is that of an earlier topic
+    // with this name, and it can be the seal.
+    constexpr int flipped_bits_max = 16;
+    const bool is_other_topic =
+        id && *id != sealed && differing_bit_count(text, as_bytes(expected)) > flipped_bits_max;
+    if (is_other_topic)
+        return {std::nullopt, fmt::format("it has the topic id {}, but the seal {}", *id, sealed)};
+    return {sealed, fmt::format("it does not match the topic id {} in the seal", sealed)};
+}
+
+}  // namespace glasslog::storage

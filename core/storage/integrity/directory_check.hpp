@@ -1,0 +1,66 @@
+#pragma once
+
+// The rules by which the small files of a data directory are judged. They do no I/O, so that a
+// starting node and `glasslog verify` share them.
+
+#include "core/base/uuid.hpp"
+#include "core/runtime/disk.hpp"
+#include "core/storage/checkpoints.hpp"
+#include "core/storage/integrity/checked_copy.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::storage {
+
+inline constexpr std::string_view meta_file_name = "meta.properties";
+inline constexpr std::string_view clean_file_name = ".kafka_cleanshutdown";
+inline constexpr std::string_view partition_metadata_name = "partition.metadata";
+
+// This empty file exists while the logs of another program get their first seals. After a crash in
+// that time, the logs that have none yet are not damaged.
+inline constexpr std::string_view adoption_file_name = "adoption.pending";
+
+enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
+
+inline constexpr std::size_t checkpoint_kind_count = 4;
+
+std::string_view checkpoint_file_name(CheckpointKind kind);
+
+// The programs that can write to a directory.
+enum class Writers : std::uint8_t {
+    also_kafka,
+    only_glasslog,  // so a missing seal is damage even if it was the only one
+    unchecked,      // the planted mistake IntegrityRule::trusts_disk: copies are never believed
+};
+
+// Says who has last written to a data directory, from the listings of its partition folders.
+struct Authorship {
+    bool has_seal = false;
+    bool has_unsealed_records = false;
+
+    void add_folder(const std::vector<runtime::DirectoryEntry>& entries);
+
+    // `entries` are those of the data directory. Kafka changes no meta.properties of an empty
+    // directory, so its copy counts before there is a log.
+    bool is_meta_foreign(const std::vector<runtime::DirectoryEntry>& entries) const;
+};
+
+bool has_entry_named(const std::vector<runtime::DirectoryEntry>& entries, std::string_view name);
+
+// Returns the offsets of a checkpoint whose file differs from its copy. Either can be the outdated
+// one, and a lower offset never deletes or hides a record, so each line gets the lower of the two.
+OffsetCheckpoint safe_offsets(CheckpointKind kind, const Bytes& copied, const Bytes& rival);
+
+struct TopicIdVerdict {
+    std::optional<Uuid> topic_id;  // no value: only the cluster's metadata can tell
+    std::string damage = {};       // what is wrong with partition.metadata, if anything
+};
+
+// `file` is the content of partition.metadata, and `sealed` the id in the seal or zero.
+TopicIdVerdict judge_topic_id(const std::optional<Bytes>& file, const Uuid& sealed);
+
+}  // namespace glasslog::storage

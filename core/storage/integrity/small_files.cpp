@@ -1,0 +1,220 @@
+#include "core/storage/integrity/small_files.hpp"
+
+#include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/report.hpp"
+#include "core/trace/log.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace glasslog::storage {
+
+namespace {
+
+constexpr std::string_view adopted_quorum_state = "__cluster_metadata-0/quorum-state";
+
+bool is_folder_of_log(const runtime::DirectoryEntry& entry) {
+    const auto folder = parse_partition_directory_name(entry.name);
+    return entry.is_directory && folder && folder->kind == DirectoryKind::partition;
+}
+
+// An error that leaves the old files in place need not stop a start.
+Expected<void, IoError> unless_full(Expected<void, IoError> outcome) {
+    if (!outcome && outcome.error().code == IoCode::full) return {};
+    return outcome;
+}
+
+}  // namespace
+
+SmallFiles::SmallFiles(const runtime::Runtime& runtime, std::string path)
+    : runtime_(runtime), path_(std::move(path)), runner_(runtime.executor, runtime.disk) {
+    for (std::size_t i = 0; i < checkpoint_kind_count; ++i) {
+        checkpoints_.at(i) =
+            std::make_unique<CheckedFile>(runtime,
+                                          in(checkpoint_file_name(static_cast<CheckpointKind>(i))));
+    }
+}
+
+void SmallFiles::read_meta(Entries entries,
+                           Writers writers,
+                           runtime::IoDone<std::optional<Bytes>> done) {
+    entries_ = std::move(entries);
+    authorship_ = {};
+    is_adopting_ = has_entry_named(entries_, adoption_file_name);
+    const auto pair = std::make_shared<CheckedPair>();
+    auto judge = [this, pair, done = std::move(done)](Expected<void, IoError> read) mutable {
+        if (!read) return done(Unexpected{std::move(read).error()});
+        meta_ = judge_pair(*pair, is_meta_foreign_);
+        done(meta_.content);
+    };
+    list_folder(0, writers, [this, pair, judge = std::move(judge)](auto) mutable {
+        runner_.run(read_pair(in(meta_file_name), pair), std::move(judge));
+    });
+}
+
+// The first seal settles the question, so an ordinary start lists one folder. A folder that cannot
+// be listed is reported when its log is opened.
+void SmallFiles::list_folder(std::size_t index, Writers writers, runtime::IoDone<void> done) {
+    while (index < entries_.size() && !is_folder_of_log(entries_[index]))
+        ++index;
+    if (index == entries_.size() || (authorship_.has_seal && !is_adopting_)) {
+        const bool has_copy =
+            has_entry_named(entries_, fmt::format("{}{}", meta_file_name, copy_suffix));
+        const bool is_ours = writers == Writers::only_glasslog && has_copy && !is_adopting_ &&
+                             authorship_.has_unsealed_records;
+        is_foreign_ = writers == Writers::unchecked || !(authorship_.has_seal || is_ours);
+        is_meta_foreign_ =
+            writers == Writers::unchecked || (!is_ours && authorship_.is_meta_foreign(entries_));
+        return done({});
+    }
+    auto listed =
+        [this, index, writers, done = std::move(done)](Expected<Entries, IoError> found) mutable {
+            if (found) authorship_.add_folder(*found);
+            list_folder(index + 1, writers, std::move(done));
+        };
+    runtime_.disk.list(in(entries_[index].name), gate_.wrap(std::move(listed)));
+}
+
+void SmallFiles::keep_meta(Bytes content, runtime::IoDone<void> done) {
+    const std::string path = in(meta_file_name);
+    const std::string damaged = meta_.damaged_path(path);
+    if (meta_.is_damaged()) {
+        const char* const remedy =
+            meta_.state == PairState::copy_damaged
+                ? "it is written again"
+                : "it is restored from meta.properties.checked; to change the file on purpose, "
+                  "delete that copy while the node is stopped";
+        report_damage(runtime_.trace, damaged, meta_.reason, remedy);
+    }
+    // The marker of the adoption comes first: with the copy, a directory can count as ours.
+    std::vector<DiskOp> operations;
+    if (is_foreign_ && authorship_.has_unsealed_records && !std::exchange(is_adopting_, true)) {
+        operations = write_atomically(in(adoption_file_name), Bytes());
+        trace::log(runtime_.trace,
+                   trace::LogLevel::info,
+                   "storage",
+                   fmt::format("no log in {} has a seal, as after Apache Kafka has used it; all "
+                               "logs are verified once",
+                               path_));
+    }
+    for (DiskOp& operation : meta_.content ? mend_pair(path, meta_) : write_pair(path, content))
+        operations.push_back(std::move(operation));
+    auto kept = [this, damaged, done = std::move(done)](Expected<void, IoError> outcome) mutable {
+        if (!meta_.is_damaged() || !meta_.content) return done(std::move(outcome));
+        if (outcome) report_repair(runtime_.trace, damaged, "it was written again");
+        done(unless_full(std::move(outcome)));
+    };
+    runner_.run(run_in_order(std::move(operations)), std::move(kept));
+}
+
+// The marker is valid for one start: it is removed, durably, before any log is written. If it came
+// back after a power loss, the next start would trust logs with torn tails, and the controller
+// would take the replicas for complete. The property `synced-is-durable` checks it.
+void SmallFiles::take_clean_marker(runtime::IoDone<std::optional<BrokerEpoch>> done) {
+    const auto pair = std::make_shared<CheckedPair>();
+    auto judge = [this, pair, done = std::move(done)](Expected<void, IoError> read) mutable {
+        if (!read) return done(Unexpected{std::move(read).error()});
+        if (!pair->file && !pair->copy) return done(std::optional<BrokerEpoch>());
+        const std::string path = in(clean_file_name);
+        const PairVerdict verdict = judge_pair(*pair, is_foreign_);
+        std::optional<BrokerEpoch> epoch;
+        if (verdict.is_damaged()) {
+            const bool is_alone = !pair->copy;
+            report_damage(runtime_.trace,
+                          is_alone ? path : verdict.damaged_path(path),
+                          is_alone ? "it has no checked copy, and may be outdated" : verdict.reason,
+                          "the node starts as after a crash");
+        } else if (pair->file) {
+            if (const auto decoded = decode_clean_shutdown(pair->file->view())) epoch = *decoded;
+        }
+        runner_.run(run_in_order(remove_pair(path)),
+                    [epoch, done = std::move(done)](Expected<void, IoError> removed) mutable {
+                        if (!removed) return done(Unexpected{std::move(removed).error()});
+                        done(epoch);
+                    });
+    };
+    runner_.run(read_pair(in(clean_file_name), pair), std::move(judge));
+}
+
+void SmallFiles::read_checkpoints(runtime::IoDone<Checkpoints> done) {
+    adopt([this, done = std::move(done)](Expected<void, IoError> adopted) mutable {
+        if (!adopted) return done(Unexpected{std::move(adopted).error()});
+        read_checkpoint(0, {}, std::move(done));
+    });
+}
+
+// Another log can get its seal before the quorum reads its state, so that copy is replaced here.
+void SmallFiles::adopt(runtime::IoDone<void> done) {
+    if (is_adopting_ && !authorship_.has_unsealed_records)
+        return runner_.run(run_in_order(end_adoption()), std::move(done));
+    if (!is_foreign_ || !authorship_.has_unsealed_records) return done({});
+    const auto pair = std::make_shared<CheckedPair>();
+    auto mend = [this, pair, done = std::move(done)](Expected<void, IoError> read) mutable {
+        if (!read) return done(std::move(read));
+        runner_.run(run_in_order(mend_pair(in(adopted_quorum_state), judge_pair(*pair, true))),
+                    std::move(done));
+    };
+    runner_.run(read_pair(in(adopted_quorum_state), pair), std::move(mend));
+}
+
+void SmallFiles::read_checkpoint(std::size_t index,
+                                 Checkpoints all,
+                                 runtime::IoDone<Checkpoints> done) {
+    if (index == checkpoint_kind_count) return done(std::move(all));
+    auto loaded = [this, index, all = std::move(all), done = std::move(done)](
+                      Expected<PairVerdict, IoError> verdict) mutable {
+        if (!verdict) return done(Unexpected{std::move(verdict).error()});
+        const auto kind = static_cast<CheckpointKind>(index);
+        all.at(index) = offsets_of(kind, *verdict);
+        if (!verdict->rival) return read_checkpoint(index + 1, std::move(all), std::move(done));
+        const OffsetCheckpoint offsets = all.at(index);
+        write_checkpoint(kind,
+                         offsets,
+                         [this, index, all = std::move(all), done = std::move(done)](
+                             Expected<void, IoError> written) mutable {
+                             if (!unless_full(written)) return done(Unexpected{written.error()});
+                             read_checkpoint(index + 1, std::move(all), std::move(done));
+                         });
+    };
+    checkpoints_.at(index)->load(is_foreign_, std::move(loaded));
+}
+
+// An unreadable checkpoint counts as empty: recovery then scans more, and the log starts at the
+// first segment.
+OffsetCheckpoint SmallFiles::offsets_of(CheckpointKind kind, const PairVerdict& verdict) {
+    if (!verdict.content) return {};
+    if (verdict.rival) return safe_offsets(kind, *verdict.content, *verdict.rival);
+    auto offsets = decode_offset_checkpoint(verdict.content->view());
+    if (offsets) return std::move(*offsets);
+    trace::log(runtime_.trace,
+               trace::LogLevel::warning,
+               "storage",
+               fmt::format("ignoring the unreadable checkpoint {}: {}",
+                           in(checkpoint_file_name(kind)),
+                           offsets.error().text()));
+    return {};
+}
+
+void SmallFiles::write_checkpoint(CheckpointKind kind,
+                                  const OffsetCheckpoint& offsets,
+                                  runtime::IoDone<void> done) {
+    CheckedFile& file = *checkpoints_.at(static_cast<std::size_t>(kind));
+    // The deletion of a topic writes a checkpoint, and goes on if the disk is full. If that error
+    // stayed with the file, the next checkpoint would stop the broker although it has room again.
+    auto written = [&file, done = std::move(done)](Expected<void, IoError> outcome) mutable {
+        if (!outcome && outcome.error().code == IoCode::full && file.is_idle())
+            file.forget_failure();
+        done(std::move(outcome));
+    };
+    file.recheck();
+    file.write(Bytes::copy_of(as_bytes(encode_offset_checkpoint(offsets))),
+               gate_.wrap(std::move(written)));
+}
+
+std::vector<DiskOp> SmallFiles::end_adoption() {
+    if (!std::exchange(is_adopting_, false)) return {};
+    return {RemovePath{in(adoption_file_name), IfMissing::go_on}, SyncDirectory{path_}};
+}
+
+}  // namespace glasslog::storage
