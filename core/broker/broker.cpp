@@ -431,6 +431,9 @@ private:
         there.replicas().on_offline([this, &there](const replication::PartitionId& id) {
             there.tell(first_reactor, [this, id](Reactor&) { report_lost(id); });
         });
+        there.replicas().on_online([this, &there](const replication::PartitionId& id) {
+            there.tell(first_reactor, [this, id](Reactor&) { report_back(id); });
+        });
         there.replicas().on_alter_isr(
             [this, &there](const replication::PartitionId& id, replication::AlterIsr change) {
                 there.tell(first_reactor, [this, id, change = std::move(change)](Reactor&) mutable {
@@ -473,6 +476,12 @@ private:
         lose({.subject = config_.log_directory,
               .detail = "a partition has failed, and in ZooKeeper mode only the end of this broker "
                         "moves its leadership; remove the cause, then restart the broker"});
+    }
+
+    void report_back(const replication::PartitionId& id) {
+        if (!assignments_) return;
+        assignments_->report_back(id);
+        places_->report_place(id);
     }
 
     void serve() {

@@ -68,8 +68,8 @@ void report_missing_folders(const std::vector<storage::PartitionName>& names,
         "they start empty, and are copied from other replicas if there are any");
 }
 
-// A replica on a new disk is empty. If it were elected as the last known leader, the other replicas
-// would delete their records. So it stays offline until one of them leads.
+// A replica on a new disk is empty. If a controller that compares no logs elected it as the last
+// known leader, the others would delete their records. So it stays offline until one of them leads.
 bool must_stay_offline(const metadata::Image& image, const PartitionState& partition, NodeId self) {
     const auto has_old_disk = [&](NodeId node) {
         return metadata::directory_of(partition, node) == metadata::lost_directory ||
@@ -160,9 +160,13 @@ void DirectoryAssignments::note_intact(const std::vector<replication::PartitionI
     }
 }
 
-// The report is sent in a later task, so that the replicas of a new topic share one request.
 void DirectoryAssignments::report(const replication::PartitionId& partition,
                                   const Uuid& directory) {
+    if (!lost_.contains(partition)) want(partition, directory);
+}
+
+// The report is sent in a later task, so that the replicas of a new topic share one request.
+void DirectoryAssignments::want(const replication::PartitionId& partition, const Uuid& directory) {
     if (!metadata::has_directory_ids(*service_.image())) return;
     note_move(partition, directory);
     const auto [at, is_new] = wanted_.try_emplace(partition, directory);
@@ -173,11 +177,13 @@ void DirectoryAssignments::report(const replication::PartitionId& partition,
 void DirectoryAssignments::report_lost(const replication::PartitionId& partition) {
     const metadata::ImagePtr image = service_.image();
     const PartitionState* const state = image->find_partition(partition.topic, partition.index);
-    if (state == nullptr || state->replicas.size() == 1 || !metadata::has_directory_ids(*image))
-        return;
-    note_move(partition, metadata::lost_directory);
-    wanted_[partition] = metadata::lost_directory;
-    send();
+    if (state == nullptr || state->replicas.size() == 1) return;
+    lost_.insert(partition);
+    want(partition, metadata::lost_directory);
+}
+
+void DirectoryAssignments::report_back(const replication::PartitionId& partition) {
+    if (lost_.erase(partition) > 0 && has_one_directory_) want(partition, own_.directory_id);
 }
 
 void DirectoryAssignments::note_move(const replication::PartitionId& partition,
@@ -213,9 +219,11 @@ void DirectoryAssignments::follow_image() {
     for (auto at = moved_.begin(); at != moved_.end();) {
         const auto& [id, directory] = *at;
         const auto listed = listed_directory(*image, id, own_.node_id);
-        if (listed && *listed != directory && !wanted_.contains(id)) report(id, directory);
+        if (listed && *listed != directory && !wanted_.contains(id)) want(id, directory);
         at = listed ? std::next(at) : moved_.erase(at);
     }
+    std::erase_if(lost_,
+                  [&](const auto& id) { return !listed_directory(*image, id, own_.node_id); });
 }
 
 void DirectoryAssignments::send() {

@@ -43,8 +43,12 @@ public:
 
     void report(const replication::PartitionId& partition, const Uuid& directory);
 
-    // Has no effect on a partition without other replicas.
+    // The replica stays offline until report_back(), wherever it is placed meanwhile. Has no effect
+    // on a partition without other replicas.
     void report_lost(const replication::PartitionId& partition);
+
+    // The replica can serve again. With several directories, report() must follow.
+    void report_back(const replication::PartitionId& partition);
 
     // Calls `done` when the controller knows of the moves that have ended; at once if it does.
     void await_moves(runtime::Task done);
@@ -56,6 +60,7 @@ private:
     static constexpr std::size_t replicas_per_request_max = 2'000;  // Kafka accepts 2,250
     static constexpr Duration retry_interval = Duration::milliseconds(100);
 
+    void want(const replication::PartitionId& partition, const Uuid& directory);
     void note_move(const replication::PartitionId& partition, const Uuid& directory);
     void report_all();
     void send();
@@ -70,6 +75,7 @@ private:
     storage::MetaProperties own_;
     bool has_one_directory_;
     UniqueFunction<void()> missing_reported_;
+    std::set<replication::PartitionId> lost_;
     std::set<replication::PartitionId> intact_;  // among wanted_
     // An entry stays until the image shows the replica in this directory.
     std::map<replication::PartitionId, Uuid> wanted_;
