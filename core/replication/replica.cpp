@@ -408,7 +408,7 @@ void Replica::sync_log() {
 void Replica::report_changes(const Effects& effects) {
     if (effects.alter_isr) listener_.on_alter_isr(*this, *effects.alter_isr);
     const State& state = partition_->state();
-    const Readable readable{state.local_end,
+    const Readable readable{copyable_end(state),
                             state.high_watermark,
                             state.log_start,
                             state.leader_epoch,

@@ -151,6 +151,7 @@ void ReplicaSet::change_topic(TopicChange before, TopicChange after) {
 
 void ReplicaSet::change_configs(const metadata::Image& before) {
     bool changes_all = false;
+    bool changes_topic = false;
     using Configs = metadata::PersistentMap<ConfigResource, metadata::ConfigValuesPtr>;
     Configs::for_each_change(
         before.configs,
@@ -158,9 +159,12 @@ void ReplicaSet::change_configs(const metadata::Image& before) {
         [&](const ConfigResource& resource, const auto* /*was*/, const auto* /*is*/) {
             changes_all = changes_all || resource.type == ConfigResourceType::broker;
             if (resource.type != ConfigResourceType::topic) return;
+            changes_topic = true;
             const Topic* topic = image_->find_topic(resource.name);
             if (topic != nullptr) configure_topic(*topic);
         });
+    if (changes_topic && metadata::has_synced_topic(before) != metadata::has_synced_topic(*image_))
+        changes_all = true;
     if (!changes_all) return;
     image_->topics.for_each(
         [this](const std::string&, const TopicPtr& topic) { configure_topic(*topic); });

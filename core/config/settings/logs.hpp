@@ -109,6 +109,14 @@ inline constexpr Setting<Text> log_cleaner_io_max_bytes_per_second{
         "Limits the reads and writes of all compactions of a broker, which leaves the disk to "
         "clients."};
 
+inline constexpr Setting<bool> glasslog_durable_acks{
+    .key = "glasslog.durable.acks",
+    .default_value = false,
+    .scope = Scope::file_only,
+    .about =
+        "Every replica syncs a record before it confirms it, in all topics, so acknowledged "
+        "records survive a power loss of all machines. Set it on every broker."};
+
 inline constexpr Setting<Duration> log_flush_offset_checkpoint_interval{
     .key = "log.flush.offset.checkpoint.interval.ms",
     .default_value = Duration::seconds(60),

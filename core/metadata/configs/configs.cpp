@@ -1,6 +1,7 @@
 #include "core/metadata/configs/configs.hpp"
 
 #include "core/config/settings/groups.hpp"
+#include "core/config/settings/logs.hpp"
 #include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/streams_groups.hpp"
 #include "core/config/settings/tiered_storage.hpp"
@@ -416,6 +417,19 @@ std::optional<std::string> local_retention_complaint(const RetentionPair& pair,
 
 }  // namespace
 
+// The internal topics are as durable as any topic that they coordinate. Otherwise a power loss
+// could keep the records of a transaction and lose its outcome, or the offsets that it has
+// committed.
+bool has_synced_topic(const Image& image) {
+    bool has_one = false;
+    image.configs.for_each([&](const ConfigResource& resource, const ConfigValuesPtr& values) {
+        if (has_one || resource.type != ConfigResourceType::topic) return;
+        has_one = resource.name != remote_log_metadata_topic &&
+                  config::value_in(*values, settings::flush_messages) == 1;
+    });
+    return has_one;
+}
+
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
     TopicSettings settings =
         settings_from(layers,
@@ -432,6 +446,9 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         settings.flush_messages = 1;
         settings.is_deleting = settings.is_compacting = false;
     }
+    if (broker_value(layers, settings::glasslog_durable_acks) ||
+        (is_internal_topic(topic) && has_synced_topic(layers.image)))
+        settings.flush_messages = 1;
     // A share coordinator deletes old snapshots some minutes after it has written new ones. If
     // these were still only in memory, a power loss would leave their groups without any state.
     if (topic == share_state_topic)

@@ -125,6 +125,9 @@ struct TopicSettings {
     friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 
+// True if a topic has its own flush.messages=1. The internal topics then have it, too.
+bool has_synced_topic(const Image& image);
+
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic);
 
 // Returns the text of a topic or broker setting from the first layer that has it, or nullopt if the

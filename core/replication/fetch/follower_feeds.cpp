@@ -154,7 +154,7 @@ void FollowerFeeds::on_readable(const Replica& replica) {
         Entry& entry = feed.entries.at(replica.id());
         const bool must_read = state.role != Role::leader || state.is_failed ||
                                state.leader_epoch != entry.read.current_leader_epoch ||
-                               state.local_end > entry.read.offset;
+                               copyable_end(state) > entry.read.offset;
         if (must_read) {
             make_due(feed, replica.id(), entry);
             if (feed.done) serve_soon(id);

@@ -21,7 +21,7 @@
 //   log_start <= high_watermark <= local_end <= written_end <= log_end
 //
 //   log_end         Records below it have an offset.
-//   written_end     They are in the file, and survive a crash of the process.
+//   written_end     They are in the file, and survive a crash of the process. Followers copy them.
 //   local_end       They are also synced where a sync was due, and count as this replica's copy.
 //   high_watermark  They are committed. Consumers read only these.
 //

@@ -98,7 +98,11 @@ WireError Stepper::follower_error(const Fetch& event) const {
 // may still abort. Followers read further, because a record is committed only after they have it.
 // `fetch_reply` asserts the first limit, and the property `no-precommitted-read` checks the second.
 Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) const {
-    if (reader.is_follower() || reader.is_tool()) return state_.local_end;
+    // A follower need not wait for the sync here, so both sync at the same time. The high watermark
+    // waits for both. If this leader loses such a record with its power, it leads again only in a
+    // later epoch, and the follower finds that their logs diverge.
+    if (reader.is_follower()) return copyable_end(state_);
+    if (reader.is_tool()) return state_.local_end;
     if (isolation != IsolationLevel::read_committed) return state_.high_watermark;
     // This planted mistake also shows the first record of the open transaction.
     if (rules_.stable_read == StableReadRule::inclusive)
@@ -110,7 +114,7 @@ Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) con
 // has only 1 and 3, the offset alone would let it keep its records of epoch 2 below that offset,
 // where this log has those of epoch 1 (KIP-279). The property `prefix-after-reconcile` checks it.
 log::EpochEnd Stepper::end_of(LeaderEpoch epoch) const {
-    log::EpochEnd end = state_.epochs.end_offset_for(epoch, state_.local_end);
+    log::EpochEnd end = state_.epochs.end_offset_for(epoch, copyable_end(state_));
     const bool is_known = end.epoch != no_leader_epoch;
     // This planted mistake names the requested epoch instead.
     if (is_known && rules_.epoch_end == EpochEndRule::next_start) end.epoch = epoch;
@@ -141,10 +145,10 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
                      .last_stable_offset = state_.last_stable_offset(),
                      .log_start = state_.log_start,
                      .committed_bytes = state_.committed_bytes};
-    CHECK(reply.upto <= state_.local_end,
+    CHECK(reply.upto <= copyable_end(state_),
           "readable to {}, this replica has {}",
           reply.upto,
-          state_.local_end);
+          copyable_end(state_));
     CHECK(
         event.reader.is_follower() || event.reader.is_tool() || reply.upto <= state_.high_watermark,
         "a consumer would read uncommitted records");
@@ -175,8 +179,8 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
     if (event.reader.is_follower() &&
         event.offset < std::min(state_.local_start, state_.copied_end))
         return {.error = WireError::offset_moved_to_tiered_storage};
-    if (event.offset <= state_.local_end) return reply;
-    // A new leader may still have to write or sync records that are committed. A follower that has
+    if (event.offset <= std::max(state_.local_end, reply.upto)) return reply;
+    // A new leader may still have to write records that are committed. A follower that has
     // them gets no error, because OFFSET_OUT_OF_RANGE would make it truncate them.
     if (event.reader.is_follower() && event.offset <= state_.log_end) {
         reply.upto = event.offset;

@@ -195,6 +195,11 @@ struct State {
     Offset last_stable_offset() const;
 };
 
+// Followers read the records below it. Only a planted mistake puts local_end above written_end.
+inline Offset copyable_end(const State& state) {
+    return state.written_end > state.local_end ? state.written_end : state.local_end;
+}
+
 // The log's content when it was opened.
 struct OpenedLog {
     Offset log_start;

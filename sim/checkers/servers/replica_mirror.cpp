@@ -31,6 +31,7 @@ Stance stance_of(const replication::State& state, const metadata::TopicSettings&
             .stable_end = state.stable_end,
             .high_watermark = state.high_watermark,
             .local_end = state.local_end,
+            .copyable_end = replication::copyable_end(state),
             .log_end = state.log_end,
             .producer_count = state.producers.producers().size(),
             .batch_bytes_max =
@@ -55,7 +56,7 @@ auto lasting_header(const protocol::BatchView& batch) {
 }  // namespace
 
 Offset Stance::readable_end(NodeId reader, protocol::IsolationLevel isolation) const {
-    if (reader != no_node) return local_end;
+    if (reader != no_node) return reader.value() >= 0 ? copyable_end : local_end;
     return isolation == protocol::IsolationLevel::read_committed ? stable_end : high_watermark;
 }
 
@@ -178,7 +179,7 @@ Offset ReplicaMirror::committed_since(Tick tick) const {
 EpochEnds ReplicaMirror::ends_of(LeaderEpoch epoch, const Stance& leader) const {
     if (epoch.value() < 0 || epoch > leader.epoch)
         return {no_leader_epoch, no_leader_epoch, no_offset, no_offset};
-    if (epoch == leader.epoch) return {epoch, epoch, leader.local_end, leader.local_end};
+    if (epoch == leader.epoch) return {epoch, epoch, leader.copyable_end, leader.copyable_end};
     const auto later =
         std::partition_point(batches_.begin(), batches_.end(), [epoch](const auto& batch) {
             return batch.facts.leader_epoch <= epoch;

@@ -32,6 +32,7 @@ struct Stance {
     Offset stable_end;
     Offset high_watermark;
     Offset local_end;
+    Offset copyable_end;
     Offset log_end;
     std::size_t producer_count = 0;
     std::int64_t batch_bytes_max = 0;  // the lower of max.message.bytes and segment.bytes

@@ -99,6 +99,25 @@ TEST(PartitionTest, SendsAnEmptyFollowerBackOnlyIfItCannotBeElected) {
     EXPECT_EQ(end_for_empty(4, Offset(8)), no_offset) << "it was compared in this epoch";
 }
 
+TEST(PartitionTest, AFollowerCopiesWhileTheLeaderSyncsAndTheCommitWaitsForBoth) {
+    Partition partition({}, {.flush_messages = 1});
+    const std::vector both{NodeId(1), NodeId(2)};
+    ignore(partition.step({}, Lead{LeaderEpoch(0), both, both, NodeId(1)}),
+           "only the state matters");
+    ignore(partition.step({}, produce(1)), "only the state matters");
+    ignore(partition.step({}, Appended{Offset(1)}), "only the state matters");
+    const auto fetch_at = [&](Offset at, LeaderEpoch last) {
+        const Fetch fetch{.offset = at, .last_fetched_epoch = last, .reader = {.node = NodeId(2)}};
+        return std::get<FetchReply>(partition.step({}, fetch).reply.at(0).reply);
+    };
+
+    EXPECT_EQ(fetch_at(Offset(0), no_leader_epoch).upto, Offset(1));
+    EXPECT_FALSE(fetch_at(Offset(1), LeaderEpoch(0)).diverging.has_value());
+    EXPECT_EQ(partition.state().high_watermark, Offset(0));
+    EXPECT_EQ(partition.step({}, Synced{Offset(1)}).reply.size(), 1U);
+    EXPECT_EQ(partition.state().high_watermark, Offset(1));
+}
+
 // The former leader had committed ten records. This replica has none, and wins an unclean election.
 TEST(PartitionTest, AWriteThatEndsAfterTheLeaderHasResignedIsNotCommitted) {
     PartitionScript script;
