@@ -4,6 +4,7 @@
 #include "core/broker/cluster/controller_registrar.hpp"
 #include "core/broker/cluster/directory_assignments.hpp"
 #include "core/broker/cluster/isr_changes.hpp"
+#include "core/broker/cluster/log_reports.hpp"
 #include "core/broker/cluster/registrar.hpp"
 #include "core/broker/config/node_directories.hpp"
 #include "core/broker/config/node_options.hpp"
@@ -67,6 +68,7 @@ public:
         is_stopping_ = true;
         stopped_ = std::move(done);
         start_watch_.end();
+        if (log_reports_) log_reports_->stop();
         log(trace::LogLevel::info, "stopping");
         if (zookeeper_) return leave_zookeeper();
         // In a controlled shutdown the controller first moves the leadership of partitions to
@@ -308,6 +310,41 @@ private:
                     there.replicas().isr_altered(id, answer);
                 });
             });
+        LogReports::Hooks hooks{
+            .describe = [this](auto ids, auto done) { describe_logs(ids, std::move(done)); },
+            .withdrawal_ignored = [this] { leave_for_withdrawal(); }};
+        log_reports_.emplace(runtimes_.front(),
+                             *channel_,
+                             epoch,
+                             config_.node_id,
+                             std::move(hooks));
+    }
+
+    void describe_logs(const std::vector<replication::PartitionId>& ids,
+                       UniqueFunction<void(LogReports::Reports)> done) {
+        const std::size_t count = table_.reactors.size();
+        std::vector<std::vector<replication::PartitionId>> shares(count);
+        for (const replication::PartitionId& id : ids) {
+            const ReactorId owner = replication::reactor_of(id, static_cast<std::int32_t>(count));
+            shares[static_cast<std::size_t>(owner.value())].push_back(id);
+        }
+        describing_ = {count, {}, std::move(done)};
+        for (std::size_t i = 0; i < count; ++i) {
+            auto describe = [this, share = std::move(shares[i])](Reactor& there) {
+                LogReports::Reports reports;
+                for (const replication::PartitionId& id : share)
+                    reports.push_back(there.replicas().describe_log(id));
+                there.tell(first_reactor,
+                           [this, reports = std::move(reports)](Reactor&) { described(reports); });
+            };
+            reactor0().tell(ReactorId(static_cast<std::int32_t>(i)), std::move(describe));
+        }
+    }
+
+    void described(const LogReports::Reports& reports) {
+        describing_.reports.insert(describing_.reports.end(), reports.begin(), reports.end());
+        if (--describing_.left == 0)
+            std::exchange(describing_.done, {})(std::move(describing_.reports));
     }
 
     void load_from_zookeeper() {
@@ -327,6 +364,7 @@ private:
         open_controller_clients(zookeeper_->epoch());
         const protocol::BrokerRegistrationRequest advertised = registration();
         metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
+        self.previous_epoch = advertised.previous_broker_epoch;
         for (const auto& one : advertised.listeners)
             self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
         zookeeper::kafka::TopicIds on_disk;
@@ -472,13 +510,19 @@ private:
     }
 
     void report_lost(const replication::PartitionId& id) {
-        if (assignments_) return assignments_->report_lost(id);
+        if (assignments_) assignments_->report_lost(id);
+        log_reports_->set_withdrawn(id, true);
+    }
+
+    void leave_for_withdrawal() {
+        if (!zookeeper_) return;
         lose({.subject = config_.log_directory,
-              .detail = "a partition has failed, and in ZooKeeper mode only the end of this broker "
-                        "moves its leadership; remove the cause, then restart the broker"});
+              .detail = "a partition has failed, and Kafka's controller moves its leadership only "
+                        "when this broker ends; remove the cause, then restart the broker"});
     }
 
     void report_back(const replication::PartitionId& id) {
+        log_reports_->set_withdrawn(id, false);
         if (!assignments_) return;
         assignments_->report_back(id);
         places_->report_place(id);
@@ -494,9 +538,15 @@ private:
                 const bool is_tended = id == first_reactor && !is_stopping_;
                 if (is_tended) apply_delete_delay(*image);
                 if (is_tended && assignments_) assignments_->follow_image();
+                if (is_tended) follow_logs(image);
                 table_.at(id).set_image(std::move(image));
             });
         }
+    }
+
+    void follow_logs(const metadata::ImagePtr& image) {
+        log_reports_->follow_image(image);
+        if (zookeeper_ && !log_reports_->has_unproven_logs()) zookeeper_->vouch_for_logs();
     }
 
     void apply_delete_delay(const metadata::Image& image) {
@@ -538,7 +588,7 @@ private:
             return finish();
         }
         BrokerEpoch epoch = registrar_ ? registrar_->epoch() : BrokerEpoch(-1);
-        if (zookeeper_) epoch = zookeeper_->epoch();
+        if (zookeeper_) epoch = zookeeper_->complete_epoch();
         directories_.close_clean(epoch, gate_.wrap([this](Expected<void, IoError> closed) {
             if (!closed) log(trace::LogLevel::error, closed.error().text());
             finish();
@@ -571,6 +621,15 @@ private:
     std::unique_ptr<ProducerIds> producer_ids_;
     std::unique_ptr<IsrChanges> isr_changes_;
     std::optional<DirectoryAssignments> assignments_;
+    std::optional<LogReports> log_reports_;
+
+    struct Describing {
+        std::size_t left = 0;  // reactors
+        LogReports::Reports reports;
+        UniqueFunction<void(LogReports::Reports)> done;
+    };
+
+    Describing describing_;
     std::optional<ControlledShutdown> shutdown_;
     StartWatch start_watch_{runtimes_.front(), config_};
     Started result_;

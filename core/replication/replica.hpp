@@ -182,6 +182,12 @@ public:
 
     LeaderEpoch leader_epoch() const;
 
+    // Also covers the records that a damaged log has lost.
+    Offset known_high_watermark() const {
+        const Offset saved = setup_.high_watermark.value_or(Offset(0));
+        return partition_ && state()->high_watermark > saved ? state()->high_watermark : saved;
+    }
+
     bool is_leader() const { return partition_ && state()->role == Role::leader; }
 
     std::uint64_t size_bytes() const { return log_.size_bytes(); }

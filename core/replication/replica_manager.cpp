@@ -44,6 +44,26 @@ LogSize size_of(const Replica& replica) {
     return size;
 }
 
+// A log that follows nobody keeps its end. One without a role follows nobody in any epoch.
+void describe_for_election(const Replica& replica, LeaderEpoch epoch, protocol::LogReport& report) {
+    const State* const state = replica.state();
+    if (replica.has_failed()) {
+        report.leader_epoch = epoch;
+        report.condition = protocol::LogCondition::unreadable;
+        report.high_watermark = replica.known_high_watermark();
+        return;
+    }
+    if (state == nullptr || state->leader_epoch != epoch || state->is_truncating) return;
+    report.leader_epoch = epoch;
+    report.log_end = state->log_end;
+    report.high_watermark = state->high_watermark;
+    const auto epochs = state->epochs.entries();
+    const std::size_t count = std::min(epochs.size(), protocol::LogReport::epoch_count_max);
+    // An epoch without records counts, too: its leader had all committed records when it began.
+    for (const log::EpochStart& one : epochs.last(count))
+        report.epochs.push_back({one.epoch, one.start});
+}
+
 }  // namespace
 
 ReactorId reactor_of(const PartitionId& partition, std::int32_t reactor_count) {
@@ -270,6 +290,17 @@ public:
             sizes.push_back(size_of(replica));
         });
         return sizes;
+    }
+
+    protocol::LogReport describe_log(const PartitionId& id) const {
+        protocol::LogReport report;
+        report.topic_id = id.topic;
+        report.partition_index = id.index;
+        const Replica* const replica = replicas_.find(id);
+        const auto* const partition = replicas_.image()->find_partition(id.topic, id.index);
+        if (replica != nullptr && replica->is_open() && partition->leader == no_node)
+            describe_for_election(*replica, partition->leader_epoch, report);
+        return report;
     }
 
     const State* find(const PartitionId& partition) const {
@@ -595,6 +626,10 @@ bool ReplicaManager::is_throttling_as_follower() const {
 
 std::vector<LogSize> ReplicaManager::log_sizes() const {
     return core_->log_sizes();
+}
+
+protocol::LogReport ReplicaManager::describe_log(const PartitionId& partition) const {
+    return core_->describe_log(partition);
 }
 
 const State* ReplicaManager::find(const PartitionId& partition) const {

@@ -7,6 +7,7 @@
 
 #include "core/base/unique_function.hpp"
 #include "core/metadata/image/image.hpp"
+#include "core/protocol/messages/cluster/log_report.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/replication/options.hpp"
 #include "core/replication/requests.hpp"
@@ -113,6 +114,9 @@ public:
 
     // Returns the sizes of all partitions on this reactor, sorted by topic id.
     std::vector<LogSize> log_sizes() const;
+
+    // Describes a log for the controller, which elects by it; see LogReport::leader_epoch.
+    protocol::LogReport describe_log(const PartitionId& partition) const;
 
     // Returns nullptr if the partition is not on this reactor, or not open yet.
     const State* find(const PartitionId& partition) const;

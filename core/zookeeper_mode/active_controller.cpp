@@ -168,7 +168,8 @@ void ActiveController::write_decision(const metadata::Request& request) {
         has_producer_ids_ || !std::holds_alternative<protocol::AllocateProducerIdsRequest>(request),
         "a block of producer ids follows the last one");
     metadata::Decision decision = decider_->handle(request, {}, moment());
-    const bool is_of_leader = std::holds_alternative<protocol::AlterPartitionRequest>(request);
+    const auto* const altering = std::get_if<protocol::AlterPartitionRequest>(&request);
+    const bool is_of_leader = altering != nullptr && !altering->topics.empty();
     Plan plan = new_plan();
     plan.add_decision(decision.records,
                       is_of_leader ? AskedBy::leader : AskedBy::other,
@@ -250,9 +251,12 @@ void ActiveController::execute(Plan plan) {
 // This write comes last, so that it shares the transaction of the states, and never claims that a
 // restarted broker has left its ISRs before it has. If it fails, the znode is read again.
 void ActiveController::add_trusted_epochs(std::vector<Write>& writes) {
+    // A broker that is down stays, so that its return shows whether its directory is an old copy.
+    constexpr std::size_t absent_count_max = 2'000;
     BrokerEpochs epochs;
+    if (trusted_epochs_.size() < absent_count_max) epochs = trusted_epochs_;
     image()->brokers.for_each(
-        [&](NodeId id, const metadata::BrokerPtr& broker) { epochs.emplace(id, broker->epoch); });
+        [&](NodeId id, const metadata::BrokerPtr& broker) { epochs[id] = broker->epoch; });
     if (std::exchange(trusted_epochs_, epochs) != epochs)
         writes.push_back({{set_data(paths::trusted_epochs, broker_epochs_text(epochs))}});
 }

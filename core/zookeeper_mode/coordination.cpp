@@ -120,6 +120,16 @@ public:
 
     const BrokerEpoch& epoch() const { return self_.epoch; }
 
+    // Until then a new registration, also after a clean shutdown, repeats what the first one has
+    // said. Otherwise a broker could hide a power loss by restarting once more.
+    void vouch_for_logs() {
+        are_logs_proven_ = true;
+        self_.previous_epoch = self_.epoch;
+        if (election_) election_->set_previous_epoch(self_.epoch);
+    }
+
+    BrokerEpoch complete_epoch() const { return self_.previous_epoch.value_or(BrokerEpoch(-1)); }
+
     SessionId session() const { return session_.id(); }
 
 private:
@@ -304,6 +314,7 @@ private:
         id_timer_.cancel();
         const BrokerEpoch before = std::exchange(self_.epoch, epoch);
         if (before == epoch) return;
+        if (are_logs_proven_) vouch_for_logs();
         log(trace::LogLevel::info,
             fmt::format("registered as {} with broker epoch {}", paths::broker(self_.id), epoch));
         cache_->set_own_epoch(epoch);
@@ -380,6 +391,7 @@ private:
     std::optional<MetadataCache> cache_;
     std::int32_t newest_controller_epoch_ = 0;
     bool is_image_due_ = false;
+    bool are_logs_proven_ = false;
 
     JoinListener listener_;
     std::optional<Election> election_;
@@ -451,6 +463,14 @@ metadata::ImagePtr Coordination::image() const {
 
 const BrokerEpoch& Coordination::epoch() const {
     return core_->epoch();
+}
+
+void Coordination::vouch_for_logs() {
+    core_->vouch_for_logs();
+}
+
+BrokerEpoch Coordination::complete_epoch() const {
+    return core_->complete_epoch();
 }
 
 SessionId Coordination::session() const {

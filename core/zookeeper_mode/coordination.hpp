@@ -88,6 +88,12 @@ public:
     // The czxid of the last registration; -1 before the first.
     const BrokerEpoch& epoch() const;
 
+    // The controller has checked all logs of this process that it may elect.
+    void vouch_for_logs();
+
+    // The last registration of which this broker has kept all records; see Broker::previous_epoch.
+    BrokerEpoch complete_epoch() const;
+
     SessionId session() const;
 
     // Set while this broker acts as the controller.

@@ -36,6 +36,9 @@ public:
     // Begins a round: at the start, in a new session, and when a watch on one of the znodes fires.
     void run();
 
+    // Applies to the next registration.
+    void set_previous_epoch(BrokerEpoch epoch) { self_.previous_epoch = epoch; }
+
 private:
     void decide(const Reply& registration, const Reply& controller, const Reply& epoch);
     void compete(std::int32_t epoch, std::int32_t version);

@@ -52,6 +52,9 @@ protocol::PartitionRecord partition_record(const PartitionRef& which, const Part
     record.partition_id = which.index;
     record.replicas = state.replicas;
     record.isr = state.isr;
+    // No znode has these two. They mark withdrawn replicas, and a last member that is in doubt.
+    record.directories = state.directories;
+    if (!state.last_known_elr.empty()) record.last_known_elr = state.last_known_elr;
     record.adding_replicas = state.adding_replicas;
     record.removing_replicas = state.removing_replicas;
     record.leader = state.leader;
@@ -195,23 +198,39 @@ void Plan::add_change(const protocol::PartitionChangeRecord& change, AskedBy ask
 
 void Plan::settle(const metadata::Topic& topic,
                   PartitionIndex index,
-                  const HasRestarted& restarted) {
+                  const HasRestarted& restarted,
+                  const std::set<NodeId>& doubted) {
     const PartitionRef which{topic.id, index};
     const PartitionState& before = *topic.find(index);
     if (before.leader_epoch == no_leader_epoch) return initialize(topic, index);
     // Restarted brokers leave like dead ones, because they may have lost unsynced records. The last
-    // member stays in the ISR, so the order matters. A live broker stays in preference to a dead
-    // one, so that the partition gets a leader at once; among equals the leader stays, whose log
-    // was the longest.
-    std::vector<std::tuple<bool, bool, NodeId>> leaving;
+    // member stays in the ISR, so the order matters. A broker that has kept its records stays
+    // in preference to another live one, and that to a dead one, so that the partition gets a
+    // leader soon; among equals the leader stays, whose log was the longest.
+    std::vector<std::tuple<bool, bool, bool, NodeId>> leaving;
     for (const NodeId id : before.isr) {
         const bool is_live = image_.find_broker(id) != nullptr;
-        if (!is_live || restarted(id)) leaving.emplace_back(is_live, id == before.leader, id);
+        if (!is_live || restarted(id))
+            leaving.emplace_back(is_live && !doubted.contains(id),
+                                 is_live,
+                                 id == before.leader,
+                                 id);
     }
     std::ranges::sort(leaving);
     for (const auto& one : leaving)
         take_out(which, std::get<NodeId>(one));
-    const PartitionState& state = current(which);
+    forget_withdrawals(which, restarted);
+    PartitionState state = current(which);
+    // Suppose that the last member has lost power. If it were elected, the others would remove the
+    // records that it has lost. The scenario `unnoticed-power-loss` checks it.
+    if (state.leader == no_node && state.isr.size() == 1 && state.last_known_elr.empty() &&
+        doubted.contains(state.isr.front()) && metadata::can_compare_logs(image_, state) &&
+        options_.controller.rules.recovery == metadata::RecoveryRule::most_complete_log &&
+        (before.isr.size() == 1 || restarted(state.isr.front()))) {
+        state.last_known_elr = state.isr;
+        write_next_epoch(which, state);
+        state = current(which);
+    }
     // The completion of a reassignment may have been interrupted.
     const bool may_complete =
         metadata::is_reassigning(state) && metadata::is_active(image_, state.leader);
@@ -220,8 +239,22 @@ void Plan::settle(const metadata::Topic& topic,
     const bool is_unclean =
         metadata::topic_value(layers, topic.name, settings::unclean_leader_election_enable);
     const auto kind = is_unclean ? metadata::ElectionKind::unclean : metadata::ElectionKind::online;
-    if (const auto change = metadata::change_partition(which, state, {}, scope(kind)))
+    metadata::ChangeScope how = scope(kind);
+    how.awaits_logs = true;
+    if (const auto change = metadata::change_partition(which, state, {}, how))
         add_change(*change, AskedBy::other);
+}
+
+// The next process of a broker knows nothing of a withdrawal, so it would never end it.
+void Plan::forget_withdrawals(const PartitionRef& which, const HasRestarted& restarted) {
+    PartitionState next = current(which);
+    for (std::size_t at = 0; at < next.directories.size(); ++at) {
+        const NodeId id = next.replicas[at];
+        if (next.directories[at] == metadata::lost_directory &&
+            (image_.find_broker(id) == nullptr || restarted(id)))
+            next.directories[at] = metadata::migrating_directory;
+    }
+    if (next != current(which)) write_next_epoch(which, std::move(next));
 }
 
 // The partition was added by a tool or by another broker, or a controller failed while adding it.

@@ -60,8 +60,12 @@ public:
                       const ConfigWatch& configs);
 
     // Takes dead and restarted brokers out of the ISR, and elects a leader where one is missing.
-    // Writes the first state of a partition whose leader epoch is -1.
-    void settle(const metadata::Topic& topic, PartitionIndex index, const HasRestarted& restarted);
+    // Writes the first state of a partition whose leader epoch is -1. If the last member of the ISR
+    // returns as one of `doubted`, the election waits for the logs of all replicas.
+    void settle(const metadata::Topic& topic,
+                PartitionIndex index,
+                const HasRestarted& restarted,
+                const std::set<NodeId>& doubted = {});
 
     // Moves the leadership away from a broker that shuts down, and takes it out of the ISR. False
     // if it stays the leader.
@@ -101,6 +105,7 @@ private:
     void add_partition(const protocol::PartitionRecord& record);
     void add_change(const protocol::PartitionChangeRecord& change, AskedBy asker);
     void initialize(const metadata::Topic& topic, PartitionIndex index);
+    void forget_withdrawals(const metadata::PartitionRef& which, const HasRestarted& restarted);
     void take_out(const metadata::PartitionRef& which, NodeId broker);
     void write_state(const metadata::PartitionRef& which, metadata::PartitionState next);
     void write_next_epoch(const metadata::PartitionRef& which, metadata::PartitionState next);

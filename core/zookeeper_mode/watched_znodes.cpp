@@ -11,6 +11,9 @@
 namespace glasslog::zookeeper::kafka {
 namespace {
 
+constexpr Uuid reporting_incarnation{0x8000, 0};
+static_assert(metadata::reports_logs(reporting_incarnation));
+
 protocol::RegisterBrokerRecord registration_of(const metadata::Broker& broker) {
     protocol::RegisterBrokerRecord record;
     record.broker_id = broker.id;
@@ -19,6 +22,7 @@ protocol::RegisterBrokerRecord registration_of(const metadata::Broker& broker) {
         record.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
     record.rack = broker.rack;
     record.fenced = false;
+    if (broker.previous_epoch) record.incarnation_id = reporting_incarnation;
     return record;
 }
 
@@ -80,11 +84,13 @@ void ActiveController::take_cluster(StoredCluster cluster,
                                     const std::vector<std::string>& deletions) {
     metadata::ControllerOptions options = context_.options.controller;
     options.accepts_repetitions = true;
+    options.is_zookeeper_mode = true;
     // Brokers are added after begin(), because their sessions are ZooKeeper's business.
     decider_.emplace(std::move(options), context_.configs.image());
     ignore(decider_->begin(context_.runtime.clock.now()), "it only has the time for arm_timer()");
     arm_timer();
     replay(records_of(cluster));
+    trusted_epochs_ = std::move(cluster.trusted_epochs);
     replay_brokers(cluster.brokers);
     links_.drop_all();
     have_brokers_changed_ = true;
@@ -122,7 +128,6 @@ void ActiveController::take_cluster(StoredCluster cluster,
     // A write that was decided before the registration can land after it, and hides the restart.
     // The epochs that its writer has trusted reveal it. The scenarios `restart-before-late-write`
     // and `restart-before-fail-over` check it.
-    trusted_epochs_ = std::move(cluster.trusted_epochs);
     settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
         const BrokerEpoch epoch = image()->find_broker(id)->epoch;
         const auto trusted = trusted_epochs_.find(id);
@@ -136,9 +141,10 @@ void ActiveController::settle_all(
     image()->topics_by_id.for_each([&](const Uuid& id, const metadata::TopicPtr& topic) {
         if (deleting_.contains(id)) return;
         for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
-            plan.settle(*topic, index_at(at), [&](NodeId broker) {
+            const auto restarted = [&](NodeId broker) {
                 return has_restarted({id, index_at(at)}, broker);
-            });
+            };
+            plan.settle(*topic, index_at(at), restarted, doubted_);
         }
     });
     execute(std::move(plan));
@@ -187,12 +193,18 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         if (live.contains(id)) return;
         log(trace::LogLevel::info, fmt::format("broker {} is gone: its session has ended", id));
         records.emplace_back(protocol::UnregisterBrokerRecord{id, broker->epoch});
+        doubted_.erase(id);
     });
     std::set<NodeId> restarted;
     for (const auto& [id, broker] : live) {
         const metadata::Broker* const before = image()->find_broker(id);
         if (before != nullptr && before->epoch == broker.epoch) continue;
         if (before != nullptr) restarted.insert(id);
+        // Kafka's brokers say nothing about their last shutdown, and are trusted as by Kafka.
+        const auto known = trusted_epochs_.find(id);
+        const BrokerEpoch needed = known == trusted_epochs_.end() ? BrokerEpoch(0) : known->second;
+        doubted_.erase(id);
+        if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
         protocol::RegisterBrokerRecord record = registration_of(broker);
         record.in_controlled_shutdown = shutting_down_.contains(id);
         records.emplace_back(std::move(record));

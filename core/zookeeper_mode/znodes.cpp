@@ -179,11 +179,12 @@ std::string broker_text(const metadata::Broker& broker, WallTime now) {
         std::ranges::find(broker.endpoints, 0, &metadata::ListenerEndpoint::security_protocol);
     const bool has_plain = plain != broker.endpoints.end();
     return fmt::format(
-        R"({{"features":{{}},"listener_security_protocol_map":{{{}}},"endpoints":[{}],{})"
+        R"({{"features":{{}},"listener_security_protocol_map":{{{}}},"endpoints":[{}],{}{})"
         R"("jmx_port":-1,"port":{},"host":{},"version":5,"timestamp":"{}"}})",
         fmt::join(protocols, ","),
         fmt::join(endpoints, ","),
         broker.rack ? fmt::format(R"("rack":{},)", json_string(*broker.rack)) : "",
+        broker.previous_epoch ? fmt::format(R"("previous_epoch":{},)", *broker.previous_epoch) : "",
         has_plain ? plain->port : -1,
         has_plain ? json_string(plain->host) : "null",
         now);
@@ -204,6 +205,8 @@ std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode) {
         broker.endpoints.push_back(std::move(*endpoint));
     }
     if (members.strings.contains("rack")) broker.rack = members.strings["rack"];
+    if (const auto epoch = members.integer("previous_epoch"))
+        broker.previous_epoch = BrokerEpoch(*epoch);
     if (broker.endpoints.empty()) return std::nullopt;
     return broker;
 }

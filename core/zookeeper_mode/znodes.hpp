@@ -85,8 +85,8 @@ struct StateZnode {
 std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch);
 std::optional<StateZnode> parse_state(const Buffer& data);
 
-// The data of /brokers, which Kafka leaves empty: the registrations that the controller knew
-// when it last wrote the state of a partition.
+// The data of /brokers, which Kafka leaves empty: the last registration of each broker that the
+// controller knew when it last wrote the state of a partition.
 using BrokerEpochs = std::map<NodeId, BrokerEpoch>;
 
 std::string broker_epochs_text(const BrokerEpochs& epochs);

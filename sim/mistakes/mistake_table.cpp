@@ -274,6 +274,12 @@ constexpr Mistake mistakes_of_controller[]{
      .aliases = {"unclean-restart-stays-eligible", "unclean_restart=keeps_eligibility"},
      .plant = [](PlantedRules& r) {
          r.controller.unclean_restart = metadata::UncleanRestartRule::keeps_eligibility; }},
+    {.name = "last-leader-without-comparison",
+     .about = "After unclean restarts the last leader is elected, although another log is longer.",
+     .source = "KIP-966",
+     .planted_in = in_scenarios,
+     .plant = [](PlantedRules& r) {
+         r.controller.recovery = metadata::RecoveryRule::last_known_leader; }},
     {.name = "fenced-replica-joins-isr",
      .about = "Fenced brokers and former incarnations can join the ISR.",
      .source = "KIP-841, KIP-903",

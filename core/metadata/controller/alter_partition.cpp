@@ -195,15 +195,21 @@ AlterPartitionResponse::Partition Controller::alter_partition(
 
 template <>
 Response Controller::decide(const AlterPartitionRequest& request,
-                            const Moment& /*at*/,
+                            const Moment& at,
                             Records& records) {
     AlterPartitionResponse response;
-    if (request.topics.empty()) return response;
+    if (request.topics.empty() && request.log_reports.empty()) return response;
     if (is_stale(request.broker_id, request.broker_epoch)) {
         response.error_code = WireError::stale_broker_epoch;
         return response;
     }
     std::set<PartitionRef> decided;
+    response.has_read_reports = request.topics.empty();
+    for (const protocol::LogReport& report : request.log_reports) {
+        if (request.topics.empty() &&
+            decided.insert({report.topic_id, report.partition_index}).second)
+            take_report(request.broker_id, report, at.now, records);
+    }
     for (const auto& asked : request.topics) {
         auto& answer = response.topics.emplace_back();
         answer.topic_id = asked.topic_id;

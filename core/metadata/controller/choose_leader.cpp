@@ -30,11 +30,12 @@ Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
     return {};
 }
 
-// This is the last resort when every candidate has restarted uncleanly: the last leader had the
-// longest log. It needs no operator's consent, because no replica is left that is known to be
-// complete, so there is nobody to wait for. While an eligible replica exists, even one that is
-// down, the partition waits for it, because it has all committed records and the last leader may
-// have lost some. This election counts as unclean. choose_leader() asserts that it waits.
+// This is the last resort when every candidate has restarted uncleanly: the replica with the most
+// complete log, or the last leader if the logs cannot be compared. It needs no operator's consent,
+// because no replica is left that is known to be complete. While an eligible replica exists, even
+// one that is down, the partition waits for it, because it has all committed records and the last
+// leader may have lost some. This election counts as unclean. choose_leader() asserts that it
+// waits.
 Election last_known_leader(const Ballot& ballot) {
     if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
     // This controller stores only the last leader here. A longer list would not say who that was.
@@ -47,6 +48,8 @@ Election last_known_leader(const Ballot& ballot) {
 // Gives up committed records for availability, which only an operator may choose, and only if no
 // valid leader is alive. choose_leader() asserts both.
 Election any_replica(const Ballot& ballot) {
+    if (contains(ballot.acceptable, ballot.longest))
+        return {ballot.longest, ElectedFrom::any_replica};
     for (const NodeId node : ballot.replicas) {
         if (contains(ballot.acceptable, node)) return {node, ElectedFrom::any_replica};
     }

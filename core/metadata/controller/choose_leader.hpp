@@ -20,9 +20,10 @@ struct Ballot {
     std::vector<NodeId> replicas;    // the preferred leader first
     std::vector<NodeId> isr;         // after the change
     std::vector<NodeId> eligible;    // the ELR after the change
-    std::vector<NodeId> last_known;  // the last leader, if the partition has none
+    std::vector<NodeId> last_known;  // the winner of unclean recovery, or else the last leader
     std::vector<NodeId> acceptable;  // alive, not shutting down, directory online
     NodeId leader = no_node;         // before the change
+    NodeId longest = no_node;        // the first choice of an unclean election
 };
 
 // The replicas from which the leader was elected. An election from last_known is also unclean: the

@@ -43,7 +43,10 @@ void Controller::update_indexes(const PartitionsByBroker::Topics& before) {
     PartitionsByBroker::Topics::for_each_change(
         before,
         image_.topics_by_id,
-        [this](const Uuid& /*id*/, const TopicPtr* old_topic, const TopicPtr* new_topic) {
+        [this](const Uuid& id, const TopicPtr* old_topic, const TopicPtr* new_topic) {
+            note_changes(id,
+                         old_topic == nullptr ? nullptr : old_topic->get(),
+                         new_topic == nullptr ? nullptr : new_topic->get());
             if (old_topic == nullptr) names_.add((*new_topic)->name);
             if (new_topic == nullptr) names_.remove((*old_topic)->name);
         });

@@ -26,6 +26,7 @@
 // controller keeps that true of the ISR and of the eligible leader replicas (ELR):
 //
 // 1. Only a member of the ISR is elected, or one of the ELR if the ISR is empty (choose_leader).
+//    If both are empty, the most complete log leads (unclean_recovery.hpp).
 // 2. Only the current leader adds a replica, and only if it has seen the latest state of the
 //    partition (view_refusal) and names the replica's current process (is_eligible).
 // 3. A broker that may have lost records leaves ISR and ELR when it registers again (decide for
@@ -58,6 +59,7 @@
 #include "core/metadata/controller/rules.hpp"
 #include "core/metadata/controller/soft_state.hpp"
 #include "core/metadata/controller/topic_name.hpp"
+#include "core/metadata/controller/unclean_recovery.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/metadata/image/records.hpp"
 
@@ -97,6 +99,9 @@ struct ControllerOptions {
     bool notices_disconnects = false;
     // True in ZooKeeper mode: an outdated AlterPartition succeeds if it asks for the present ISR.
     bool accepts_repetitions = false;
+    // True in ZooKeeper mode: a broker that is down has no registration, and replicas withdraw by
+    // their reports, because they have no directories.
+    bool is_zookeeper_mode = false;
     bool has_authorizer = false;  // otherwise ACLs cannot be changed
     TokenOptions tokens{};
     Rules rules{};
@@ -199,6 +204,14 @@ private:
                          PartitionIndex index,
                          ElectionKind kind,
                          Records& records) const;
+    void note_changes(const Uuid& topic, const Topic* before, const Topic* after);
+    void take_report(NodeId sender,
+                     const protocol::LogReport& report,
+                     Instant now,
+                     Records& records);
+    std::optional<protocol::PartitionChangeRecord> withdrawal(
+        const Topic& topic, NodeId sender, const protocol::LogReport& report) const;
+    LogComparison compare_logs(const Topic& topic, PartitionIndex index) const;
     void move_leaders_back(Records& records) const;
     void elect_uncleanly(Records& records) const;
 

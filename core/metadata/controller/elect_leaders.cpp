@@ -4,6 +4,7 @@
 #include "core/base/check.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/controller/controller.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <fmt/format.h>
@@ -74,6 +75,7 @@ void Controller::update_leaders(const Presence& presence,
                 scope.emplace(
                     scope_of(*topic, is_unclean ? ElectionKind::unclean : ElectionKind::online));
                 scope->presence = presence;
+                scope->awaits_logs = true;
             }
             const PartitionTarget target{.isr = without(before.isr, gone)};
             auto change = change_partition({id, index}, before, target, *scope);
@@ -96,7 +98,9 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     // This only selects the error code. choose_leader() keeps a valid leader even in an unclean
     // election, and asserts that.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
-    auto change = change_partition({topic.id, index}, *before, {}, scope_of(topic, kind));
+    PartitionTarget target;
+    if (!is_preferred) target.most_complete = longest_available(compare_logs(topic, index));
+    auto change = change_partition({topic.id, index}, *before, target, scope_of(topic, kind));
     // A change need not be the election: it can also end a reassignment whose added replica has won
     // an unclean election. The scenario `election-that-only-ends-a-move` checks it.
     const auto elects = [&] {
@@ -194,6 +198,114 @@ Response Controller::decide(const ElectLeadersRequest& request,
         }
     }
     return response;
+}
+
+// Reports end with their leader epoch, because a leader can change the logs.
+void Controller::note_changes(const Uuid& topic, const Topic* before, const Topic* after) {
+    if (before == nullptr) return;
+    for_each_partition(*before, [&](PartitionIndex index, const PartitionState& was) {
+        const SoftState::Partition key{topic, index};
+        const PartitionState* const is = after == nullptr ? nullptr : after->find(index);
+        if (is != nullptr && is->partition_epoch == was.partition_epoch) return true;
+        if (is == nullptr || is->leader_epoch != was.leader_epoch) soft_.reports.erase(key);
+        if (is == nullptr || is->isr.size() > 1) {
+            soft_.witnesses.erase(key);
+            return true;
+        }
+        if (was.isr.size() > 1) soft_.witnesses[key] = was.isr;
+        const auto known = soft_.witnesses.find(key);
+        if (known == soft_.witnesses.end()) return true;
+        std::vector<NodeId>& nodes = known->second;
+        if (is->leader != no_node && !contains(nodes, is->leader)) nodes.push_back(is->leader);
+        if (!contains_all(is->replicas, nodes)) soft_.witnesses.erase(known);
+        return true;
+    });
+}
+
+// A replica that lacks records, or cannot store any, must not keep others from being elected. In
+// KRaft its lost directory takes it out of the ISR, but leaves it eligible.
+std::optional<protocol::PartitionChangeRecord> Controller::withdrawal(
+    const Topic& topic, NodeId sender, const protocol::LogReport& report) const {
+    const PartitionState& before = *topic.find(report.partition_index);
+    const bool was_lost = directory_of(before, sender) == lost_directory;
+    ChangeScope scope = scope_of(topic, ElectionKind::online);
+    PartitionTarget target;
+    if (options_.is_zookeeper_mode) {
+        if (was_lost == report.is_withdrawn) return std::nullopt;
+        target.directory = {sender, was_lost ? migrating_directory : lost_directory};
+        if (report.is_withdrawn) target.doubted = sender;
+    } else if (!was_lost || !contains(before.eligible_leader_replicas, sender)) {
+        return std::nullopt;
+    }
+    if (report.is_withdrawn) {
+        scope.presence.unclean = sender;
+        target.isr = without(before.isr, {sender});
+    }
+    return change_partition({topic.id, report.partition_index}, before, target, scope);
+}
+
+LogComparison Controller::compare_logs(const Topic& topic, PartitionIndex index) const {
+    const PartitionState& state = *topic.find(index);
+    const auto reports = soft_.reports.find({topic.id, index});
+    LogComparison comparison;
+    if (reports == soft_.reports.end()) return comparison;
+    for (const NodeId node : state.replicas) {
+        const Broker* const broker = image_.find_broker(node);
+        // An operator has unregistered this broker, because it never returns.
+        if (broker == nullptr && !options_.is_zookeeper_mode) continue;
+        const auto entry = reports->second.entries.find(node);
+        if (broker == nullptr || entry == reports->second.entries.end() ||
+            entry->second.sender != broker->epoch) {
+            comparison.silent.push_back(node);
+            continue;
+        }
+        const protocol::LogReport& log = entry->second.log;
+        const bool is_online = !log.is_withdrawn && !is_replica_offline(image_, state, node);
+        comparison.logs.push_back({node, log, is_online && is_active(image_, node)});
+    }
+    const auto witnesses = soft_.witnesses.find({topic.id, index});
+    if (witnesses != soft_.witnesses.end()) comparison.witnesses = witnesses->second;
+    if (state.last_known_elr.size() == 1) comparison.last_leader = state.last_known_elr.front();
+    comparison.min_isr = min_isr(topic);
+    return comparison;
+}
+
+// Brokers repeat their reports, so each one decides again whether the wait is over.
+void Controller::take_report(NodeId sender,
+                             const protocol::LogReport& report,
+                             Instant now,
+                             Records& records) {
+    const PartitionRef which{report.topic_id, report.partition_index};
+    const PartitionState* const state = image_.find_partition(which.topic, which.index);
+    if (state == nullptr || !contains(state->replicas, sender) || state->replicas.size() == 1)
+        return;
+    const Topic& topic = *image_.find_topic(which.topic);
+    if (auto change = withdrawal(topic, sender, report)) {
+        records.emplace_back(std::move(*change));
+        return;
+    }
+    if (state->leader != no_node || state->leader_epoch != report.leader_epoch ||
+        report.epochs.size() > protocol::LogReport::epoch_count_max ||
+        options_.rules.recovery != RecoveryRule::most_complete_log)
+        return;
+    ReportedLogs& reported =
+        soft_.reports.try_emplace({which.topic, which.index}, ReportedLogs{now, {}}).first->second;
+    reported.entries[sender] = {image_.find_broker(sender)->epoch, report};
+    LogComparison comparison = compare_logs(topic, which.index);
+    comparison.waited = now - reported.since;
+    // A topic that allows unclean elections waits only for the brokers that are running.
+    const bool is_unclean = allows_unclean_election(topic);
+    const auto is_running = [this](NodeId node) { return is_active(image_, node); };
+    if (is_unclean && comparison.waited < repair_patience &&
+        std::ranges::any_of(comparison.silent, is_running))
+        return;
+    const NodeId winner = is_unclean ? longest_available(comparison) : most_complete(comparison);
+    const bool is_in_doubt = without(state->isr, state->last_known_elr).empty() &&
+                             state->eligible_leader_replicas.empty();
+    if (winner == no_node || (!is_unclean && !is_in_doubt)) return;
+    const auto kind = is_unclean ? ElectionKind::unclean : ElectionKind::online;
+    auto change = change_partition(which, *state, {.most_complete = winner}, scope_of(topic, kind));
+    if (change) records.emplace_back(std::move(*change));
 }
 
 // Moves leadership back to the preferred leaders that are alive and in sync.

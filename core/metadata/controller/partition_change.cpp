@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/metadata/controller/elr.hpp"
 #include "core/metadata/controller/leader_chooser.hpp"
+#include "core/metadata/controller/unclean_recovery.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/image_delta.hpp"
@@ -30,7 +31,7 @@ public:
     PartitionEditor(const PartitionState& before,
                     const PartitionTarget& target,
                     const ChangeScope& scope)
-        : before_(before), scope_(scope), after_(before) {
+        : before_(before), target_(target), scope_(scope), after_(before) {
         if (target.isr) after_.isr = *target.isr;
         if (target.replicas) after_.replicas = *target.replicas;
         if (target.adding) after_.adding_replicas = *target.adding;
@@ -148,24 +149,45 @@ private:
         return is_directory_online(*broker, after_.directories[at]);
     }
 
-    void elect_leader() {
+    bool compares_logs() const {
+        return scope_.rules.recovery == RecoveryRule::most_complete_log &&
+               can_compare_logs(scope_.image, after_);
+    }
+
+    Ballot make_ballot() const {
         Ballot ballot{.replicas = after_.replicas,
                       .isr = after_.isr,
                       .eligible = {},
-                      .last_known = {},
+                      .last_known = before_.last_known_elr,
                       .acceptable = {},
-                      .leader = before_.leader};
+                      .leader = before_.leader,
+                      .longest = target_.most_complete};
         if (scope_.has_elr) {
             ballot.eligible = after_.eligible_leader_replicas;
-            ballot.last_known = before_.last_known_elr;
+        } else {
+            ballot.isr = without(ballot.isr, before_.last_known_elr);
         }
         for (std::size_t at = 0; at < after_.replicas.size(); ++at) {
             if (is_acceptable(at)) ballot.acceptable.push_back(after_.replicas[at]);
         }
+        // The last leader may have lost records that others have, so it leads only as the winner.
+        if (ballot.isr.empty() && compares_logs()) {
+            ballot.last_known.clear();
+            if (scope_.election != ElectionKind::unclean && target_.most_complete != no_node)
+                ballot.last_known = {target_.most_complete};
+        }
+        return ballot;
+    }
+
+    void elect_leader() {
+        const Ballot ballot = make_ballot();
+        ElectionKind kind = scope_.election;
+        if (kind == ElectionKind::unclean && scope_.awaits_logs && ballot.acceptable.size() > 1 &&
+            compares_logs())
+            kind = ElectionKind::online;
         // This planted mistake allows an unclean election for every topic.
-        const bool takes_anyone = scope_.rules.election == ElectionRule::any_live_replica;
-        const Election own =
-            choose_leader(ballot, takes_anyone ? ElectionKind::unclean : scope_.election);
+        if (scope_.rules.election == ElectionRule::any_live_replica) kind = ElectionKind::unclean;
+        const Election own = choose_leader(ballot, kind);
         LeaderChooser* const chooser = scope_.rules.chooser;
         const Election election = chooser == nullptr ? own : chooser->choose(ballot, own);
         after_.leader = election.leader;
@@ -207,7 +229,10 @@ private:
 
     void remember_leader() {
         if (!scope_.has_elr) {
+            const bool is_doubted =
+                after_.isr == before_.last_known_elr || after_.isr == std::vector{target_.doubted};
             after_.last_known_elr.clear();
+            if (is_doubted && after_.leader == no_node) after_.last_known_elr = after_.isr;
             return;
         }
         after_.last_known_elr = next_last_known({.last_known = before_.last_known_elr,
@@ -254,6 +279,7 @@ private:
     }
 
     const PartitionState& before_;
+    const PartitionTarget& target_;
     const ChangeScope& scope_;
     PartitionState after_;
 };

@@ -36,6 +36,8 @@ struct ChangeScope {
     std::int64_t min_isr = 1;
     ElectionKind election = ElectionKind::online;
     Presence presence;
+    // An unclean election among several replicas is left to a later change, which has their logs.
+    bool awaits_logs = false;
 };
 
 struct PartitionRef {
@@ -53,6 +55,10 @@ struct PartitionTarget {
     std::optional<std::vector<NodeId>> removing;
     std::optional<std::int8_t> leader_recovery_state;
     std::optional<std::pair<NodeId, Uuid>> directory;  // the new directory of this replica
+    NodeId most_complete = no_node;  // the result of comparing the logs (unclean_recovery.hpp)
+    // Without eligible leader replicas: if this one is left as the last member of the ISR, it leads
+    // again only if its log is the most complete. `last_known_elr` then names it.
+    NodeId doubted = no_node;
 };
 
 // Returns the record that leads from `before` to `target`; nullopt if nothing changes.

@@ -20,6 +20,10 @@ enum class LastMemberRule : std::uint8_t { becomes_eligible, stays_in_sync };
 // although its log may lack records (Kafka before KIP-966).
 enum class UncleanRestartRule : std::uint8_t { loses_eligibility, keeps_eligibility };
 
+// Who leads when all in-sync and eligible replicas have restarted uncleanly. last_known_leader: its
+// log may be shorter than that of another replica (Kafka 4.3).
+enum class RecoveryRule : std::uint8_t { most_complete_log, last_known_leader };
+
 // Which replicas a leader can add to the ISR. any_replica: also fenced brokers and earlier
 // incarnations (Kafka before KIP-841 and KIP-903).
 enum class IsrRule : std::uint8_t { live_incarnation, any_replica };
@@ -47,6 +51,7 @@ struct Rules {
     ElectionRule election = ElectionRule::in_sync_or_eligible;
     LastMemberRule last_member = LastMemberRule::becomes_eligible;
     UncleanRestartRule unclean_restart = UncleanRestartRule::loses_eligibility;
+    RecoveryRule recovery = RecoveryRule::most_complete_log;
     IsrRule isr = IsrRule::live_incarnation;
     BrokerEpochRule broker_epoch = BrokerEpochRule::must_match;
     PartitionEpochRule partition_epoch = PartitionEpochRule::must_match;

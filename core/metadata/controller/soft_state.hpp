@@ -5,8 +5,11 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/protocol/messages/cluster/log_report.hpp"
 
 #include <map>
+#include <utility>
+#include <vector>
 
 namespace glasslog::metadata {
 
@@ -20,7 +23,23 @@ struct BrokerSession {
     bool is_connected = false;           // a heartbeat arrived, and its connection still exists
 };
 
+// What the replicas of a partition without a leader have reported in its present leader epoch.
+struct ReportedLogs {
+    struct Entry {
+        BrokerEpoch sender;  // a later process can have another log
+        protocol::LogReport log;
+    };
+
+    Instant since;
+    std::map<NodeId, Entry> entries;
+};
+
 struct SoftState {
+    using Partition = std::pair<Uuid, PartitionIndex>;
+
+    std::map<Partition, ReportedLogs> reports;
+    // For partitions whose ISR has fallen below two members; see LogComparison::witnesses.
+    std::map<Partition, std::vector<NodeId>> witnesses;
     std::map<NodeId, BrokerSession> sessions;  // for each live broker, fenced or not
     Instant balance_at = Instant::never();     // next move of leaders to preferred replicas
     Instant unclean_at = Instant::never();     // next unclean elections

@@ -55,6 +55,9 @@ struct Broker {
     std::vector<Uuid> log_directories;
     // Directories that take no new replicas; nullopt if the broker has not reported them.
     std::optional<std::vector<Uuid>> cordoned_directories;
+    // Only in the znode of a Glasslog broker: the last registration of which it has kept all
+    // records, or -1 after an unclean shutdown.
+    std::optional<BrokerEpoch> previous_epoch = {};
 
     const ListenerEndpoint* find_endpoint(std::string_view listener) const;
 

@@ -56,7 +56,9 @@ std::vector<NodeId> next_guardians(const std::vector<NodeId>& guardians,
     next.insert(next.end(), eligible.begin(), eligible.end());
     if (!keeps_leavers_eligible(change)) return next;
     for (const NodeId node : metadata::without(guardians, next)) {
-        if (metadata::contains(change.after.replicas, node) &&
+        const bool has_withdrawn =
+            metadata::directory_of(change.before, node) == metadata::lost_directory;
+        if (metadata::contains(change.after.replicas, node) && !has_withdrawn &&
             !has_new_registration(change.image_before, change.image_after, node))
             next.push_back(node);
     }

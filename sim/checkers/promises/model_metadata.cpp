@@ -1,6 +1,7 @@
 // Follows the topics, their settings and their elections; a part of PromiseModel.
 
 #include "core/config/settings/logs.hpp"
+#include "core/metadata/image/features.hpp"
 #include "core/metadata/image/node_sets.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
@@ -134,6 +135,10 @@ void PromiseModel::change_topic(const metadata::Image& before,
 
 void PromiseModel::change_partition(TrackedPartition& partition, const PartitionChange& change) {
     const metadata::PartitionState& state = change.after;
+    const bool has_elr = image_->features.contains(std::string(metadata::elr_version));
+    partition.compares_logs = state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
+    partition.was_elected_uncleanly =
+        history_.operations().may_have_elected_uncleanly(partition.name);
     // One image can show an election together with the end of its winner, which stays eligible.
     const std::vector<NodeId>& chosen =
         state.isr.empty() ? state.eligible_leader_replicas : state.isr;
@@ -179,8 +184,8 @@ bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
     });
 }
 
-// The controller waits for the last guardian. If its log directory is another one, it waits for
-// ever, unless an operator allows an unclean election (KIP-858).
+// A controller that compares no logs waits for the last guardian. If its log directory is another
+// one, it waits for ever, unless an operator allows an unclean election (KIP-858).
 void PromiseModel::update_outage(TrackedPartition& partition) const {
     const metadata::PartitionState& state = partition.state;
     partition.fate.outage.reset();
@@ -196,7 +201,7 @@ void PromiseModel::update_outage(TrackedPartition& partition) const {
         const bool is_replaced =
             replica.damage == LossReason::disk_replaced ||
             (replica.shortage && replica.shortage->reason == LossReason::disk_replaced);
-        if (state.leader == no_node && is_awaited && is_replaced)
+        if (state.leader == no_node && is_awaited && is_replaced && !partition.compares_logs)
             partition.fate.outage = LossReason::disk_replaced;
     }
 }

@@ -14,6 +14,12 @@ bool is_beyond_protection(LossReason reason) {
     return reason == LossReason::unclean_election || reason == LossReason::bit_rot;
 }
 
+// True if the next start of the broker shows that it may have lost records.
+bool is_shown_by_start(LossReason reason) {
+    return reason == LossReason::power_loss || reason == LossReason::disk_replaced ||
+           reason == LossReason::disk_restored;
+}
+
 }  // namespace
 
 TrackedPartition::TrackedPartition(TopicPartition its_name,
@@ -25,15 +31,42 @@ TrackedPartition::TrackedPartition(TopicPartition its_name,
       records(its_fate, keeps_bytes),
       first_loss_(its_fate.losses.size()) {}
 
-// In KRaft, a broker that may have lost data registers as unclean, and leads only if no other
-// guardian is left (KIP-966). In ZooKeeper mode, the controller may not notice its restart in time.
+// A broker that may have lost data leads only if no other guardian is left, and no running replica
+// has more of the committed records (KIP-966). In ZooKeeper mode it stays in the ISR, without
+// leading, until the controller has seen its registration.
 std::optional<LossReason> TrackedPartition::why_incomplete(const TrackedReplica& replica) const {
-    if (!replica.shortage) return std::nullopt;
     const bool is_alone = metadata::without(guardians, {replica.broker}).empty() ||
                           (replica.leads() && replica.log.leader_epoch <= replica.last_alone);
+    if (!replica.shortage) return is_alone ? why_nobody_has_more(replica) : std::nullopt;
     const LossReason reason = replica.shortage->reason;
-    if (is_alone || is_zookeeper_mode || is_beyond_protection(reason)) return reason;
-    return std::nullopt;
+    if (is_beyond_protection(reason)) return reason;
+    if (!compares_logs || !replica.leads() || !is_shown_by_start(reason))
+        return is_alone || is_zookeeper_mode ? std::optional(reason) : std::nullopt;
+    const bool is_outdone = std::ranges::any_of(replicas, [&](const auto& entry) {
+        return entry.second.log.is_open && has_more(entry.second, replica);
+    });
+    const bool may_skip_logs = loosest.allows_unclean_election || was_elected_uncleanly;
+    return is_alone && (!is_outdone || may_skip_logs) ? std::optional(reason) : std::nullopt;
+}
+
+bool TrackedPartition::has_more(const TrackedReplica& one, const TrackedReplica& other) const {
+    if (one.damage || one.is_rotten || one.is_unassigned || one.machine != one.broker) return false;
+    return committed.agreed_end(one.log, fate.compacted_end) >
+           committed.agreed_end(other.log, fate.compacted_end);
+}
+
+// The most complete log can be one that was out of sync, if faults have hit all better ones.
+std::optional<LossReason> TrackedPartition::why_nobody_has_more(
+    const TrackedReplica& replica) const {
+    if (!compares_logs || committed.agreed_end(replica.log, fate.compacted_end) >= committed.end())
+        return std::nullopt;
+    std::optional<LossReason> reason;
+    for (const auto& [machine, other] : replicas) {
+        if (has_more(other, replica)) return std::nullopt;
+        if (!reason && other.shortage && other.shortage->reason != LossReason::unclean_election)
+            reason = other.shortage->reason;
+    }
+    return reason;
 }
 
 std::optional<LossReason> TrackedPartition::why_astray(const TrackedReplica& replica) const {
@@ -96,8 +129,10 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     if (replica.log_start >= former.end && std::ranges::count(guardians, replica.broker) == 0)
         owed = Offset(0);
     replica.recovery = {replica.damage, owed, replica.synced};
-    const bool may_lack =
-        replica.damage && (recovered.end < former.end || !spares_synced_data(replica.damage));
+    // A replica that syncs each record before it confirms it owes nothing that a power loss takes.
+    const bool is_durable = replica.damage == LossReason::power_loss && replica.flush_messages == 1;
+    const bool may_lack = replica.damage && !is_durable &&
+                          (recovered.end < former.end || !spares_synced_data(replica.damage));
     if (may_lack && is_flush_promise_kept(replica, recovered.end) && !replica.shortage) {
         const bool is_own_log = replica.damage != LossReason::clone;
         replica.shortage = {*replica.damage,

@@ -84,6 +84,8 @@ struct TrackedPartition {
     std::int64_t serial = 0;  // differs from that of every other partition of the run
     PartitionFate& fate;
     bool is_zookeeper_mode = false;
+    bool compares_logs = false;          // the controller has unclean recovery for it
+    bool was_elected_uncleanly = false;  // an operator may have asked for that
 
     metadata::PartitionState state;  // in the latest metadata
     std::vector<NodeId> guardians;
@@ -137,6 +139,8 @@ struct TrackedPartition {
     void compact(const TrackedReplica& replica, Offset end);
 
 private:
+    bool has_more(const TrackedReplica& one, const TrackedReplica& other) const;
+    std::optional<LossReason> why_nobody_has_more(const TrackedReplica& replica) const;
     bool is_flush_promise_kept(const TrackedReplica& replica, Offset log_end) const;
     void give_up(TrackedReplica& replica, LossReason reason, Instant now);
 

@@ -13,6 +13,7 @@ import sys
 
 # A unit test runs this file by its path, so it imports nothing from the package.
 REFERENCE = pathlib.Path(__file__).resolve().parents[2] / "golden/definitions/messages.json.gz"
+FIRST_OWN_TAG = 10_000  # Kafka skips these tagged fields, which only Glasslog's nodes exchange.
 
 
 def interval(text, valid):
@@ -41,7 +42,7 @@ def flatten(fields, commons, valid, path=""):
     """Yield (path, facts) in wire order, structs inlined."""
     for field in fields:
         here = interval(field.get("versions", "0+"), valid)
-        if not here:
+        if not here or int(field.get("tag") or 0) >= FIRST_OWN_TAG:
             continue
         kind = field["type"]
         depth = kind.count("[]")

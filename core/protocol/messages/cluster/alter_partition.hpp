@@ -5,6 +5,7 @@
 #include "core/protocol/api.hpp"
 #include "core/protocol/codec/walk.hpp"
 #include "core/protocol/errors.hpp"
+#include "core/protocol/messages/cluster/log_report.hpp"
 
 namespace glasslog::protocol {
 
@@ -66,11 +67,13 @@ struct AlterPartitionRequest {
     NodeId broker_id;
     BrokerEpoch broker_epoch{-1};
     std::vector<Topic> topics;
+    std::vector<LogReport> log_reports = {};  // only in a request without topics
 
     static void walk(auto& self, auto& w) {
         w.field("broker_id", self.broker_id);
         w.field("broker_epoch", self.broker_epoch);
         w.array("topics", self.topics);
+        w.array("log_reports", self.log_reports, tagged(first_own_tag));
     }
 
     friend bool operator==(const AlterPartitionRequest&, const AlterPartitionRequest&) = default;
@@ -121,11 +124,13 @@ struct AlterPartitionResponse {
     std::int32_t throttle_time_ms = 0;
     WireError error_code = WireError::none;
     std::vector<Topic> topics;
+    bool has_read_reports = false;
 
     static void walk(auto& self, auto& w) {
         w.field("throttle_time_ms", self.throttle_time_ms);
         w.field("error_code", self.error_code);
         w.array("topics", self.topics);
+        w.field("has_read_reports", self.has_read_reports, tagged(first_own_tag));
     }
 
     friend bool operator==(const AlterPartitionResponse&, const AlterPartitionResponse&) = default;

@@ -1,0 +1,59 @@
+#pragma once
+
+// LogReport: what a broker reports about one of its replicas, so that the controller can compare
+// logs (the unclean recovery of KIP-966). It is Glasslog's own addition to AlterPartition, in a
+// tagged field, which Kafka's controllers skip. The broker sends it unasked, because a controller
+// need not have the credentials for a broker's listener.
+
+#include "core/protocol/codec/walk.hpp"
+
+namespace glasslog::protocol {
+
+// Kafka numbers its tags from 0, so it will never reach those from here on.
+inline constexpr int first_own_tag = 10'000;
+
+// incomplete: recovery has stopped at damage, and the report says what the log had before.
+// unreadable: the log has failed, and nothing but its high watermark is known.
+enum class LogCondition : std::int8_t { complete, incomplete, unreadable };
+
+struct LogReport {
+    static constexpr std::size_t epoch_count_max = 16;
+
+    struct Epoch {
+        LeaderEpoch epoch;
+        Offset start;
+
+        static void walk(auto& self, auto& w) {
+            w.field("epoch", self.epoch);
+            w.field("start", self.start);
+        }
+
+        friend bool operator==(const Epoch&, const Epoch&) = default;
+    };
+
+    Uuid topic_id;
+    PartitionIndex partition_index;
+    bool is_withdrawn = false;  // the replica can neither lead nor be in sync
+    // The log is as described while the partition has no leader in this epoch. With -1, the
+    // following fields have no meaning.
+    LeaderEpoch leader_epoch = no_leader_epoch;
+    LogCondition condition = LogCondition::complete;
+    Offset log_end;
+    Offset high_watermark;      // a lower bound
+    std::vector<Epoch> epochs;  // the last ones, in rising order
+
+    static void walk(auto& self, auto& w) {
+        w.field("topic_id", self.topic_id);
+        w.field("partition_index", self.partition_index);
+        w.field("is_withdrawn", self.is_withdrawn);
+        w.field("leader_epoch", self.leader_epoch);
+        w.field("condition", self.condition);
+        w.field("log_end", self.log_end);
+        w.field("high_watermark", self.high_watermark);
+        w.array("epochs", self.epochs);
+    }
+
+    friend bool operator==(const LogReport&, const LogReport&) = default;
+};
+
+}  // namespace glasslog::protocol
