@@ -236,7 +236,7 @@ TEST_F(LogDirectoryTest, MergesConcurrentWritesOfACheckpoint) {
     lab_.lab().run();
 
     EXPECT_EQ(done_count, 50);
-    EXPECT_LT(lab_.lab().boundaries() - before, 20U);
+    EXPECT_LT(lab_.lab().boundaries() - before, 40U) << "two writes of a file and its copy";
     const auto file = lab_.lab().image().contents("node/data/replication-offset-checkpoint");
     EXPECT_EQ(as_text(file->view()), "0\n1\norders 0 50\n");
 }
