@@ -105,6 +105,7 @@ int run(int argc, char** argv) {
     glasslog::cli::add_acl_command(app, action);
     glasslog::cli::add_perf_command(app, action);
     glasslog::cli::add_dump_command(app, action);
+    glasslog::cli::add_verify_command(app, action);
     glasslog::cli::add_storage_command(app, action);
     glasslog::cli::add_wire_command(app, action);
     glasslog::cli::add_sim_command(app, action);

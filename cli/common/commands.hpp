@@ -18,6 +18,7 @@ using Action = std::function<ExitCode()>;
 void add_broker_command(CLI::App& app, Action& action);
 void add_zookeeper_command(CLI::App& app, Action& action);
 void add_doctor_command(CLI::App& app, Action& action);
+void add_verify_command(CLI::App& app, Action& action);
 void add_up_command(CLI::App& app, Action& action);
 void add_zk_command(CLI::App& app, Action& action);
 void add_quorum_command(CLI::App& app, Action& action);

@@ -4,6 +4,8 @@
 #include "core/log/producer_state.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/integrity/checked_copy.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/segment/batch_scan.hpp"
 #include "core/storage/segment/offset_index.hpp"
@@ -121,6 +123,12 @@ std::optional<DecodeError> text_file_error(std::string_view name, ByteView bytes
     if (name == "partition.metadata") note(decode_partition_metadata(bytes));
     if (name == "meta.properties") note(decode_meta_properties(bytes));
     if (name == ".kafka_cleanshutdown") note(decode_clean_shutdown(bytes));
+    if (name.ends_with(copy_suffix) && !decode_checked_copy(bytes))
+        error = DecodeError{"the checksum in the first line is wrong", 0};
+    if (name != seal_file_name) return error;
+    const auto seal = decode_seal(bytes);
+    note(seal);
+    if (seal && seal->has_broken_end) error = DecodeError{"a line is torn or damaged", 0};
     return error;
 }
 
@@ -255,11 +263,13 @@ bool describe_file(std::string_view name, ByteView bytes, DumpDepth depth, LineS
                 return true;
         }
     }
-    const bool is_batches = name.ends_with(".checkpoint");  // a snapshot of the metadata log
+    // These are snapshots of the metadata log, and batches that were set aside.
+    const bool is_batches = name.ends_with(".checkpoint") || name.ends_with(".aside");
     if (is_batches) describe_segment(bytes, depth, out);
     const bool is_text = name == "leader-epoch-checkpoint" || name == "partition.metadata" ||
                          name == "meta.properties" || name == ".kafka_cleanshutdown" ||
-                         name == "quorum-state" || name.ends_with("-offset-checkpoint");
+                         name == "quorum-state" || name == seal_file_name ||
+                         name.ends_with(copy_suffix) || name.ends_with("-offset-checkpoint");
     if (is_text) describe_text_file(name, bytes, out);
     return is_batches || is_text;
 }

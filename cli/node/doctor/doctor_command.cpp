@@ -10,6 +10,8 @@
 #include "cli/node/broker/store_settings.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "cli/node/doctor/reach.hpp"
+#include "cli/node/verify/check_directory.hpp"
+#include "core/broker/config/node_options.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/os_clock.hpp"
 
@@ -55,6 +57,28 @@ void examine_disk(const broker::Config& config, Diagnoses& out) {
     diagnose_disk(*facts, out);
 }
 
+// This reads no batch, so it takes little time even for a large directory.
+void examine_files(const std::string& directory, Diagnoses& out) {
+    VerifyReport report;
+    const VerifyProgress silent = [](const std::string&, const VerifyReport&) {};
+    if (!check_path(directory, VerifyDepth::seals, silent, report)) return;
+    std::erase_if(report.findings,
+                  [](const VerifyFinding& one) { return one.kind >= FindingKind::torn; });
+    if (report.findings.empty()) {
+        return out.push_back({Severity::ok,
+                              "files",
+                              fmt::format("the small files and the sizes of {} are right; glasslog "
+                                          "verify {} reads every batch",
+                                          counted(report.log_count, "log"),
+                                          directory)});
+    }
+    out.push_back({Severity::warning,
+                   "files",
+                   fmt::format("{}; run glasslog verify {} to see all damage",
+                               finding_text(report.findings.front()),
+                               directory)});
+}
+
 void examine_clock(const broker::Config& config, Diagnoses& out) {
     ClockFacts facts{.is_synchronized = os::is_clock_synchronized(), .now = os::OsClock().wall()};
     // The time of the data directory itself is useless, because examine_disk() changes it.
@@ -68,6 +92,8 @@ Diagnoses examine_node(const broker::Config& config) {
     examine_ports(config, all);
     diagnose_limits(config, {os::descriptors_max(), os::processor_count()}, all);
     examine_disk(config, all);
+    for (const std::string& directory : broker::log_directories(config))
+        examine_files(directory, all);
     examine_clock(config, all);
     broker::Config secured = config;
     if (const auto security = read_node_security(secured, "security"); !security)

@@ -1,0 +1,274 @@
+#include "cli/node/verify/compare_replicas.hpp"
+
+#include "core/client/admin/admin.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+#include "core/protocol/messages/partitions/fetch.hpp"
+#include "core/protocol/messages/partitions/list_offsets.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace glasslog::cli {
+namespace {
+
+using client::ClientError;
+using protocol::WireError;
+
+// Followers answer a request with this replica id, too.
+constexpr NodeId comparing_tool{-2};
+
+struct BatchDigest {
+    Offset end;
+    LeaderEpoch epoch;
+    std::uint32_t crc = 0;
+    std::int32_t record_count = 0;
+    bool has_delete_horizon = false;
+    bool is_intact = true;
+};
+
+// What one replica has returned from some offset on.
+struct ReplicaWindow {
+    std::map<Offset, BatchDigest> batches;
+    Offset high_watermark;
+};
+
+using ReplicaWindows = std::map<NodeId, ReplicaWindow>;
+
+const BatchDigest* batch_at(const ReplicaWindow& window, Offset base) {
+    const auto found = window.batches.find(base);
+    return found == window.batches.end() ? nullptr : &found->second;
+}
+
+// Each replica is compacted at its own time. It can lack a batch or some of its records, and it has
+// its own delete horizon.
+bool do_batches_agree(const BatchDigest* a, const BatchDigest* b, bool is_compacted) {
+    if (a == nullptr || b == nullptr) return is_compacted || a == b;
+    if (a->end != b->end || a->epoch != b->epoch) return false;
+    const bool is_rewritten =
+        a->record_count != b->record_count || a->has_delete_horizon || b->has_delete_horizon;
+    return a->crc == b->crc || (is_compacted && is_rewritten);
+}
+
+class ReplicaComparison {
+public:
+    ReplicaComparison(SessionConfig config, const VerifyProgress& progress)
+        : session_(std::move(config)),
+          admin_(session_.runtime(), session_.config()),
+          progress_(progress) {}
+
+    Expected<VerifyReport, ClientError> run(const std::vector<std::string>& names) {
+        std::vector<client::TopicView> topics;
+        if (names.empty()) {
+            topics = TRY(session_.wait<std::vector<client::TopicView>>(
+                [&](auto done) { admin_.list_topics(std::move(done)); }));
+        }
+        for (const std::string& name : names) {
+            topics.push_back(TRY(session_.wait<client::TopicView>(
+                [&](auto done) { admin_.describe_topic(name, std::move(done)); })));
+        }
+        for (const client::TopicView& topic : topics) {
+            const auto entries = TRY(session_.wait<std::vector<client::ConfigEntry>>(
+                [&](auto done) { admin_.describe_configs({topic.name}, std::move(done)); }));
+            is_compacted_ = std::ranges::any_of(entries, [](const client::ConfigEntry& entry) {
+                return entry.name == "cleanup.policy" &&
+                       entry.value.value_or("").find("compact") != std::string::npos;
+            });
+            for (const auto& [index, view] : topic.partitions) {
+                partition_ = {topic.name, index};
+                compare(view.replicas);
+            }
+        }
+        return std::move(report_);
+    }
+
+private:
+    template <typename Response, typename Request>
+    Expected<Response, ClientError> ask(NodeId node, Request request, rpc::SendOptions options) {
+        if (admin_.cluster().view().find_broker(node) == nullptr)
+            return Unexpected{
+                client::refused(WireError::broker_not_available, "it is not running")};
+        options.timeout = session_.config().request_timeout;
+        return session_.wait<Response>([&](auto done) {
+            admin_.cluster().send<Response>(
+                node,
+                std::move(request),
+                options,
+                [done](Expected<rpc::Answered<Response>, rpc::RpcError> answer) {
+                    if (!answer) return done(Unexpected{client::from_rpc(answer.error())});
+                    done(std::move(answer->response));
+                });
+        });
+    }
+
+    Expected<Offset, ClientError> local_start(NodeId node) {
+        protocol::ListOffsetsRequest request;
+        request.replica_id = comparing_tool;
+        request.topics.push_back({partition_.topic,
+                                  {{.partition_index = partition_.partition,
+                                    .timestamp = protocol::earliest_local_timestamp}}});
+        const auto response = TRY(ask<protocol::ListOffsetsResponse>(node, request, {}));
+        if (response.topics.empty() || response.topics[0].partitions.empty())
+            return Unexpected{ClientError{client::Cause::corrupt, {}, "the response is empty"}};
+        const auto& answer = response.topics[0].partitions[0];
+        if (answer.error_code == WireError::none) return answer.offset;
+        return Unexpected{client::refused(answer.error_code, "ListOffsets")};
+    }
+
+    Expected<ReplicaWindow, ClientError> fetch(NodeId node, Offset from) {
+        protocol::FetchRequest request;
+        request.replica_id = comparing_tool;
+        request.topics.push_back({partition_.topic,
+                                  {},
+                                  {{.partition = partition_.partition,
+                                    .fetch_offset = from,
+                                    .partition_max_bytes = 1 << 20}}});
+        const auto response = TRY(
+            ask<protocol::FetchResponse>(node, request, {.version_max = protocol::Version(12)}));
+        if (response.responses.empty() || response.responses[0].partitions.empty())
+            return Unexpected{client::refused(response.error_code, "the response is empty")};
+        const auto& answer = response.responses[0].partitions[0];
+        if (answer.error_code != WireError::none)
+            return Unexpected{client::refused(answer.error_code, "Fetch")};
+        ReplicaWindow window{{}, answer.high_watermark};
+        const Bytes records = answer.records ? answer.records->flatten() : Bytes();
+        ByteView rest = records.view();
+        while (const auto batch = protocol::BatchView::read(rest)) {
+            // A flipped bit in an offset must neither overflow nor keep the comparison in place.
+            const Offset base = std::clamp(batch->base_offset(), Offset(0), Offset(INT64_MAX / 2));
+            window.batches[base] = {std::max(base + batch->last_offset_delta(), from) + 1,
+                                    batch->leader_epoch(),
+                                    batch->crc(),
+                                    batch->record_count(),
+                                    batch->has_delete_horizon(),
+                                    batch->is_crc_right()};
+            report_.bytes += batch->size();
+            ++report_.batch_count;
+            rest = rest.subspan(batch->size());
+        }
+        return window;
+    }
+
+    void compare(std::vector<NodeId> replicas) {
+        ++report_.log_count;
+        Offset from{0};
+        std::erase_if(replicas, [&](NodeId node) {
+            const auto start = local_start(node);
+            if (start) from = std::max(from, *start);
+            if (!start) give_up(node, no_offset, start.error());
+            return !start;
+        });
+        // The end is that of the first round, so that producers cannot prolong the comparison.
+        Offset end{INT64_MAX};
+        while (from < end && !replicas.empty()) {
+            progress_(partition_.text(), report_);
+            const Offset asked = from;
+            const ReplicaWindows windows = fetch_all(replicas, from);
+            if (from != asked) continue;
+            Offset upto = end;
+            for (const auto& [node, window] : windows) {
+                end = std::min(end, window.high_watermark);
+                upto = std::min(upto, end);
+                if (!window.batches.empty())
+                    upto = std::min(upto, window.batches.rbegin()->second.end);
+            }
+            compare_windows(windows, upto);
+            from = upto;
+        }
+    }
+
+    // Removes the replicas that fail, and advances `from` if retention has overtaken it.
+    ReplicaWindows fetch_all(std::vector<NodeId>& replicas, Offset& from) {
+        ReplicaWindows windows;
+        std::erase_if(replicas, [&](NodeId node) {
+            auto window = fetch(node, from);
+            if (window) windows[node] = std::move(*window);
+            if (window) return false;
+            if (const auto start = local_start(node); start && *start > from) {
+                from = *start;
+                return false;
+            }
+            give_up(node, from, window.error());
+            return true;
+        });
+        return windows;
+    }
+
+    void give_up(NodeId node, Offset from, const ClientError& error) {
+        report_.findings.push_back({FindingKind::unchecked,
+                                    partition_.text(),
+                                    "cannot be read: " + error.text(),
+                                    from,
+                                    no_offset,
+                                    node});
+    }
+
+    void compare_windows(const ReplicaWindows& windows, Offset upto) {
+        std::map<Offset, Offset> all;
+        for (const auto& [node, window] : windows) {
+            for (const auto& [base, batch] : window.batches) {
+                if (batch.end <= upto) all.emplace(base, batch.end);
+            }
+        }
+        for (const auto& [base, end] : all) {
+            for (const auto& [node, window] : windows) {
+                std::string reason = difference_of(node, windows, base);
+                if (!reason.empty()) add_difference(node, base, end, std::move(reason));
+            }
+        }
+    }
+
+    // Blames a replica unless more than half of them agree with it.
+    std::string difference_of(NodeId node, const ReplicaWindows& windows, Offset base) const {
+        const BatchDigest* const own = batch_at(windows.at(node), base);
+        if (own != nullptr && !own->is_intact) return "wrong checksum";
+        std::vector<NodeId> others;
+        std::size_t voter_count = 0;
+        for (const auto& [other, window] : windows) {
+            const BatchDigest* const theirs = batch_at(window, base);
+            if (theirs == nullptr ? is_compacted_ : !theirs->is_intact) continue;
+            ++voter_count;
+            if (!do_batches_agree(own, theirs, is_compacted_)) others.push_back(other);
+        }
+        if (others.empty() || 2 * others.size() < voter_count) return {};
+        return fmt::format("{} node {}",
+                           own == nullptr ? "missing, unlike on" : "different from",
+                           fmt::join(others, " and "));
+    }
+
+    // Adjacent batches with the same fault are one finding.
+    void add_difference(NodeId node, Offset base, Offset end, std::string reason) {
+        constexpr std::size_t finding_count_max = 10'000;
+        std::vector<VerifyFinding>& all = report_.findings;
+        const auto last =
+            std::ranges::find(all.rbegin(), all.rend(), node, &VerifyFinding::replica);
+        const bool continues = last != all.rend() && last->subject == partition_.text() &&
+                               last->end == base && last->reason == reason;
+        if (continues) {
+            last->end = end;
+        } else if (all.size() < finding_count_max) {
+            all.push_back(
+                {FindingKind::damage, partition_.text(), std::move(reason), base, end, node});
+        }
+    }
+
+    Session session_;
+    client::Admin admin_;
+    const VerifyProgress& progress_;
+    client::TopicPartition partition_;
+    bool is_compacted_ = false;
+    VerifyReport report_;
+};
+
+}  // namespace
+
+Expected<VerifyReport, client::ClientError> compare_replicas(SessionConfig config,
+                                                             const std::vector<std::string>& topics,
+                                                             const VerifyProgress& progress) {
+    return ReplicaComparison(std::move(config), progress).run(topics);
+}
+
+}  // namespace glasslog::cli

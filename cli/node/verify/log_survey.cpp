@@ -1,0 +1,208 @@
+#include "cli/node/verify/log_survey.hpp"
+
+#include "cli/node/verify/read_directory.hpp"
+#include "core/os/disk/directory_work.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace glasslog::cli {
+namespace {
+
+std::map<Offset, PlannedSegment> segments_by_base(const LogFolder& log, bool is_clean) {
+    std::map<Offset, PlannedSegment> all;
+    const auto at = [&all](Offset base) -> PlannedSegment& {
+        return all.try_emplace(base, PlannedSegment{base, base}).first->second;
+    };
+    for (const runtime::DirectoryEntry& entry : log.entries) {
+        const auto name = storage::parse_segment_file_name(entry.name);
+        if (name && name->kind == storage::SegmentFile::log) at(name->base);
+    }
+    if (!log.seal || log.is_changing()) return all;
+    const storage::Seal& seal = log.seal->seal;
+    for (const auto& [base, claim] : seal.segments)
+        at(base).claim = claim;
+    if (seal.closed && is_clean) at(seal.closed->base).claim = seal.closed;
+    all.erase(all.begin(), all.lower_bound(seal.first_base));
+    if (seal.synced_end > seal.first_base) at(seal.first_base);
+    for (auto& [base, one] : all) {
+        one.has_gaps = one.claim ? one.claim->is_compacted : seal.has_gaps;
+        if (one.claim) one.end_min = one.claim->end;
+    }
+    if (all.empty()) return all;
+    PlannedSegment& last = all.rbegin()->second;
+    last.end_min = std::max(last.end_min, seal.synced_end);
+    return all;
+}
+
+class SegmentSurveyor {
+public:
+    SegmentSurveyor(const LogFolder& log, const PlannedSegment& plan, SegmentSurvey& survey)
+        : log_(log), plan_(plan), survey_(survey), next_(plan.base) {
+        if (survey.bytes) bytes_ = survey.bytes->view();
+    }
+
+    // In a compacted segment, the offset index has an entry for each batch that follows a gap.
+    void trust_index(const storage::OffsetIndex& index) {
+        indexed_.emplace();
+        for (const storage::OffsetIndexEntry& entry : index.entries())
+            (*indexed_)[static_cast<std::size_t>(entry.position)] =
+                plan_.base + entry.relative_offset;
+    }
+
+    void run() {
+        while (position_ < bytes_.size()) {
+            const auto batch = protocol::BatchView::read(bytes_.subspan(position_));
+            if (batch && batch->is_crc_right() && batch->last_offset_delta() >= 0) {
+                take(*batch);
+            } else {
+                skip(batch ? "wrong checksum" : std::string(name(batch.error())));
+            }
+        }
+        if (next_ < plan_.end_min || !survey_.bytes) {
+            const char* const reason = survey_.bytes ? "the file ends too early" : "it is missing";
+            survey_.flaws.push_back({next_, plan_.end_min, reason});
+        }
+        // The file of a compacted segment can be that of an earlier compaction.
+        if (survey_.flaws.empty() && plan_.claim && plan_.claim->log_bytes != bytes_.size()) {
+            const std::string reason =
+                fmt::format("it has {} bytes, not {}", bytes_.size(), plan_.claim->log_bytes);
+            survey_.flaws.push_back({plan_.base, next_, reason, true});
+        }
+    }
+
+private:
+    bool is_within(Offset base) const {
+        return base >= next_ && base < plan_.limit.value_or(plan_.base + INT32_MAX);
+    }
+
+    // Goes on at the next intact batch.
+    void skip(const std::string& why) {
+        const std::string reason = fmt::format("bad batch at byte {} ({})", position_, why);
+        Offset end = std::max(next_, plan_.end_min);
+        for (++position_; position_ < bytes_.size(); ++position_) {
+            const auto batch = protocol::BatchView::read(bytes_.subspan(position_));
+            if (!batch || !is_within(batch->base_offset()) || !batch->is_crc_right()) continue;
+            end = batch->base_offset();
+            break;
+        }
+        survey_.flaws.push_back({next_, end, reason});
+        next_ = end;
+    }
+
+    // Returns where the batch must begin, or nothing if its offset is wrong and the right one is
+    // unknown. No checksum covers a base offset, so the neighbours are the only witnesses.
+    std::optional<Offset> base_of(const protocol::BatchView& batch) const {
+        const Offset base = batch.base_offset();
+        const std::int64_t count = std::int64_t{batch.last_offset_delta()} + 1;
+        if (indexed_) {
+            const auto entry = indexed_->find(position_);
+            return entry == indexed_->end() ? next_ : entry->second - (count - 1);
+        }
+        if (base == next_) return base;
+        const auto after = protocol::BatchView::read(bytes_.subspan(position_ + batch.size()));
+        const std::optional<Offset> following = after ? after->base_offset() : plan_.limit;
+        if (following ? *following == next_ + count : !plan_.has_gaps) return next_;
+        const bool fits = is_within(base) && is_within(base + (count - 1));
+        return fits ? std::optional(base) : std::nullopt;
+    }
+
+    LeaderEpoch epoch_of(const protocol::BatchView& batch, Offset base) const {
+        if (log_.seal && base < log_.seal->seal.synced_end) {
+            if (const auto sealed = log_.seal->seal.epochs.epoch_at(base)) return *sealed;
+        }
+        return batch.leader_epoch();
+    }
+
+    void take(const protocol::BatchView& batch) {
+        const std::optional<Offset> base = base_of(batch);
+        if (!base) return skip(fmt::format("base offset {}", batch.base_offset()));
+        const SurveyedBatch taken{position_,
+                                  batch.size(),
+                                  *base,
+                                  *base + batch.last_offset_delta() + 1,
+                                  epoch_of(batch, *base)};
+        if (*base > next_ && !plan_.has_gaps)
+            survey_.flaws.push_back(
+                {next_, *base, fmt::format("missing before byte {}", position_)});
+        const auto flaw = [&](std::string_view field, std::int64_t value) {
+            survey_.flaws.push_back(
+                {taken.base,
+                 taken.end,
+                 fmt::format("the batch at byte {} has the wrong {} {}", position_, field, value),
+                 true});
+        };
+        if (batch.base_offset() != *base) flaw("base offset", batch.base_offset().value());
+        if (batch.leader_epoch() != taken.epoch) flaw("leader epoch", batch.leader_epoch().value());
+        survey_.batches.push_back(taken);
+        position_ += batch.size();
+        next_ = taken.end;
+    }
+
+    const LogFolder& log_;
+    const PlannedSegment& plan_;
+    SegmentSurvey& survey_;
+    ByteView bytes_;
+    std::optional<std::map<std::size_t, Offset>> indexed_;  // last offsets, by position
+    std::size_t position_ = 0;
+    Offset next_;
+};
+
+}  // namespace
+
+std::string LogFolder::file_of(Offset base, storage::SegmentFile kind) const {
+    return fmt::format("{}/{}", path, storage::segment_file_name(base, kind));
+}
+
+bool LogFolder::is_metadata_log() const {
+    return os::absolute_path(path).ends_with("/__cluster_metadata-0");
+}
+
+bool LogFolder::is_changing() const {
+    return std::ranges::any_of(entries, [](const runtime::DirectoryEntry& entry) {
+        return entry.name.ends_with(".swap") || entry.name.ends_with(".restart.deleted");
+    });
+}
+
+Expected<LogFolder, IoError> read_log_folder(const std::string& path, bool is_clean) {
+    LogFolder log{path};
+    const auto text = TRY(read_if_present(fmt::format("{}/{}", path, storage::seal_file_name)));
+    if (text) {
+        auto seal = storage::decode_seal(text->view());
+        if (!seal) log.seal_fault = seal.error().text();
+        if (seal) log.seal = std::move(*seal);
+    }
+    log.entries = TRY(os::list_directory(path));
+    for (const auto& [base, one] : segments_by_base(log, is_clean)) {
+        if (!log.segments.empty()) {
+            PlannedSegment& before = log.segments.back();
+            before.limit = base;
+            if (!before.has_gaps) before.end_min = base;
+        }
+        log.segments.push_back(one);
+    }
+    return log;
+}
+
+Expected<SegmentSurvey, IoError> survey_segment(const LogFolder& log, const PlannedSegment& plan) {
+    SegmentSurvey survey{TRY(read_if_present(log.file_of(plan.base, storage::SegmentFile::log)))};
+    SegmentSurveyor surveyor(log, plan, survey);
+    if (plan.claim && plan.has_gaps) {
+        const Bytes file =
+            TRY(read_if_present(log.file_of(plan.base, storage::SegmentFile::offset_index)))
+                .value_or(Bytes());
+        const auto index = storage::decode_offset_index(file.view(),
+                                                        {plan.base, plan.claim->log_bytes},
+                                                        storage::Padding::none);
+        if (index && storage::sum_of(file.view()) == plan.claim->offset_index)
+            surveyor.trust_index(*index);
+    }
+    surveyor.run();
+    return survey;
+}
+
+}  // namespace glasslog::cli

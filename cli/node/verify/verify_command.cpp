@@ -1,0 +1,222 @@
+// glasslog verify: checks the files of a node, compares replicas, or gives up damaged records.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/messages.hpp"
+#include "cli/common/session.hpp"
+#include "cli/node/verify/accept_loss.hpp"
+#include "cli/node/verify/check_directory.hpp"
+#include "cli/node/verify/compare_replicas.hpp"
+#include "core/os/disk/directory_work.hpp"
+#include "core/storage/atomic_file.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <memory>
+#include <unistd.h>
+
+namespace glasslog::cli {
+namespace {
+
+struct VerifyFlags {
+    std::vector<std::string> subjects;
+    ClientFlags client{.bootstrap = ""};
+    bool accepts_loss = false;
+    bool is_confirmed = false;
+    bool is_json = false;
+};
+
+constexpr const char* verify_examples =
+    "Examples:\n"
+    "  glasslog verify /var/lib/glasslog\n"
+    "  glasslog verify /var/lib/glasslog/orders-0 --json\n"
+    "  glasslog verify -b 127.0.0.1:9092 orders\n"
+    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0\n"
+    "A directory is only read, and its node may be running. With -b, the replicas of the topics "
+    "(default: all) are compared below their high watermarks.\n"
+    "Exit codes: 0 no damage (a torn tail is not damage), 1 damage, or something could not be "
+    "read, 2 invalid input.";
+
+const char* name_of_finding(FindingKind kind) {
+    constexpr std::array names{"damage", "unchecked", "torn", "note"};
+    return names.at(static_cast<std::size_t>(kind));
+}
+
+Json json_of_findings(const std::vector<VerifyFinding>& findings) {
+    Json list = Json::array();
+    for (const VerifyFinding& one : findings) {
+        Json json{{"kind", name_of_finding(one.kind)},
+                  {"subject", one.subject},
+                  {"reason", one.reason}};
+        if (one.replica != no_node) json["replica"] = one.replica.value();
+        if (one.from != no_offset) json["first_offset"] = one.from.value();
+        if (one.end > one.from) json["last_offset"] = one.end.value() - 1;
+        list.push_back(std::move(json));
+    }
+    return list;
+}
+
+// On a terminal, one line is written over. An empty subject removes it.
+void show_verify_progress(const std::string& subject, const VerifyReport& so_far) {
+    if (::isatty(STDERR_FILENO) == 0) return;
+    fmt::print(stderr, "\r\033[K");
+    if (subject.empty()) return;
+    const std::string name = subject.substr(subject.rfind('/') + 1);
+    fmt::print(stderr, "{} MiB read; at {:.50}", so_far.bytes >> 20, name);
+}
+
+ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flags) {
+    show_verify_progress({}, report);
+    const auto count_of = [&](FindingKind kind) {
+        return static_cast<std::uint64_t>(
+            std::ranges::count(report.findings, kind, &VerifyFinding::kind));
+    };
+    const std::uint64_t damaged = count_of(FindingKind::damage);
+    const std::uint64_t unchecked = count_of(FindingKind::unchecked);
+    const ExitCode code = damaged + unchecked > 0 ? ExitCode::failed : ExitCode::done;
+    if (flags.is_json) {
+        fmt::print("{}\n",
+                   to_text({{"intact", code == ExitCode::done},
+                            {"logs", report.log_count},
+                            {"batches", report.batch_count},
+                            {"bytes", report.bytes},
+                            {"findings", json_of_findings(report.findings)}}));
+        return code;
+    }
+    for (const VerifyFinding& one : report.findings)
+        fmt::print("{:9}  {}\n", name_of_finding(one.kind), finding_text(one));
+    fmt::print("{}, {}, {} bytes: {}{}\n",
+               counted(report.log_count, "log"),
+               counted(report.batch_count, "batch"),
+               report.bytes,
+               damaged == 0 ? "no damage" : "damage in " + counted(damaged, "place"),
+               unchecked == 0 ? "" : fmt::format(", {} not checked", unchecked));
+    if (damaged > 0 && flags.client.bootstrap.empty()) {
+        fmt::print(
+            "A node repairs small files by itself, and records from other replicas. If no "
+            "replica\nhas them, restore a backup, or see --accept-loss.\n");
+    }
+    return code;
+}
+
+void explain_loss(const LossPlan& plan, std::FILE* out) {
+    for (const VerifyFinding& one : plan.mended)
+        fmt::print(out, "kept  {}\n", finding_text(one));
+    for (const VerifyFinding& one : plan.lost)
+        fmt::print(out, "lost  {}\n", finding_text(one));
+    for (const std::string& path : plan.damaged_snapshots)
+        fmt::print(out, "lost  {}: a snapshot, whose records the log still has\n", path);
+    if (plan.cut)
+        fmt::print(out, "All changes of the metadata from offset {} on are undone.\n", *plan.cut);
+    if (!plan.doubtful_producers.empty()) {
+        fmt::print(out,
+                   "The end of a transaction of producer {} may be among the lost records. It then "
+                   "shares\nthe fate of that producer's next one, or stays open: see glasslog txn "
+                   "--help.\n",
+                   fmt::join(plan.doubtful_producers, ", "));
+    }
+    fmt::print(out,
+               "Do this only if no other replica has the records; a node repairs itself from one. "
+               "If there\nare other replicas, delete their folders afterwards, so that they copy "
+               "this one.\n");
+}
+
+bool has_confirmed_loss(std::FILE* out) {
+    fmt::print(out, "Type yes to go on: ");
+    std::fflush(out);
+    std::array<char, 16> line{};
+    if (std::fgets(line.data(), line.size(), stdin) == nullptr) return false;
+    const std::string_view answer = line.data();
+    return answer == "yes\n" || answer == "yes";
+}
+
+ExitCode fail_verify(const std::string& text) {
+    std::fflush(stdout);
+    fmt::print(stderr, "glasslog verify: {}\n", text);
+    return ExitCode::failed;
+}
+
+ExitCode run_accept_loss(const VerifyFlags& flags) {
+    if (flags.subjects.size() != 1 || !flags.client.bootstrap.empty() ||
+        !is_log_folder(flags.subjects.front()))
+        return complain("verify",
+                        "--accept-loss needs the folder of one partition, such as DIR/orders-0");
+    const std::string folder = os::absolute_path(flags.subjects.front());
+    const auto lock = os::lock_file(storage::parent_of(folder) + "/.lock");
+    if (!lock && lock.error().code == IoCode::exists)
+        return fail_verify(
+            fmt::format("a node uses {}; stop it first", storage::parent_of(folder)));
+    if (!lock) return fail_verify(lock.error().text());
+    const auto plan = plan_loss(folder);
+    if (!plan) return fail_verify(plan.error().text());
+    std::FILE* const out = flags.is_json ? stderr : stdout;
+    std::vector<std::string> aside;
+    if (plan->is_empty()) {
+        fmt::print(out, "All records of {} are intact; nothing was changed.\n", folder);
+    } else {
+        explain_loss(*plan, out);
+        if (!flags.is_confirmed && !has_confirmed_loss(out))
+            return fail_verify("nothing was changed; answer yes, or pass --yes");
+        auto done = accept_loss(*plan);
+        if (!done) return fail_verify(done.error().text());
+        aside = std::move(*done);
+        for (const std::string& path : aside)
+            fmt::print(out, "set aside: {}\n", path);
+        fmt::print(out, "The node can be started.\n");
+    }
+    if (!flags.is_json) return ExitCode::done;
+    fmt::print("{}\n",
+               to_text({{"lost", json_of_findings(plan->lost)},
+                        {"kept", json_of_findings(plan->mended)},
+                        {"set_aside", aside}}));
+    return ExitCode::done;
+}
+
+ExitCode run_verify(const VerifyFlags& flags) {
+    if (flags.accepts_loss) return run_accept_loss(flags);
+    if (!flags.client.bootstrap.empty()) {
+        auto config = cluster_config(flags.client);
+        if (!config) return complain("verify", config.error());
+        const auto report =
+            compare_replicas(std::move(*config), flags.subjects, show_verify_progress);
+        return report ? print_verify_report(*report, flags)
+                      : fail("verify", report.error(), flags.client);
+    }
+    if (flags.subjects.empty())
+        return complain("verify", "name a data directory, or a cluster with -b HOST:PORT");
+    VerifyReport report;
+    for (std::string path : flags.subjects) {
+        while (path.size() > 1 && path.ends_with('/'))
+            path.pop_back();
+        const auto checked = check_path(path, VerifyDepth::batches, show_verify_progress, report);
+        if (!checked) return complain("verify", checked.error());
+    }
+    return print_verify_report(report, flags);
+}
+
+}  // namespace
+
+void add_verify_command(CLI::App& app, Action& action) {
+    CLI::App* command =
+        app.add_subcommand("verify", "Find damage in a data directory, or compare replicas");
+    auto flags = std::make_shared<VerifyFlags>();
+    command->add_option("subject",
+                        flags->subjects,
+                        "Data directories or folders of partitions; with -b, topics");
+    add_client_flags(*command, flags->client);
+    command->add_flag(
+        "--accept-loss",
+        flags->accepts_loss,
+        "Give up the damaged records of one partition that has no intact replica; its "
+        "node must be stopped");
+    command->add_flag("--yes", flags->is_confirmed, "Do not ask before --accept-loss");
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    command->footer(verify_examples);
+    command->callback([flags, &action] { action = [flags] { return run_verify(*flags); }; });
+}
+
+}  // namespace glasslog::cli
