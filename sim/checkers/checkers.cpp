@@ -33,6 +33,8 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         promises->see_violation(property);
         return excuse_for(promises->excuse(property));
     });
+    if (expectations.checks_any(storage_subject))
+        damage = make<DamageChecks>(cluster, *promises, report);
     if (scenario.security.is_given) access = make<AccessChecks>(scenario.security, cluster, report);
     if (!scenario.ensemble.empty()) {
         const EnsembleHistory& sessions = conditions.ensemble_history();

@@ -5,6 +5,7 @@
 #include "sim/checkers/access_checks.hpp"
 #include "sim/checkers/group_checks.hpp"
 #include "sim/checkers/history_check.hpp"
+#include "sim/checkers/promises/damage_checks.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 #include "sim/checkers/quorum_checks.hpp"
 #include "sim/checkers/replica_checks.hpp"
@@ -51,6 +52,7 @@ public:
     // The end of a run asks these checkers what it has to wait for. Each is null unless the
     // scenario needs it.
     AccessChecks* access = nullptr;
+    DamageChecks* damage = nullptr;
     ZooKeeperChecks* zookeeper = nullptr;
     QuorumChecks* quorum = nullptr;
     ReplicaChecks* replicas = nullptr;

@@ -85,7 +85,8 @@ ShareHistory::Letters QueueChecks::read_letters(const std::string& group,
         if (values.leader < 0 || values.log_start > 0 || values.local_start > 0)
             letters.are_complete = false;
         if (values.leader < 0) continue;
-        const DiskImage& disk = cluster_.world().disk(NodeId(std::int32_t(values.leader)));
+        DiskImage& disk = cluster_.world().disk(NodeId(std::int32_t(values.leader)));
+        const WithoutWounds sound(disk);
         const std::string folder = folder_of(disk, name);
         for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
             FileSegment segment{folder, base, ""};

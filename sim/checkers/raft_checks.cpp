@@ -1,5 +1,6 @@
 #include "sim/checkers/raft_checks.hpp"
 
+#include "core/metadata/image/image.hpp"
 #include "sim/properties/quorum.hpp"
 
 #include <algorithm>
@@ -78,6 +79,7 @@ LogOnDisk& RaftChecks::files_of(NodeId node) {
 
 void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     LogOnDisk& files = files_of(node);
+    const WithoutWounds sound(world_.disk(node));
     const std::size_t known = files.read(world_.disk(node), committed_);
     const std::span<const LoggedBatch> log = files.batches();
     for (const LoggedBatch& batch : log.subspan(known)) {
@@ -172,6 +174,7 @@ Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& vo
     for (const raft::Voter& voter : voters.all()) {
         LogOnDisk& files = files_of(voter.voter_id);
         DiskImage& disk = world_.disk(voter.voter_id);
+        const WithoutWounds sound(disk);
         files.read(disk, committed_);
         const auto durable = files.durable(disk);
         const LoggedBatch* const own = batch_ending_at(durable, last.end);
@@ -206,14 +209,19 @@ bool RaftChecks::has_common_leader() {
 }
 
 void RaftChecks::conclude() {
+    const auto note = [this](const std::optional<std::string>& text) {
+        if (!text) return report_.compared(property::eventual_leader);
+        const TopicPartition log{std::string(metadata::metadata_topic), PartitionIndex(0)};
+        report_(property::eventual_leader,
+                Evidence{.text = *text, .excuse = excuse_for(promises_.of(log).outage)});
+    };
     for (const std::string& name : quorum_.voters) {
         const NodeId node = *world_.find_node(name);
         look(node);
         if (quorum_.state_of(node) == nullptr)
-            report_(property::eventual_leader,
-                    fmt::format("{} is not running although all faults are healed", name));
+            note(fmt::format("{} is not running although all faults are healed", name));
     }
-    report_(property::eventual_leader, eventual_leader(views()));
+    note(eventual_leader(views()));
 }
 
 }  // namespace glasslog::sim

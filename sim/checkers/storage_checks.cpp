@@ -67,6 +67,10 @@ std::string StorageChecks::folder(Found found) const {
 
 void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
     const auto find = [&](const auto& e) { return model_.find(node, e.topic, e.partition); };
+    std::optional<WithoutWounds> sound;
+    if (kind.is<kinds::NodeStarted>() || kind.is<kinds::LogOpened>() ||
+        kind.is<kinds::SegmentsCompacted>())
+        sound.emplace(world_.disk(node));
     kind.match([&](const kinds::LogSynced& e) { see_synced(find(e)); },
                [&](const kinds::NodeStarted&) { see_start(node); },
                [&](const kinds::LogOpened& e) { see_opened(find(e)); },
@@ -108,9 +112,7 @@ void StorageChecks::see_start(NodeId node) {
                  unsynced(disk, FileSegment{folder(found), base, ""}.path(SegmentFile::log)));
     }
     if (const auto broken = checkpoints_complete(disk)) {
-        report_(property::checkpoints_complete,
-                Evidence{.text = world_.name_of(node) + ": " + *broken,
-                         .excuse = model_.is_rotten(node) ? excuse_for(LossReason::bit_rot) : ""});
+        report_(property::checkpoints_complete, Evidence{world_.name_of(node) + ": " + *broken});
     } else if (has_run) {
         report_.compared(property::checkpoints_complete);
     }
@@ -122,8 +124,7 @@ void StorageChecks::see_opened(Found found) {
     const Recovery& recovery = found.replica->recovery;
     const Offset log_end = found.replica->log.end;
     const Offset kept = std::min(recovery.synced_end, recovery.committed_end);
-    if (kept > Offset(0) &&
-        (spares_synced_data(recovery.damage) || recovery.damage == LossReason::bit_rot)) {
+    if (kept > Offset(0) && spares_synced_data(recovery.damage)) {
         std::optional<std::string> text;
         if (log_end < kept)
             text = fmt::format("the log was synced and committed up to {}, but ends at {}",
@@ -250,6 +251,7 @@ void StorageChecks::conclude() {
         for (const auto& [node, replica] : partition.replicas) {
             const Found found{&partition, &replica};
             if (!replica.log.is_open || cluster_.has_disk_error(node)) continue;
+            const WithoutWounds sound(world_.disk(node));
             const auto entries = world_.disk(node).list(folder(found));
             if (!entries || std::ranges::any_of(*entries, is_swap)) continue;
             inspect(found, segments_below(found, Offset(INT64_MAX)), replica.log.high_watermark);

@@ -307,7 +307,6 @@ void ScenarioCluster::wipe(const std::string& name) {
     world_.disk(node) = DiskImage();
     if (!scenario_.controllers.empty() && !ensemble_.has_server(node))
         format_as(name, draw_id(name), false);
-    wiped_at_[node] = world_.now();
     new_disk_(node, FaultOperation::wipe);
 }
 
@@ -321,7 +320,6 @@ void ScenarioCluster::restore(const std::string& name) {
     const NodeId node = *world_.find_node(name);
     ignore(world_.power_loss(node, CrashModel{}), "the disk is replaced");
     world_.disk(node) = backups_.at(name);
-    wiped_at_.erase(node);
     new_disk_(node, FaultOperation::restore);
 }
 
@@ -368,30 +366,21 @@ bool ScenarioCluster::has_damaged_server() {
     if (history_.promises().cluster_outage()) return true;
     return std::ranges::any_of(all_server_names(scenario_), [this](const std::string& name) {
         const NodeId node = *world_.find_node(name);
-        return has_disk_error(node) || !rotten_paths(node).empty() || has_running_copy(name);
+        const DiskImage& disk = world_.disk(node);
+        const auto hinders = [&](const Wound& wound) {
+            return wound.is_met && disk.is_open(wound);
+        };
+        return has_disk_error(node) || has_running_copy(name) ||
+               std::ranges::any_of(disk.wounds(), hinders);
     });
 }
 
-std::vector<std::string> ScenarioCluster::rotten_paths(NodeId node) {
-    const auto wiped = wiped_at_.find(node);
-    std::vector<std::string> paths;
-    for (const FaultReport& report : world_.faults()) {
-        const std::string path = damaged_path_of(report.fault);
-        if (!path.empty() && nodes_of(report.fault).front() == node && report.effects > 0 &&
-            (wiped == wiped_at_.end() || report.injected_at >= wiped->second))
-            paths.push_back(path);
-    }
-    return paths;
-}
-
 // A damaged file of an ordinary partition explains only an error about that partition. What a
-// server reads from any other file can mislead it in any way. A copy has the bits of its original.
-bool ScenarioCluster::is_ended_by_rot(const std::string& name, const IoError& error) {
-    const std::string original =
-        name.ends_with(copy_suffix) ? name.substr(0, name.rfind(copy_suffix)) : name;
-    const NodeId node = *world_.find_node(original);
+// server reads from any other file can mislead it in any way.
+bool ScenarioCluster::is_ended_by_rot(NodeId node, const IoError& error) {
     const broker::Config* const config = config_of(node);
-    return std::ranges::any_of(rotten_paths(node), [&](const std::string& path) {
+    return std::ranges::any_of(world_.disk(node).wounds(), [&](const Wound& wound) {
+        const std::string& path = wound.path;
         const std::string folder = path.substr(0, path.rfind('/'));
         if (config == nullptr || folder.find('/') == std::string::npos || is_of_quorum(folder))
             return true;
@@ -439,7 +428,7 @@ bool ScenarioCluster::is_ended_by_disk(NodeId node, BrokerEnd end, const IoError
 // or if the controllers have lost their metadata. Any other end is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
     const NodeId node = *world_.find_node(name);
-    const bool may_end = is_ended_by_disk(node, end, error) || is_ended_by_rot(name, error) ||
+    const bool may_end = is_ended_by_disk(node, end, error) || is_ended_by_rot(node, error) ||
                          is_rejected_rightly(name, error) || history_.promises().is_metadata_lost();
     if (!may_end) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";

@@ -106,7 +106,7 @@ public:
     bool has_disk_error(NodeId node) const { return failed_paths_.contains(node); }
 
     // True if a server may be unable to work: its process has had an error of its disk, its files
-    // are damaged, a copy has its place, or the whole cluster waits for data that is gone.
+    // await a repair, a copy has its place, or the whole cluster waits for data that is gone.
     bool has_damaged_server();
 
     // `replaced` is called after a `wipe` or a `restore`, and before a `clone` starts, with the
@@ -249,8 +249,7 @@ private:
     const std::vector<std::string>& candidates() const;
     bool has_same_partitions(const metadata::Image& image, const std::string& name);
     bool is_outdated(const std::string& name);
-    std::vector<std::string> rotten_paths(NodeId node);
-    bool is_ended_by_rot(const std::string& name, const IoError& error);
+    bool is_ended_by_rot(NodeId node, const IoError& error);
     bool is_rejected_rightly(const std::string& name, const IoError& error);
     bool is_ended_by_disk(NodeId node, BrokerEnd end, const IoError& error) const;
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
@@ -311,7 +310,6 @@ private:
     std::optional<Offset> quiet_at_;
     std::set<NodeId> stopping_;
     std::map<NodeId, std::set<std::string>> failed_paths_;  // until the node starts again
-    std::map<NodeId, Instant> wiped_at_;
     std::map<std::string, DiskImage> backups_;
     std::map<std::string, std::string> upgraded_;         // the release of each upgraded server
     std::map<std::string, std::int16_t> started_levels_;  // the newest that each process supports

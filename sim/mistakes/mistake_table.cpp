@@ -28,6 +28,11 @@ constexpr Mistake mistakes_of_storage[]{
      .about = "A failed sync counts as a success.",
      .source = "PostgreSQL, 2018",
      .plant = [](PlantedRules& r) { r.storage.sync = SyncRule::ignore_failure; }},
+    {.name = "trusts-disk",
+     .about = "As in Apache Kafka, a server serves its files unchecked, and recovery cuts a log at "
+              "the first damaged batch.",
+     .source = "Ganesan and others, 2017",
+     .plant = [](PlantedRules& r) { r.storage.integrity = storage::IntegrityRule::trusts_disk; }},
 };
 
 constexpr Mistake mistakes_of_compaction[]{

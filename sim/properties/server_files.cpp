@@ -49,4 +49,9 @@ const FileKind* kind_of_file(const DiskImage& disk, const std::string& path) {
     return nullptr;
 }
 
+bool holds_records(const DiskImage& disk, const std::string& path) {
+    if (const FileKind* const kind = kind_of_file(disk, path)) return kind->use == FileUse::records;
+    return place_of_folder(path).value_or(FilePlace::log_directory) != FilePlace::log_directory;
+}
+
 }  // namespace glasslog::sim

@@ -21,4 +21,7 @@ bool is_of_kind(const DiskImage& disk, const std::string& path, const FileKind& 
 // Returns the kind that is no group, or null.
 const FileKind* kind_of_file(const DiskImage& disk, const std::string& path);
 
+// True for a segment, a snapshot of the metadata, and the whole folder of a log.
+bool holds_records(const DiskImage& disk, const std::string& path);
+
 }  // namespace glasslog::sim

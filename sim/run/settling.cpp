@@ -129,6 +129,7 @@ std::vector<Problem> Settling::settle() {
     }
     wait_for_queues();
     if (!context_.is_aborted && !context_.scenario.brokers.empty()) audit();
+    wait_for_repairs();
     if (are_chores_owed()) wait_for_chores();
     // The end of a fault can restart a server this late, and it has to load its metadata again.
     const bool owes_metadata = context_.expectations.problems().empty() &&
@@ -385,6 +386,14 @@ void Settling::wait_for_replicas() {
     const auto are_in_sync = [this] { return are_available_partitions_in_sync(); };
     if (promises_.any_outage()) poll(are_in_sync, patience_.servers, Scope::unaffected);
     demand(are_in_sync(), "some replicas are not in sync", patience_.servers);
+}
+
+// The audit can be the first to read damage, and a repair can take a replica out of the ISR.
+void Settling::wait_for_repairs() {
+    const DamageChecks* const damage = checkers_.damage;
+    if (damage == nullptr || context_.is_aborted || damage->are_repairs_done()) return;
+    poll([damage] { return damage->are_repairs_done(); }, patience_.servers, Scope::unaffected);
+    wait_for_replicas();
 }
 
 bool Settling::are_available_partitions_in_sync() const {

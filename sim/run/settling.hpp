@@ -65,7 +65,7 @@ private:
     // Says why the operator may never complete an open change of the topic.
     std::optional<LossReason> why_unchanged(const std::string& topic) const;
 
-    // Counts the servers that have damaged files. Each of them may end whenever it reads these.
+    // Counts the servers that may never start again, because they cannot repair a file.
     std::size_t rotten_count(const std::vector<std::string>& servers) const;
 
     // Each says why Kafka allows that clients never complete their work; empty if it does not.
@@ -78,6 +78,7 @@ private:
     void wait_for_servers();
     void wait_for_responses();
     void wait_for_replicas();
+    void wait_for_repairs();
     void wait_for_transactions();
     void wait_for_consumers();
     void resume_producers();

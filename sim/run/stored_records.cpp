@@ -102,7 +102,8 @@ void StoredRecordReporter::see_batch(NodeId node, const trace::kinds::BatchAppen
     const bool is_own =
         batch.leader_epoch >= own.first_epoch && batch.leader_epoch <= own.last_epoch;
     if (!is_own || batch.base < own.end) return;
-    const DiskImage& disk = world_.disk(node);
+    DiskImage& disk = world_.disk(node);
+    const WithoutWounds sound(disk);
     const auto size = static_cast<std::size_t>(batch.bytes);
     Bytes bytes;
     if (disk.exists(own.file) && own.position < disk.size(own.file))

@@ -211,7 +211,7 @@ inline constexpr PropertySubject server_subject{
     .title = "Responses and derived state",
     .introduction =
         "These properties compare a server with its own logs, so they hold under all settings "
-        "and faults, except on a disk that flips bits. They find a mistake when it is made, "
+        "and faults. They find a mistake when it is made, "
         "even if no client is harmed by it.",
     .properties = property::server_list};
 

@@ -90,6 +90,43 @@ inline constexpr Property retention_legal{
         "`retention.bytes`, or were named in DeleteRecords.",
     .violated = tr_later("records were deleted too early")};
 
+inline constexpr Property damage_survived{
+    .name = "damage-survived",
+    .statement =
+        "Servers report, contain and repair the damage of their files. Damage on one node excuses "
+        "no lost record, no wrong response and no end of another node."};
+
+inline constexpr Property damage_reported{
+    .name = "damage-reported",
+    .part_of = &damage_survived,
+    .statement = "A server reports the damage that it has read, or that its scrubber had time for.",
+    .violated = tr_later("a damaged file was not noticed")};
+
+inline constexpr Property no_false_damage{
+    .name = "no-false-damage",
+    .part_of = &damage_survived,
+    .statement = "A server reports no damage after a crash, a power loss or any other fault.",
+    .violated = tr_later("an intact file was reported as damaged")};
+
+inline constexpr Property damaged_replica_waits{
+    .name = "damaged-replica-waits",
+    .part_of = &damage_survived,
+    .statement = "A replica does not lead while damage has taken its synced, committed records.",
+    .violated = tr_later("a replica leads without its damaged records"),
+    .source = "Alagappan and others, 2018"};
+
+inline constexpr Property damage_repaired{
+    .name = "damage-repaired",
+    .part_of = &damage_survived,
+    .statement = "Such damage is gone at the end, unless the server had the only copy.",
+    .violated = tr_later("a damaged file was not repaired")};
+
+inline constexpr Property last_copy_kept{
+    .name = "last-copy-kept",
+    .part_of = &damage_survived,
+    .statement = "A server with the only copy of a damaged log removes no synced batch of it.",
+    .violated = tr_later("intact records were removed with the damaged ones")};
+
 inline constexpr Property table_matches_log{
     .name = "table-matches-log",
     .needs = Need::consumers,
@@ -138,22 +175,13 @@ inline constexpr Property producer_id_unique{
     .violated = tr_later("two producers have the same id"),
     .source = "KIP-730"};
 
-inline constexpr const Property* storage_list[]{&storage_sound,
-                                                &synced_is_durable,
-                                                &failed_sync_stops,
-                                                &checkpoints_complete,
-                                                &log_intact,
-                                                &indexes_agree,
-                                                &producer_state_kept,
-                                                &compaction_keeps_latest,
-                                                &marker_outlives_data,
-                                                &retention_legal,
-                                                &table_matches_log,
-                                                &tiers_complete,
-                                                &idempotence_sound,
-                                                &no_duplicate_in_log,
-                                                &sequence_contiguous,
-                                                &producer_id_unique};
+inline constexpr const Property* storage_list[]{
+    &storage_sound,        &synced_is_durable,     &failed_sync_stops,   &checkpoints_complete,
+    &log_intact,           &indexes_agree,         &producer_state_kept, &compaction_keeps_latest,
+    &marker_outlives_data, &retention_legal,       &damage_survived,     &damage_reported,
+    &no_false_damage,      &damaged_replica_waits, &damage_repaired,     &last_copy_kept,
+    &table_matches_log,    &tiers_complete,        &idempotence_sound,   &no_duplicate_in_log,
+    &sequence_contiguous,  &producer_id_unique};
 
 }  // namespace property
 

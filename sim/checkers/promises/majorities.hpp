@@ -8,7 +8,6 @@
 // - It has led. Its voters repeat their votes for an id that stands twice in one epoch.
 // - A leader has needed its vote.
 // - A leader has committed although this voter had voted in a later epoch.
-// - Its files were damaged, after which it can claim anything.
 
 #include "core/base/ids.hpp"
 #include "core/trace/kinds.hpp"
@@ -26,8 +25,6 @@ public:
 
     // Receives each event before `memory` does. The ids differ if the machine is a copy.
     void see(NodeId machine, NodeId id, const trace::AnyKind& kind);
-
-    void see_damaged_files(NodeId id) { relied_on_.insert(id); }
 
     // True if the quorum has relied on a node that is still forgetful.
     bool are_in_doubt() const;

@@ -36,11 +36,6 @@ void mark_as_forged(Promises& promises, const Scenario& setup, const std::string
 
 }  // namespace
 
-bool PromiseModel::is_rotten(NodeId machine) const {
-    const auto found = machines_.find(machine);
-    return found != machines_.end() && found->second.is_rotten;
-}
-
 std::int64_t PromiseModel::timestamp_lead_ms() const {
     Duration lead;
     for (const LoadSpec& load : cluster_.setup().loads)
@@ -53,6 +48,7 @@ VoterMemory& PromiseModel::quorum_of(NodeId node) {
 }
 
 Uuid PromiseModel::directory_of(NodeId node) const {
+    const WithoutWounds sound(cluster_.world().disk(node));
     const auto text = cluster_.world().disk(node).contents("data/meta.properties");
     if (!text) return {};
     const auto meta = storage::decode_meta_properties(text->view());
@@ -172,15 +168,6 @@ void PromiseModel::damage_all(NodeId machine, LossReason reason) {
     }
 }
 
-void PromiseModel::see_new_faults() {
-    const std::vector<FaultReport> faults = cluster_.world().faults();
-    for (; fault_count_ < faults.size(); ++fault_count_) {
-        const FaultReport& report = faults[fault_count_];
-        const std::string path = damaged_path_of(report.fault);
-        if (path.find('/') != std::string::npos) see_rot(nodes_of(report.fault).front(), path);
-    }
-}
-
 void PromiseModel::see_failed_sync(NodeId node, const std::string& path) {
     const auto name = partition_in_path(path);
     if (!name || !find(node, name->topic, name->partition)) return;
@@ -195,28 +182,6 @@ void PromiseModel::see_failed_sync(NodeId node, const std::string& path) {
     replica.failed_segment = std::min(replica.failed_segment.value_or(file->base), file->base);
 }
 
-// Nothing repairs a damaged file (docs/reference/limitations.md). One outside of the folder of a
-// partition, such as a checkpoint, concerns all replicas of the machine.
-void PromiseModel::see_rot(NodeId node, const std::string& path) {
-    machine_of(node).is_rotten = true;
-    const auto struck = partition_in_path(path);
-    if (!struck || struck->topic == metadata::metadata_topic ||
-        cluster_.ensemble().has_server(node)) {
-        quorum_of(node).distrust(node);
-        majorities_of(node).see_damaged_files(node);
-        promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
-        check_majorities();
-    }
-    for (auto& [name, partition] : partitions_) {
-        update_outage(partition);
-        const auto found = partition.replicas.find(node);
-        if (found == partition.replicas.end() || (struck && *struck != name)) continue;
-        found->second.is_rotten = true;
-        partition.damage(found->second, LossReason::bit_rot);
-        if (found->second.leads()) partition.fate.corruption = LossReason::bit_rot;
-    }
-}
-
 void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     if (operation == FaultOperation::clone) return see_clone(node);
     const bool is_empty = operation == FaultOperation::wipe;
@@ -227,16 +192,12 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     quorum.see_directory(node, directory_of(node));
     promises_.note_forgotten(node, quorum.forgotten_end(node));
     check_majorities();
-    if (is_empty) {
-        machine_of(node).is_rotten = false;
-        machine_of(node).is_wiped = !cluster_.setup().is_zookeeper_mode;
-    }
+    if (is_empty) machine_of(node).is_wiped = !cluster_.setup().is_zookeeper_mode;
     for (auto& [name, partition] : partitions_) {
         // A backup can have a replica that the machine has deleted since.
         if (metadata::contains(partition.state.replicas, node)) replica_of(partition, node);
         const auto found = partition.replicas.find(node);
         if (found == partition.replicas.end() || !is_empty) continue;
-        found->second.is_rotten = false;
         found->second.missed = {};
     }
     damage_all(node, is_empty ? LossReason::disk_replaced : LossReason::disk_restored);
@@ -245,7 +206,6 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
 void PromiseModel::see_clone(NodeId copy) {
     const NodeId original = cluster_.config_of(copy)->node_id;
     machine_of(copy).broker = original;
-    machine_of(copy).is_rotten = is_rotten(original);
     controllers_.distrust(original);
     promises_.note_forgotten(original, controllers_.forgotten_end(original));
     check_majorities();

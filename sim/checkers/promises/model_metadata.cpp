@@ -189,13 +189,16 @@ bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
 void PromiseModel::update_outage(TrackedPartition& partition) const {
     const metadata::PartitionState& state = partition.state;
     partition.fate.outage.reset();
-    // Damaged files can keep a broker from starting, so it may never open a new replica either.
+    if (partition.name.topic == metadata::metadata_topic &&
+        (controllers_.is_blocked_by_damage() || ensemble_.is_blocked_by_damage()))
+        partition.fate.outage = LossReason::bit_rot;
+    // A broker that does not start never opens a new replica either.
     for (const NodeId broker : state.replicas) {
         if (is_rotten(broker)) partition.fate.outage = LossReason::bit_rot;
     }
     for (const auto& [machine, replica] : partition.replicas) {
         if (!metadata::contains(state.replicas, replica.broker)) continue;
-        if (is_rotten(machine)) partition.fate.outage = LossReason::bit_rot;
+        if (partition.is_beyond_repair(replica)) partition.fate.outage = LossReason::bit_rot;
         const bool is_awaited = metadata::contains(partition.guardians, replica.broker) ||
                                 metadata::contains(state.last_known_elr, replica.broker);
         const bool is_replaced =

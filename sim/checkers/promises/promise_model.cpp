@@ -120,6 +120,7 @@ void note_uncommitted_aborts(TrackedPartition& partition,
         return;
     const auto batches = partition.records.batches();
     if (std::ranges::none_of(batches, &CommittedBatch::is_open)) return;
+    const WithoutWounds sound(world.disk(replica.machine));
     const auto markers =
         first_markers_from(world.disk(replica.machine), partition.text, partition.records.end());
     for (const CommittedBatch& batch : batches) {
@@ -221,6 +222,9 @@ PromiseModel::Found PromiseModel::find(NodeId machine,
 }
 
 void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
+    if (open_wounds_.contains(node) || kind.is<kinds::DiskState>() || kind.is<kinds::NodeStarted>())
+        see_wounds(node);
+    if (const auto* const e = kind.as<kinds::DamageRepaired>()) see_repair(node, e->path);
     if (kind.is<kinds::QuorumVoteAnswered>() || kind.is<kinds::QuorumRoleChanged>() ||
         kind.is<kinds::QuorumCommitted>())
         see_votes(node, kind);
@@ -241,7 +245,6 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::NodeStarted&) { see_start(node); },
         [&](const kinds::NodeCrashed& e) { see_end(node, &e); },
         [&](const kinds::NodeStopped&) { see_end(node, nullptr); },
-        [&](const kinds::FaultInjected&) { see_new_faults(); },
         [&](const kinds::DiskFailed& e) {
             if (e.is_sync()) see_failed_sync(node, e.path);
         },
@@ -316,7 +319,8 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     see_metadata(node);
     TrackedPartition* const partition = partition_of(opened.topic, opened.partition);
     if (partition == nullptr) return;
-    const DiskImage& disk = cluster_.world().disk(node);
+    DiskImage& disk = cluster_.world().disk(node);
+    const WithoutWounds sound(disk);
     const bool is_metadata = opened.topic == metadata::metadata_topic;
     const std::string folder = own_folder_of(disk, *partition);
     if (!is_metadata) {
@@ -371,7 +375,8 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
     // Lost records return with a replica that has saved a high watermark above them. No event
     // reports that value.
     if (loss_count > 0 && replica.log.high_watermark == Offset(0)) {
-        const DiskImage& disk = cluster_.world().disk(replica.machine);
+        DiskImage& disk = cluster_.world().disk(replica.machine);
+        const WithoutWounds sound(disk);
         const Offset saved = saved_offset(disk, "replication", partition.name, partition.topic_id);
         replica.log.high_watermark = std::min({saved, replica.opened_end, replica.log.end});
     }
@@ -390,7 +395,8 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
 void PromiseModel::see_deleted(NodeId node, const kinds::PartitionDeleted& deleted) {
     TrackedPartition* const partition = partition_of(deleted.topic, deleted.partition);
     if (partition == nullptr || !partition->replicas.contains(node)) return;
-    const DiskImage& disk = cluster_.world().disk(node);
+    DiskImage& disk = cluster_.world().disk(node);
+    const WithoutWounds sound(disk);
     if (topic_id_in(disk, own_folder_of(disk, *partition)) == partition->topic_id) return;
     TrackedReplica& replica = partition->replicas.at(node);
     TrackedReplica empty;
@@ -406,7 +412,8 @@ void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& lea
     if (!partition.accepts_commit(leader, world.now())) return;
     partition.committed.add(leader.log);
     if (reads_records_) {
-        const DiskImage& disk = world.disk(leader.machine);
+        DiskImage& disk = world.disk(leader.machine);
+        const WithoutWounds sound(disk);
         partition.records.read(disk,
                                served_folder_of(disk, partition),
                                leader.log.high_watermark,

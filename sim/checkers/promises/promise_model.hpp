@@ -20,6 +20,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -63,8 +64,12 @@ public:
         return producer_expiration_ms_ - clock_error_ms();
     }
 
-    // True if bit-rot has changed a file of the machine.
+    // True if both a file of the machine and its checked copy are damaged, so that it may not
+    // start.
     bool is_rotten(NodeId machine) const;
+
+    // True if nothing can give the machine back what this file has lost.
+    bool is_last_copy(NodeId machine, const std::string& path) const;
 
     // Receives a violation for which its checker has no excuse. If it shows that a forgetful voter
     // has broken Raft, the metadata counts as lost from now on.
@@ -87,8 +92,7 @@ private:
         metadata::ImagePtr image;
         bool is_unclean = false;  // it has crashed since its last registration
         bool is_wiped = false;    // the controller still knows the directories of its former disk
-        bool is_superseded = false;  // a later process on another machine has its node.id
-        bool is_rotten = false;
+        bool is_superseded = false;      // a later process on another machine has its node.id
         bool has_started_clean = false;  // each log directory had the marker of a clean shutdown
     };
 
@@ -122,16 +126,19 @@ private:
                                  const PartitionChange& change) const;
     void update_outage(TrackedPartition& partition) const;
 
+    // These are in model_damage.cpp.
+    void see_wounds(NodeId node);
+    void see_wound(NodeId node, const Wound& wound);
+    void see_repair(NodeId node, const std::string& path);
+
     // These are in model_faults.cpp.
     void see_start(NodeId node);
     void see_end(NodeId node, const trace::kinds::NodeCrashed* crash);
-    void see_new_faults();
     void see_meddling(const trace::kinds::Meddled& change);
     void see_votes(NodeId node, const trace::AnyKind& kind);
     Majorities& majorities_of(NodeId node);
     void lose_metadata();
     void see_failed_sync(NodeId node, const std::string& path);
-    void see_rot(NodeId node, const std::string& path);
     void see_new_disk(NodeId node, FaultOperation operation);
     void see_clone(NodeId copy);
     void supersede(NodeId node);
@@ -154,7 +161,7 @@ private:
     Majorities ensemble_majorities_{ensemble_};
     std::optional<Instant> end_of_promises_;
     ClockErrors clocks_;
-    std::size_t fault_count_ = 0;
+    std::map<NodeId, std::set<FaultId>> open_wounds_;  // of the machines that have ever had one
     std::int64_t partition_count_ = 0;                 // including the deleted ones
     std::int64_t producer_expiration_ms_ = INT64_MAX;  // the lowest of all brokers and all times
 };

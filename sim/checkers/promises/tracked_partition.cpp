@@ -9,15 +9,15 @@
 namespace glasslog::sim {
 namespace {
 
-// True if the controller has chosen to elect such a replica, or cannot know of the damage.
+// True if the controller has chosen to elect such a replica.
 bool is_beyond_protection(LossReason reason) {
-    return reason == LossReason::unclean_election || reason == LossReason::bit_rot;
+    return reason == LossReason::unclean_election;
 }
 
 // True if the next start of the broker shows that it may have lost records.
 bool is_shown_by_start(LossReason reason) {
     return reason == LossReason::power_loss || reason == LossReason::disk_replaced ||
-           reason == LossReason::disk_restored;
+           reason == LossReason::disk_restored || reason == LossReason::bit_rot;
 }
 
 }  // namespace
@@ -40,6 +40,7 @@ std::optional<LossReason> TrackedPartition::why_incomplete(const TrackedReplica&
     if (!replica.shortage) return is_alone ? why_nobody_has_more(replica) : std::nullopt;
     const LossReason reason = replica.shortage->reason;
     if (is_beyond_protection(reason)) return reason;
+    if (must_wait_for_repair(replica)) return std::nullopt;
     if (!compares_logs || !replica.leads() || !is_shown_by_start(reason))
         return is_alone || is_zookeeper_mode ? std::optional(reason) : std::nullopt;
     const bool is_outdone = std::ranges::any_of(replicas, [&](const auto& entry) {
@@ -50,7 +51,7 @@ std::optional<LossReason> TrackedPartition::why_incomplete(const TrackedReplica&
 }
 
 bool TrackedPartition::has_more(const TrackedReplica& one, const TrackedReplica& other) const {
-    if (one.damage || one.is_rotten || one.is_unassigned || one.machine != one.broker) return false;
+    if (one.damage || one.is_unassigned || one.machine != one.broker) return false;
     return committed.agreed_end(one.log, fate.compacted_end) >
            committed.agreed_end(other.log, fate.compacted_end);
 }
@@ -69,8 +70,36 @@ std::optional<LossReason> TrackedPartition::why_nobody_has_more(
     return reason;
 }
 
+bool TrackedPartition::is_candidate(const TrackedReplica& replica) const {
+    return metadata::contains(guardians, replica.broker) ||
+           metadata::contains(state.last_known_elr, replica.broker);
+}
+
+// Only damage above the synced end looks like a torn write.
+bool TrackedPartition::must_wait_for_repair(const TrackedReplica& replica) const {
+    const std::optional<Offset> claimed = replica.shortage->claimed_end;
+    return claimed && replica.log.end < std::min(*claimed, committed.end());
+}
+
+// Replicas repair each other if their damage is in different places. Compaction can leave them
+// with different batches.
+bool TrackedPartition::is_beyond_repair(const TrackedReplica& replica) const {
+    const auto helps = [&](const auto& entry) {
+        const TrackedReplica& other = entry.second;
+        if (&other == &replica || !is_candidate(other)) return false;
+        if (other.wounds.empty()) return true;
+        if (other.has_lost_claims || replica.has_lost_claims || loosest.is_compacting) return false;
+        return std::ranges::none_of(other.wounds, [&](const auto& theirs) {
+            return std::ranges::any_of(replica.wounds, [&](const auto& own) {
+                return own.second.from < theirs.second.to && theirs.second.from < own.second.to;
+            });
+        });
+    };
+    return !replica.wounds.empty() && std::ranges::none_of(replicas, helps);
+}
+
 std::optional<LossReason> TrackedPartition::why_astray(const TrackedReplica& replica) const {
-    if (replica.is_rotten) return LossReason::bit_rot;
+    if (!replica.wounds.empty()) return LossReason::bit_rot;
     const Loss* const loss = pending_loss(replica);
     return loss == nullptr ? fate.corruption : loss->reason;
 }
@@ -93,7 +122,14 @@ const Loss* TrackedPartition::loss_up_to(Offset end) const {
     return found == fate.losses.rend() ? nullptr : &*found;
 }
 
+void TrackedPartition::lose_claims(TrackedReplica& replica) {
+    replica.has_lost_claims = true;
+    if (replica.shortage) replica.shortage->claimed_end.reset();
+}
+
 void TrackedPartition::damage(TrackedReplica& replica, LossReason reason) const {
+    if (reason != LossReason::bit_rot) lose_claims(replica);
+    if (reason == LossReason::bit_rot && !spares_synced_data(replica.damage)) return;
     if (replica.damage && spares_synced_data(reason)) return;
     // A copy of a new disk leaves both machines without the directory that the controller knows.
     if (replica.damage == LossReason::disk_replaced && reason == LossReason::clone) {
@@ -131,14 +167,21 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     replica.recovery = {replica.damage, owed, replica.synced};
     // A replica that syncs each record before it confirms it owes nothing that a power loss takes.
     const bool is_durable = replica.damage == LossReason::power_loss && replica.flush_messages == 1;
-    const bool may_lack = replica.damage && !is_durable &&
-                          (recovered.end < former.end || !spares_synced_data(replica.damage));
+    // The files show what a damaged replica had, but not what a replaced disk had.
+    const bool is_other_disk =
+        !spares_synced_data(replica.damage) && replica.damage != LossReason::bit_rot;
+    const bool may_lack =
+        replica.damage && !is_durable && (recovered.end < former.end || is_other_disk);
     if (may_lack && is_flush_promise_kept(replica, recovered.end) && !replica.shortage) {
         const bool is_own_log = replica.damage != LossReason::clone;
         replica.shortage = {*replica.damage,
                             state.leader_epoch,
                             is_own_log ? former.end : Offset(INT64_MAX)};
+        if (!replica.has_lost_claims) replica.shortage->claimed_end = replica.synced;
     }
+    if (replica.shortage && replica.shortage->reason == LossReason::bit_rot &&
+        recovered.end >= replica.shortage->former_end)
+        replica.shortage.reset();
     // A new disk can leave the partition without a leader, whatever the replica lacked before.
     if (replica.shortage && replica.damage == LossReason::disk_replaced &&
         !is_beyond_protection(replica.shortage->reason))
@@ -155,6 +198,9 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     replica.synced_max = std::max(replica.synced_max, replica.log.end);
     replica.failed_segment.reset();
     replica.damage.reset();
+    // The log can be opened again when it is repaired, or when it finds the damage at last.
+    if (!replica.wounds.empty()) replica.damage = LossReason::bit_rot;
+    if (replica.wounds.empty()) replica.has_lost_claims = false;
     replica.is_unassigned = false;
     replica.limits = {};
     replica.flush_messages = 1;
@@ -175,7 +221,6 @@ void TrackedPartition::take_over(TrackedReplica& replica, Instant now) {
     const LeaderEpoch epoch = replica.log.leader_epoch;
     if (epoch >= leader_epoch) {
         if (const auto reason = why_incomplete(replica)) give_up(replica, *reason, now);
-        if (replica.is_rotten) fate.corruption = LossReason::bit_rot;
         // A coordinator loads a deleted value as if it were valid. A consumer only reads it.
         const bool is_loaded = metadata::is_internal_topic(name.topic) ||
                                name.topic == metadata::remote_log_metadata_topic;

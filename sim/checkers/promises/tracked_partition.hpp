@@ -31,6 +31,15 @@ struct Shortage {
     // epoch than this, or has regained this log end.
     LeaderEpoch epoch = no_leader_epoch;
     Offset former_end{INT64_MAX};
+
+    // Damage alone is the reason, so the replica knows that it had synced the records below this.
+    std::optional<Offset> claimed_end = {};
+};
+
+// Offsets whose batches a fault has damaged.
+struct WoundedRange {
+    Offset from{0};
+    Offset to{INT64_MAX};  // exclusive
 };
 
 // What a replica owed when its log was last opened.
@@ -68,7 +77,8 @@ struct TrackedReplica {
     std::optional<Shortage> shortage;
     LeaderEpoch last_alone = no_leader_epoch;  // the last epoch in which it was the only guardian
     bool is_unassigned = false;                // so its broker deletes it
-    bool is_rotten = false;
+    std::map<FaultId, WoundedRange> wounds;    // of its segments, until they are repaired
+    bool has_lost_claims = false;  // since the log was opened, a fault may have weakened its seal
     MissedDeletes missed;
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 
@@ -110,6 +120,9 @@ struct TrackedPartition {
     // Says why the log of this replica may contradict the committed log.
     std::optional<LossReason> why_astray(const TrackedReplica& replica) const;
 
+    // True if the replica is damaged, and no replica that could lead has all that it lacks.
+    bool is_beyond_repair(const TrackedReplica& replica) const;
+
     // The loss of which the replica has not learnt yet, or whose records it still has; or nullptr.
     const Loss* pending_loss(const TrackedReplica& replica) const;
 
@@ -120,6 +133,9 @@ struct TrackedPartition {
 
     // Something has happened to the files of the replica.
     void damage(TrackedReplica& replica, LossReason reason) const;
+
+    // The replica may no longer know how much it has synced.
+    static void lose_claims(TrackedReplica& replica);
 
     // The replica has opened `recovered`.
     void reopen(TrackedReplica& replica, ReplicaLog recovered, Offset log_start);
@@ -141,6 +157,8 @@ struct TrackedPartition {
 private:
     bool has_more(const TrackedReplica& one, const TrackedReplica& other) const;
     std::optional<LossReason> why_nobody_has_more(const TrackedReplica& replica) const;
+    bool is_candidate(const TrackedReplica& replica) const;
+    bool must_wait_for_repair(const TrackedReplica& replica) const;
     bool is_flush_promise_kept(const TrackedReplica& replica, Offset log_end) const;
     void give_up(TrackedReplica& replica, LossReason reason, Instant now);
 

@@ -82,6 +82,22 @@ void VoterMemory::distrust(NodeId node) {
     if (metadata::contains(voters_, node)) distrusted_.insert(node);
 }
 
+// A repair can remove records that the voter has confirmed, and fetch them again.
+void VoterMemory::set_damaged(NodeId node, bool is_damaged) {
+    const bool was_damaged = damaged_.erase(node) > 0;
+    if (is_damaged) damaged_.insert(node);
+    if (is_damaged || was_damaged) forgotten_ends_[node] = std::max(forgotten_end(node), log_end_);
+}
+
+bool VoterMemory::is_blocked_by_damage() const {
+    std::set<NodeId> able;
+    for (const NodeId node : voters_) {
+        if (!is_absent(node) && !damaged_.contains(node)) able.insert(node);
+    }
+    const auto is_damaged = [this](NodeId node) { return damaged_.contains(node); };
+    return std::ranges::any_of(voters_, is_damaged) && !is_majority(able);
+}
+
 bool VoterMemory::is_absent(NodeId voter) const {
     if (distrusted_.contains(voter)) return true;
     const auto voting = voting_directories_.find(voter);

@@ -43,8 +43,15 @@ public:
     void see_wipe(NodeId node);
     void see_rollback(NodeId node);
 
-    // The node cannot be relied on: its files are damaged, or a copy of it is running.
+    // The node cannot be relied on, because a copy of it is running.
     void distrust(NodeId node);
+
+    // A voter knows of the damage of its log, so it forgets nothing, but may not vote until it is
+    // repaired.
+    void set_damaged(NodeId node, bool is_damaged);
+
+    // True if damage leaves no majority of voters that can vote.
+    bool is_blocked_by_damage() const;
 
     // The offset below which the node may lack records that it has confirmed.
     Offset forgotten_end(NodeId node) const;
@@ -78,6 +85,7 @@ private:
     std::map<NodeId, OwnSet> own_sets_;
     std::map<NodeId, Offset> forgotten_ends_;
     std::set<NodeId> forgetful_;
+    std::set<NodeId> damaged_;
     std::set<NodeId> distrusted_;  // voters that may never start again
 };
 

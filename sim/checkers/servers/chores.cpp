@@ -43,6 +43,7 @@ void list_replica_chores(const ServerView& server,
 
 void list_chores_of(const ServerView& server, std::vector<Chore>& into) {
     if (!server.program.is_ready() || server.is_stopping()) return;
+    const WithoutWounds sound(server.world.disk(server.node));
     for (const auto& [id, mirror] : server.replicas)
         list_replica_chores(server, mirror, into);
     list_metadata_chores(server, into);

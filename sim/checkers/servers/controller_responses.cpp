@@ -126,7 +126,8 @@ bool has_acl(const Image& image, const Acl& acl, std::int8_t pattern_type) {
 
 // A vote that a crash could erase would be given twice.
 Complaint judge_vote(const Exchange& exchange, const protocol::VoteRequest::Partition& asked) {
-    const DiskImage& disk = exchange.server.world.disk(exchange.server.node);
+    DiskImage& disk = exchange.server.world.disk(exchange.server.node);
+    const WithoutWounds sound(disk);
     const std::string path =
         fmt::format("data/{}-0/{}", metadata::metadata_topic, raft::quorum_state_file_name);
     const std::optional<InodeId> file = disk.find(path);

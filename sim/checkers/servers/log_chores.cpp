@@ -3,6 +3,7 @@
 #include "core/broker/config/config.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/replication.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/names.hpp"
 #include "sim/checkers/servers/chores.hpp"
 #include "sim/specification/servers.hpp"
@@ -53,7 +54,8 @@ void list_deleted_files(const KeptReplica& kept, std::vector<Chore>& into) {
     const auto entries = kept.server.world.disk(kept.server.node).list(kept.log().directory());
     if (!entries) return;
     for (const runtime::DirectoryEntry& entry : *entries) {
-        if (!entry.name.ends_with(storage::deleted_suffix)) continue;
+        if (!entry.name.ends_with(storage::deleted_suffix) || entry.name == storage::seal_file_name)
+            continue;
         into.push_back(kept.chore(property::retention_runs,
                                   chore_delay(kept.settings.file_delete_delay_ms),
                                   entry.name + " is not removed"));

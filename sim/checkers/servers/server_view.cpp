@@ -3,7 +3,8 @@
 #include "core/base/overloaded.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/driver/service.hpp"
-#include "core/storage/names.hpp"
+#include "sim/properties/server_files.hpp"
+#include "sim/specification/servers.hpp"
 
 #include <fmt/format.h>
 
@@ -16,23 +17,12 @@ namespace {
 
 constexpr std::size_t arrived_count_max = 4096;
 
-// A replica depends on its own folder, on the metadata, and on the files outside of all folders.
-bool depends_on(const ReplicaMirror& mirror, std::string_view path) {
-    const std::string_view rest = path.substr(path.find('/') + 1);
-    const auto folder = storage::parse_partition_directory_name(rest.substr(0, rest.find('/')));
-    return !folder || folder->name == mirror.replica().name() ||
-           folder->name.topic == metadata::metadata_topic ||
-           folder->name.topic == metadata::remote_log_metadata_topic;
-}
-
-// A broker verifies no checksums of the batches that it serves or has recovered before, and none
-// covers an offset or an epoch. A copy of the disk has the same bits.
-bool has_flipped_bit(const World& world, NodeId node, const ReplicaMirror& mirror) {
-    return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
-        const std::string path = damaged_path_of(report.fault);
-        if (path.empty() || !depends_on(mirror, path)) return false;
-        const NodeId struck = nodes_of(report.fault).front();
-        return struck == node || world.name_of(node) == world.name_of(struck) + copy_suffix;
+// What a replica knows differs from what it has written while one of its files is damaged, or a
+// checkpoint. Its responses must be right nevertheless.
+bool awaits_repair(const DiskImage& disk, const ReplicaMirror& mirror) {
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        const auto partition = partition_in_path(wound.path);
+        return disk.is_open(wound) && (!partition || partition->text() == mirror.name());
     });
 }
 
@@ -59,8 +49,9 @@ void ServerView::report(const Property& property,
     if (mirror != nullptr) {
         evidence.affected.partition = mirror->name();
         evidence.text = fmt::format("{} on {}", mirror->name(), evidence.text);
-        if (has_flipped_bit(world, node, *mirror))
-            evidence.excuse = "the disk of " + name + " flips bits";
+        if (&property == &property::recovery_matches_files &&
+            awaits_repair(world.disk(node), *mirror))
+            evidence.excuse = excuse_for(LossReason::bit_rot);
     }
     reporter(property, std::optional(std::move(evidence)));
 }
@@ -97,8 +88,8 @@ bool ServerView::was_slowed_since(Instant since) const {
 bool ServerView::has_had_disk_error() const {
     return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
         const FaultKind& kind = kind_of(report.fault);
-        return kind.part == FaultPart::disk && kind.harm != FaultHarm::none && report.effects > 0 &&
-               std::ranges::count(nodes_of(report.fault), node) > 0;
+        return kind.part == FaultPart::disk && !kind.is_damage() && kind.harm != FaultHarm::none &&
+               report.effects > 0 && std::ranges::count(nodes_of(report.fault), node) > 0;
     });
 }
 

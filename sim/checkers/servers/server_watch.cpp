@@ -10,6 +10,7 @@
 #include "core/raft/driver/replicated_log.hpp"
 #include "sim/checkers/servers/api_table.hpp"
 #include "sim/checkers/servers/duties.hpp"
+#include "sim/properties/server_files.hpp"
 #include "sim/specification/servers.hpp"
 
 #include <fmt/format.h>
@@ -39,6 +40,22 @@ Expected<protocol::AnyMessage, DecodeError> decode_any(const protocol::MessageFa
     if (!error) error = protocol::trailing_bytes_error(facts, body.size() - size, size);
     if (error) return Unexpected{*std::move(error)};
     return message;
+}
+
+bool has_damaged_records(const DiskImage& disk, const std::string& partition) {
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        const auto name = partition_in_path(wound.path);
+        return name && name->text() == partition && disk.is_open(wound) &&
+               holds_records(disk, wound.path);
+    });
+}
+
+// Recovery stops at damage, so the replica does not have what was written after it.
+void cut_segments(std::vector<FileSegment>& segments, Offset end) {
+    std::erase_if(segments, [end](const FileSegment& one) { return one.base > end; });
+    for (FileSegment& segment : segments)
+        std::erase_if(segment.batches,
+                      [end](const FileBatch& batch) { return batch.facts.base_offset >= end; });
 }
 
 // After version 0 of this request, both sides send bare tokens.
@@ -293,9 +310,11 @@ void ServerWatch::on_recovered(const replication::Replica& replica) {
 
 void ServerWatch::judge_files(ReplicaMirror& mirror, bool is_opened) {
     const replication::Replica& replica = mirror.replica();
-    const DiskImage& disk = view_.world.disk(view_.node);
+    DiskImage& disk = view_.world.disk(view_.node);
+    const WithoutWounds sound(disk);
     const PartitionPast& past = view_.past.partitions[replica.id()];
-    const std::vector<FileSegment> segments = intact_segments(disk, replica.log().directory());
+    std::vector<FileSegment> segments = intact_segments(disk, replica.log().directory());
+    if (has_damaged_records(disk, mirror.name())) cut_segments(segments, replica.log().log_end());
     mirror.load(segments);
     Complaint complaint =
         is_opened ? judge_checkpoints(replica, past, restart_markers_, disk) : Complaint();

@@ -67,10 +67,14 @@ bool DiskDrive::power_loss(const CrashModel& model) {
 }
 
 // The file must exist, and must not have been changed yet.
-Wound DiskDrive::wound_at(Wound::Sort sort, const std::string& path, std::uint64_t begin) {
+Wound DiskDrive::wound_at(const std::string& path, std::uint64_t begin, std::uint64_t count) {
     const InodeId inode = *image_.find(path);
-    const bool was_synced = begin + image_.unsynced_bytes(inode) < image_.size(inode);
-    return {.sort = sort, .path = path, .file = inode, .begin = begin, .was_synced = was_synced};
+    return {.path = path,
+            .file = inode,
+            .begin = begin,
+            .end = begin + count,
+            .was_synced = begin + image_.unsynced_bytes(inode) < image_.size(inode),
+            .former_bytes = image_.read(inode, begin, std::size_t(count))};
 }
 
 std::optional<Wound> DiskDrive::zero(const std::string& path,
@@ -86,8 +90,7 @@ std::optional<Wound> DiskDrive::zero(const std::string& path,
     while (!changed.empty() && changed.back() == 0)
         changed = changed.first(changed.size() - 1);
     if (changed.empty()) return std::nullopt;
-    Wound wound = wound_at(Wound::Sort::changed, path, begin);
-    wound.end = begin + changed.size();
+    Wound wound = wound_at(path, begin, changed.size());
     image_.zero(*inode, wound.begin, wound.end);
     return wound;
 }
@@ -99,7 +102,9 @@ std::optional<Wound> DiskDrive::shorten(const std::string& path, std::uint64_t s
     const auto state = states_.find(*inode);
     if (state != states_.end() && !state->second.pending.empty())
         return zero(path, size, UINT64_MAX);
-    const Wound wound = wound_at(Wound::Sort::cut, path, size);
+    Wound wound = wound_at(path, size, image_.size(*inode) - size);
+    wound.sort = Wound::Sort::cut;
+    wound.end = UINT64_MAX;
     if (state != states_.end()) {
         state->second.cut_bytes += image_.size(*inode) - size;
         state->second.issued_bytes = size;
@@ -118,27 +123,31 @@ std::optional<Wound> DiskDrive::outdate(const OutdateFile& fault) {
     if (inode && image_.read(*inode, 0, former.size()) == former)
         return shorten(fault.path, former.size());
     if (!image_.list(fault.path.substr(0, fault.path.rfind('/') + 1))) return std::nullopt;
-    image_.lose(fault.path);
-    image_.put(fault.path, former);
-    return Wound{.path = fault.path, .file = *image_.find(fault.path)};
+    const InodeId replaced = image_.lose(fault.path).value_or(InodeId(0));
+    return Wound{.path = fault.path,
+                 .file = image_.plant(fault.path, former),
+                 .former_file = replaced};
 }
 
 std::optional<Wound> DiskDrive::damage(const Fault& fault) {
     using Result = std::optional<Wound>;
+    const auto flip = [&](const BitRot& f) -> Result {
+        const auto inode = image_.find(f.path);
+        if (!inode || f.position >= image_.size(*inode)) return std::nullopt;
+        Wound wound = wound_at(f.path, f.position, 1);
+        image_.rot(*inode, f.position, f.bit);
+        return wound;
+    };
+    const auto lose = [&](const LoseFile& f) -> Result {
+        const Wound wound{.sort = Wound::Sort::missing,
+                          .path = f.path,
+                          .was_synced = !image_.find(f.path) || wound_at(f.path, 0, 0).was_synced,
+                          .former_file = image_.lose(f.path)};
+        return wound.former_file ? Result(wound) : std::nullopt;
+    };
     return std::visit(
-        overloaded{[&](const BitRot& f) -> Result {
-                       const auto inode = image_.find(f.path);
-                       if (!inode || !image_.rot(*inode, f.position, f.bit)) return std::nullopt;
-                       Wound wound = wound_at(Wound::Sort::changed, f.path, f.position);
-                       wound.end = f.position + 1;
-                       return wound;
-                   },
-                   [&](const LoseFile& f) -> Result {
-                       Wound wound{.sort = Wound::Sort::missing, .path = f.path};
-                       if (image_.find(f.path))
-                           wound.was_synced = wound_at(wound.sort, f.path, 0).was_synced;
-                       return image_.lose(f.path) ? Result(wound) : std::nullopt;
-                   },
+        overloaded{flip,
+                   lose,
                    [&](const ShortenFile& f) { return shorten(f.path, f.size_bytes); },
                    [&](const ZeroFile& f) { return zero(f.path, 0, UINT64_MAX); },
                    [&](const ZeroRange& f) { return zero(f.path, f.position, f.length_bytes); },

@@ -74,6 +74,11 @@ Expected<InodeId, IoError> DiskImage::directory_at(const std::string& path) cons
 
 void DiskImage::apply(NameChange change) {
     for (const Edit& edit : change) {
+        for (Wound& wound : wounds_) {
+            if (wound.sort == Wound::Sort::missing && wound.folder == edit.directory &&
+                wound.path.ends_with("/" + edit.name))
+                wound.is_overwritten = true;
+        }
         Entries& entries = directories_.at(edit.directory).cached;
         if (edit.inode == nothing) {
             entries.erase(edit.name);
@@ -102,6 +107,7 @@ Expected<InodeId, IoError> DiskImage::open(const std::string& path, runtime::Ope
 Expected<void, IoError> DiskImage::rename(const std::string& from, const std::string& to) {
     const Place source = TRY(locate(from));
     const Place target = TRY(locate(to));
+    pass_lost_files(source, false);
     if (source.inode == nothing || source.inode == root) return error(IoCode::not_found, from);
     if (target.inode == root) return error(IoCode::exists, to);
     if (source.inode == target.inode) return {};
@@ -118,6 +124,7 @@ Expected<void, IoError> DiskImage::rename(const std::string& from, const std::st
 
 Expected<void, IoError> DiskImage::remove(const std::string& path) {
     const Place place = TRY(locate(path));
+    pass_lost_files(place, false);
     if (place.inode == nothing || place.inode == root) return error(IoCode::not_found, path);
     if (is_directory(place.inode) && !directories_.at(place.inode).cached.empty()) {
         return error(IoCode::failed, path, "the directory is not empty");
@@ -203,7 +210,7 @@ void DiskImage::append_part(InodeId id, const Payload& payload, std::uint64_t by
         left -= take;
     }
     used_bytes_ += f.bytes.size() - begin;
-    if (f.bytes.size() > begin) overwrite_wounds(id, Wound::Sort::cut, begin);
+    if (f.bytes.size() > begin) see_append(id, begin);
     ++f.changes;
     f.unsynced.push_back({true, begin, f.bytes.size(), {}});
 }
@@ -375,6 +382,9 @@ void DiskImage::walk(InodeId directory,
 void DiskImage::collect_garbage() {
     std::vector<bool> reached(static_cast<std::size_t>(last_inode_) + 1);
     reach(root, reached);
+    for (const Wound& wound : wounds_) {
+        if (wound.former_file && !wound.is_overwritten) reach(*wound.former_file, reached);
+    }
     for (const NameChange& change : unsynced_names_) {
         for (const Edit& edit : change) {
             reached[inode_index(edit.directory)] = true;

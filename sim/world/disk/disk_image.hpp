@@ -47,7 +47,12 @@ struct Wound {
     std::uint64_t end = UINT64_MAX;
     bool was_synced = true;       // no power loss could have had this effect
     bool is_met = false;          // a process has read the place, or looked for what is gone
-    bool is_overwritten = false;  // by a truncation, or by an append at the cut
+    bool is_overwritten = false;  // a process has cut the place off, or gone on without the file
+
+    // What WithoutWounds puts back: the bytes from `begin` on, or the file that had the name.
+    Bytes former_bytes = {};
+    std::optional<InodeId> former_file = {};
+    InodeId folder = {};
 };
 
 class DiskImage {
@@ -127,8 +132,12 @@ public:
     void zero(InodeId file, std::uint64_t begin, std::uint64_t end);
     void cut(InodeId file, std::uint64_t size);
 
-    // Removes the name of a file or a folder durably. Returns false if it does not exist.
-    bool lose(const std::string& path);
+    // Removes the name of a file or a folder durably. Returns what had the name.
+    std::optional<InodeId> lose(const std::string& path);
+
+    // Gives a durable file to a free name in an existing folder. Unlike put(), it syncs nothing
+    // else.
+    InodeId plant(const std::string& path, const Bytes& content);
 
     // Appends zeros, as a write beyond the end of a file does.
     void append_hole(InodeId file, std::uint64_t bytes);
@@ -139,7 +148,7 @@ public:
     // Returns the paths of the files that were removed, and have former contents.
     std::vector<std::string> former_files() const;
 
-    void add_wound(Wound wound) { wounds_.push_back(std::move(wound)); }
+    void add_wound(Wound wound);
 
     const std::vector<Wound>& wounds() const { return wounds_; }
 
@@ -157,6 +166,8 @@ public:
     std::vector<std::string> files() const;  // paths, sorted
 
 private:
+    friend class WithoutWounds;
+
     static constexpr InodeId nothing{0};
 
     // An unsynced change of a file. append: bytes [begin, end) were added. truncation: bytes
@@ -224,6 +235,9 @@ private:
     void remember(const std::string& path, InodeId id);
     static void note_synced_size(File& file, std::uint64_t size);
     void overwrite_wounds(InodeId id, Wound::Sort sort, std::uint64_t from);
+    void pass_lost_files(const Place& changed, bool is_append);
+    void see_append(InodeId id, std::uint64_t position);
+    void toggle(Wound& wound, bool is_hidden);
     static void clear_missing(File& file);
     static void cut_missing(File& file, FileCrash& crash);
     FileCrash lose_unsynced(File& file,
@@ -236,8 +250,23 @@ private:
     std::vector<NameChange> unsynced_names_;
     std::map<std::string, std::vector<Bytes>> replaced_;  // by path: the first and the last few
     std::vector<Wound> wounds_;                           // one for each fault
+    std::vector<std::size_t> hidden_;  // the indexes of the wounds that WithoutWounds has undone
     std::uint64_t last_inode_ = 1;
     std::uint64_t used_bytes_ = 0;
+};
+
+// While this exists, the disk shows what the processes have written, as if no fault had damaged it.
+// A checker learns from it what a server owes. No event may run meanwhile.
+class WithoutWounds {
+public:
+    explicit WithoutWounds(DiskImage& disk);
+    ~WithoutWounds();
+    WithoutWounds(const WithoutWounds&) = delete;
+    WithoutWounds& operator=(const WithoutWounds&) = delete;
+
+private:
+    DiskImage& disk_;
+    bool is_outermost_;
 };
 
 }  // namespace glasslog::sim

@@ -139,7 +139,7 @@ private:
     std::optional<Wound> zero(const std::string& path, std::uint64_t begin, std::uint64_t count);
     std::optional<Wound> shorten(const std::string& path, std::uint64_t size);
     std::optional<Wound> outdate(const OutdateFile& fault);
-    Wound wound_at(Wound::Sort sort, const std::string& path, std::uint64_t begin);
+    Wound wound_at(const std::string& path, std::uint64_t begin, std::uint64_t count);
     void count_effects(const std::vector<FaultId>& met);
 
     Expected<InodeId, IoError> open(const std::string& path, runtime::OpenMode mode);

@@ -41,19 +41,29 @@ void DiskImage::cut(InodeId id, std::uint64_t size) {
     sync_upto(id, changes(id));
 }
 
-bool DiskImage::lose(const std::string& path) {
+std::optional<InodeId> DiskImage::lose(const std::string& path) {
     const auto place = locate(path);
-    if (!place || place->inode == nothing || place->name.empty()) return false;
+    if (!place || place->inode == nothing || place->name.empty()) return std::nullopt;
     Directory& directory = directories_.at(place->directory);
     directory.cached.erase(place->name);
     directory.durable.erase(place->name);
     for (NameChange& change : unsynced_names_) {
-        for (Edit& edit : change) {
-            if (edit.directory == place->directory && edit.name == place->name)
-                edit.inode = nothing;
-        }
+        std::erase_if(change, [&](const Edit& edit) {
+            return edit.directory == place->directory && edit.name == place->name;
+        });
     }
-    return true;
+    std::erase_if(unsynced_names_, [](const NameChange& change) { return change.empty(); });
+    return place->inode;
+}
+
+InodeId DiskImage::plant(const std::string& path, const Bytes& content) {
+    const Place place = *locate(path);
+    const InodeId id(++last_inode_);
+    files_[id].bytes.assign(content.view().begin(), content.view().end());
+    used_bytes_ += content.size();
+    Directory& directory = directories_.at(place.directory);
+    directory.cached[place.name] = directory.durable[place.name] = id;
+    return id;
 }
 
 void DiskImage::append_hole(InodeId id, std::uint64_t bytes) {
@@ -61,9 +71,9 @@ void DiskImage::append_hole(InodeId id, std::uint64_t bytes) {
     f.bytes.resize(f.bytes.size() + static_cast<std::size_t>(bytes));
     used_bytes_ += bytes;
     for (Wound& wound : wounds_) {
-        if (wound.file != id || wound.sort != Wound::Sort::cut) continue;
+        if (wound.file != id || wound.sort != Wound::Sort::cut || wound.is_overwritten) continue;
         wound.sort = Wound::Sort::changed;
-        wound.end = f.bytes.size();
+        wound.end = wound.begin + wound.former_bytes.size();
     }
 }
 
@@ -104,17 +114,85 @@ std::vector<std::string> DiskImage::former_files() const {
 
 // --- wounds -------------------------------------------------------------------------------------
 
+void DiskImage::add_wound(Wound wound) {
+    wound.folder = locate(wound.path)->directory;
+    wounds_.push_back(std::move(wound));
+}
+
 void DiskImage::overwrite_wounds(InodeId id, Wound::Sort sort, std::uint64_t from) {
     for (Wound& wound : wounds_) {
-        if (wound.file == id && wound.sort == sort && wound.begin >= from)
-            wound.is_overwritten = true;
+        if (wound.file != id || wound.sort != sort) continue;
+        if (wound.begin >= from) wound.is_overwritten = true;
+        if (sort == Wound::Sort::changed) wound.end = std::min(wound.end, from);
+    }
+}
+
+// The files of a log are named by their offsets. The log has gone on without a lost one once it
+// deletes that file or a later one, or appends to an earlier one.
+void DiskImage::pass_lost_files(const Place& changed, bool is_append) {
+    constexpr std::size_t digit_count = 20;
+    for (Wound& wound : wounds_) {
+        if (wound.sort != Wound::Sort::missing || wound.folder != changed.directory) continue;
+        const std::string name = wound.path.substr(wound.path.rfind('/') + 1);
+        const bool is_sibling = name.size() > digit_count && name.front() == '0' &&
+                                changed.name.ends_with(name.substr(digit_count));
+        if (is_sibling && is_append == (changed.name < name)) wound.is_overwritten = true;
+    }
+}
+
+void DiskImage::see_append(InodeId id, std::uint64_t position) {
+    overwrite_wounds(id, Wound::Sort::cut, position);
+    for (const Wound& wound : wounds_) {
+        if (wound.sort != Wound::Sort::missing || !is_open(wound)) continue;
+        for (const auto& [name, inode] : directories_.at(wound.folder).cached) {
+            if (inode == id) pass_lost_files({wound.folder, name, id}, true);
+        }
     }
 }
 
 bool DiskImage::is_open(const Wound& wound) const {
+    if (wound.is_overwritten) return false;
+    for (const std::size_t index : hidden_) {
+        if (wounds_[index].fault == wound.fault) return true;
+    }
     const auto place = locate(wound.path);
-    if (!place || wound.is_overwritten) return false;
-    return place->inode == (wound.sort == Wound::Sort::missing ? nothing : wound.file);
+    return place && place->directory == wound.folder &&
+           place->inode == (wound.sort == Wound::Sort::missing ? nothing : wound.file);
+}
+
+void DiskImage::toggle(Wound& wound, bool is_hidden) {
+    if (wound.former_file) {
+        Entries& entries = directories_.at(wound.folder).cached;
+        const std::string name = wound.path.substr(wound.path.rfind('/') + 1);
+        entries[name] = is_hidden ? *wound.former_file : wound.file;
+        if (entries[name] == nothing) entries.erase(name);
+        return;
+    }
+    std::vector<std::uint8_t>& bytes = file(wound.file).bytes;
+    const ByteView former = wound.former_bytes.view();
+    if (wound.sort == Wound::Sort::cut) {
+        if (is_hidden) bytes.insert(bytes.end(), former.begin(), former.end());
+        if (!is_hidden) bytes.resize(bytes.size() - former.size());
+        return;
+    }
+    const auto count = static_cast<std::size_t>(wound.end - wound.begin);
+    Bytes present = read(wound.file, wound.begin, std::min(count, former.size()));
+    if (present.empty()) return;
+    std::copy_n(former.data(), present.size(), bytes.data() + wound.begin);
+    wound.former_bytes = std::move(present);
+}
+
+WithoutWounds::WithoutWounds(DiskImage& disk) : disk_(disk), is_outermost_(disk.hidden_.empty()) {
+    for (std::size_t index = disk_.wounds_.size(); is_outermost_ && index-- > 0;) {
+        if (!disk_.is_open(disk_.wounds_[index])) continue;
+        disk_.toggle(disk_.wounds_[index], true);
+        disk_.hidden_.push_back(index);
+    }
+}
+
+WithoutWounds::~WithoutWounds() {
+    for (; is_outermost_ && !disk_.hidden_.empty(); disk_.hidden_.pop_back())
+        disk_.toggle(disk_.wounds_[disk_.hidden_.back()], false);
 }
 
 std::vector<FaultId> DiskImage::meet_bytes(InodeId id, std::uint64_t begin, std::uint64_t count) {

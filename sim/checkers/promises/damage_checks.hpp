@@ -1,0 +1,64 @@
+#pragma once
+
+// DamageChecks: compares the wounds of the disks with what the servers report and repair. That
+// damage costs no record and misleads no client is checked by the usual properties, because the
+// PromiseModel does not excuse them.
+
+#include "sim/checkers/checker.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/faults/file_kinds.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim {
+
+class DamageChecks final : public Checker {
+public:
+    DamageChecks(ScenarioCluster& cluster, const PromiseModel& model, Reporter report)
+        : cluster_(cluster), world_(cluster.world()), model_(model), report_(std::move(report)) {}
+
+    void see(NodeId node, const trace::AnyKind& kind) override;
+    void conclude() override;
+
+    bool watches_ensemble() const override { return true; }
+
+    // The end of a run waits for this.
+    bool are_repairs_done() const;
+
+private:
+    // What is known about one wound on one machine.
+    struct Case {
+        const FileKind* kind = nullptr;  // when it was damaged; null for a folder
+        bool is_reported = false;
+        std::uint64_t forgiven_effects = 0;  // processes that met it have ended before a report
+
+        // The only copy of a log had synced the records below this; empty if there are others.
+        std::optional<Offset> synced_end = {};
+    };
+
+    void see_wounds(NodeId node);
+    void see_found(NodeId node, const trace::kinds::DamageFound& found);
+    void see_set_aside(NodeId node, const std::string& path);
+    void see_end(NodeId node);
+    void see_leader(NodeId node, const trace::kinds::LeaderChanged& change);
+    const TrackedReplica* replica_of(NodeId node, const Wound& wound) const;
+    std::uint64_t effects_of(NodeId node, const Wound& wound) const;
+    bool is_scrubbed(NodeId node, const Wound& wound) const;
+    bool is_report_due(NodeId node, const Wound& wound) const;
+    bool is_repair_due(NodeId node, const Wound& wound) const;
+    void check_last_copy(NodeId node, const Wound& wound);
+    void note(const Property& property, NodeId node, const std::string& path, const char* fault);
+
+    ScenarioCluster& cluster_;
+    World& world_;
+    const PromiseModel& model_;
+    Reporter report_;
+    std::map<NodeId, std::map<FaultId, Case>> cases_;
+};
+
+}  // namespace glasslog::sim

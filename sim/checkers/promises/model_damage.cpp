@@ -1,0 +1,108 @@
+// Follows the damage of files until it is repaired; a part of PromiseModel.
+//
+// Damage excuses little. A replica may lack the records of a damaged segment until it has them
+// again, and a log may stay unavailable if no other copy has them. No other file excuses anything.
+
+#include "core/storage/integrity/checked_copy.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
+#include "sim/properties/server_files.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+// A process goes on appending to an active segment that is lost or too short.
+WoundedRange range_of(DiskImage& disk, const Wound& wound) {
+    const std::size_t slash = wound.path.rfind('/');
+    const auto name = storage::parse_segment_file_name(wound.path.substr(slash + 1));
+    if (!name) return {};
+    const WithoutWounds sound(disk);
+    FileSegment segment{wound.path.substr(0, slash), name->base, ""};
+    read_batches(disk, segment);
+    WoundedRange range{name->base};
+    for (const FileBatch& batch : segment.batches) {
+        if (batch.position <= wound.begin) range.from = batch.facts.base_offset;
+        if (batch.position < wound.end) range.to = batch.facts.last_offset + 1;
+    }
+    if (wound.sort != Wound::Sort::changed &&
+        kind_of_file(disk, wound.path)->age != SegmentAge::sealed)
+        range.to = Offset(INT64_MAX);
+    return range;
+}
+
+}  // namespace
+
+bool PromiseModel::is_rotten(NodeId machine) const {
+    const DiskImage& disk = cluster_.world().disk(machine);
+    const auto is_damaged = [&disk](const std::string& path) {
+        return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+            return wound.path == path && disk.is_open(wound);
+        });
+    };
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return disk.is_open(wound) && is_damaged(wound.path + std::string(storage::copy_suffix));
+    });
+}
+
+bool PromiseModel::is_last_copy(NodeId machine, const std::string& path) const {
+    const auto name = partition_in_path(path);
+    const auto partition = name ? partitions_.find(*name) : partitions_.end();
+    if (is_rotten(machine)) return true;
+    return partition != partitions_.end() && partition->second.fate.outage.has_value();
+}
+
+// No event says that a file has been replaced, so each event of a damaged machine comes here.
+void PromiseModel::see_wounds(NodeId node) {
+    if (node == no_node) return;
+    DiskImage& disk = cluster_.world().disk(node);
+    if (disk.wounds().empty() && !open_wounds_.contains(node)) return;
+    std::set<FaultId> open;
+    for (const Wound& wound : disk.wounds()) {
+        if (disk.is_open(wound)) open.insert(wound.fault);
+    }
+    if (open == open_wounds_[node]) return;
+    const std::set<FaultId> known = std::exchange(open_wounds_[node], open);
+    bool is_quorum_damaged = false;
+    for (const Wound& wound : disk.wounds()) {
+        if (!open.contains(wound.fault)) continue;
+        if (!known.contains(wound.fault)) see_wound(node, wound);
+        is_quorum_damaged |= holds_records(disk, wound.path) &&
+                             partition_in_path(wound.path)->topic == metadata::metadata_topic;
+    }
+    quorum_of(node).set_damaged(node, is_quorum_damaged);
+    promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
+    for (auto& [name, partition] : partitions_) {
+        const auto replica = partition.replicas.find(node);
+        if (replica != partition.replicas.end())
+            std::erase_if(replica->second.wounds,
+                          [&](const auto& entry) { return !open.contains(entry.first); });
+        update_outage(partition);
+    }
+}
+
+void PromiseModel::see_wound(NodeId node, const Wound& wound) {
+    DiskImage& disk = cluster_.world().disk(node);
+    const auto name = partition_in_path(wound.path);
+    TrackedPartition* const partition = name ? partition_of(name->topic, name->partition) : nullptr;
+    if (partition == nullptr || !partition->replicas.contains(node)) return;
+    TrackedReplica& replica = partition->replicas.at(node);
+    const FileKind* const kind = kind_of_file(disk, wound.path);
+    if (kind == nullptr || kind->use == FileUse::evidence) TrackedPartition::lose_claims(replica);
+    if (!holds_records(disk, wound.path)) return;
+    replica.wounds[wound.fault] = kind == nullptr ? WoundedRange() : range_of(disk, wound);
+    partition->damage(replica, LossReason::bit_rot);
+}
+
+// From now on, a power loss is all that the replica can blame a loss on.
+void PromiseModel::see_repair(NodeId node, const std::string& path) {
+    const auto name = partition_in_path(path);
+    if (!name || !find(node, name->topic, name->partition)) return;
+    TrackedReplica& replica = partitions_.at(*name).replicas.at(node);
+    if (replica.damage == LossReason::bit_rot && replica.wounds.empty() && !replica.shortage &&
+        !replica.has_lost_claims)
+        replica.damage.reset();
+}
+
+}  // namespace glasslog::sim
