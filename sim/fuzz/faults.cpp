@@ -110,7 +110,7 @@ bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::stri
     // Without TLS, an attacker can change any record.
     if (kind.sort == FaultSort::meddler)
         return scenario.security.has_tls && scenario.security.plaintext.empty();
-    if (kind.is_damage()) return false;
+    if (kind.is_damage()) return false;                          // see disasters.cpp
     if (kind.operation == FaultOperation::backup) return false;  // see add_backups()
     if (kind.operation == FaultOperation::change_acl) return are_loads;
     if (needs_directories(kind)) return targets == "brokers" && scenario.directories > 1;

@@ -10,6 +10,7 @@
 #include "core/trace/kinds/zookeeper.hpp"
 #include "sim/fuzz/plan.hpp"
 #include "sim/fuzz/setting_rules.hpp"
+#include "sim/fuzz/settings.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/workloads/strays/drift_program.hpp"
@@ -153,6 +154,14 @@ constexpr FeatureKind feature_table[]{
     {.feature = Feature::storms,
      .name = "storms",
      .about = "several servers were down after crashes, at the same time"},
+    {.feature = Feature::damage,
+     .name = "damage",
+     .about = "a server has reported a damaged file",
+     .percent = 25},
+    {.feature = Feature::durable_acks,
+     .name = "durable-acks",
+     .about = "a server has lost power while acknowledgements were durable",
+     .percent = 15},
     {.feature = Feature::quiet,
      .name = "quiet",
      .about = "a minute has passed in which no record was produced",
@@ -262,6 +271,7 @@ private:
     void see_node(const trace::Event& event) {
         namespace kinds = trace::kinds;
         note_any<kinds::LoggedIn>(Feature::security, event);
+        note_any<kinds::DamageFound>(Feature::damage, event);
         if (const auto start = trace::decode<kinds::NodeStarted>(event)) {
             if (!trace::is_server(start->role) || start->name.ends_with(copy_suffix)) return;
             const bool is_broker = std::ranges::count(scenario_.brokers, start->name) > 0;
@@ -275,6 +285,9 @@ private:
         note_any<kinds::NodeRemoved>(Feature::broker_changes, event);
         if (event.kind.value() == kinds::NodeCrashed::kind.number) crashed_.insert(event.node);
         note(Feature::storms, crashed_.size() > 1);
+        const auto crash = trace::decode<kinds::NodeCrashed>(event);
+        if (crash && crash->how == trace::CrashSort::power)
+            note(Feature::durable_acks, has_durable_acks(scenario_));
     }
 
     void see_application(const trace::Event& event) {

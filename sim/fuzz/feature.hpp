@@ -44,6 +44,8 @@ enum class Feature : std::uint8_t {
     old_clients,
     rare_paths,
     storms,
+    damage,
+    durable_acks,
     quiet,
 };
 

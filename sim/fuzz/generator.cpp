@@ -28,7 +28,8 @@ constexpr GeneratorStage work_stages[]{{"topics", draw_topics},
                                        {"loads", draw_loads},
                                        {"security", draw_security},
                                        {"steps", draw_steps},
-                                       {"faults", draw_faults}};
+                                       {"faults", draw_faults},
+                                       {"disasters", draw_disasters}};
 
 // A single voter leads at once. Several wait for an election timeout, and the brokers need a retry
 // to find the winner. Faults in that time often keep the topics from ever being created, and then

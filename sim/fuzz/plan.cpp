@@ -27,6 +27,8 @@ constexpr std::pair<Feature, Feature> companions[]{
     {Feature::consumer_groups, Feature::classic_groups},
     {Feature::share_groups, Feature::deleted_records},
     {Feature::deleted_records, Feature::transactions},
+    {Feature::damage, Feature::snapshots},
+    {Feature::durable_acks, Feature::transactions},
     {Feature::voters, Feature::snapshots}};
 
 // Most scenarios have few features, which then work hard, and some have many (Groce and others,
@@ -60,6 +62,7 @@ void choose_use_of_ensemble(std::optional<Feature> focus, Dice& dice, Plan& plan
                             Feature::snapshots,
                             Feature::rare_paths,
                             Feature::storms,
+                            Feature::damage,
                             Feature::quiet};
     std::erase_if(plan.features, [&](Feature feature) { return !possible.contains(feature); });
 }

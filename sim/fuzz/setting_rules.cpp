@@ -98,6 +98,9 @@ constexpr SpecialSetting special_settings[]{
     {settings::log_cleaner_io_buffer_size.key, in_range(1, 16'384)},
     {settings::log_cleaner_io_buffer_load_factor.key, among({"0.4", "0.9", "0.99"})},
     {settings::log_cleaner_io_max_bytes_per_second.key, any_rate},
+    {settings::glasslog_durable_acks.key, {Scale::own_stage}},
+    {settings::scrub_bytes_per_second.key, in_range(0, 64 << 20)},
+    {settings::scrub_interval.key, {Scale::timeout}},
     {settings::replica_lag_time_max.key, {Scale::timeout}},
     {settings::leader_imbalance_check_interval_seconds.key, in_range(1, 8)},
     {settings::replica_selector_class.key,
@@ -210,6 +213,7 @@ constexpr UsualSetting usual_settings[]{
     {settings::metadata_max_idle_interval.key},
     {settings::replica_high_watermark_checkpoint_interval.key},
     {settings::log_flush_offset_checkpoint_interval.key},
+    {settings::scrub_interval.key, Feature::damage, 60},
     {settings::log_cleaner_backoff_ms.key, Feature::compaction},
     {settings::segment_ms.synonyms[0], Feature::compaction},  // for the internal topics
     {settings::min_cleanable_dirty_ratio.synonyms[0], Feature::compaction},

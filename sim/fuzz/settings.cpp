@@ -188,6 +188,11 @@ void draw_further_settings(const Plan& plan, Dice& dice, const Scenario& setup, 
 
 }  // namespace
 
+bool has_durable_acks(const Scenario& scenario) {
+    const Settings::value_type wanted{settings::glasslog_durable_acks.key, "true"};
+    return std::ranges::count(scenario.broker_configs, wanted) > 0;
+}
+
 void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
     const std::size_t share = draw_share_of_settings(dice);
     if (!scenario.ensemble.empty()) draw_ensemble_settings(plan, share, dice, scenario);
@@ -195,6 +200,7 @@ void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
     Settings& configs = scenario.broker_configs;
     if (plan.has(Feature::tiers))
         put(configs, settings::remote_log_storage_system_enable.key, "true");
+    if (plan.has(Feature::durable_acks)) put(configs, settings::glasslog_durable_acks.key, "true");
     for (const config::Definition* const setting :
          drawable_settings(config::Resource::broker, plan)) {
         // Without these two, the generated members would be refused, and brokers would give up.

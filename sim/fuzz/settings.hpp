@@ -14,4 +14,7 @@ SetBrokerStep draw_broker_change(const Plan& plan, Dice& dice, const Scenario& s
 // Returns a setting of a group as key=value. The controller may refuse it.
 std::string draw_group_setting(const Plan& plan, Dice& dice);
 
+// True if the brokers begin with glasslog.durable.acks.
+bool has_durable_acks(const Scenario& scenario);
+
 }  // namespace glasslog::sim::fuzz

@@ -117,8 +117,7 @@ TEST(GeneratorTest, DrawsEverySettingOrSaysWhyNot) {
 TEST(GeneratorTest, DrawsEveryFaultOrSaysWhyNot) {
     const std::map<std::string_view, std::string_view> reasons{
         {"resume", "every pause ends by itself"},
-        {"renew-certificate", "the end of expire-certificate does the same"},
-        {"bit-rot", "the model of promises does not know which records a flipped bit destroys"}};
+        {"renew-certificate", "the end of expire-certificate does the same"}};
     std::set<const FaultKind*> drawn;
     for (const Scenario& scenario : sample()) {
         for (const Chaos& line : scenario.chaos) {
