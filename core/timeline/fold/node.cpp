@@ -80,6 +80,16 @@ void disk_state(const Step& step, const kinds::DiskState& k) {
     step.node().disk_state = k.state;
 }
 
+constexpr const char* damaged_disk = tr_later("damaged");
+
+void damage_found(const Step& step, const kinds::DamageFound& /*k*/) {
+    step.node().disk_state = damaged_disk;
+}
+
+void damage_repaired(const Step& step, const kinds::DamageRepaired& /*k*/) {
+    if (step.node().disk_state == damaged_disk) step.node().disk_state = kinds::DiskState::healthy;
+}
+
 void metadata_committed(const Step& step, const kinds::MetadataCommitted& k) {
     step.node().metadata_offset = k.offset.value();
 }
@@ -98,6 +108,8 @@ std::span<const Rule> node_rules() {
                                       rule<node_paused>,
                                       rule<node_resumed>,
                                       rule<disk_state>,
+                                      rule<damage_found>,
+                                      rule<damage_repaired>,
                                       rule<metadata_committed>,
                                       rule<broker_fenced>};
     return rules;

@@ -7,6 +7,7 @@
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "sim/checkers/conditions/condition_table.hpp"
+#include "sim/properties/server_files.hpp"
 
 #include <fmt/format.h>
 
@@ -93,7 +94,7 @@ bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
     const bool is_of_group = shares_.see(node, kind) || groups_.see(node, kind);
     const bool is_of_ensemble = ensemble_.see(node, kind);
     return see_server(node, kind) || see_transactions(node, kind) || see_tiers(node, kind) ||
-           is_of_group || is_of_ensemble;
+           see_damage(kind) || is_of_group || is_of_ensemble;
 }
 
 bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
@@ -171,6 +172,15 @@ bool ConditionEvaluator::see_transactions(NodeId node, const trace::AnyKind& kin
         [&](const kinds::LastStableOffsetMoved& e) {
             partitions_[partition_text(e)].replicas[node].held_at = e.is_held ? e.to.value() : -1;
         });
+}
+
+bool ConditionEvaluator::see_damage(const trace::AnyKind& kind) {
+    const auto count = [this](const std::string& path, std::int64_t ReplicatedPartition::* sum) {
+        if (const auto name = partition_in_path(path)) ++(partitions_[name->text()].*sum);
+    };
+    return kind.match(
+        [&](const kinds::DamageFound& e) { count(e.path, &ReplicatedPartition::damage_reports); },
+        [&](const kinds::DamageRepaired& e) { count(e.path, &ReplicatedPartition::repairs); });
 }
 
 bool ConditionEvaluator::see_tiers(NodeId node, const trace::AnyKind& kind) {

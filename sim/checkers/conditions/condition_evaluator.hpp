@@ -50,6 +50,8 @@ struct ReplicatedPartition {
     std::int64_t copied_end = 0;  // the end of the last segment in the store
     std::int64_t remote_reads = 0;
     std::int64_t starts_from_store = 0;
+    std::int64_t damage_reports = 0;
+    std::int64_t repairs = 0;
 
     void see_leader(const trace::kinds::LeaderChanged& change);
 };
@@ -145,6 +147,7 @@ public:
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
     bool see_transactions(NodeId node, const trace::AnyKind& kind);
+    bool see_damage(const trace::AnyKind& kind);
     bool see_tiers(NodeId node, const trace::AnyKind& kind);
     bool holds_for_set(const Comparison& comparison,
                        const std::map<std::string, std::int64_t>& bound) const;

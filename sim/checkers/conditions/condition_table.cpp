@@ -200,6 +200,14 @@ constexpr ConditionRow rows[]{
     {{"cut-bytes", Subject::partition},
      "The bytes that these recoveries have truncated.",
      [](Asked c) -> Answer { return leader_log(c).cut_bytes; }},
+    {{"damaged", Subject::partition},
+     "How often a replica has reported a damaged file.",
+     [](Asked c) -> Answer {
+         return entry_or_initial(c.run.partitions(), c.argument).damage_reports;
+     }},
+    {{"repaired", Subject::partition},
+     "How often a replica has repaired a file.",
+     [](Asked c) -> Answer { return entry_or_initial(c.run.partitions(), c.argument).repairs; }},
     {{"compactions", Subject::partition},
      "The cleaned segments that have replaced others on the leader.",
      [](Asked c) -> Answer { return leader_log(c).compactions; }},

@@ -183,9 +183,12 @@ void DiskDrive::heal(ActiveFault& fault) {
     if (!held_.empty()) {
         engine_.plan(engine_.now(), lane_, Owner{}, [this] { run_held(); });
     }
+    const bool is_healthy = std::ranges::all_of(faults_, [](const ActiveFault* other) {
+        return kind_of(other->fault).is_damage();
+    });
     engine_.emit(
         node_,
-        trace::kinds::DiskState{faults_.empty() ? trace::kinds::DiskState::healthy : "failing"});
+        trace::kinds::DiskState{is_healthy ? trace::kinds::DiskState::healthy : "failing"});
 }
 
 }  // namespace glasslog::sim
