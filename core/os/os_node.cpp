@@ -13,6 +13,7 @@
 #include "core/os/trace/null_trace.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <malloc.h>
 #include <sys/resource.h>
 #include <thread>
@@ -87,6 +88,8 @@ struct OsNode::Parts {
     OsClock clock;
     ListeningSockets listening;
     WorkerPool workers;
+    std::deque<WorkerPool> directory_workers;
+    std::deque<DiskLane> lanes;
     std::vector<Reactor> reactors;
     std::unique_ptr<TerminationHandler> termination;
 };
@@ -96,6 +99,14 @@ OsNode::OsNode(OsNodeConfig config) : parts_(std::make_unique<Parts>(std::move(c
     Parts& parts = *parts_;
     CHECK(parts.config.reactors > 0);
     const auto count = static_cast<std::size_t>(parts.config.reactors);
+    std::vector<DiskLane*> lanes;
+    for (const std::string& path : parts.config.log_directories) {
+        const bool is_full_path = parts.config.root.empty() || path.starts_with('/');
+        WorkerPool& workers = parts.directory_workers.emplace_back(parts.config.directory_threads);
+        lanes.push_back(
+            &parts.lanes.emplace_back(is_full_path ? path : parts.config.root + "/" + path,
+                                      workers));
+    }
     std::vector<OsExecutor*> executors;
     for (std::size_t i = 0; i < count; ++i) {
         const ReactorId id(static_cast<std::int32_t>(i));
@@ -123,7 +134,8 @@ OsNode::OsNode(OsNodeConfig config) : parts_(std::make_unique<Parts>(std::move(c
             *reactor.executor,
             parts.workers,
             OsDisk::Options{.root = parts.config.root,
-                            .descriptors_max = descriptors_for(parts.config)});
+                            .descriptors_max = descriptors_for(parts.config),
+                            .lanes = lanes});
     }
 }
 
@@ -131,6 +143,8 @@ OsNode::~OsNode() {
     Parts& parts = *parts_;
     parts.termination.reset();
     parts.workers.stop();
+    for (WorkerPool& workers : parts.directory_workers)
+        workers.stop();
     // Waiting tasks may own files, timers and messages to other reactors: they are destroyed first,
     // while all that they refer to exists.
     for (Parts::Reactor& reactor : parts.reactors)

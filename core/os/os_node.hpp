@@ -37,6 +37,10 @@ struct OsNodeConfig {
     std::int32_t reactors = 1;
     std::int32_t worker_threads = 2;
 
+    // Each of these directories gets its own queues, and this number of further threads.
+    std::vector<std::string> log_directories = {};
+    std::int32_t directory_threads = 2;
+
     // Directory of relative paths in Disk; empty: the working directory.
     std::string root;
 

@@ -24,8 +24,10 @@
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 
+#include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -81,6 +83,21 @@ public:
     virtual ~DirectoryLock() = default;
 };
 
+// A disk that hangs can still do some kinds of work: it reads from the page cache, or writes to it.
+enum class DiskWork : std::uint8_t { write, sync, name_change, read };
+
+// Counts the operations that a process has requested, and those that are over, by DiskWork.
+struct DiskProgress {
+    struct Count {
+        std::uint64_t begun = 0;
+        std::uint64_t ended = 0;
+    };
+
+    std::array<Count, 4> counts;
+
+    Count& of(DiskWork work) { return counts[static_cast<std::size_t>(work)]; }
+};
+
 class Disk {
 public:
     virtual ~Disk() = default;
@@ -118,6 +135,13 @@ public:
     };
 
     virtual void space(const std::string& path, IoDone<Space> done) = 0;
+
+    // The next two functions answer from memory, for all reactors, about the log directory that
+    // contains `path`. Directories on one disk may be counted together.
+    virtual DiskProgress progress(const std::string& /*path*/) const { return {}; }
+
+    // Returns what space() has found last, less the bytes of later appends; nothing before that.
+    virtual std::optional<Space> estimate_space(const std::string& /*path*/) const { return {}; }
 };
 
 }  // namespace glasslog::runtime

@@ -17,6 +17,7 @@
 #include "cli/node/broker/trace_output.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "core/broker/broker.hpp"
+#include "core/broker/config/node_options.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/topics.hpp"
@@ -171,8 +172,9 @@ os::OsNodeConfig node_config(const broker::Config& config,
     const auto count = static_cast<std::int32_t>(config.reactor_count);
     return {.node = config.node_id,
             .reactors = count,
+            .log_directories = broker::log_directories(config),
             // Syncs that run at the same time share one commit of the file system.
-            .worker_threads = 8,
+            .directory_threads = 8,
             .make_trace = [&, count](ReactorId reactor, const runtime::Clock& clock) {
                 auto made = std::make_unique<BrokerTrace>(
                     clock,

@@ -59,7 +59,10 @@ Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std
 
         if (::fstatat(::dirfd(directory.get()), entry->d_name, &status, 0) != 0) {
             if (errno == ENOENT) continue;  // removed since readdir()
-            return Unexpected{io_error(errno, path + "/" + entry_name, "read the attributes")};
+            // The error of a folder belongs to those who use it, and hides none of its neighbours.
+            if (entry->d_type != DT_DIR)
+                return Unexpected{io_error(errno, path + "/" + entry_name, "read the attributes")};
+            status.st_mode = S_IFDIR;
         }
         const bool is_directory = S_ISDIR(status.st_mode);
         const auto size = is_directory ? 0 : static_cast<std::uint64_t>(status.st_size);

@@ -1,5 +1,6 @@
 #include "core/os/disk/file_table.hpp"
 
+#include "core/os/disk/disk_lane.hpp"
 #include "core/os/io_error.hpp"
 
 #include <algorithm>
@@ -162,6 +163,9 @@ bool FileTable::close_oldest() {
 
 void FileTable::forget(FileNode& node) {
     if (node.descriptor_ != nullptr) recent_.erase(node.recency_);
+    // Closing a file that was removed frees its blocks, which waits for the disk.
+    if (node.pins_ > 0 && node.descriptor_ != nullptr)
+        node.lane->workers().submit([closed = std::move(node.descriptor_)] {});
     unlist(node);
     nodes_.erase(node.identity_);
 }

@@ -21,6 +21,7 @@
 
 namespace glasslog::os {
 
+class DiskLane;
 class FileTable;
 
 struct FileIdentity {
@@ -45,6 +46,7 @@ public:
     std::uint64_t readable_size = 0;  // after all writes that have completed
     std::uint64_t writing_count = 0;  // requested and not completed
     std::uint64_t write_epoch = 0;    // incremented when the callback of a failed write runs
+    DiskLane* lane = nullptr;         // set when it is opened first
     bool is_poisoned = false;
     bool is_syncing = false;
 

@@ -1,5 +1,7 @@
 #include "core/os/disk/file_write.hpp"
 
+#include "core/os/disk/disk_lane.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -12,6 +14,9 @@ namespace glasslog::os {
 namespace {
 
 constexpr std::size_t pieces_max = 64;  // in one call of pwritev
+
+// A larger append is not repeated when the ballast has been freed, because it could use all of it.
+constexpr std::size_t repeated_bytes_max = 64 << 10;
 
 // Writes the payload at `position`. Returns 0 or errno; after an error a part may be written.
 int write_payload(int fd, const Payload& payload, std::uint64_t position) {
@@ -51,12 +56,19 @@ void FileWrite::execute() {
         if (failure != 0) writer = {writer.file_end, failure, epoch};
     }
     file_end = writer.file_end;
+    if (kind == Kind::sync) return;
+    node->lane->end_append(payload.size());
+    node->lane->end(runtime::DiskWork::write);
 }
 
 int FileWrite::append() {
     std::uint64_t& end = node->writer.file_end;
     const int fd = descriptor->get();
-    const int error = write_payload(fd, payload, end);
+    int error = write_payload(fd, payload, end);
+    if (is_out_of_space(error)) {
+        node->lane->free_ballast();
+        if (payload.size() <= repeated_bytes_max) error = write_payload(fd, payload, end);
+    }
     if (error == 0) {
         end += payload.size();
         return 0;

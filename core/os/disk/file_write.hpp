@@ -20,7 +20,7 @@ struct FileWrite {
     };
 
     Kind kind = Kind::append;
-    std::shared_ptr<FileNode> node;  // execute() only uses `writer`
+    std::shared_ptr<FileNode> node;  // execute() only uses `writer` and `lane`
     std::shared_ptr<Descriptor> descriptor;
     Payload payload;         // what an append writes
     std::uint64_t size = 0;  // the size of the file after a truncation
@@ -32,7 +32,7 @@ struct FileWrite {
     int failure = 0;             // errno
     std::uint64_t file_end = 0;  // afterwards
 
-    // Any thread may call this, but only one at a time for each reactor. What an append has written
+    // Any thread may call this, but only one at a time for each file. What an append has written
     // before it failed is removed. Writes of the same epoch then fail, too: otherwise a file could
     // contain an append without the one before.
     void execute();

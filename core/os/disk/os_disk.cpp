@@ -3,7 +3,6 @@
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/disk/os_file.hpp"
 #include "core/os/io_error.hpp"
-#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -13,15 +12,13 @@
 
 namespace glasslog::os {
 
+using runtime::DiskWork;
 using runtime::IoDone;
 
 namespace {
 
 // Rounds of writes and their callbacks before the sockets are polled again.
 constexpr int write_rounds_max = 4;
-
-// A shorter stall is not logged.
-constexpr Duration stall_report_after = Duration::seconds(5);
 
 int flags_of(runtime::OpenMode mode) {
     switch (mode) {
@@ -56,6 +53,20 @@ Expected<Descriptor, IoError> open_file(const std::string& path, runtime::OpenMo
     return opened;
 }
 
+// A new name can need a block of the disk.
+template <typename Attempt>
+auto using_ballast(DiskLane& lane, Attempt attempt) {
+    auto first = attempt();
+    if (first || !is_out_of_space(first.error().errno_value)) return first;
+    lane.free_ballast();
+    return attempt();
+}
+
+Expected<void, IoError> rename_path(const std::string& source, const std::string& target) {
+    if (::rename(source.c_str(), target.c_str()) == 0) return {};
+    return Unexpected{io_error(errno, source, "rename to " + target)};
+}
+
 }  // namespace
 
 IoError poisoned_error(const FileNode& node) {
@@ -66,16 +77,13 @@ IoError poisoned_error(const FileNode& node) {
 
 OsDisk::OsDisk(OsExecutor& executor, WorkerPool& workers, Options options)
     : executor_(executor),
-      workers_(workers),
+      other_paths_({}, workers),
       options_(std::move(options)),
       files_(options_.descriptors_max),
-      writes_([this](WriteQueue::Writes writes) {
-          executor_.post_from_outside([this, writes = std::move(writes)]() mutable {
-              complete(writes);
-              writes_.received();
-              if (writes_.stalled_path().empty()) end_stall();
-          });
-      }) {
+      writes_([this](WriteQueue::Writes writes) { send_back(std::move(writes)); }) {
+    queues_.push_back({other_paths_});
+    for (DiskLane* const lane : options_.lanes)
+        queues_.push_back({*lane});
     executor_.set_between_tasks(this);
 }
 
@@ -88,13 +96,17 @@ void OsDisk::open(const std::string& path,
                   IoDone<std::unique_ptr<runtime::File>> done) {
     const std::string full = absolute(path);
     const Access access = mode == runtime::OpenMode::read ? Access::reading : Access::appending;
+    const bool creates = access == Access::appending && mode != runtime::OpenMode::append;
+    DiskLane& lane = lane_of(full);
     run_opening_job<Descriptor>(
-        [full, mode] { return open_file(full, mode); },
-        [this, path, full, access, done = std::move(done)](
+        {lane, creates ? DiskWork::name_change : DiskWork::read},
+        [&lane, full, mode] { return using_ballast(lane, [&] { return open_file(full, mode); }); },
+        [this, &lane, path, full, access, done = std::move(done)](
             Expected<Descriptor, IoError> opened) mutable {
             if (!opened) return done(Unexpected{std::move(opened.error())});
             auto node = files_.adopt(full, *std::move(opened), access);
             if (!node) return done(Unexpected{std::move(node.error())});
+            if ((*node)->lane == nullptr) (*node)->lane = &lane;
             done(std::unique_ptr<runtime::File>(
                 std::make_unique<OsFile>(*this, *std::move(node), path, access)));
         });
@@ -103,10 +115,11 @@ void OsDisk::open(const std::string& path,
 void OsDisk::rename(const std::string& from, const std::string& to, IoDone<void> done) {
     const std::string source = absolute(from);
     const std::string target = absolute(to);
+    DiskLane& lane = lane_of(source);
     run_job<Expected<void, IoError>>(
-        [source, target]() -> Expected<void, IoError> {
-            if (::rename(source.c_str(), target.c_str()) == 0) return {};
-            return Unexpected{io_error(errno, source, "rename to " + target)};
+        {lane, DiskWork::name_change},
+        [&lane, source, target] {
+            return using_ballast(lane, [&] { return rename_path(source, target); });
         },
         [this,
          source,
@@ -121,6 +134,7 @@ void OsDisk::rename(const std::string& from, const std::string& to, IoDone<void>
 void OsDisk::remove(const std::string& path, IoDone<void> done) {
     const std::string full = absolute(path);
     run_job<Expected<void, IoError>>(
+        {lane_of(full), DiskWork::name_change},
         [full]() -> Expected<void, IoError> {
             if (::remove(full.c_str()) == 0) return {};
             return Unexpected{io_error(errno, full, "remove")};
@@ -133,97 +147,165 @@ void OsDisk::remove(const std::string& path, IoDone<void> done) {
 }
 
 void OsDisk::make_directory(const std::string& path, IoDone<void> done) {
+    const std::string full = absolute(path);
+    DiskLane& lane = lane_of(full);
     run_job<Expected<void, IoError>>(
-        [full = absolute(path)] { return make_private_directory(full); },
+        {lane, DiskWork::name_change},
+        [&lane, full] { return using_ballast(lane, [&] { return make_private_directory(full); }); },
         std::move(done));
 }
 
 void OsDisk::sync_directory(const std::string& path, IoDone<void> done) {
-    run_opening_job<void>([full = absolute(path)] { return sync_directory_at(full); },
-                          std::move(done));
+    const std::string full = absolute(path);
+    run_opening_job<void>(
+        {lane_of(full), DiskWork::sync},
+        [full] { return sync_directory_at(full); },
+        std::move(done));
 }
 
 void OsDisk::sync_tree(const std::string& path, IoDone<void> done) {
-    run_opening_job<void>([full = absolute(path)] { return sync_file_system_of(full); },
-                          std::move(done));
+    const std::string full = absolute(path);
+    run_opening_job<void>(
+        {lane_of(full), DiskWork::sync},
+        [full] { return sync_file_system_of(full); },
+        std::move(done));
 }
 
 void OsDisk::list(const std::string& path, IoDone<std::vector<runtime::DirectoryEntry>> done) {
+    const std::string full = absolute(path);
     run_opening_job<std::vector<runtime::DirectoryEntry>>(
-        [full = absolute(path)] { return list_directory(full); },
+        {lane_of(full), DiskWork::read},
+        [full] { return list_directory(full); },
         std::move(done));
 }
 
 void OsDisk::modified_at(const std::string& path, IoDone<WallTime> done) {
+    const std::string full = absolute(path);
     run_job<Expected<WallTime, IoError>>(
-        [full = absolute(path)] { return modification_time(full); },
+        {lane_of(full), DiskWork::read},
+        [full] { return modification_time(full); },
         std::move(done));
 }
 
 void OsDisk::lock(const std::string& path, IoDone<std::unique_ptr<runtime::DirectoryLock>> done) {
+    const std::string full = absolute(path);
     run_opening_job<std::unique_ptr<runtime::DirectoryLock>>(
-        [full = absolute(path)] { return lock_file(full); },
+        {lane_of(full), DiskWork::name_change},
+        [full] { return lock_file(full); },
         std::move(done));
 }
 
+// A file system answers this from memory, so it is not counted as progress of the disk.
 void OsDisk::space(const std::string& path, IoDone<Space> done) {
-    run_job<Expected<Space, IoError>>([full = absolute(path)] { return free_space(full); },
-                                      std::move(done));
+    const std::string full = absolute(path);
+    DiskLane& lane = lane_of(full);
+    lane.workers().submit([&reactor = executor_,
+                           &lane,
+                           full,
+                           cause = executor_.cause(),
+                           done = std::move(done)]() mutable {
+        auto found = full == lane.directory() ? lane.measure() : free_space(full);
+        reactor.post_from_outside([found = std::move(found),
+                                   done = std::move(done)]() mutable { done(std::move(found)); },
+                                  cause);
+    });
+}
+
+runtime::DiskProgress OsDisk::progress(const std::string& path) const {
+    return lane_of(absolute(path)).progress();
+}
+
+std::optional<runtime::Disk::Space> OsDisk::estimate_space(const std::string& path) const {
+    return (options_.root.empty() ? lane_of(path) : lane_of(absolute(path))).estimate_space();
 }
 
 // --- turns
 
-void OsDisk::take_turn(UniqueFunction<void()> begin) {
-    if (has_free_turn()) {
-        ++turn_count_;
+void OsDisk::take_turn(Queue& queue, UniqueFunction<void()> begin) {
+    if (has_free_turn(queue)) {
+        ++queue.turn_count;
         return begin();
     }
-    waiting_turns_.push([this, cause = executor_.cause(), begin = std::move(begin)]() mutable {
+    queue.waiting_turns.push([this, cause = executor_.cause(), begin = std::move(begin)]() mutable {
         executor_.run_under(cause, begin);
     });
 }
 
-void OsDisk::end_turn() {
-    --turn_count_;
-    if (has_free_turn() && !waiting_turns_.empty()) {
-        ++turn_count_;
-        waiting_turns_.pop()();
+void OsDisk::end_turn(Queue& queue) {
+    --queue.turn_count;
+    if (has_free_turn(queue) && !queue.waiting_turns.empty()) {
+        ++queue.turn_count;
+        queue.waiting_turns.pop()();
     }
-    if (turn_count_ == 0) is_short_of_descriptors_ = false;
+    if (queue.turn_count == 0) queue.is_short_of_descriptors = false;
 }
 
-bool OsDisk::has_free_turn() const {
-    const std::size_t usual = std::max<std::size_t>(options_.descriptors_max / 8, 4);
-    return turn_count_ < (is_short_of_descriptors_ ? 1 : usual);
+bool OsDisk::has_free_turn(const Queue& queue) const {
+    const std::size_t lane_count = std::max<std::size_t>(options_.lanes.size(), 1);
+    const std::size_t usual = std::max<std::size_t>(options_.descriptors_max / 8 / lane_count, 4);
+    return queue.turn_count < (queue.is_short_of_descriptors ? 1 : usual);
 }
 
-bool OsDisk::make_room(bool was_alone) {
-    is_short_of_descriptors_ = true;
+bool OsDisk::make_room(Queue& queue, bool was_alone) {
+    queue.is_short_of_descriptors = true;
     return files_.release_some() || !was_alone;
 }
 
 // --- writes
 
 void OsDisk::write(FileWrite write) {
+    DiskLane& lane = *write.node->lane;
     ++write.node->writing_count;
-    writes_.add(std::move(write));
+    if (write.kind != FileWrite::Kind::sync) {
+        lane.begin(DiskWork::write);
+        lane.begin_append(write.payload.size());
+    }
+    queue_of(lane).added.push_back(std::move(write));
+}
+
+// The queues take turns, so that a busy directory cannot hold back the writes of another.
+OsDisk::Queue* OsDisk::next_to_write() {
+    for (std::size_t tried = 0; tried < queues_.size(); ++tried) {
+        Queue& queue = queues_[++last_queue_ % queues_.size()];
+        if (!queue.added.empty() && !queue.is_writing) return &queue;
+    }
+    return nullptr;
 }
 
 BetweenTasks::Outcome OsDisk::run_between_tasks() {
     for (int round = 0; round < write_rounds_max; ++round) {
-        if (!writes_.has_added()) return round == 0 ? Outcome::idle : Outcome::has_worked;
-        switch (writes_.execute()) {
-            case WriteQueue::Outcome::executed:
-                executor_.handle([this] { complete(writes_.executed()); });
-                break;
-            case WriteQueue::Outcome::queued:
-                return Outcome::has_worked;
-            case WriteQueue::Outcome::lost_reactor:
-                return Outcome::lost_reactor;
+        Queue* const queue = next_to_write();
+        if (queue == nullptr) return round == 0 ? Outcome::idle : Outcome::has_worked;
+        queue->is_writing = true;
+        if (writes_.is_blocked()) {
+            write_in_worker(*queue);
+            continue;
         }
+        if (!writes_.execute(queue->added)) return Outcome::lost_reactor;
+        queue->is_writing = false;
+        executor_.handle([this] { complete(writes_.executed()); });
     }
-    if (writes_.has_added()) executor_.wake_between_tasks();
+    const auto is_due = [](const Queue& one) { return !one.added.empty() && !one.is_writing; };
+    if (std::ranges::any_of(queues_, is_due)) executor_.wake_between_tasks();
     return Outcome::has_worked;
+}
+
+void OsDisk::write_in_worker(Queue& queue) {
+    queue.lane.workers().submit_first([this, writes = std::exchange(queue.added, {})]() mutable {
+        for (FileWrite& write : writes)
+            write.execute();
+        send_back(std::move(writes));
+    });
+}
+
+// Called by another thread. A slow directory stays with its workers until no write waits.
+void OsDisk::send_back(WriteQueue::Writes writes) {
+    executor_.post_from_outside([this, writes = std::move(writes)]() mutable {
+        Queue& queue = queue_of(*writes.front().node->lane);
+        complete(writes);
+        queue.is_writing = !queue.added.empty();
+        if (queue.is_writing) write_in_worker(queue);
+    });
 }
 
 void OsDisk::complete(WriteQueue::Writes& writes) {
@@ -273,34 +355,9 @@ void OsDisk::fail(FileWrite& write) {
 
 bool OsDisk::watch_writes() {
     if (!writes_.watch()) return false;
-    executor_.post_from_outside([this] { await_stall(executor_.now()); });
+    // Writes for other directories may wait.
+    executor_.post_from_outside([this] { executor_.wake_between_tasks(); });
     return true;
-}
-
-// Logs once that writes are blocked.
-void OsDisk::await_stall(Instant since) {
-    stall_timer_ = executor_.after(stall_report_after, [this, since] {
-        if (writes_.stalled_path().empty()) return;
-        const std::string& path = writes_.stalled_path();
-        trace::log(executor_.trace(),
-                   trace::LogLevel::warning,
-                   "storage",
-                   fmt::format("writes to {} have been waiting for {} s; no records are accepted "
-                               "until the disk continues",
-                               path.substr(0, path.rfind('/')),
-                               (executor_.now() - since).milliseconds() / 1000));
-        stall_reported_ = since;
-    });
-}
-
-void OsDisk::end_stall() {
-    stall_timer_.cancel();
-    if (!stall_reported_) return;
-    const Duration time = executor_.now() - *std::exchange(stall_reported_, std::nullopt);
-    trace::log(executor_.trace(),
-               trace::LogLevel::info,
-               "storage",
-               fmt::format("writes continue after a stall of {} s", time.milliseconds() / 1000));
 }
 
 void OsDisk::sync(const std::shared_ptr<FileNode>& node, Waiting<void> waiting) {
@@ -310,7 +367,7 @@ void OsDisk::sync(const std::shared_ptr<FileNode>& node, Waiting<void> waiting) 
 
 void OsDisk::queue_sync(const std::shared_ptr<FileNode>& node) {
     node->is_syncing = true;
-    take_turn([this, node] { begin_sync(node); });
+    take_turn(queue_of(*node->lane), [this, node] { begin_sync(node); });
 }
 
 void OsDisk::begin_sync(const std::shared_ptr<FileNode>& node) {
@@ -324,13 +381,16 @@ void OsDisk::begin_sync(const std::shared_ptr<FileNode>& node) {
         for (Waiting<void>& waiting : served)
             finish(std::move(waiting), refused);
         node->is_syncing = false;
-        return executor_.post([this] { end_turn(); });
+        return executor_.post([this, &queue = queue_of(*node->lane)] { end_turn(queue); });
     }
-    run_job<int>([descriptor = *std::move(
-                      descriptor)] { return ::fdatasync(descriptor->get()) == 0 ? 0 : errno; },
-                 [this, node, served = std::move(served)](int errno_value) mutable {
-                     end_sync(node, std::move(served), errno_value);
-                 });
+    run_job<int>(
+        {*node->lane, DiskWork::sync},
+        [descriptor = *std::move(descriptor)] {
+            return ::fdatasync(descriptor->get()) == 0 ? 0 : errno;
+        },
+        [this, node, served = std::move(served)](int errno_value) mutable {
+            end_sync(node, std::move(served), errno_value);
+        });
 }
 
 void OsDisk::end_sync(const std::shared_ptr<FileNode>& node,
@@ -345,7 +405,7 @@ void OsDisk::end_sync(const std::shared_ptr<FileNode>& node,
     for (Waiting<void>& waiting : served)
         finish(std::move(waiting), error);
     if (!node->waiting_for_sync.empty()) queue_sync(node);
-    end_turn();
+    end_turn(queue_of(*node->lane));
 }
 
 void OsDisk::finish(Waiting<void> waiting, std::optional<IoError> error) {
@@ -367,6 +427,20 @@ void OsDisk::finish(Waiting<Bytes> waiting, Expected<Bytes, IoError> result) {
 std::string OsDisk::absolute(const std::string& path) const {
     if (options_.root.empty() || path.starts_with('/')) return path;
     return path.empty() ? options_.root : options_.root + "/" + path;
+}
+
+// One log directory can be mounted inside another, so the longest match counts.
+DiskLane& OsDisk::lane_of(const std::string& full) const {
+    DiskLane* best = &queues_.front().lane;
+    for (DiskLane* const lane : options_.lanes) {
+        if (lane->contains(full) && lane->directory().size() > best->directory().size())
+            best = lane;
+    }
+    return *best;
+}
+
+OsDisk::Queue& OsDisk::queue_of(const DiskLane& lane) {
+    return *std::ranges::find(queues_, &lane, [](const Queue& one) { return &one.lane; });
 }
 
 void OsDisk::schedule_finished() {

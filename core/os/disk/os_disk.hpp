@@ -2,9 +2,11 @@
 
 // The files and directories of one reactor. Appends and truncations run after the task that
 // requested them (write_queue.hpp), and reads from the page cache inside the call, with their
-// callbacks in a later task. Syncs, reads from disk and work on directories run in the worker pool.
+// callbacks in a later task. Syncs, reads from disk and work on directories run in worker threads.
+// Each log directory has its own workers and queues, so a disk that hangs delays no other one.
 
 #include "core/os/disk/completion.hpp"
+#include "core/os/disk/disk_lane.hpp"
 #include "core/os/disk/file_table.hpp"
 #include "core/os/disk/worker_pool.hpp"
 #include "core/os/disk/write_queue.hpp"
@@ -14,6 +16,7 @@
 #include "core/runtime/disk.hpp"
 
 #include <cstddef>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,8 +31,16 @@ public:
     struct Options {
         std::string root;  // the base of relative paths; empty: the working directory
         std::size_t descriptors_max = 64;
+        std::vector<DiskLane*> lanes = {};  // their directories begin with `root`
     };
 
+    // Says where a job runs, and how it is counted.
+    struct Work {
+        DiskLane& lane;
+        runtime::DiskWork kind;
+    };
+
+    // `workers` serve the paths that belong to no lane.
     OsDisk(OsExecutor& executor, WorkerPool& workers, Options options);
 
     // Waiting writes are not executed.
@@ -51,6 +62,8 @@ public:
     void lock(const std::string& path,
               runtime::IoDone<std::unique_ptr<runtime::DirectoryLock>> done) override;
     void space(const std::string& path, runtime::IoDone<Space> done) override;
+    runtime::DiskProgress progress(const std::string& path) const override;
+    std::optional<Space> estimate_space(const std::string& path) const override;
 
     // --- for the threads of the reactor
 
@@ -74,13 +87,19 @@ public:
 
     // Runs `job` in a worker thread, then `then` with its result on the reactor.
     template <typename T>
-    void run_job(UniqueFunction<T()> job, UniqueFunction<void(T)> then) {
-        workers_.submit([&reactor = executor_,
-                         cause = executor_.cause(),
-                         job = std::move(job),
-                         then = std::move(then)]() mutable {
+    void run_job(Work work, UniqueFunction<T()> job, UniqueFunction<void(T)> then) {
+        work.lane.begin(work.kind);
+        work.lane.workers().submit([&reactor = executor_,
+                                    work,
+                                    cause = executor_.cause(),
+                                    job = std::move(job),
+                                    then = std::move(then)]() mutable {
+            T outcome = job();
+            work.lane.end(work.kind);
             reactor.post_from_outside(
-                [result = job(), then = std::move(then)]() mutable { then(std::move(result)); },
+                [result = std::move(outcome), then = std::move(then)]() mutable {
+                    then(std::move(result));
+                },
                 cause);
         });
     }
@@ -88,7 +107,9 @@ public:
     // Works like run_job() for a job that opens a file. If no descriptor is left, runs it again
     // after closing some files, or after the other jobs.
     template <typename T>
-    void run_opening_job(UniqueFunction<Expected<T, IoError>()> job, runtime::IoDone<T> then) {
+    void run_opening_job(Work work,
+                         UniqueFunction<Expected<T, IoError>()> job,
+                         runtime::IoDone<T> then) {
         using Result = Expected<T, IoError>;
 
         struct Tried {
@@ -96,24 +117,30 @@ public:
             UniqueFunction<Result()> job;
         };
 
-        take_turn([this, job = std::move(job), then = std::move(then)]() mutable {
+        Queue& queue = queue_of(work.lane);
+        auto begin = [this, work, &queue, job = std::move(job), then = std::move(then)]() mutable {
             run_job<Tried>(
+                work,
                 [job = std::move(job)]() mutable {
                     Result result = job();
                     return Tried{std::move(result), std::move(job)};
                 },
-                [this, was_alone = is_short_of_descriptors_, then = std::move(then)](
-                    Tried tried) mutable {
+                [this,
+                 work,
+                 &queue,
+                 was_alone = queue.is_short_of_descriptors,
+                 then = std::move(then)](Tried tried) mutable {
                     const bool is_limit =
                         !tried.result && is_out_of_descriptors(tried.result.error().errno_value);
-                    if (is_limit && make_room(was_alone)) {
-                        run_opening_job<T>(std::move(tried.job), std::move(then));
+                    if (is_limit && make_room(queue, was_alone)) {
+                        run_opening_job<T>(work, std::move(tried.job), std::move(then));
                     } else {
                         then(std::move(tried.result));
                     }
-                    end_turn();
+                    end_turn(queue);
                 });
-        });
+        };
+        take_turn(queue, std::move(begin));
     }
 
     FileTable& files() { return files_; }
@@ -128,21 +155,34 @@ private:
         Bytes bytes;
     };
 
+    // What this reactor has for one lane. The callers limit their operations in flight.
+    struct Queue {
+        DiskLane& lane;
+        WriteQueue::Writes added = {};
+        bool is_writing = false;  // the added writes must not overtake those before them
+        Fifo<UniqueFunction<void()>> waiting_turns = {};
+        std::size_t turn_count = 0;            // running
+        bool is_short_of_descriptors = false;  // then only one turn runs, until all are over
+    };
+
     std::string absolute(const std::string& path) const;
+    DiskLane& lane_of(const std::string& full) const;
+    Queue& queue_of(const DiskLane& lane);
+    Queue* next_to_write();
+    void write_in_worker(Queue& queue);
+    void send_back(WriteQueue::Writes writes);
     void complete(WriteQueue::Writes& writes);
     void complete(FileWrite& write);
     void fail(FileWrite& write);
-    void await_stall(Instant since);
-    void end_stall();
 
     // Jobs that open or sync a file hold a descriptor that cannot be closed, so only a few run at a
     // time. `begin` starts one, which must call end_turn() at the end of a later task.
-    void take_turn(UniqueFunction<void()> begin);
-    void end_turn();
-    bool has_free_turn() const;
+    void take_turn(Queue& queue, UniqueFunction<void()> begin);
+    void end_turn(Queue& queue);
+    bool has_free_turn(const Queue& queue) const;
 
     // Called after a job got no descriptor. Returns true if another attempt may get one.
-    bool make_room(bool was_alone);
+    bool make_room(Queue& queue, bool was_alone);
 
     // One sync serves all requests for the same file that were made before it starts. A later
     // request needs its own: the running sync may miss its append, which a power failure would then
@@ -157,17 +197,14 @@ private:
     void run_finished();
 
     OsExecutor& executor_;
-    WorkerPool& workers_;
+    DiskLane other_paths_;
     Options options_;
     FileTable files_;
-    Fifo<UniqueFunction<void()>> waiting_turns_;
-    std::size_t turn_count_ = 0;            // running
-    bool is_short_of_descriptors_ = false;  // then only one turn runs, until all are over
+    std::deque<Queue> queues_;  // the first is that of other_paths_
+    std::size_t last_queue_ = 0;
     Fifo<Finished> finished_;
     bool is_finishing_scheduled_ = false;
     WriteQueue writes_;
-    runtime::Timer stall_timer_;
-    std::optional<Instant> stall_reported_;  // when it began, if it was logged
 };
 
 }  // namespace glasslog::os

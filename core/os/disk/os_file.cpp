@@ -71,10 +71,16 @@ void OsFile::sync(runtime::IoDone<void> done) {
 void OsFile::drop_cache(runtime::IoDone<void> done) {
     auto descriptor = disk_.files().descriptor(*node_);
     if (!descriptor) return disk_.finish(waiting(std::move(done)), std::move(descriptor.error()));
-    const int failure = ::posix_fadvise((*descriptor)->get(), 0, 0, POSIX_FADV_DONTNEED);
-    disk_.finish(waiting(std::move(done)),
-                 failure == 0 ? std::nullopt
-                              : std::optional(io_error(failure, node_->path, "drop the cache of")));
+    disk_.run_job<int>(
+        {*node_->lane, runtime::DiskWork::read},
+        [file = *std::move(descriptor)] {
+            return ::posix_fadvise(file->get(), 0, 0, POSIX_FADV_DONTNEED);
+        },
+        [&disk = disk_, path = node_->path, call = waiting(std::move(done))](int failure) mutable {
+            std::optional<IoError> error;
+            if (failure != 0) error = io_error(failure, path, "drop the cache of");
+            disk.finish(std::move(call), std::move(error));
+        });
 }
 
 void OsFile::read_at(std::uint64_t position, std::size_t max, runtime::IoDone<Bytes> done) {
@@ -96,6 +102,7 @@ void OsFile::read_at(std::uint64_t position, std::size_t max, runtime::IoDone<By
     // The data is not in the page cache, or the file system does not support RWF_NOWAIT, so a
     // worker reads the rest.
     disk_.run_job<Expected<Bytes, IoError>>(
+        {*node_->lane, runtime::DiskWork::read},
         [reading = std::move(reading)]() mutable -> Expected<Bytes, IoError> {
             const int failure = reading.continue_read(0);
             if (failure != 0) return Unexpected{io_error(failure, reading.path, "read")};

@@ -20,6 +20,13 @@ void WorkerPool::submit(Job job) {
     changed_.notify_one();
 }
 
+void WorkerPool::submit_first(Job job) {
+    const std::lock_guard guard(mutex_);
+    if (is_stopping_) return;
+    waiting_.push_front(std::move(job));
+    changed_.notify_one();
+}
+
 void WorkerPool::stop() {
     {
         const std::lock_guard guard(mutex_);

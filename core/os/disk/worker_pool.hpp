@@ -29,6 +29,9 @@ public:
     // since reactors limit their operations in flight.
     void submit(Job job);
 
+    // Starts the job before those that wait.
+    void submit_first(Job job);
+
     // Waits for running jobs. Jobs that have not started are destroyed in the calling thread.
     void stop();
 

@@ -42,6 +42,8 @@ void DiskDrive::process_died() {
     for (Held& held : held_)
         engine_.after_event([effect = std::move(held.effect)] {});
     held_.clear();
+    progress_ = {};
+    estimated_full_at_.reset();
     handles_.clear();
     locks_.clear();
     image_.drop_pins();

@@ -58,6 +58,7 @@ public:
             drive_.engine_.now() + time,
             file.lane,
             handle_.owner,
+            runtime::DiskWork::read,
             [&drive = drive_, handle = handle_, position, max, done = std::move(done)]() mutable {
                 const std::string& path = drive.states_.at(handle.inode).path;
                 ActiveFault* const failing = drive.find_failing_read(path);
@@ -86,6 +87,7 @@ public:
         drive_.plan(file.syncs_done_at,
                     file.lane,
                     handle_.owner,
+                    runtime::DiskWork::sync,
                     [&drive = drive_, handle = handle_, upto, done = std::move(done)]() mutable {
                         Expected<void, IoError> result = drive.sync(handle, upto);
                         drive.finish<void>(handle, done, std::move(result));
@@ -98,6 +100,7 @@ public:
         drive_.plan(drive_.engine_.now(),
                     state().lane,
                     handle_.owner,
+                    runtime::DiskWork::read,
                     [&drive = drive_, handle = handle_, done = std::move(done)]() mutable {
                         drive.image_.drop_cache(handle.inode);
                         drive.finish<void>(handle, done, {});
@@ -132,6 +135,7 @@ private:
             drive_.engine_.now(),
             state().lane,
             handle_.owner,
+            runtime::DiskWork::read,
             [&drive = drive_, handle = handle_, path = path_, done = std::move(done)]() mutable {
                 const IoError error{IoCode::failed, path, 9, "the file is open for reading only"};
                 drive.finish<void>(handle, done, Unexpected{error});
@@ -142,11 +146,13 @@ private:
         FileState& file = state();
         const Instant begin = std::max(drive_.engine_.now(), file.writes_done_at);
         file.writes_done_at = begin + drive_.service_time(drive_.config_.append, file.append_key);
+        drive_.requested_bytes_ += pending.payload.size();
         file.pending.push_back(std::move(pending));
         drive_.image_.pin(handle_.inode);
         drive_.plan(file.writes_done_at,
                     file.lane,
                     handle_.owner,
+                    runtime::DiskWork::write,
                     [&drive = drive_, inode = handle_.inode] { drive.write_next(inode); });
     }
 
@@ -229,7 +235,7 @@ public:
         if (!drive_.engine_.is_alive(owner_)) return;
         drive_.plan_name<void>(owner_,
                                path,
-                               drive_.config_.sync,
+                               runtime::DiskWork::sync,
                                std::move(done),
                                [this, path]() -> std::optional<Expected<void, IoError>> {
                                    if (!drive_.pass_boundary()) return std::nullopt;
@@ -241,7 +247,7 @@ public:
         if (!drive_.engine_.is_alive(owner_)) return;
         drive_.plan_name<void>(owner_,
                                path,
-                               drive_.config_.sync,
+                               runtime::DiskWork::sync,
                                std::move(done),
                                [this, path]() -> std::optional<Expected<void, IoError>> {
                                    if (!drive_.pass_boundary()) return std::nullopt;
@@ -303,15 +309,33 @@ public:
     void space(const std::string& path, runtime::IoDone<Space> done) override {
         plan<Space>(path, std::move(done), [this]() -> std::optional<Expected<Space, IoError>> {
             const std::uint64_t total = drive_.config_.capacity_bytes;
-            return Space{total, drive_.room_for(total)};
+            const std::uint64_t room = drive_.room_for(total);
+            if (ActiveFault* const full = drive_.find_fault<FullDisk>()) ++full->effects;
+            drive_.estimated_full_at_ = drive_.requested_bytes_ + room;
+            return Space{total, room};
         });
+    }
+
+    runtime::DiskProgress progress(const std::string& /*path*/) const override {
+        return drive_.progress_;
+    }
+
+    std::optional<Space> estimate_space(const std::string& /*path*/) const override {
+        const std::optional<std::uint64_t> full_at = drive_.estimated_full_at_;
+        if (!full_at) return std::nullopt;
+        return Space{drive_.config_.capacity_bytes,
+                     *full_at - std::min(*full_at, drive_.requested_bytes_)};
     }
 
 private:
     template <typename T, typename F>
     void plan(const std::string& path, runtime::IoDone<T> done, F effect) {
         if (!drive_.engine_.is_alive(owner_)) return;
-        drive_.plan_name<T>(owner_, path, drive_.config_.name, std::move(done), std::move(effect));
+        drive_.plan_name<T>(owner_,
+                            path,
+                            runtime::DiskWork::name_change,
+                            std::move(done),
+                            std::move(effect));
     }
 
     template <typename F>
@@ -380,8 +404,13 @@ Instant DiskDrive::work(Instant begin, Duration time) {
 }
 
 template <typename F>
-void DiskDrive::plan(Instant when, Lane& lane, Owner owner, F effect) {
+void DiskDrive::plan(Instant when, Lane& lane, Owner owner, runtime::DiskWork kind, F operation) {
     if (find_fault<SlowDisk>() != nullptr) slow_until_ = std::max(slow_until_, when);
+    ++progress_.of(kind).begun;
+    auto effect = [this, kind, operation = std::move(operation)]() mutable {
+        ++progress_.of(kind).ended;
+        operation();
+    };
     engine_.plan(when, lane, Owner{}, [this, owner, effect = std::move(effect)]() mutable {
         if (!engine_.is_alive(owner)) return;
         ActiveFault* const stall = find_fault<StallDisk>();
@@ -412,14 +441,16 @@ void DiskDrive::run_held() {
 template <typename T, typename F>
 void DiskDrive::plan_name(Owner owner,
                           const std::string& path,
-                          const Latency& latency,
+                          runtime::DiskWork kind,
                           runtime::IoDone<T> done,
                           F effect) {
+    const Latency& latency = kind == runtime::DiskWork::sync ? config_.sync : config_.name;
     const Duration time = service_time(latency, KeyedRandom::key_of("disk-name", node_, path));
     Lane lane{lane_.key + ++name_operations_, {}, 0, 0};  // operations on names have no order
     plan(work(engine_.now(), time),
          lane,
          owner,
+         kind,
          [this, owner, path, done = std::move(done), effect = std::move(effect)]() mutable {
              std::optional<Expected<T, IoError>> result;
              if (find_dead(path) != nullptr) {

@@ -106,9 +106,9 @@ private:
     // Occupies the slot that is free first, from `begin` at the earliest. Returns the end.
     Instant work(Instant begin, Duration time);
 
-    // Runs `effect` at `when`, or when a stall ends, unless the owner has ended by then.
+    // Runs `operation` at `when`, or when a stall ends, unless the owner has ended by then.
     template <typename F>
-    void plan(Instant when, Lane& lane, Owner owner, F effect);
+    void plan(Instant when, Lane& lane, Owner owner, runtime::DiskWork kind, F operation);
     void hold(Owner owner, runtime::Task effect);
     void run_held();
 
@@ -117,7 +117,7 @@ private:
     template <typename T, typename F>
     void plan_name(Owner owner,
                    const std::string& path,
-                   const Latency& latency,
+                   runtime::DiskWork kind,
                    runtime::IoDone<T> done,
                    F effect);
 
@@ -165,6 +165,11 @@ private:
     Instant slow_until_;
     std::uint64_t name_operations_ = 0;
     std::deque<Held> held_;  // by a stall, in order
+
+    // These three belong to the running process.
+    runtime::DiskProgress progress_;
+    std::uint64_t requested_bytes_ = 0;
+    std::optional<std::uint64_t> estimated_full_at_;  // a value of requested_bytes_
 
     std::uint64_t boundaries_ = 0;
     std::optional<std::uint64_t> crash_boundary_;

@@ -1,0 +1,86 @@
+#include "core/os/disk/disk_lane.hpp"
+
+#include "core/os/disk/directory_work.hpp"
+#include "core/os/process.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace glasslog::os {
+
+namespace {
+
+constexpr std::uint64_t ballast_bytes_max = 8 << 20;
+constexpr std::uint64_t between_measurements_bytes_min = 64 << 10;
+
+Descriptor open_ballast(const std::string& directory) {
+    return Descriptor(::open((directory + "/.lock").c_str(), O_WRONLY | O_CLOEXEC));
+}
+
+}  // namespace
+
+bool is_out_of_space(int errno_value) {
+    return errno_value == ENOSPC || errno_value == EDQUOT;
+}
+
+bool DiskLane::contains(const std::string& path) const {
+    return path.starts_with(directory_) &&
+           (path.size() == directory_.size() || path[directory_.size()] == '/');
+}
+
+// The ends are read first, so that they never exceed the beginnings.
+runtime::DiskProgress DiskLane::progress() const {
+    runtime::DiskProgress progress;
+    for (std::size_t at = 0; at < progress.counts.size(); ++at) {
+        progress.counts[at].ended = ended_[at];
+        progress.counts[at].begun = begun_[at];
+    }
+    return progress;
+}
+
+void DiskLane::begin_append(std::uint64_t bytes) {
+    if ((requested_bytes_ += bytes) < measure_at_ || measure_at_.exchange(UINT64_MAX) == UINT64_MAX)
+        return;
+    workers_.submit([this] { ignore(measure(), "the last estimate stays"); });
+}
+
+std::optional<runtime::Disk::Space> DiskLane::estimate_space() const {
+    if (total_bytes_ == 0) return std::nullopt;
+    const std::uint64_t full_at = full_at_;
+    return runtime::Disk::Space{total_bytes_, full_at - std::min(full_at, requested_bytes_.load())};
+}
+
+Expected<runtime::Disk::Space, IoError> DiskLane::measure() {
+    const std::uint64_t written = written_bytes_;
+    const runtime::Disk::Space space = TRY(free_space(directory_));
+    full_at_ = written + space.free_bytes;
+    measure_at_ = written + std::max(space.free_bytes / 16, between_measurements_bytes_min);
+    total_bytes_ = space.total_bytes;
+    allocate_ballast(space);
+    return space;
+}
+
+// A file system that cannot allocate blocks in advance has no ballast.
+void DiskLane::allocate_ballast(const runtime::Disk::Space& space) {
+    const std::uint64_t bytes = std::min(space.total_bytes / 16, ballast_bytes_max);
+    const std::unique_lock lock(ballast_mutex_, std::try_to_lock);
+    if (!lock || has_ballast_ || space.free_bytes <= 4 * bytes) return;
+    const Descriptor file = open_ballast(directory_);
+    if (!file) return;
+    const int result = ::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(bytes));
+    has_ballast_ = result == 0 || errno == EOPNOTSUPP;
+}
+
+// An earlier process may have allocated the ballast. Until the next measurement, the estimate keeps
+// producers away from the freed blocks.
+void DiskLane::free_ballast() {
+    if (directory_.empty()) return;
+    full_at_ = 0;
+    const std::lock_guard guard(ballast_mutex_);
+    const Descriptor file = open_ballast(directory_);
+    if (file && ::ftruncate(file.get(), 0) == 0) has_ballast_ = false;
+}
+
+}  // namespace glasslog::os

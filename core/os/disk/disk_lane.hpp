@@ -1,0 +1,74 @@
+#pragma once
+
+// DiskLane: what all reactors share about one log directory: its workers, the counts of its
+// operations, and its free space. Any thread may call it.
+//
+// Another program can fill the disk. So the lane keeps a ballast: blocks that are allocated beyond
+// the end of the empty lock file. It frees them when an operation finds no space, which leaves room
+// for the deletion of a topic.
+
+#include "core/os/disk/worker_pool.hpp"
+#include "core/runtime/disk.hpp"
+
+#include <array>
+#include <atomic>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <string>
+
+namespace glasslog::os {
+
+class DiskLane {
+public:
+    // An empty `directory` stands for all paths outside of the log directories.
+    DiskLane(std::string directory, WorkerPool& workers)
+        : directory_(std::move(directory)), workers_(workers) {}
+
+    const std::string& directory() const { return directory_; }
+
+    bool contains(const std::string& path) const;
+
+    WorkerPool& workers() { return workers_; }
+
+    void begin(runtime::DiskWork work) { ++begun_[static_cast<std::size_t>(work)]; }
+
+    void end(runtime::DiskWork work) { ++ended_[static_cast<std::size_t>(work)]; }
+
+    runtime::DiskProgress progress() const;
+
+    // Called when an append is requested. Others use the disk too, so a worker measures it again
+    // whenever a part of the free space has been used.
+    void begin_append(std::uint64_t bytes);
+
+    void end_append(std::uint64_t bytes) { written_bytes_ += bytes; }
+
+    std::optional<runtime::Disk::Space> estimate_space() const;
+
+    // These two can block. measure() also allocates the ballast if there is plenty of room.
+    Expected<runtime::Disk::Space, IoError> measure();
+    void free_ballast();
+
+private:
+    void allocate_ballast(const runtime::Disk::Space& space);
+
+    using Counter = std::atomic<std::uint64_t>;
+
+    const std::string directory_;
+    WorkerPool& workers_;
+    std::array<Counter, 4> begun_{};
+    std::array<Counter, 4> ended_{};
+    Counter total_bytes_ = 0;  // 0: not measured
+    Counter requested_bytes_ = 0;
+    Counter written_bytes_ = 0;
+    // At these values of requested_bytes_, the disk is full, and is measured again.
+    Counter full_at_ = 0;
+    Counter measure_at_ = UINT64_MAX;
+    std::mutex ballast_mutex_;
+    bool has_ballast_ = false;
+};
+
+// True for the errors of a disk or a quota that has no block left.
+bool is_out_of_space(int errno_value);
+
+}  // namespace glasslog::os
