@@ -9,6 +9,7 @@
 #include "core/broker/config/node_directories.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/config/security.hpp"
+#include "core/broker/disks/disk_watch.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/broker/start_watch.hpp"
 #include "core/config/settings/controllers.hpp"
@@ -40,7 +41,8 @@ public:
         : config_(std::move(config)),
           rules_(std::move(rules)),
           runtimes_(std::move(runtimes)),
-          control_(runtimes_.front().with(runtimes_.front().transport.to_controllers())),
+          control_(
+              runtimes_.front().with(runtimes_.front().transport.to_controllers(), metadata_disk_)),
           directories_(runtimes_.front(), log_directories(config_)) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
         config_.groups.rules = rules_.groups;
@@ -91,6 +93,10 @@ public:
         return service_ ? service_->image() : nullptr;
     }
 
+    std::vector<DirectoryHealth> directories() const {
+        return disks_ ? disks_->directories() : std::vector<DirectoryHealth>();
+    }
+
     void subscribe(ReactorId reactor, metadata::MetadataFeed feed) {
         if (zookeeper_) return zookeeper_->subscribe(reactor, std::move(feed));
         service_->subscribe(reactor, std::move(feed));
@@ -129,6 +135,8 @@ private:
 
     // Each reactor responds to pending requests and closes its logs.
     void stop_reactors() {
+        if (disks_) disks_->stop();
+        metadata_disk_.give_up();
         stopping_left_ = table_.reactors.size();
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             reactor0().tell(ReactorId(static_cast<std::int32_t>(i)), [this](Reactor& there) {
@@ -157,10 +165,17 @@ private:
     void take_directory(storage::OpenedDirectory opened) {
         if (is_stopping_) return;
         opened_ = std::make_shared<const storage::OpenedDirectory>(std::move(opened));
+        if (auto error = misplaced_replica(config_, *opened_)) return refuse_log(std::move(*error));
         replication::DirectorySet::Hooks hooks{
             .placed = [this](const auto& id, const Uuid& in) { assignments_->report(id, in); },
             .failed = [this](const Uuid& directory) { report_failed(directory); }};
-        places_.emplace(runtimes_.front(), directories_, std::move(hooks));
+        places_.emplace(runtimes_.front(),
+                        directories_,
+                        std::move(hooks),
+                        config_.is_metadata_apart);
+        disks_.emplace(runtimes_.front(),
+                       config_,
+                       DiskWatch::Parts{table_, directories_, *places_, metadata_disk_});
         log(trace::LogLevel::info, opened_text(config_, *opened_));
         listen_here();
     }
@@ -236,6 +251,7 @@ private:
             if (!started) return refuse_log(std::move(started).error());
             if (is_stopping_) return;
             start_watch_.set_metadata(*service_);
+            disks_->attach(*service_);
             start_watch_.enter(StartStep::controller);
             if (config_.get(settings::glasslog_fast_fence)) {
                 watch_ = std::make_unique<BrokerWatch>(runtimes_.front(), *service_);
@@ -405,6 +421,7 @@ private:
         request.incarnation_id =
             replication::proving_incarnation(random_id(random(), "incarnation"));
         request.log_dirs = directory_ids(directories_);
+        if (config_.is_metadata_apart) request.log_dirs.erase(request.log_dirs.begin());
         request.previous_broker_epoch = epoch_of_complete_logs(*opened_, runtimes_.front().trace);
         for (std::size_t i = 0; i < config_.listeners.size(); ++i) {
             runtime::Endpoint advertised = config_.listeners[i].advertised;
@@ -497,6 +514,11 @@ private:
     // must first hear of the replicas that have left before, or they would lose their place in the
     // ELR. The scenario `moved-from-a-failed-directory` checks it.
     void report_failed(const Uuid& directory) {
+        if (places_->have_all_failed()) {
+            return lose({.subject = settings::log_dirs.key,
+                         .detail = "all directories have failed; repair or replace their disks, "
+                                   "then restart the broker"});
+        }
         const metadata::ImagePtr now = image();
         const metadata::Broker* const self = now->find_broker(config_.node_id);
         if (metadata::has_directory_ids(*now) && self != nullptr &&
@@ -531,6 +553,7 @@ private:
     void serve() {
         if (is_stopping_ || has_lost_disk_ || is_serving_) return;
         is_serving_ = true;
+        disks_->serve(*channel_, zookeeper_ ? zookeeper_->epoch() : registrar_->epoch());
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             const ReactorId id(static_cast<std::int32_t>(i));
             reactor0().tell(id, [](Reactor& there) { there.become_ready(); });
@@ -554,7 +577,7 @@ private:
             metadata::topic_value({image, config_.properties, config_.node_id},
                                   "",
                                   settings::file_delete_delay_ms);
-        directories_.set_file_delete_delay(
+        disks_->set_delete_delay(
             Duration::milliseconds(std::min<std::int64_t>(delay_ms, INT32_MAX)));
     }
 
@@ -603,7 +626,8 @@ private:
     Config config_;
     BrokerRules rules_;
     std::vector<runtime::Runtime> runtimes_;
-    runtime::Runtime control_;  // reactor 0's runtime, for connections to controllers
+    PatientDisk metadata_disk_{runtimes_.front()};
+    runtime::Runtime control_;  // reactor 0's runtime, for the metadata log and the controllers
     ReactorTable table_;
     storage::LogDirectories directories_;
     std::optional<replication::DirectorySet> places_;         // set when the directories are open
@@ -631,6 +655,7 @@ private:
 
     Describing describing_;
     std::optional<ControlledShutdown> shutdown_;
+    std::optional<DiskWatch> disks_;
     StartWatch start_watch_{runtimes_.front(), config_};
     Started result_;
     std::size_t listening_left_ = 0;
@@ -678,6 +703,10 @@ zookeeper::kafka::Coordination* Broker::zookeeper_mode() {
 
 metadata::ImagePtr Broker::image() const {
     return life_->image();
+}
+
+std::vector<DirectoryHealth> Broker::directories() const {
+    return life_->directories();
 }
 
 void Broker::subscribe(metadata::MetadataFeed feed) {

@@ -15,6 +15,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/broker/config/config.hpp"
+#include "core/broker/disks/directory_health.hpp"
 #include "core/metadata/controller/rules.hpp"
 #include "core/metadata/controller/step_observer.hpp"
 #include "core/raft/machine/step_observer.hpp"
@@ -106,6 +107,9 @@ public:
     // Returns the newest metadata on reactor 0, in either mode. It is null as long as both
     // metadata() and zookeeper_mode() are.
     std::shared_ptr<const metadata::Image> image() const;
+
+    // Called on reactor 0. It is empty until the directories are open.
+    std::vector<DirectoryHealth> directories() const;
 
     // `feed` runs on reactor 0 with this image and each later one. Requires that start() is done.
     void subscribe(UniqueFunction<void(std::shared_ptr<const metadata::Image>)> feed);

@@ -4,7 +4,9 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/protocol/messages/groups/find_coordinator.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
+#include "core/protocol/messages/topics/metadata.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -103,6 +105,11 @@ void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request r
             protocol::encode(unsupported_api_versions(), protocol::Version(0)));
         return;
     }
+    // The client asks another broker. This one would send it to leaders that have been replaced.
+    const bool asks_the_way =
+        key == protocol::MetadataRequest::key || key == protocol::FindCoordinatorRequest::key;
+    if (asks_the_way && reactor.is_ready() && reactor.replicas().is_outdated())
+        return reject(reactor, from, std::move(request), "the metadata log's disk has stalled");
     if (reactor.config().zookeeper) {
         const Route* const own = find_zookeeper_route(request.header);
         if (own != nullptr) return own->call(reactor, from, std::move(request));

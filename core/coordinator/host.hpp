@@ -80,6 +80,8 @@ public:
 
     void on_committed(Offset end) override { shard_.commit(end); }
 
+    void on_closed() final { shard_.forget_epoch(); }
+
     const replication::PartitionId& id() const { return id_; }
 
     shard::Shard<Machine>& shard() { return shard_; }

@@ -115,7 +115,7 @@ void Replica::open(UniqueFunction<void()> done) {
 
 void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
     if (!loaded) {
-        fail(loaded.error());
+        fail_to_open(loaded.error());
     } else {
         log_.on_failure([this](const IoError& error) { fail(error); });
         const Offset start = loaded->log_start;
@@ -182,18 +182,6 @@ bool Replica::when_open(UniqueFunction<void()> ready) {
 void Replica::release_waiting() {
     for (auto& ready : std::exchange(waiting_for_log_, {}))
         ready();
-}
-
-void Replica::fail(const IoError& error) {
-    if (std::exchange(has_failed_, true)) return;
-    log_.cancel_move();
-    if (partition_) run({LogFailed{}});
-    // A lack of file descriptors (ENFILE, EMFILE) is no fault of a disk.
-    const bool is_of_disk = error.errno_value != 23 && error.errno_value != 24;
-    if (place_.directory == 0 || !is_of_disk)
-        return listener_.on_partition_failure(setup_.name, error);
-    listener_.on_following(*this);
-    listener_.on_directory_failure(place_.directory, error);
 }
 
 void Replica::close(UniqueFunction<void(bool is_clean)> done) {
@@ -452,6 +440,8 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
     if (const WireError error = error_before_batch(request); error != WireError::none) {
         return refuse(refused(error));
     }
+    if (auto why = disk_refusal(DiskWriter::leader, records.size()))
+        return refuse({.error = WireError::kafka_storage_error, .message = std::move(why)});
     const WallTime now = runtime_.clock.wall();
     const Offset log_start = partition_->state().log_start;
     const protocol::BatchRules rules = batch_rules(setup_.settings, now);
@@ -497,7 +487,8 @@ WireError Replica::error_before_batch(const AppendRequest& request) const {
 }
 
 Expected<Offset, WireError> Replica::propose(const Bytes& batch) {
-    if (!partition_ || has_failed_) return Unexpected{WireError::kafka_storage_error};
+    if (!partition_ || has_failed_ || disk_refusal(DiskWriter::leader, batch.size()))
+        return Unexpected{WireError::kafka_storage_error};
     if (const WireError error = size_error(batch.size(), setup_.settings); error != WireError::none)
         return Unexpected{error};
     auto facts = log::read_facts(batch.view());
@@ -633,6 +624,8 @@ void Replica::leader_range(const LeaderRange& event) {
 
 // A Fetch of a follower can also commit records and change the ISR.
 FetchReply Replica::fetch(const Fetch& event) {
+    if (!event.reader.is_follower() && is_outdated())
+        return {.error = WireError::not_leader_or_follower};
     if (!event.reader.is_follower() || !partition_) return ask<FetchReply>(event);
     Effects effects = step(event);
     const FetchReply reply = std::get<FetchReply>(effects.reply.at(0).reply);
@@ -704,12 +697,6 @@ void Replica::read(const storage::ReadRequest& request, runtime::IoDone<storage:
         auto waiting = reads_.extract(ticket);
         if (!waiting.empty()) waiting.mapped()(std::move(result));
     }));
-}
-
-// Errors without a number, such as a corrupt batch, concern only this read.
-void Replica::note_read_error(const IoError& error) {
-    const bool is_of_disk = error.code == IoCode::failed && error.errno_value != 0;
-    if (is_of_disk && place_.directory > 0) listener_.on_directory_failure(place_.directory, error);
 }
 
 log::AbortedSearch Replica::find_aborted(const storage::ReadRequest& request) const {

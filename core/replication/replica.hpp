@@ -12,6 +12,7 @@
 #include "core/base/unique_function.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/replication/directories/disk_guard.hpp"
 #include "core/replication/options.hpp"
 #include "core/replication/partition/partition.hpp"
 #include "core/replication/replica_listener.hpp"
@@ -70,7 +71,21 @@ public:
     // not be created.
     void fail(const IoError& error);
 
+    // Works like fail(), but never blames the disk. The files have all that was written to them.
+    void fail_alone(const IoError& error);
+
     bool has_failed() const { return has_failed_; }
+
+    // Returns what a successor needs to open the log again, through recovery.
+    ReplicaSetup setup_of_successor() const;
+
+    // True if the partition has further replicas.
+    bool has_peers() const { return partition_ && state()->replicas.size() > 1; }
+
+    // Returns why the disk takes no such write now; see disk_guard.hpp.
+    std::optional<std::string> disk_refusal(DiskWriter writer, std::uint64_t bytes) const;
+
+    void remove_deleted_files() { log_.remove_deleted_files(); }
 
     // ReplicaMoves calls these. want_directory() cancels the running copy.
     void want_directory(std::size_t directory);
@@ -238,6 +253,9 @@ private:
     };
 
     void opened(Expected<storage::Loaded, IoError> loaded);
+    bool enter_failure();
+    bool is_outdated() const;
+    void fail_to_open(const IoError& error);
     void note_read_error(const IoError& error);
     void lower_saved_high_watermark();
     void save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done);
@@ -281,6 +299,7 @@ private:
     std::optional<Partition> partition_;  // when the log is open
     Place place_;
     bool has_failed_ = false;
+    bool has_reported_read_ = false;
     bool is_closing_ = false;
 
     std::deque<Input> inputs_;  // events that arrived during a step

@@ -29,6 +29,10 @@ public:
     virtual void on_partition_failure(const storage::PartitionName& partition,
                                       const IoError& error) = 0;
 
+    // The replica has failed for a reason that concerns no other, such as a full disk or an
+    // unreadable file. Its log can be opened again.
+    virtual void on_replica_failure(const Replica& replica, const IoError& error) = 0;
+
     // The disk of a log directory other than the first has failed. May be called more than once.
     virtual void on_directory_failure(std::size_t directory, const IoError& error) = 0;
 

@@ -83,6 +83,7 @@ public:
         : runtime_(runtime),
           options_(std::move(options)),
           directory_(runtime, directories),
+          guard_(runtime.disk, directories.paths(), options_.reserve_bytes_max),
           remote_metadata_(runtime, options_.fetcher.listener),
           remote_reads_(runtime,
                         remote_metadata_,
@@ -106,6 +107,7 @@ public:
           moves_(runtime, directory_, replicas_, maintenance_),
           remote_tasks_(runtime, replicas_, remote_metadata_) {
         options_.tail_budget = std::make_shared<storage::TailBudget>();
+        options_.guard = &guard_;
     }
 
     void start(metadata::ImagePtr image, UniqueFunction<void()> done) {
@@ -222,6 +224,21 @@ public:
 
     bool has_failed(std::size_t directory) const { return replicas_.has_failed(directory); }
 
+    void set_disks(DiskNews news) {
+        if (is_stopping_) return;
+        const bool has_changed = news != guard_.news();
+        guard_.set_news(std::move(news));
+        replicas_.for_each_mutable([&](Replica& replica) {
+            if (has_changed) fetchers_.update(replica.id());
+            if (guard_.condition_of(replica).is_full) replica.remove_deleted_files();
+        });
+        maintenance_.adapt_to_disks();
+    }
+
+    bool is_outdated() const { return guard_.news().is_outdated; }
+
+    std::size_t unopened_count() const { return replicas_.unopened_count(); }
+
     bool is_throttling(Role role) const {
         const Instant now = runtime_.clock.now();
         return (role == Role::leader ? throttles_.leader : throttles_.follower).free_at(now) > now;
@@ -318,6 +335,7 @@ public:
         feeds_.on_readable(replica);
         maintenance_.notice(replica);
         shards_.report(replica.id(), *replica.state());
+        if (replica.has_failed() && !replica.is_leader()) shards_.report_closed(replica.id());
     }
 
     void on_reconfigured(const Replica& replica) override {
@@ -345,10 +363,7 @@ public:
         directory_.send([directory, error](DirectorySet& set) { set.fail(directory, error); });
     }
 
-    // Without space or file descriptors only this partition fails. After any other error, such as a
-    // failed sync, the disk may have lost earlier writes to other files, too. If the other
-    // partitions went on, they would count as copies of records that they no longer have. The test
-    // `AFailedSyncIsReportedOnceAndLaterAppendsFail` checks it.
+    // A folder that cannot be renamed for lack of space keeps its name from the next topic.
     void on_partition_failure(const storage::PartitionName& partition,
                               const IoError& error) override {
         if (error.code != IoCode::full) return on_failure(error);
@@ -362,6 +377,10 @@ public:
                 error.text()));
         const metadata::Topic* const topic = replicas_.image()->find_topic(partition.topic);
         if (topic != nullptr && offline_) offline_({topic->id, partition.index});
+    }
+
+    void on_replica_failure(const Replica& replica, const IoError& error) override {
+        replicas_.reopen_later(replica, error);
     }
 
     void on_withdrawn(const Replica& replica, bool is_withdrawn) override {
@@ -481,6 +500,7 @@ private:
     const runtime::Runtime& runtime_;
     ReplicaOptions options_;
     DirectoryClient directory_;
+    DiskGuard guard_;
     Throttles throttles_;
     MetadataTopic remote_metadata_;
     RemoteReads remote_reads_;
@@ -614,6 +634,18 @@ WireError ReplicaManager::move(const PartitionId& partition, std::size_t directo
 
 bool ReplicaManager::has_failed(std::size_t directory) const {
     return core_->has_failed(directory);
+}
+
+void ReplicaManager::set_disks(DiskNews news) {
+    core_->set_disks(std::move(news));
+}
+
+bool ReplicaManager::is_outdated() const {
+    return core_->is_outdated();
+}
+
+std::size_t ReplicaManager::unopened_count() const {
+    return core_->unopened_count();
 }
 
 bool ReplicaManager::is_throttling_as_leader() const {

@@ -112,6 +112,15 @@ public:
 
     bool has_failed(std::size_t directory) const;
 
+    // Called when the condition of a disk has changed, and regularly while one is full.
+    void set_disks(DiskNews news);
+
+    // See DiskNews::is_outdated.
+    bool is_outdated() const;
+
+    // Counts the replicas whose logs could not be opened.
+    std::size_t unopened_count() const;
+
     // Returns the sizes of all partitions on this reactor, sorted by topic id.
     std::vector<LogSize> log_sizes() const;
 

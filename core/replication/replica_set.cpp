@@ -255,6 +255,10 @@ void ReplicaSet::add(const Topic& topic,
         setup.high_watermark = folder->high_watermark;
         wishes_[id] = folder->directory;
     }
+    if (const auto again = reopenings_.find(id); again != reopenings_.end()) {
+        setup.how = again->second.setup->how;
+        setup.high_watermark = again->second.setup->high_watermark;
+    }
     auto replica = std::make_unique<Replica>(runtime_, listener_, std::move(setup));
     assign_role(*replica, *topic.find(index));
     replicas_.emplace(id, std::move(replica));
@@ -282,11 +286,21 @@ void ReplicaSet::make_folder(const PartitionId& id) {
         if (replica == nullptr) return opened_one();
         replica->set_directory(reply.directory,
                                directory_.path_of(reply.directory, replica->name()));
-        if (reply.outcome) return open_log(*replica);
-        replica->fail(reply.outcome.error());
+        if (reply.outcome) {
+            if (reopenings_.contains(id)) reopenings_.at(id).has_folder = true;
+            return open_log(*replica);
+        }
+        // Only its own folder can keep a replica of the start from being completed.
+        const bool is_alone = reopenings_.contains(id) || find_folder(id, replica->name().topic);
+        is_alone ? replica->fail_alone(reply.outcome.error())
+                 : replica->fail(reply.outcome.error());
+        if (reopenings_.contains(id)) reopenings_.at(id).has_folder = false;
         replica->release_waiting();
         opened_one();
     };
+    if (const auto again = reopenings_.find(id); again != reopenings_.end()) {
+        if (again->second.has_folder) return made({.directory = again->second.directory});
+    }
     directory_.ask(&DirectorySet::create, std::move(folder), gate_.wrap(made));
 }
 
@@ -294,6 +308,7 @@ void ReplicaSet::open_log(Replica& replica) {
     if (is_closing_) return opened_one();
     replica.open([this, &replica] {
         placed(replica);
+        note_opened(replica);
         opened_one();
     });
 }
@@ -353,6 +368,7 @@ void ReplicaSet::discard_old_folders() {
 // ----------------------------------------------------------------------------------------- closing
 
 void ReplicaSet::remove(const PartitionId& id) {
+    reopenings_.erase(id);
     removing_.insert(id);
     Replica& replica = *closing_.insert(replicas_.extract(id)).position->second;
     replica.resign();

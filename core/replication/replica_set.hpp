@@ -46,6 +46,17 @@ public:
 
     bool has_failed(std::size_t directory) const { return failures_.contains(directory); }
 
+    // Reports a replica that has failed alone as offline, and tries from time to time to open its
+    // log again.
+    void reopen_later(const Replica& replica, const IoError& error);
+
+    // Adds the offsets of the replicas whose logs are being opened again to the checkpoints.
+    void add_reopening(storage::CheckpointKind kind,
+                       std::vector<storage::OffsetCheckpoint>& by_directory) const;
+
+    // Counts the replicas that have failed alone, and have no open log.
+    std::size_t unopened_count() const;
+
     // Called when the log of a replica was opened, or a move has ended.
     void placed(Replica& replica);
 
@@ -71,6 +82,21 @@ public:
 private:
     using TopicChange = const metadata::TopicPtr*;
 
+    // Exists from the first failure of a replica until its removal.
+    struct Reopening {
+        bool is_offline = false;
+        bool has_folder = true;             // a folder that has vanished must not be created again
+        std::optional<ReplicaSetup> setup;  // from the closing of the log until it is open again
+        std::size_t directory = 0;
+        Instant opened_at;
+        Duration delay;
+        runtime::Timer timer;
+    };
+
+    void plan_reopening(const PartitionId& id);
+    void reopen(const PartitionId& id);
+    void replace_closed(const PartitionId& id);
+    void note_opened(const Replica& replica);
     bool is_mine(const PartitionId& id, const metadata::PartitionState& partition) const;
     metadata::ConfigLayers layers() const;
     void change_topic(TopicChange before, TopicChange after);
@@ -104,6 +130,7 @@ private:
     std::set<PartitionId> removing_;             // from remove() until the folder is deleted
     std::map<PartitionId, std::size_t> wishes_;  // log directories, until the folder is created
     std::map<std::size_t, IoError> failures_;    // by log directory
+    std::map<PartitionId, Reopening> reopenings_;
     std::size_t opening_count_ = 0;
     std::size_t closing_count_ = 0;
     bool has_started_ = false;

@@ -69,6 +69,10 @@ void ShardListeners::report(const PartitionId& id, const State& state) {
     notify(id, [end = state.high_watermark](ShardLogListener& shard) { shard.on_committed(end); });
 }
 
+void ShardListeners::report_closed(const PartitionId& id) {
+    if (shards_.contains(id)) notify(id, [](ShardLogListener& shard) { shard.on_closed(); });
+}
+
 // The call is dropped if the listener has been replaced or removed meanwhile.
 void ShardListeners::notify(const PartitionId& id, UniqueFunction<void(ShardLogListener&)> call) {
     executor_.post(gate_.wrap(

@@ -33,6 +33,10 @@ public:
     // This node is no longer the leader. `epoch` is the latest that it knows.
     virtual void on_resigned(LeaderEpoch epoch) = 0;
     virtual void on_committed(Offset end) = 0;
+
+    // The log has failed, and this node has resigned. A sole replica leads again in the same epoch
+    // when its log has been recovered.
+    virtual void on_closed() {}
 };
 
 class ShardLog final : public shard::LeaderLog<ShardBatch> {
@@ -59,6 +63,7 @@ public:
     void listen(const PartitionId& id, ShardLogListener* listener);
 
     void report(const PartitionId& id, const State& state);
+    void report_closed(const PartitionId& id);
 
 private:
     // Holds what the listener of a partition knows.

@@ -29,14 +29,16 @@ struct Runtime {
     ObjectStore* store = nullptr;     // set if remote.log.storage.system.enable is true
     RarePaths* rare_paths = nullptr;  // only a simulation has them; see rare_paths.hpp
 
-    Runtime with(Transport& other) const {
+    Runtime with(Transport& other) const { return with(other, disk); }
+
+    Runtime with(Transport& other, Disk& other_disk) const {
         return {reactor,
                 reactor_count,
                 clock,
                 executor,
                 mailbox,
                 other,
-                disk,
+                other_disk,
                 random,
                 trace,
                 store,

@@ -77,6 +77,11 @@ public:
         waiting_.refuse_all(Refusal::not_leader);
     }
 
+    // Allows begin_load() for the epoch of the last unload(), because the log is opened again.
+    void forget_epoch() {
+        if (!machine_ && !is_loading_) epoch_ = no_leader_epoch;
+    }
+
     // The log is committed below `end`. After an unclean election, `end` can decrease.
     void commit(Offset end) { waiting_.commit(end); }
 

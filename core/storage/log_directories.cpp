@@ -159,7 +159,9 @@ void LogDirectories::merge() {
             });
             if (same != end) return fail(found.path, same->second.path + duplicate_text);
             if (index > 0 && found.name.topic == "__cluster_metadata")
-                return fail(found.path, "the metadata log must be in the first of log.dirs");
+                return fail(found.path,
+                            "the metadata log must be in metadata.log.dir, or else in the first of "
+                            "log.dirs; move it there with its meta.properties");
             sorted.emplace(found.name, found)->second.directory = index;
         }
     }

@@ -102,6 +102,8 @@ constexpr SpecialSetting special_settings[]{
     {settings::scrub_bytes_per_second.key, in_range(0, 64 << 20)},
     {settings::scrub_interval.key, {Scale::timeout}},
     {settings::replica_lag_time_max.key, {Scale::timeout}},
+    {settings::disk_stall_timeout.key, in_range(500, 4'000)},
+    {settings::disk_reserve_bytes.key, in_range(0, 64 << 10)},
     {settings::leader_imbalance_check_interval_seconds.key, in_range(1, 8)},
     {settings::replica_selector_class.key,
      among({"org.apache.kafka.common.replica.RackAwareReplicaSelector"})},

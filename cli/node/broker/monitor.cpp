@@ -57,7 +57,7 @@ os::HttpResponse Monitor::respond(std::string_view path) {
         return {http_not_found, "unknown path; expected /metrics, /health or /health/live\n"};
     const auto health = collect(read_health);
     if (!health) return status_response(http_unavailable, "unresponsive");
-    const bool is_good = *health == broker::Health::ready || path == "/health/live";
+    const bool is_good = broker::is_ready(*health) || path == "/health/live";
     return status_response(is_good ? http_ok : http_unavailable, broker::health_name(*health));
 }
 

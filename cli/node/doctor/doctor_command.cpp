@@ -52,9 +52,14 @@ void examine_disk(const broker::Config& config, Diagnoses& out) {
     }
     if (const auto unlocked = check_lock(config); !unlocked)
         out.push_back({Severity::failure, "disk", unlocked.error().text()});
-    const auto facts = os::measure_disk(config.log_directory);
-    if (!facts) return out.push_back({Severity::failure, "disk", facts.error().text()});
-    diagnose_disk(*facts, out);
+    for (const std::string& directory : broker::log_directories(config)) {
+        const auto facts = os::measure_disk(directory);
+        if (facts) {
+            diagnose_disk(*facts, out);
+        } else {
+            out.push_back({Severity::failure, "disk", facts.error().text()});
+        }
+    }
 }
 
 // This reads no batch, so it takes little time even for a large directory.

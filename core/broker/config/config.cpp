@@ -78,6 +78,17 @@ void normalize_values(Properties& properties) {
     }
 }
 
+// A node without log.dirs keeps everything in the directory of its metadata log.
+void put_metadata_first(const std::string& path, Config& config) {
+    if (path.empty() || path == config.log_directory) return;
+    std::vector<std::string>& further = config.further_log_directories;
+    if (config.find(settings::log_dirs) != nullptr || config.find(settings::log_dir) != nullptr) {
+        further.insert(further.begin(), config.log_directory);
+        config.is_metadata_apart = std::erase(further, path) == 0;
+    }
+    config.log_directory = path;
+}
+
 Expected<void, InputError> read_identity(const std::string& where, Config& config) {
     for (const auto* setting : {&settings::broker_id, &settings::node_id}) {
         const std::string* text = config.find(*setting);
@@ -101,14 +112,8 @@ Expected<void, InputError> read_identity(const std::string& where, Config& confi
         config.further_log_directories = {directories.begin() + 1, directories.end()};
     }
     const std::string* metadata = config.find(settings::metadata_log_dir);
-    if (metadata != nullptr && *metadata != config.log_directory) {
-        return Unexpected{InputError{
-            where,
-            fmt::format("metadata.log.dir={} is not the first of log.dirs", *metadata),
-            {},
-            "a separate directory for the metadata log is not supported yet; move its folder "
-            "__cluster_metadata-0 there, and remove the setting"}};
-    }
+    if (metadata != nullptr && config.find(settings::zookeeper_connect) == nullptr)
+        put_metadata_first(*metadata, config);
     return {};
 }
 

@@ -99,7 +99,8 @@ struct Config {
     SecurityConfig security;
     std::string log_directory = settings::log_dir.default_value;  // it has the metadata log
     std::vector<std::string> further_log_directories;             // the others of log.dirs
-    bool selects_near_replicas = false;                           // replica.selector.class
+    bool is_metadata_apart = false;      // log_directory is not among log.dirs, and has no replicas
+    bool selects_near_replicas = false;  // replica.selector.class
 
     // The start can change these, because of a flag or of the limit of open files.
     std::int64_t connection_count_max = get(settings::max_connections);

@@ -37,6 +37,19 @@ std::string opened_text(const Config& config, const storage::OpenedDirectory& op
                        opened.clean_shutdown ? "clean shutdown" : unclean);
 }
 
+std::optional<IoError> misplaced_replica(const Config& config,
+                                         const storage::OpenedDirectory& opened) {
+    if (!config.is_metadata_apart) return std::nullopt;
+    for (const storage::FoundPartition& found : opened.partitions) {
+        if (found.directory > 0 || found.name.topic == metadata::metadata_topic) continue;
+        return IoError{.subject = found.path,
+                       .detail =
+                           "this partition is in metadata.log.dir; add that directory to "
+                           "log.dirs, or move the folder into one of them"};
+    }
+    return std::nullopt;
+}
+
 std::vector<Uuid> directory_ids(const storage::LogDirectories& directories) {
     std::vector<Uuid> ids;
     for (std::size_t index = 0; index < directories.size(); ++index)

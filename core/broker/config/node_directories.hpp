@@ -23,6 +23,11 @@ storage::OpenDirectory how_to_open(const Config& config,
 // Returns a line for the log: "opened data: cluster …, node 1, 3 partitions, clean shutdown".
 std::string opened_text(const Config& config, const storage::OpenedDirectory& opened);
 
+// Returns an error if a directory that is only for the metadata log has a replica, which the
+// controller would take for offline.
+std::optional<IoError> misplaced_replica(const Config& config,
+                                         const storage::OpenedDirectory& opened);
+
 // Returns the ids of the directories, which must be open.
 std::vector<Uuid> directory_ids(const storage::LogDirectories& directories);
 

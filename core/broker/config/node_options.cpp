@@ -107,6 +107,8 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
     options.on_step = rules.on_partition_step;
     options.observer = rules.replica_observer;
     options.creating_logs_max = config.creating_logs_max;
+    options.reserve_bytes_max =
+        static_cast<std::uint64_t>(config.get(settings::disk_reserve_bytes));
     options.retention_check_interval = config.get(settings::log_retention_check_interval);
     options.high_watermark_checkpoint_interval =
         config.get(settings::replica_high_watermark_checkpoint_interval);

@@ -106,6 +106,8 @@ void handle_describe_log_dirs(Reactor& reactor, Call<DescribeLogDirsRequest> cal
                     result = directory_of(sizes, wanted, index);
                 result.log_dir = path;
             }
+            if (reactor.config().is_metadata_apart)
+                response.results.erase(response.results.begin());
             answer_with_space(reactor.runtime().disk, std::move(call), std::move(response), 0);
         });
 }
@@ -145,7 +147,8 @@ void handle_alter_replica_log_dirs(Reactor& reactor,
     std::vector<Owned<WantedMove>> moves;
     const auto take =
         [&](std::size_t directory, const metadata::Topic* topic, PartitionIndex index) {
-            if (directory == paths.size()) return WireError::log_dir_not_found;
+            if (directory == paths.size() || (directory == 0 && reactor.config().is_metadata_apart))
+                return WireError::log_dir_not_found;
             if (topic == nullptr || topic->find(index) == nullptr)
                 return WireError::unknown_topic_or_partition;
             const replication::PartitionId id{topic->id, index};

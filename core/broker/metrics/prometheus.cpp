@@ -85,8 +85,9 @@ void write_replica_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("leadercount", "Partitions that this broker leads").value(count([](auto& one) {
         return one.is_leader;
     }));
-    out.metric("offlinereplicacount", "Open replicas whose log has failed")
-        .value(count([](auto& one) { return one.is_offline; }));
+    out.metric("offlinereplicacount", "Replicas whose log has failed")
+        .value(count([](auto& one) { return one.is_offline; }) +
+               static_cast<std::int64_t>(sample.unopened_replica_count));
     out.metric("underreplicatedpartitions", "Led partitions with a replica outside the ISR")
         .value(count([](auto& one) { return one.isr_count < one.replica_count; }));
     out.metric("underminisrpartitioncount", "Led partitions below min.insync.replicas")
@@ -286,6 +287,37 @@ void write_damage_metrics(const NodeSample& sample, Exposition& to) {
         .value(damage.scrubbed_bytes);
 }
 
+std::string directory_label(std::string_view path) {
+    std::string escaped;
+    for (const char one : path) {
+        if (one == '"' || one == '\\') escaped += '\\';
+        escaped += one == '\n' ? ' ' : one;
+    }
+    return one_label("directory", escaped);
+}
+
+void write_directory_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "glasslog_log_directory_");
+    const auto write = [&](const char* name, const char* help, auto number_of) {
+        out.metric(name, help, "directory");
+        for (const DirectoryHealth& one : sample.directories)
+            out.value(static_cast<std::uint64_t>(number_of(one)), directory_label(one.path));
+    };
+    write("free_bytes", "Free space of its disk", [](auto& one) { return one.space.free_bytes; });
+    write("size_bytes", "Size of its disk", [](auto& one) { return one.space.total_bytes; });
+    write("full", "1 while less than the reserve is free", [](auto& one) {
+        return one.condition.is_full;
+    });
+    write("stalled", "1 while it makes no progress", [](auto& one) {
+        return one.condition.is_stalled;
+    });
+    write("stalls_total", "Times that it has stalled", [](auto& one) { return one.stall_count; });
+    write("failed", "1 if an error has taken it offline", [](auto& one) { return one.has_failed; });
+    MetricWriter(to, "kafka_log_logmanager_")
+        .metric("offlinelogdirectorycount", "Log directories that have failed")
+        .value(std::ranges::count_if(sample.directories, &DirectoryHealth::has_failed));
+}
+
 Exposition exposition_of(const NodeSample& sample) {
     Exposition to;
     if (sample.is_broker) {
@@ -298,6 +330,7 @@ Exposition exposition_of(const NodeSample& sample) {
     if (sample.is_controller) write_controller_metrics(sample, to);
     write_quorum_metrics(sample.quorum, to);
     write_damage_metrics(sample, to);
+    write_directory_metrics(sample, to);
     write_socket_metrics(sample, to);
     write_request_metrics(sample, to);
     write_process_metrics(sample, to);

@@ -24,7 +24,8 @@ void sample_node(Broker& node, NodeSample& sample) {
     const Roles& roles = node.reactor(0).config().roles;
     sample.is_broker = roles.is_broker;
     sample.is_controller = roles.is_controller;
-    sample.is_ready = health_of(node) == Health::ready;
+    sample.is_ready = is_ready(health_of(node));
+    sample.directories = node.directories();
     const raft::State* const state = open_quorum(node);
     sample.image =
         state == nullptr ? std::make_shared<const metadata::Image>() : node.metadata()->image();
@@ -69,6 +70,7 @@ ReplicaSample sample_replica(const replication::LogSize& size, const replication
 }
 
 void sample_replicas(const replication::ReplicaManager& replicas, NodeSample& sample) {
+    sample.unopened_replica_count += replicas.unopened_count();
     sample.waiting_fetch_count += replicas.parked_fetch_count();
     for (const replication::LogSize& size : replicas.log_sizes()) {
         const replication::State& state = *replicas.find(size.partition);
@@ -113,16 +115,22 @@ void add_sample(Broker& node, ReactorId reactor, NodeSample& sample) {
 Health health_of(Broker& node) {
     const Reactor& reactor = node.reactor(0);
     if (reactor.is_stopping()) return Health::stopping;
+    Health serving = Health::ready;
+    for (const DirectoryHealth& directory : node.directories()) {
+        if (directory.condition.is_stalled) return Health::disk_stalled;
+        if (directory.condition.is_full) serving = Health::disk_full;
+    }
     const raft::State* const quorum = open_quorum(node);
     if (quorum == nullptr) return Health::starting;
     if (!reactor.config().roles.is_broker) {
         const bool is_following = quorum->role == raft::Role::follower && quorum->has_fetched;
-        return is_following || node.metadata()->is_active() ? Health::ready : Health::no_quorum;
+        return is_following || node.metadata()->is_active() ? serving : Health::no_quorum;
     }
     if (!reactor.is_ready()) return Health::starting;
+    if (node.reactor(0).replicas().is_outdated()) return Health::disk_stalled;
     const metadata::Broker* const self = reactor.image().find_broker(reactor.config().node_id);
     if (self != nullptr && self->is_in_controlled_shutdown) return Health::stopping;
-    return self == nullptr || self->is_fenced ? Health::fenced : Health::ready;
+    return self == nullptr || self->is_fenced ? Health::fenced : serving;
 }
 
 std::string_view health_name(Health health) {
@@ -131,6 +139,10 @@ std::string_view health_name(Health health) {
             return "starting";
         case Health::ready:
             return "ready";
+        case Health::disk_full:
+            return "disk-full";
+        case Health::disk_stalled:
+            return "disk-stalled";
         case Health::fenced:
             return "fenced";
         case Health::no_quorum:

@@ -3,6 +3,7 @@
 // NodeSample: the numbers behind the metrics of a node. One reactor after the other adds its part.
 // The text is formatted afterwards (prometheus.hpp), which takes no time of a reactor.
 
+#include "core/broker/disks/directory_health.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/protocol/api.hpp"
 #include "core/rpc/request_times.hpp"
@@ -54,6 +55,8 @@ struct NodeSample {
     metadata::ImagePtr image;
     QuorumSample quorum;
     std::vector<ReplicaSample> replicas;
+    std::uint64_t unopened_replica_count = 0;
+    std::vector<DirectoryHealth> directories;
     ActivityCounters activity;
     runtime::DamageCounters damage;
     GroupCounts classic_groups;
@@ -85,7 +88,20 @@ void add_sample(Broker& node, ReactorId reactor, NodeSample& sample);
 
 // A broker is ready while it serves clients, which it also does without a quorum. A node that is
 // only a controller is ready while the quorum has a leader.
-enum class Health : std::uint8_t { starting, ready, fenced, no_quorum, stopping };
+enum class Health : std::uint8_t {
+    starting,
+    ready,
+    disk_full,
+    disk_stalled,
+    fenced,
+    no_quorum,
+    stopping
+};
+
+// A node with a full disk counts as ready, because it is needed to delete a topic.
+inline bool is_ready(Health health) {
+    return health == Health::ready || health == Health::disk_full;
+}
 
 // Called on reactor 0.
 Health health_of(Broker& node);

@@ -131,6 +131,24 @@ inline constexpr Setting<Duration> log_flush_start_offset_checkpoint_interval{
     .bounds = at_least(1),
     .about = "The broker saves the start offsets of its logs at this interval."};
 
+inline constexpr Setting<Duration> disk_stall_timeout{
+    .key = "glasslog.disk.stall.timeout.ms",
+    .default_value = Duration::seconds(10),
+    .bounds = at_least(100),
+    .scope = Scope::file_only,
+    .about =
+        "If a log directory makes no progress for this time, the broker hands its partitions over "
+        "to other replicas."};
+
+inline constexpr Setting<std::int64_t> disk_reserve_bytes{
+    .key = "glasslog.disk.reserve.bytes",
+    .default_value = 128 << 20,
+    .bounds = at_least(0),
+    .scope = Scope::file_only,
+    .about =
+        "Producers are refused while the disk of a log directory has less space left. The reserve "
+        "is at most an eighth of the disk."};
+
 inline constexpr Setting<std::int64_t> scrub_bytes_per_second{
     .key = "glasslog.scrub.bytes.per.second",
     .default_value = 8 << 20,

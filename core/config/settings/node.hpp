@@ -34,11 +34,12 @@ inline constexpr Setting<Text> broker_rack{
         "Names the rack of this broker. The replicas of a partition are placed on different racks, "
         "so that it survives the loss of one."};
 
-inline constexpr Setting<Text> log_dirs{.key = "log.dirs",
-                                        .type = Type::list,
-                                        .about =
-                                            "Lists the data directories, separated by commas. The "
-                                            "first one also holds the metadata log."};
+inline constexpr Setting<Text> log_dirs{
+    .key = "log.dirs",
+    .type = Type::list,
+    .about =
+        "Lists the data directories, separated by commas. The "
+        "first one also holds the metadata log, unless metadata.log.dir is set."};
 
 inline constexpr Setting<Text> log_dir{.key = "log.dir",
                                        .type = Type::list,
@@ -50,8 +51,8 @@ inline constexpr Setting<Text> log_dir{.key = "log.dir",
 inline constexpr Setting<Text> metadata_log_dir{
     .key = "metadata.log.dir",
     .about =
-        "If you set this, it must be the first data directory: the metadata log cannot have a "
-        "directory of its own."};
+        "Names the directory of the metadata log. Unless log.dirs lists it too, it gets no "
+        "partitions."};
 
 inline constexpr Setting<std::int32_t> glasslog_reactors{
     .key = "glasslog.reactors",

@@ -280,6 +280,10 @@ Response Controller::decide(const AssignReplicasToDirsRequest& request,
         response.error_code = WireError::stale_broker_epoch;
         return response;
     }
+    if (request.directories.size() == 1 && request.directories.front().id == stalled_directory) {
+        hand_over(request, records);
+        return response;
+    }
     std::set<PartitionRef> decided;
     for (const auto& directory : request.directories) {
         auto& answer = response.directories.emplace_back();

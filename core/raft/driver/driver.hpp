@@ -43,6 +43,11 @@ public:
 
     void start(LogListener listener, runtime::IoDone<void> done);
     void stop(UniqueFunction<void(bool is_clean)> done);
+
+    void resign() {
+        if (state().role == Role::leader && state().voters().size() > 1) step({Resign{}});
+    }
+
     Expected<Proposal, WireError> propose(std::span<const Bytes> values);
     void read(UniqueFunction<void(Expected<Offset, WireError>)> done);
     void upgrade_kraft_version(std::int16_t level,

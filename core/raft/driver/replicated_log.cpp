@@ -177,6 +177,10 @@ void ReplicatedLog::start(LogListener listener, runtime::IoDone<void> done) {
     driver_->start(std::move(listener), std::move(done));
 }
 
+void ReplicatedLog::resign() {
+    driver_->resign();
+}
+
 void ReplicatedLog::stop(UniqueFunction<void(bool is_clean)> done) {
     driver_->stop(std::move(done));
 }

@@ -110,6 +110,9 @@ public:
     // without error.
     void stop(UniqueFunction<void(bool is_clean)> done);
 
+    // Lets another voter lead, if there is one.
+    void resign();
+
     // Appends one atomic batch with these values at end(). Fails with not_leader_or_follower unless
     // is_active().
     Expected<Proposal, protocol::WireError> propose(std::span<const Bytes> values);

@@ -8,14 +8,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace glasslog::replication {
 
 DirectorySet::DirectorySet(const runtime::Runtime& runtime,
                            storage::LogDirectories& directories,
-                           Hooks hooks)
-    : runtime_(runtime), directories_(directories), hooks_(std::move(hooks)), outbox_(runtime) {
+                           Hooks hooks,
+                           bool is_first_apart)
+    : runtime_(runtime),
+      directories_(directories),
+      hooks_(std::move(hooks)),
+      first_for_replicas_(is_first_apart ? 1 : 0),
+      outbox_(runtime) {
     for (std::size_t index = 0; index < directories.size(); ++index) {
         const storage::OpenedDirectory& opened = directories.opened(index);
         paths_.push_back(directories.at(index).path());
@@ -34,16 +40,20 @@ DirectorySet::DirectorySet(const runtime::Runtime& runtime,
     }
 }
 
-// Returns the directory with the fewest replicas, unless one still has the folder of a deleted
-// topic with this name. The new replica then waits there, because the checkpoints and the trace
-// could not tell two open logs with one name apart.
+// Returns the healthy directory with the fewest replicas, unless one still has the folder of a
+// deleted topic with this name. The new replica then waits there, because the checkpoints and the
+// trace could not tell two open logs with one name apart.
 std::size_t DirectorySet::directory_for(const storage::PartitionName& name) const {
-    std::size_t best = 0;
-    for (std::size_t index = 0; index < members_.size(); ++index) {
+    const auto rank = [](const Member& one) {
+        const auto& [is_stalled, is_full] = one.condition;
+        return std::tuple(one.failure.has_value(), is_stalled, is_full, one.replicas.size());
+    };
+    std::size_t best = first_for_replicas_;
+    for (std::size_t index = best; index < members_.size(); ++index) {
         const Member& one = members_[index];
         if (one.failure) continue;
         if (one.host->has_folder(name)) return index;
-        if (one.replicas.size() < members_[best].replicas.size()) best = index;
+        if (rank(one) < rank(members_[best])) best = index;
     }
     return best;
 }
@@ -89,7 +99,8 @@ void DirectorySet::unlist(const storage::PartitionName& name,
 runtime::IoDone<void> DirectorySet::reply_of(std::size_t directory, Done done) {
     return [this, directory, done = std::move(done)](Expected<void, IoError> outcome) mutable {
         if (first_failure_) return done({Unexpected{*first_failure_}});
-        if (outcome || directory == 0) return done({std::move(outcome)});
+        if (outcome || directory == 0 || outcome.error().code == IoCode::full)
+            return done({std::move(outcome)});
         fail(directory, outcome.error());
         done({});
     };

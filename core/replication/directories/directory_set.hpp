@@ -2,11 +2,14 @@
 
 // DirectorySet knows which replica is in which log directory, and which directories have failed
 // (docs/how-to/manage-disks.md). It runs on reactor 0; each reactor sends it requests through its
-// own DirectoryClient. A directory is named by its position in log.dirs.
+// own DirectoryClient. A directory is named by its position in log.dirs, which
+// metadata.log.dir precedes.
 //
 // The first directory has the metadata log, so it cannot fail alone: its errors are returned. An
-// error of another one makes that directory fail, and only create() returns it.
+// error of another one makes that directory fail, and only create() returns it. A lack of space is
+// always returned.
 
+#include "core/replication/directories/disk_guard.hpp"
 #include "core/replication/maintenance/directory_host.hpp"
 #include "core/replication/outbox.hpp"
 #include "core/replication/requests.hpp"
@@ -54,10 +57,12 @@ public:
         UniqueFunction<void(const Uuid&)> failed;
     };
 
-    // The directories must be open. The set must outlive every ReplicaManager.
+    // The directories must be open. The set must outlive every ReplicaManager. With is_first_apart,
+    // the first directory gets no replicas.
     DirectorySet(const runtime::Runtime& runtime,
                  storage::LogDirectories& directories,
-                 Hooks hooks);
+                 Hooks hooks,
+                 bool is_first_apart = false);
 
     // These work as in DirectoryHost. A new replica without a wanted directory gets the one with
     // the fewest replicas.
@@ -80,6 +85,20 @@ public:
 
     void fail(std::size_t directory, const IoError& error);
 
+    bool has_failed(std::size_t directory) const {
+        return members_.at(directory).failure.has_value();
+    }
+
+    // True if all directories that can have replicas have failed.
+    bool have_all_failed() const { return has_failed(directory_for({})); }
+
+    // New replicas avoid a directory that is stalled or full.
+    void set_condition(std::size_t directory, DiskCondition condition) {
+        members_.at(directory).condition = condition;
+    }
+
+    const std::map<PartitionId, std::size_t>& places() const { return places_; }
+
     // `failed` runs on `reactor`, before the replies that follow the failure.
     void subscribe(ReactorId reactor, Failed failed);
 
@@ -93,6 +112,7 @@ private:
         std::unique_ptr<DirectoryHost> host;
         std::set<storage::PartitionName> replicas = {};
         std::optional<IoError> failure = {};
+        DiskCondition condition = {};
     };
 
     std::size_t directory_for(const storage::PartitionName& name) const;
@@ -107,6 +127,7 @@ private:
     runtime::Runtime runtime_;
     storage::LogDirectories& directories_;
     Hooks hooks_;
+    std::size_t first_for_replicas_;
     std::vector<std::string> paths_;
     std::vector<Member> members_;
     // A removed replica stays in a failed directory, because its folder cannot be deleted.

@@ -27,6 +27,9 @@ constexpr protocol::Version with_topic_ids{13};
 constexpr std::size_t in_flight_count_max = 2;
 constexpr Duration first_backoff = Duration::milliseconds(10);
 
+// The partitions on other disks wait no longer than this for a write.
+constexpr Duration write_wait_max = Duration::milliseconds(250);
+
 Duration backoff(std::uint32_t failure_count, Duration longest) {
     const std::uint32_t doublings = std::min<std::uint32_t>(failure_count, 16);
     return std::min(first_backoff * (std::int64_t{1} << doublings), longest);
@@ -131,6 +134,8 @@ std::optional<ReplicaFetcher::Position> ReplicaFetcher::position_of(const Partit
         return std::nullopt;
     }
     if (!may_fetch(*state) || state->leader_epoch <= followed.fenced) return std::nullopt;
+    // A replica on a stalled disk must not return to the ISR, where commits would wait for it.
+    if (replica->disk_refusal(DiskWriter::follower, 0)) return std::nullopt;
     const Instant now = runtime_.clock.now();
     if (services_.throttle.free_at(now) > now && is_slowed(*replica)) {
         wake_at(services_.throttle.free_at(now));
@@ -291,16 +296,33 @@ void ReplicaFetcher::replicate(const PartitionId& id,
                         .high_watermark = answer.high_watermark,
                         .log_start = answer.log_start_offset};
     if (const auto problem = complaint(*replica.state(), response)) return back_off(id, *problem);
+    if (const auto problem = replica.disk_refusal(DiskWriter::follower, received->bytes.size()))
+        return back_off(id, *problem);
     followed.is_busy = true;
-    ++writing_count_;
+    if (writing_count_++ == 0) writing_.clear();
+    writing_.push_back(id);
     if (is_slowed(replica)) services_.throttle.add(runtime_.clock.now(), received->bytes.size());
-    replica.replicate(std::move(response), received->bytes, gate_.wrap([this, id] {
-        written(id);
-    }));
+    replica.replicate(std::move(response),
+                      received->bytes,
+                      gate_.wrap([this, id, round = write_round_] { written(id, round); }));
+    if (writing_count_ == 0 || write_timer_.is_armed()) return;
+    write_timer_ = runtime_.executor.at(runtime_.clock.now() + write_wait_max,
+                                        gate_.wrap([this] { stop_awaiting_writes(); }));
 }
 
-void ReplicaFetcher::written(const PartitionId& id) {
-    --writing_count_;
+// The partitions that still write leave the session until they have finished.
+void ReplicaFetcher::stop_awaiting_writes() {
+    write_timer_.cancel();
+    ++write_round_;
+    writing_count_ = 0;
+    for (const PartitionId& id : writing_) {
+        if (partitions_.contains(id)) changed_.insert(id);
+    }
+    pump_soon();
+}
+
+void ReplicaFetcher::written(const PartitionId& id, std::uint64_t round) {
+    if (round == write_round_ && --writing_count_ == 0) write_timer_.cancel();
     if (const auto at = partitions_.find(id); at != partitions_.end()) {
         at->second.is_busy = false;
         changed_.insert(id);

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <vector>
 
 namespace glasslog::replication {
 
@@ -95,7 +96,8 @@ private:
     void replicate(const PartitionId& id,
                    Replica& replica,
                    const protocol::FetchResponse::Partition& answer);
-    void written(const PartitionId& id);
+    void written(const PartitionId& id, std::uint64_t round);
+    void stop_awaiting_writes();
     void ask_range(const PartitionId& id, const Requested& requested);
     void start_from_store(const PartitionId& id, const Requested& requested);
     void read_history(const PartitionId& id, const Requested& requested, const LeaderTiers& leader);
@@ -122,8 +124,11 @@ private:
     std::int32_t session_id_ = 0;       // 0: none
     std::int32_t session_epoch_ = 0;    // for the next request
     bool is_session_refused_ = false;   // the leader has no room for sessions
-    std::size_t writing_count_ = 0;     // partitions that write the last response
-    Instant not_before_;                // after a failed request
+    std::vector<PartitionId> writing_;  // partitions that write the last response
+    std::size_t writing_count_ = 0;     // those of them that have not finished
+    std::uint64_t write_round_ = 0;     // raised when the next request stops waiting for them
+    runtime::Timer write_timer_;
+    Instant not_before_;  // after a failed request
     std::uint32_t failure_count_ = 0;
     bool is_pump_posted_ = false;
     runtime::Timer wake_timer_;

@@ -101,6 +101,8 @@ void DirectoryHost::clean_files(std::size_t kind) {
     is_cleaning_ = false;
     for (auto& call : std::exchange(held_, {}))
         call();
+    // The lines are still known, so the next creation tries again.
+    if (failure_ && failure_->code == IoCode::full) failure_.reset();
 }
 
 bool DirectoryHost::is_in_files(const storage::PartitionName& name) const {

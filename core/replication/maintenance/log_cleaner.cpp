@@ -184,8 +184,13 @@ void LogCleaner::compact_next() {
         round_.pop_front();
         Replica* const replica = replicas_.find(id);
         if (replica == nullptr || !replica->may_compact()) continue;
+        if (replica->disk_refusal(DiskWriter::compaction, limits_.slice_bytes)) {
+            resting_.insert(id);
+            continue;
+        }
         const Offset before = replica->log().clean_end();
         pass_ = Pass{id, request_for(*replica, hooks_.read_clock())};
+        pass_->request.free_bytes_min = replicas_.options().guard->compaction_floor(*replica);
         return replica->compact(
             pass_->request,
             gate_.wrap([this, id, before](const Expected<void, IoError>& outcome) {
@@ -212,8 +217,10 @@ void LogCleaner::compacted(const PartitionId& id,
                                replica->log().clean_end()));
     }
     if (replica != nullptr && !outcome) {
-        if (outcome.error().code != IoCode::full || replica->log().failure()) {
+        if (replica->log().failure()) {
             replica->fail(outcome.error());
+        } else if (outcome.error().code != IoCode::full) {
+            replica->fail_alone(outcome.error());
         } else {
             trace::log(runtime_.trace,
                        trace::LogLevel::warning,

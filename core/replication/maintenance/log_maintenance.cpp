@@ -61,7 +61,10 @@ void LogMaintenance::stop() {
     for (runtime::Timer& timer : checkpoint_timers_)
         timer.cancel();
     retention_timer_.cancel();
+    rewrite_timer_.cancel();
+    is_stopped_ = true;
     cleaner_.stop();
+    visit_gate_.close();
     gate_.close();
 }
 
@@ -145,10 +148,11 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
 
 // Splits the offsets by log directory. A replica that moves is in both.
 std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
-    storage::OffsetCheckpoint offsets) const {
+    storage::CheckpointKind kind, storage::OffsetCheckpoint offsets) const {
     std::vector<storage::OffsetCheckpoint> parts(directory_.paths().size());
     // The first directory lists all replicas, so that a start notices those of a lost disk.
     parts.front() = std::move(offsets);
+    replicas_.add_reopening(kind, parts);
     if (parts.size() == 1) return parts;
     replicas_.for_each([&](const Replica& replica) {
         const auto at = parts.front().find(replica.name());
@@ -163,18 +167,35 @@ void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
     storage::OffsetCheckpoint offsets = collect(kind);
     storage::OffsetCheckpoint recovery_points;
     if (kind == CheckpointKind::recovery_point) recovery_points = offsets;
-    directory_.checkpoint(kind,
-                          split(std::move(offsets)),
-                          [this, kind, points = std::move(recovery_points), done = std::move(done)](
-                              const DirectoryReply& saved) mutable {
-                              // An error stops the node: without the checkpoint, deleted records
-                              // would come back after a restart. The test
-                              // `ReportsAFailedWriteOfACheckpoint` checks it.
-                              if (!saved.outcome)
-                                  return listener_.on_failure(saved.outcome.error());
-                              if (kind == CheckpointKind::recovery_point) note_saved(points);
-                              done();
-                          });
+    auto written = [this, kind, points = std::move(recovery_points), done = std::move(done)](
+                       const DirectoryReply& saved) mutable {
+        if (!saved.outcome && saved.outcome.error().code == IoCode::full)
+            return write_later(kind, saved.outcome.error(), std::move(done));
+        // Any other error stops the node: without the checkpoint, deleted records would come back
+        // after a restart. The test `ReportsAFailedWriteOfACheckpoint` checks it.
+        if (!saved.outcome) return listener_.on_failure(saved.outcome.error());
+        has_warned_of_rewrite_ = has_warned_of_rewrite_ && !rewrites_.empty();
+        if (kind == CheckpointKind::recovery_point) note_saved(points);
+        done();
+    };
+    directory_.checkpoint(kind, split(kind, std::move(offsets)), std::move(written));
+}
+
+void LogMaintenance::write_later(CheckpointKind kind,
+                                 const IoError& why,
+                                 UniqueFunction<void()> done) {
+    if (is_stopped_) return;
+    if (!std::exchange(has_warned_of_rewrite_, true)) {
+        const std::string text = fmt::format("cannot save a checkpoint: {}; retrying", why.text());
+        trace::log(runtime_.trace, trace::LogLevel::warning, "storage", text);
+    }
+    rewrites_.emplace_back(
+        [this, kind, done = std::move(done)]() mutable { write(kind, std::move(done)); });
+    if (rewrites_.size() > 1) return;
+    rewrite_timer_ = runtime_.executor.at(runtime_.clock.now() + Duration::seconds(1), [this] {
+        for (runtime::Task& rewrite : std::exchange(rewrites_, {}))
+            rewrite();
+    });
 }
 
 void LogMaintenance::save(CheckpointKind kind, UniqueFunction<void()> done) {
@@ -204,10 +225,12 @@ void LogMaintenance::write_all(UniqueFunction<void(bool is_written)> done) {
     const auto progress = std::make_shared<Progress>();
     progress->done = std::move(done);
     for (const CheckpointKind kind : storage::checkpoint_kinds) {
-        directory_.checkpoint(kind, split(collect(kind)), [progress](const DirectoryReply& saved) {
-            progress->is_written = progress->is_written && saved.outcome;
-            if (--progress->left == 0) progress->done(progress->is_written);
-        });
+        directory_.checkpoint(kind,
+                              split(kind, collect(kind)),
+                              [progress](const DirectoryReply& saved) {
+                                  progress->is_written = progress->is_written && saved.outcome;
+                                  if (--progress->left == 0) progress->done(progress->is_written);
+                              });
     }
 }
 
@@ -215,11 +238,31 @@ void LogMaintenance::arm_retention() {
     const Duration period = forced_period(runtime_,
                                           runtime::RarePath::early_retention,
                                           options_.retention_check_interval);
-    retention_timer_ = runtime_.executor.at(runtime_.clock.now() + period, gate_.wrap([this] {
-        const WallTime now = read_clock();
-        to_clean_ = agenda_.take_due(now);
-        clean_next(now);
-    }));
+    retention_timer_ =
+        runtime_.executor.at(runtime_.clock.now() + period, gate_.wrap([this] { begin_pass(); }));
+}
+
+void LogMaintenance::begin_pass() {
+    retention_timer_.cancel();
+    const WallTime now = read_clock();
+    to_clean_ = agenda_.take_due(now);
+    clean_next(now);
+}
+
+bool LogMaintenance::is_stalled(const Replica& replica) const {
+    return options_.guard->condition_of(replica).is_stalled;
+}
+
+void LogMaintenance::adapt_to_disks() {
+    const Replica* const visited = visited_ ? replicas_.find(*visited_) : nullptr;
+    if (visited != nullptr && is_stalled(*visited)) {
+        visit_gate_.close();
+        agenda_.add(*std::exchange(visited_, std::nullopt));
+        return clean_next(read_clock());
+    }
+    const auto& conditions = options_.guard->news().directories;
+    if (retention_timer_.is_armed() && std::ranges::any_of(conditions, &DiskCondition::is_full))
+        begin_pass();
 }
 
 WallTime LogMaintenance::read_clock() {
@@ -243,8 +286,14 @@ void LogMaintenance::clean_next(WallTime now) {
         const PartitionId id = to_clean_.extract(to_clean_.begin()).value();
         Replica* const replica = replicas_.find(id);
         if (replica == nullptr) continue;
+        if (is_stalled(*replica)) {
+            agenda_.add(id);
+            continue;
+        }
         replica->expire_producers(now);
-        return replica->apply_retention(now, gate_.wrap([this, id, now] {
+        visited_ = id;
+        return replica->apply_retention(now, visit_gate_.wrap([this, id, now] {
+            visited_.reset();
             if (const Replica* const cleaned = replicas_.find(id)) plan_visit(*cleaned, now);
             runtime_.executor.post(gate_.wrap([this, now] { clean_next(now); }));
         }));

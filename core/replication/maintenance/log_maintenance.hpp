@@ -31,7 +31,8 @@ public:
     void start();
     void stop();
 
-    // Writes one checkpoint now. An error goes to the listener, and `done` is not called.
+    // Writes one checkpoint now. On a full disk it is repeated until it succeeds. Any other error
+    // goes to the listener, and `done` is not called.
     void write(storage::CheckpointKind kind, UniqueFunction<void()> done);
 
     // Like write(), but calls that arrive before start() or during such a write share the next one.
@@ -44,6 +45,9 @@ public:
     // Called when an open replica has new offsets, a new role or new settings, and when it is
     // removed.
     void notice(const Replica& replica);
+
+    // Retention passes over a stalled disk, and does not wait for its interval while one is full.
+    void adapt_to_disks();
 
     // Called after each new image.
     void reconsider(const metadata::Image& before) { cleaner_.reconsider(before); }
@@ -58,11 +62,15 @@ private:
     void arm_checkpoint(storage::CheckpointKind kind);
     Duration interval_of(storage::CheckpointKind kind) const;
     storage::OffsetCheckpoint collect(storage::CheckpointKind kind) const;
-    std::vector<storage::OffsetCheckpoint> split(storage::OffsetCheckpoint offsets) const;
+    std::vector<storage::OffsetCheckpoint> split(storage::CheckpointKind kind,
+                                                 storage::OffsetCheckpoint offsets) const;
     bool has_flush_ended() const;
     void note_saved(const storage::OffsetCheckpoint& recovery_points);
     void mark_changed(const PartitionId& id);
+    void write_later(storage::CheckpointKind kind, const IoError& why, UniqueFunction<void()> done);
+    bool is_stalled(const Replica& replica) const;
     void arm_retention();
+    void begin_pass();
     WallTime read_clock();
     void clean_next(WallTime now);
     void plan_visit(const Replica& replica, WallTime now);
@@ -79,7 +87,13 @@ private:
     std::map<PartitionId, Offset> flushing_;  // their saved recovery points, which will advance
     Agenda agenda_;                           // for retention and the expiry of producers
     std::set<PartitionId> to_clean_;          // in the current pass
-    runtime::Timer retention_timer_;
+    std::optional<PartitionId> visited_;      // retention works on this replica
+    runtime::Gate visit_gate_;
+    runtime::Timer retention_timer_;       // armed between two passes
+    std::vector<runtime::Task> rewrites_;  // one for each caller of write() that waits for room
+    runtime::Timer rewrite_timer_;
+    bool has_warned_of_rewrite_ = false;
+    bool is_stopped_ = false;
     RetentionClock clock_;
     LogCleaner cleaner_;
     runtime::Gate gate_;

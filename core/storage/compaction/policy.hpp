@@ -51,6 +51,7 @@ struct CompactionRequest {
     Offset high_watermark;
     CompactionPolicy policy = {};
     CleanerLimits limits = {};
+    std::uint64_t free_bytes_min = 0;  // the pass fails with IoCode::full before it leaves less
 };
 
 // The dirty segments of a log that may be cleaned now.

@@ -208,6 +208,13 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
 // The next slice waits for a timer even without a rate limit, so that the reactor handles its
 // connections in between.
 void PartitionLog::Cleaner::rest() {
+    const CompactionRequest& request = pass_->job.plan().request;
+    const auto space = log_.runtime_.disk.estimate_space(log_.directory_);
+    if (space && request.free_bytes_min > 0 &&
+        space->free_bytes < request.free_bytes_min + request.limits.slice_bytes) {
+        const char* const reason = "the disk is nearly full; free disk space";
+        return discard(Unexpected{IoError{IoCode::full, log_.directory_, 0, reason}});
+    }
     leave_stage(Stage::resting);
     const auto bytes = static_cast<std::int64_t>(pass_->job.io_bytes());
     const std::int64_t rate = pass_->job.plan().request.limits.bytes_per_second_max;

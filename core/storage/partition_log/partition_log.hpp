@@ -213,6 +213,9 @@ public:
                          Offset high_watermark,
                          runtime::IoDone<RetentionResult> done);
 
+    // Removes the files of deleted segments without waiting for file_delete_delay.
+    void remove_deleted_files();
+
     // Returns the dirty ratio in millionths, or nothing if compact() has nothing to do.
     std::optional<std::uint32_t> compaction_need(const CompactionRequest& request) const;
 

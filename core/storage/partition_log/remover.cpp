@@ -1,6 +1,7 @@
 #include "core/storage/partition_log/remover.hpp"
 
 #include "core/storage/names.hpp"
+#include "core/storage/partition_log/state.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -12,6 +13,16 @@ void Remover::remove_after(Duration delay, std::span<const Offset> bases) {
     for (const Offset base : bases)
         removals_.push_back({at, base});
     arm();
+}
+
+void Remover::remove_now() {
+    for (Removal& removal : removals_)
+        removal.at = runtime_.clock.now();
+    arm();
+}
+
+void PartitionLog::remove_deleted_files() {
+    state_->remover_.remove_now();
 }
 
 void Remover::arm() {

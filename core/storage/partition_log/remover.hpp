@@ -20,6 +20,8 @@ public:
 
     void remove_after(Duration delay, std::span<const Offset> bases);
 
+    void remove_now();
+
     // The files that are left are removed when the log is opened.
     void cancel() { timer_.cancel(); }
 

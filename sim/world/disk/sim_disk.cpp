@@ -512,7 +512,8 @@ Unexpected<IoError> DiskDrive::failed(IoCode code, const std::string& path, cons
     constexpr int input_output_error = 5;
     ActiveFault* const dead = code == IoCode::failed ? find_dead(path) : nullptr;
     if (dead != nullptr) ++dead->effects;
-    const int number = dead == nullptr ? 0 : input_output_error;
+    const bool is_of_device = dead != nullptr || std::string_view(operation) == "read";
+    const int number = is_of_device ? input_output_error : 0;
     engine_.emit(node_, trace::kinds::DiskFailed{path, operation, name(code)});
     return Unexpected{IoError{code, path, number, fmt::format("{} (injected fault)", name(code))}};
 }

@@ -32,6 +32,8 @@ public:
         ADD_FAILURE() << error.text();
     }
 
+    void on_replica_failure(const Replica&, const IoError& error) override { on_failure(error); }
+
     void on_directory_failure(std::size_t, const IoError& error) override {
         ADD_FAILURE() << error.text();
     }

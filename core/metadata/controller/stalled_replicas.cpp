@@ -1,0 +1,45 @@
+// The handover of replicas whose disk has stalled (stalled_directory).
+//
+// Such a replica has lost nothing, so it leaves the ISR as if it lagged, and returns when it has
+// caught up. The last member of an ISR stays, and goes on leading: without it the partition could
+// not even be read, and an unclean election could discard its records. The controller decides this,
+// because the disks of several replicas can stall at the same time.
+
+#include "core/metadata/controller/controller.hpp"
+#include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/node_sets.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace glasslog::metadata {
+
+void Controller::hand_over(const protocol::AssignReplicasToDirsRequest& request,
+                           Records& records) const {
+    const NodeId id = request.broker_id;
+    const auto can_leave = [&](const PartitionState& partition) {
+        const auto can_lead = [&](NodeId other) {
+            return other != id && is_active(image_, other) &&
+                   !is_replica_offline(image_, partition, other);
+        };
+        return contains(partition.isr, id) && std::ranges::any_of(partition.isr, can_lead);
+    };
+    const auto& topics = request.directories.front().topics;
+    if (topics.empty()) return update_leaders({.leaves = id}, can_leave, records);
+    std::set<PartitionRef> listed;
+    for (const auto& topic : topics) {
+        for (const auto& partition : topic.partitions)
+            listed.insert({topic.topic_id, partition.partition_index});
+    }
+    for (const PartitionRef& which : listed) {
+        const PartitionState* const before = image_.find_partition(which.topic, which.index);
+        if (before == nullptr || !can_leave(*before)) continue;
+        ChangeScope scope = scope_of(*image_.find_topic(which.topic), ElectionKind::online);
+        scope.presence.leaves = id;
+        auto change = change_partition(which, *before, {.isr = without(before->isr, {id})}, scope);
+        if (change) records.emplace_back(std::move(*change));
+    }
+}
+
+}  // namespace glasslog::metadata
