@@ -65,7 +65,7 @@ ReplicaSetup Replica::setup_of_successor() const {
 }
 
 std::optional<std::string> Replica::disk_refusal(DiskWriter writer, std::uint64_t bytes) const {
-    const DiskGuard* const guard = setup_.options.guard;
+    DiskGuard* const guard = setup_.options.guard;
     return guard == nullptr ? std::nullopt : guard->refusal(*this, writer, bytes);
 }
 

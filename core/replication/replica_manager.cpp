@@ -233,6 +233,8 @@ public:
             if (guard_.condition_of(replica).is_full) replica.remove_deleted_files();
         });
         maintenance_.adapt_to_disks();
+        directory_.send(
+            [ids = guard_.take_without_room()](DirectorySet& set) { set.note_without_room(ids); });
     }
 
     bool is_outdated() const { return guard_.news().is_outdated; }

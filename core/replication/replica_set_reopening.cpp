@@ -94,8 +94,7 @@ void ReplicaSet::note_opened(const Replica& replica) {
                "replication",
                fmt::format("opened partition {} again",
                            storage::partition_directory_name(replica.name())));
-    // A log that lacks records stays withdrawn until it is repaired.
-    if (!replica.log().is_incomplete()) listener_.on_withdrawn(replica, false);
+    listener_.on_withdrawn(replica, false);
 }
 
 // Without these lines, a crash would bring deleted records back, and hide the loss of the folder.

@@ -375,8 +375,11 @@ void LogDirectory::State::read_next_topic_id() {
     if (opening_->next_partition == opening_->result.partitions.size()) return opened();
     const FoundPartition& partition = opening_->result.partitions[opening_->next_partition];
     read_file(partition.path + "/partition.metadata", [this](Expected<Content, IoError> content) {
-        if (!content) return fail_open(content.error());
-        check_topic_id(*content);
+        if (content) return check_topic_id(*content);
+        if (content.error().code == IoCode::full) return fail_open(content.error());
+        const char* const remedy = "it counts as missing";
+        report_damage(runtime_.trace, content.error().subject, content.error().reason(), remedy);
+        check_topic_id({});
     });
 }
 
@@ -418,8 +421,8 @@ void LogDirectory::State::take_topic_id(const Content& file, const Uuid& sealed)
 // A folder of the operator, such as backup-2024, can have the name of a partition.
 void LogDirectory::State::check_is_partition(const std::string& folder) {
     auto listed = [this, folder](Expected<std::vector<runtime::DirectoryEntry>, IoError> entries) {
-        if (!entries) return fail_open(entries.error());
-        if (entries->empty() || std::ranges::any_of(*entries, is_file_of_partition)) {
+        // If the folder cannot be listed, only its replica fails, when the log is opened.
+        if (!entries || entries->empty() || std::ranges::any_of(*entries, is_file_of_partition)) {
             ++opening_->next_partition;
             return read_next_topic_id();
         }

@@ -4,13 +4,13 @@
 #include "core/broker/reactor.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/metadata/driver/service.hpp"
-#include "core/metadata/image/directories.hpp"
-#include "core/protocol/messages/cluster/assign_replicas_to_dirs.hpp"
+#include "core/protocol/messages/cluster/alter_partition.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace glasslog::broker {
@@ -148,30 +148,39 @@ void DiskWatch::look_at_metadata() {
     is_outdated_ = is_outdated_ && is_behind_;
 }
 
-void DiskWatch::hand_over() {
-    const auto is_stalled = [](const DirectoryHealth& one) { return one.condition.is_stalled; };
-    if (is_asking_ || (!is_behind_ && std::ranges::none_of(health_, is_stalled))) return;
-    protocol::AssignReplicasToDirsRequest request{config_.node_id, *epoch_, {}};
-    request.directories.push_back({metadata::stalled_directory, {}});
-    if (!is_behind_ && !std::ranges::all_of(health_, is_stalled)) {
-        auto& topics = request.directories.front().topics;
-        const metadata::Image& image = parts_.table.reactors.front()->image();
-        for (const auto& [id, index] : parts_.places.places()) {
-            const auto* const partition = image.find_partition(id.topic, id.index);
-            const bool can_leave = partition != nullptr && partition->isr.size() > 1 &&
-                                   std::ranges::count(partition->isr, config_.node_id) > 0;
-            if (can_leave && is_stalled(health_[index]) && topics.size() < handed_over_count_max)
-                topics.push_back({id.topic, {{id.index}}});
+std::vector<protocol::Handover> DiskWatch::handovers() {
+    std::set<replication::PartitionId> hindered = parts_.places.take_without_room();
+    for (std::size_t index = 0; index < health_.size(); ++index) {
+        if (!health_[index].condition.is_stalled) continue;
+        for (const auto& [id, directory] : parts_.places.places()) {
+            if (directory == index) hindered.insert(id);
         }
-        if (topics.empty()) return;
     }
+    std::vector<protocol::Handover> listed;
+    for (const replication::PartitionId& id : hindered) {
+        const auto* const partition =
+            parts_.table.reactors.front()->image().find_partition(id.topic, id.index);
+        const bool can_leave = partition != nullptr && partition->isr.size() > 1 &&
+                               std::ranges::count(partition->isr, config_.node_id) > 0;
+        if (can_leave && listed.size() < handed_over_count_max)
+            listed.push_back({id.topic, id.index});
+    }
+    return listed;
+}
+
+void DiskWatch::hand_over() {
+    if (is_asking_) return;
+    const auto is_stalled = [](const DirectoryHealth& one) { return one.condition.is_stalled; };
+    protocol::AlterPartitionRequest request{config_.node_id, *epoch_, {}};
+    request.hands_over_all = is_behind_ || std::ranges::all_of(health_, is_stalled);
+    if (!request.hands_over_all) request.handovers = handovers();
+    if (!request.hands_over_all && request.handovers.empty()) return;
     is_asking_ = true;
     // Only the answer of another node shows that the cluster goes on without this one.
     const bool is_remote = service_ != nullptr && !service_->is_active();
     auto answered = [this, was_behind = is_behind_ && is_remote](const auto& response) {
         is_asking_ = false;
-        if (response && response->error_code == protocol::WireError::none)
-            is_outdated_ = was_behind && is_behind_;
+        if (response && response->has_read_reports) is_outdated_ = was_behind && is_behind_;
     };
     channel_->ask(std::move(request), gate_.wrap(std::move(answered)));
 }

@@ -4,14 +4,16 @@
 // stalled or is full (docs/how-to/manage-disks.md). It runs on reactor 0.
 //
 // While a directory is stalled, the watch keeps asking the controller to take its replicas out of
-// their ISRs (metadata::stalled_directory). Nothing has to be undone when the disk continues: the
-// replicas fetch again, and rejoin.
+// their ISRs (protocol::Handover). Nothing has to be undone when the disk continues: the
+// replicas fetch again, and rejoin. A replica on a full disk is handed over when it holds up its
+// partition.
 
 #include "core/broker/config/config.hpp"
 #include "core/broker/disks/directory_health.hpp"
 #include "core/broker/disks/patient_disk.hpp"
 #include "core/broker/disks/stall_detector.hpp"
 #include "core/config/settings/topics.hpp"
+#include "core/protocol/messages/cluster/log_report.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/storage/job.hpp"
@@ -65,6 +67,7 @@ private:
     void measure(std::size_t index);
     void take_space(std::size_t index, const runtime::Disk::Space& space);
     void look_at_metadata();
+    std::vector<protocol::Handover> handovers();
     void hand_over();
     void tell_reactors();
     void log(bool is_warning, std::string text);

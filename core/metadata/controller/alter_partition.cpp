@@ -198,13 +198,15 @@ Response Controller::decide(const AlterPartitionRequest& request,
                             const Moment& at,
                             Records& records) {
     AlterPartitionResponse response;
-    if (request.topics.empty() && request.log_reports.empty()) return response;
+    const bool is_handover = request.topics.empty() && request.log_reports.empty();
+    if (is_handover && request.handovers.empty() && !request.hands_over_all) return response;
     if (is_stale(request.broker_id, request.broker_epoch)) {
         response.error_code = WireError::stale_broker_epoch;
         return response;
     }
     std::set<PartitionRef> decided;
     response.has_read_reports = request.topics.empty();
+    if (is_handover) hand_over(request, records);
     for (const protocol::LogReport& report : request.log_reports) {
         if (request.topics.empty() &&
             decided.insert({report.topic_id, report.partition_index}).second)
@@ -278,10 +280,6 @@ Response Controller::decide(const AssignReplicasToDirsRequest& request,
     AssignReplicasToDirsResponse response;
     if (is_stale(request.broker_id, request.broker_epoch)) {
         response.error_code = WireError::stale_broker_epoch;
-        return response;
-    }
-    if (request.directories.size() == 1 && request.directories.front().id == stalled_directory) {
-        hand_over(request, records);
         return response;
     }
     std::set<PartitionRef> decided;

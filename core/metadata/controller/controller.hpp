@@ -192,7 +192,7 @@ private:
         const Topic& topic,
         const protocol::AlterPartitionRequest::Partition& wanted,
         Records& records) const;
-    void hand_over(const protocol::AssignReplicasToDirsRequest& request, Records& records) const;
+    void hand_over(const protocol::AlterPartitionRequest& request, Records& records) const;
     protocol::WireError assign_directory(const protocol::AssignReplicasToDirsRequest& request,
                                          const PartitionRef& which,
                                          const Uuid& directory,

@@ -1,4 +1,4 @@
-// The handover of replicas whose disk has stalled (stalled_directory).
+// The handover of replicas whose disk has stalled or is full (protocol::Handover).
 //
 // Such a replica has lost nothing, so it leaves the ISR as if it lagged, and returns when it has
 // caught up. The last member of an ISR stays, and goes on leading: without it the partition could
@@ -15,8 +15,7 @@
 
 namespace glasslog::metadata {
 
-void Controller::hand_over(const protocol::AssignReplicasToDirsRequest& request,
-                           Records& records) const {
+void Controller::hand_over(const protocol::AlterPartitionRequest& request, Records& records) const {
     const NodeId id = request.broker_id;
     const auto can_leave = [&](const PartitionState& partition) {
         const auto can_lead = [&](NodeId other) {
@@ -25,13 +24,10 @@ void Controller::hand_over(const protocol::AssignReplicasToDirsRequest& request,
         };
         return contains(partition.isr, id) && std::ranges::any_of(partition.isr, can_lead);
     };
-    const auto& topics = request.directories.front().topics;
-    if (topics.empty()) return update_leaders({.leaves = id}, can_leave, records);
+    if (request.hands_over_all) return update_leaders({.leaves = id}, can_leave, records);
     std::set<PartitionRef> listed;
-    for (const auto& topic : topics) {
-        for (const auto& partition : topic.partitions)
-            listed.insert({topic.topic_id, partition.partition_index});
-    }
+    for (const protocol::Handover& one : request.handovers)
+        listed.insert({one.topic_id, one.partition_index});
     for (const PartitionRef& which : listed) {
         const PartitionState* const before = image_.find_partition(which.topic, which.index);
         if (before == nullptr || !can_leave(*before)) continue;

@@ -11,11 +11,6 @@ inline constexpr Uuid migrating_directory{0, 0};   // an older broker does not r
 inline constexpr Uuid unassigned_directory{0, 1};  // the broker chooses one and reports it
 inline constexpr Uuid lost_directory{0, 2};        // was offline when it was reported
 
-// No replica is ever in this directory. An AssignReplicasToDirs request with only this one asks the
-// controller to take the replicas out of their ISRs, where another member can go on, because their
-// disk has stalled. Without topics it means all replicas of the broker. Kafka does not have it.
-inline constexpr Uuid stalled_directory{0, 99};
-
 // Kafka reserves the first 100 ids.
 constexpr bool is_reserved_directory(const Uuid& id) {
     return id.high == 0 && id.low < 100;

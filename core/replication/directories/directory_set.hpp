@@ -21,6 +21,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::replication {
@@ -99,6 +100,11 @@ public:
 
     const std::map<PartitionId, std::size_t>& places() const { return places_; }
 
+    // Collects the replicas that should be handed over; see DiskGuard::take_without_room().
+    void note_without_room(std::set<PartitionId> ids) { without_room_.merge(ids); }
+
+    std::set<PartitionId> take_without_room() { return std::exchange(without_room_, {}); }
+
     // `failed` runs on `reactor`, before the replies that follow the failure.
     void subscribe(ReactorId reactor, Failed failed);
 
@@ -133,6 +139,7 @@ private:
     // A removed replica stays in a failed directory, because its folder cannot be deleted.
     std::map<PartitionId, std::size_t> places_;
     std::map<PartitionId, std::size_t> futures_;  // where replicas are moving to
+    std::set<PartitionId> without_room_;
     std::map<ReactorId, Failed> subscribers_;
     std::optional<IoError> first_failure_;  // unlist() has failed in the first directory
     Outbox outbox_;

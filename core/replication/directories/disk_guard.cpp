@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::replication {
 
@@ -23,6 +24,15 @@ std::uint64_t reserve_of(const runtime::Disk::Space& space, std::uint64_t bytes_
     return std::min(space.total_bytes / 8, bytes_max);
 }
 
+void DiskGuard::set_news(DiskNews news) {
+    news_ = std::move(news);
+    if (std::ranges::none_of(news_.directories, &DiskCondition::is_full)) named_leaders_.clear();
+}
+
+std::set<PartitionId> DiskGuard::take_without_room() {
+    return std::exchange(without_room_, {});
+}
+
 const DiskCondition& DiskGuard::condition_of(const Replica& replica) const {
     return news_.directories.at(replica.place().directory);
 }
@@ -35,7 +45,7 @@ bool DiskGuard::is_outdated(const Replica& replica) const {
 // on overtaking a large one that was refused.
 std::optional<std::string> DiskGuard::refusal(const Replica& replica,
                                               DiskWriter writer,
-                                              std::uint64_t bytes) const {
+                                              std::uint64_t bytes) {
     const std::string& path = paths_.at(replica.place().directory);
     if (condition_of(replica).is_stalled)
         return fmt::format("the disk of log directory {} does not respond", path);
@@ -48,6 +58,10 @@ std::optional<std::string> DiskGuard::refusal(const Replica& replica,
     const std::uint64_t needed =
         std::max(floor_of(reserve, writer, is_internal) + bytes, is_producer ? reserve : 0);
     if (space->free_bytes >= needed) return std::nullopt;
+    if (condition_of(replica).is_full && writer != DiskWriter::compaction &&
+        (writer == DiskWriter::follower ||
+         (space->free_bytes < reserve / 2 && named_leaders_.insert(replica.id()).second)))
+        without_room_.insert(replica.id());
     return fmt::format(
         "the disk of log directory {} is full: {} bytes are free, and the reserve is {}; delete a "
         "topic, lower the retention, or free space",

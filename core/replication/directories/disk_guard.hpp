@@ -11,10 +11,12 @@
 //   2/8                  internal topics: commits and transactions
 //   1/8                  followers of internal topics
 
+#include "core/replication/requests.hpp"
 #include "core/runtime/disk.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -56,7 +58,7 @@ public:
 
     const DiskNews& news() const { return news_; }
 
-    void set_news(DiskNews news) { news_ = std::move(news); }
+    void set_news(DiskNews news);
 
     const DiskCondition& condition_of(const Replica& replica) const;
 
@@ -66,7 +68,12 @@ public:
     // Returns why these bytes must not be added to the log now, or nothing if they may.
     std::optional<std::string> refusal(const Replica& replica,
                                        DiskWriter writer,
-                                       std::uint64_t bytes) const;
+                                       std::uint64_t bytes);
+
+    // Returns the replicas that hold up their partitions for lack of space, since the last call:
+    // followers that were refused, and leaders that have less than half of the reserve. A leader is
+    // named once, or the lead would go round for ever when all disks are full.
+    std::set<PartitionId> take_without_room();
 
     // Returns the free bytes at which a running compaction gives up.
     std::uint64_t compaction_floor(const Replica& replica) const;
@@ -76,6 +83,8 @@ private:
     const std::vector<std::string>& paths_;
     std::uint64_t reserve_bytes_max_;
     DiskNews news_;
+    std::set<PartitionId> without_room_;
+    std::set<PartitionId> named_leaders_;  // since a disk became full
 };
 
 }  // namespace glasslog::replication

@@ -296,8 +296,12 @@ void ReplicaFetcher::replicate(const PartitionId& id,
                         .high_watermark = answer.high_watermark,
                         .log_start = answer.log_start_offset};
     if (const auto problem = complaint(*replica.state(), response)) return back_off(id, *problem);
-    if (const auto problem = replica.disk_refusal(DiskWriter::follower, received->bytes.size()))
-        return back_off(id, *problem);
+    if (const auto problem = replica.disk_refusal(DiskWriter::follower, received->bytes.size())) {
+        // The leader's log start may let retention make room.
+        response.batches.clear();
+        back_off(id, *problem);
+        return replica.replicate(std::move(response), {}, [] {});
+    }
     followed.is_busy = true;
     if (writing_count_++ == 0) writing_.clear();
     writing_.push_back(id);

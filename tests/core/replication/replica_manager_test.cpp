@@ -514,6 +514,69 @@ TEST_F(ReplicaManagerTest, AFullDiskStopsOnlyThePartitionThatNeedsSpace) {
     EXPECT_EQ(lab.close_logs(), false) << "the next start recovers the log";
 }
 
+TEST_F(ReplicaManagerTest, ALogThatFoundNoSpaceGoesOnWhenThereIsRoom) {
+    start_with("orders");
+    lab.append(orders, {.count = 10});
+    lab.delete_records(orders, 4);
+    std::vector<bool> is_online;
+    lab.manager().on_failure([](const IoError& error) { ADD_FAILURE() << error.text(); });
+    lab.manager().on_offline([&](const PartitionId&) { is_online.push_back(false); });
+    lab.manager().on_online([&](const PartitionId&) { is_online.push_back(true); });
+    const sim::FaultId full = lab.lab().world().inject(sim::FullDisk{NodeId(1), 20});
+    ASSERT_EQ(lab.append(orders, {})->error, WireError::kafka_storage_error);
+
+    lab.lab().run_until([] { return false; }, Duration::seconds(70));  // checkpoints are due
+    lab.lab().world().heal(full);
+    lab.lab().run_until([] { return false; }, Duration::seconds(10));
+
+    EXPECT_THAT(is_online, ElementsAre(false, true));
+    EXPECT_EQ(lab.append(orders, {})->base_offset, Offset(10));
+    EXPECT_EQ(lab.read(orders, 4).log_start, Offset(4));
+    EXPECT_EQ(lab.close_logs(), true);
+}
+
+TEST_F(ReplicaManagerTest, AnUnreadablePartitionIsOfflineUntilItCanBeRead) {
+    lab.create("payments");
+    start_with("orders");
+    lab.append(orders, {.count = 10});
+    lab.delete_records(orders, 4);
+    lab.lab().run_until([] { return false; }, Duration::seconds(61));  // checkpoints
+    lab.crash(std::nullopt);
+    const sim::FaultId fault = lab.lab().world().inject(sim::FailRead{NodeId(1), "data/orders-0/"});
+
+    ASSERT_TRUE(lab.start()) << lab.open_error;
+    lab.manager().on_failure([](const IoError& error) { ADD_FAILURE() << error.text(); });
+    lab.lab().run_until([] { return false; }, Duration::seconds(70));
+
+    EXPECT_EQ(lab.manager().unopened_count(), 1U);
+    EXPECT_NE(lab.append(orders, {})->error, WireError::none);
+    EXPECT_EQ(lab.append(lab.id("payments"), {})->error, WireError::none);
+
+    lab.lab().world().heal(fault);
+    lab.lab().run_until([] { return false; }, Duration::seconds(10));
+
+    EXPECT_EQ(lab.append(orders, {})->base_offset, Offset(10));
+    EXPECT_EQ(lab.read(orders, 4).log_start, Offset(4));
+}
+
+TEST_F(ReplicaManagerTest, RefusesProducersBeforeTheReserveIsUsed) {
+    lab.options.reserve_bytes_max = 10'000;
+    start_with("orders");
+    lab.lab().world().inject(sim::FullDisk{NodeId(1), 20'000});
+    lab.lab().runtime(0).disk.space("data", [](const auto&) {});
+    lab.lab().run_until([] { return false; }, Duration::milliseconds(10));
+
+    int accepted = 0;
+    while (accepted < 20 && lab.append(orders, {.value_bytes = 1'000})->error == WireError::none)
+        ++accepted;
+
+    EXPECT_THAT(accepted, testing::AllOf(testing::Ge(8), testing::Le(10)));
+    const auto refused = lab.append(orders, {});
+    EXPECT_EQ(refused->error, WireError::kafka_storage_error);
+    EXPECT_THAT(refused->message.value_or(""), testing::HasSubstr("is full"));
+    EXPECT_EQ(lab.read(orders, 0).high_watermark, Offset(accepted));
+}
+
 TEST_F(ReplicaManagerTest, AFailedLogIsNotClosedCleanly) {
     start_with("orders", {{"flush.messages", "1"}});
     lab.append(orders, {});

@@ -91,7 +91,7 @@ def test_a_broker_without_a_free_descriptor_closes_files(node):
         os.close(file)
 
 
-def test_a_full_disk_stops_only_the_partition_that_needs_space(node):
+def test_a_full_disk_refuses_producers_until_a_topic_is_deleted(node):
     separate_mounts()
     node.data.mkdir()
     mount("-t", "tmpfs", "-o", "size=8m", "none", node.data)
@@ -104,9 +104,10 @@ def test_a_full_disk_stops_only_the_partition_that_needs_space(node):
                     "--request-timeout", "1000"),
         input=line * 12, capture_output=True, text=True, timeout=WAIT_SECONDS, check=False)
     assert refused.returncode != 0, "10 MB were written to a disk of 8 MB"
-    node.wait_for_log("partition big-0 has failed")
-    node.wait_for_log("No space left on device; free disk space")
-    node.call("produce", "small", text="a record\n")
+    node.call("topic", "delete", "big")
+    node.call("produce", "small", "--batch-bytes", "1000000", "--delivery-timeout", "20000",
+              text=line * 3)
+    assert "has failed" not in node.log(), "a write has used up the reserve"
     node.call("topic", "list")
     node.stop()
     subprocess.run(["umount", node.data], check=False)
@@ -129,13 +130,13 @@ def test_a_broker_responds_while_its_disk_stalls(node):
         producer = subprocess.Popen(node.client("produce", "orders"), stdin=subprocess.PIPE)
         producer.stdin.write(b"a record\n")
         producer.stdin.close()
-        node.wait_for_log("have been waiting for")
+        node.wait_for_log("has stalled")
         assert "orders" in node.call("topic", "list"), "the topic is not listed"
         if producer.poll() is not None:
             raise AssertionError("a record was acknowledged while the disk stalled")
     finally:
         subprocess.run(["fsfreeze", "-u", node.data], check=True)
     assert producer.wait(WAIT_SECONDS) == 0, "the record was not delivered after the stall"
-    node.wait_for_log("writes continue")
+    node.wait_for_log("responds again")
     node.stop()
     subprocess.run(["umount", node.data], check=False)

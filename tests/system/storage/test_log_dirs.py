@@ -1,5 +1,5 @@
 """Three nodes with two log directories each. In each round the second one of a node, a small file
-system, fills up under load; then it is repaired, the node is restarted, and replicas are moved.
+system, fills up under load; then it gets room, the node is restarted, and replicas are moved.
 Nothing acknowledged may be lost. --count: the rounds, 50 by default. Needs root."""
 import errno
 import json
@@ -20,7 +20,6 @@ TOPIC = "orders"
 PARTITIONS = 6
 PER_SECOND = 600
 ALTER_REPLICA_LOG_DIRS, DESCRIBE_LOG_DIRS = 34, 35
-KAFKA_STORAGE_ERROR = 56
 WAIT_SECONDS = 60
 STALL_SECONDS = 15  # half of replica.lag.time.max.ms, for which Kafka's leader waits
 
@@ -161,7 +160,7 @@ def fail_directory(cluster, victim, producer):
     wait_for("removed the old folders", lambda: not list(victim.small.glob("*-delete")))
     ballast = victim.small / "ballast"
     fill(ballast)
-    wait_for("failed", lambda: describe(victim)[1] == (KAFKA_STORAGE_ERROR, []))
+    victim.logged("is full")
     failed_at, first = time.monotonic(), len(producer.acks)
 
     def are_all_served():

@@ -68,12 +68,17 @@ struct AlterPartitionRequest {
     BrokerEpoch broker_epoch{-1};
     std::vector<Topic> topics;
     std::vector<LogReport> log_reports = {};  // only in a request without topics
+    // These two count only in a request that has nothing else.
+    std::vector<Handover> handovers = {};
+    bool hands_over_all = false;
 
     static void walk(auto& self, auto& w) {
         w.field("broker_id", self.broker_id);
         w.field("broker_epoch", self.broker_epoch);
         w.array("topics", self.topics);
         w.array("log_reports", self.log_reports, tagged(first_own_tag));
+        w.array("handovers", self.handovers, tagged(first_own_tag + 1));
+        w.field("hands_over_all", self.hands_over_all, tagged(first_own_tag + 2));
     }
 
     friend bool operator==(const AlterPartitionRequest&, const AlterPartitionRequest&) = default;

@@ -56,4 +56,17 @@ struct LogReport {
     friend bool operator==(const LogReport&, const LogReport&) = default;
 };
 
+// Names a replica whose disk has stalled or is full, and that should leave the ISR.
+struct Handover {
+    Uuid topic_id;
+    PartitionIndex partition_index;
+
+    static void walk(auto& self, auto& w) {
+        w.field("topic_id", self.topic_id);
+        w.field("partition_index", self.partition_index);
+    }
+
+    friend bool operator==(const Handover&, const Handover&) = default;
+};
+
 }  // namespace glasslog::protocol

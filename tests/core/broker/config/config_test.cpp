@@ -112,10 +112,16 @@ TEST(ConfigTest, RejectsAControllerWithoutAQuorum) {
     }
 }
 
-TEST(ConfigTest, RejectsDirectoriesThatItWouldIgnore) {
-    EXPECT_THAT(config_of("log.dirs=/a\nmetadata.log.dir=/b").error().text(),
-                testing::HasSubstr("move its folder __cluster_metadata-0 there"));
-    EXPECT_TRUE(config_of("log.dirs=/a\nmetadata.log.dir=/a"));
+TEST(ConfigTest, PutsTheDirectoryOfTheMetadataLogFirst) {
+    const auto apart = config_of("log.dirs=/a,/b\nmetadata.log.dir=/m");
+    const auto among = config_of("log.dirs=/a,/b\nmetadata.log.dir=/b");
+
+    EXPECT_EQ(apart->log_directory, "/m");
+    EXPECT_THAT(apart->further_log_directories, testing::ElementsAre("/a", "/b"));
+    EXPECT_TRUE(apart->is_metadata_apart);
+    EXPECT_EQ(among->log_directory, "/b");
+    EXPECT_THAT(among->further_log_directories, testing::ElementsAre("/a"));
+    EXPECT_FALSE(among->is_metadata_apart);
 }
 
 TEST(ConfigTest, ContinuesALineAfterABackslash) {

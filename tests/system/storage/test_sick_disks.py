@@ -1,0 +1,170 @@
+"""Disks that hang, that another program fills, or that cannot be read, and a disk of its own for
+the metadata log. Needs root."""
+import contextlib
+import os
+import subprocess
+import urllib.error
+import urllib.request
+
+import pytest
+from storage.common import mount, separate_mounts
+from storage.test_log_dirs import fill
+
+from harness.ports import free_port
+from harness.waiting import eventually
+
+SOON = {"glasslog.disk.stall.timeout.ms": 2000}
+
+
+@pytest.fixture
+def disks():
+    """Mounts a small ext4 for a node, and returns a log directory on it."""
+    separate_mounts()
+    with contextlib.ExitStack() as undo:
+        def add(node, name, megabytes=32):
+            image, path = node.scratch / f"{name}.img", node.scratch / name
+            with open(image, "wb") as file:
+                file.truncate(megabytes << 20)
+            subprocess.run(["mkfs.ext4", "-q", "-m0", image], check=True)
+            path.mkdir()
+            mount("-o", "loop", image, path)
+            undo.callback(subprocess.run, ["umount", "--lazy", path], check=False)
+            return path / "data"
+        yield add
+
+
+def set_up(node, settings):
+    node.http = f"127.0.0.1:{free_port()}"
+    properties = node.properties
+    node.properties = lambda more: properties({**more, **settings,
+                                               "glasslog.metrics.listener": node.http})
+
+
+def get(node, path):
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    try:
+        return opener.open(f"http://{node.http}{path}", timeout=10).read().decode()
+    except urllib.error.HTTPError as error:
+        return error.read().decode()
+
+
+@contextlib.contextmanager
+def frozen(directory):
+    subprocess.run(["fsfreeze", "-f", directory.parent], check=True)
+    try:
+        yield
+    finally:
+        subprocess.run(["fsfreeze", "-u", directory.parent], check=True)
+
+
+def create(nodes, topic, *replicas):
+    with nodes.node(1).ask() as connection:
+        assert connection.create_topic(topic, replicas=list(replicas))[0] == 0, "no topic"
+    nodes.wait_until_in_sync(topic)
+
+
+def produce(nodes, topic, partition=0, milliseconds=25_000, **more):
+    return nodes.run("produce", topic, "--partition", partition, "--delivery-timeout", milliseconds,
+                     "--request-timeout", 1000, input="a record\n", **more)
+
+
+def isr(node, topic, partition=0):
+    with node.ask(node.broker) as connection:
+        return sorted(connection.metadata().topics[topic].partitions[partition][4])
+
+
+@pytest.mark.parametrize("replicas", [[1, 2, 3], [2, 1, 3]], ids=["leader", "follower"])
+def test_a_directory_that_hangs_is_handed_over_and_the_other_goes_on(cluster, disks, replicas):
+    nodes = cluster(3, SOON, start=False)
+    one = nodes.node(1)
+    second = disks(one, "second")
+    set_up(one, {"log.dirs": f"{one.data},{second}"})
+    nodes.start()
+    create(nodes, "orders", replicas, replicas)
+    hung = int(eventually(lambda: list(second.glob("orders-*")), "no replica")[0].name[-1])
+    for partition in (0, 1):
+        produce(nodes, "orders", partition)
+
+    with frozen(second):
+        produce(nodes, "orders", hung)
+        produce(nodes, "orders", 1 - hung, milliseconds=3000)
+        eventually(lambda: isr(one, "orders", hung) == [2, 3], "the replica stays in the ISR")
+        assert isr(one, "orders", 1 - hung) == [1, 2, 3]
+        assert "disk-stalled" in get(one, "/health")
+        assert f'glasslog_log_directory_stalled{{directory="{second}"}} 1' in get(one, "/metrics")
+
+    nodes.wait_until_in_sync("orders")
+    assert "ready" in get(one, "/health")
+
+
+def test_a_metadata_log_on_a_disk_of_its_own_outlives_the_disk_of_the_data(cluster, disks):
+    nodes = cluster(3, SOON, start=False)
+    one = nodes.node(1)
+    data = disks(one, "partitions")
+    set_up(one, {"log.dirs": data, "metadata.log.dir": one.data})
+    nodes.start()
+    create(nodes, "orders", [1, 2, 3])
+    produce(nodes, "orders")
+    assert [path.name for path in data.iterdir() if path.is_dir()] == ["orders-0"]
+    assert [path.name for path in one.data.iterdir() if path.is_dir()] == ["__cluster_metadata-0"]
+
+    with frozen(data):
+        produce(nodes, "orders")
+        eventually(lambda: isr(one, "orders") == [2, 3], "the node does not follow the metadata")
+
+    nodes.wait_until_in_sync("orders")
+    one.stop()
+    one.start()
+    nodes.wait_until_in_sync("orders")
+    assert ", clean shutdown" in one.log()
+
+
+def test_a_topic_can_be_deleted_when_another_program_has_filled_all_disks(cluster, disks):
+    nodes = cluster(3, start=False)
+    for node in nodes.nodes:
+        node.data = disks(node, "small", 8)
+        set_up(node, {})
+    nodes.start()
+    create(nodes, "big", [1, 2, 3])
+    create(nodes, "small", [1, 2, 3])
+    nodes.run("produce", "big", input=("x" * 100_000 + "\n") * 20)
+    os.sync()
+    for node in nodes.nodes:
+        fill(node.data.parent / "foreign")
+    for node in nodes.nodes:
+        eventually(lambda node=node: "disk-full" in get(node, "/health"), "not shown as full")
+    assert produce(nodes, "small", milliseconds=2000, code=None).returncode != 0
+
+    for node in nodes.nodes:
+        node.kill()
+    for node in nodes.nodes:
+        node.launch()
+    for node in nodes.nodes:
+        node.wait_for_answer()
+    nodes.run("topic", "delete", "big")
+
+    produce(nodes, "small")
+    nodes.wait_until_in_sync("small")
+
+
+def test_an_unreadable_partition_does_not_keep_a_broker_from_starting(cluster):
+    nodes = cluster(3, start=False)
+    one = nodes.node(1)
+    set_up(one, {})
+    nodes.start()
+    create(nodes, "orders", [1, 2, 3], [1, 2, 3])
+    produce(nodes, "orders")
+    one.stop()
+    # Permissions do not stop root, but a link to itself does.
+    loop = one.data / "orders-0" / "00000000000000000009.log"
+    loop.symlink_to(loop.name)
+
+    one.start()
+    produce(nodes, "orders")
+    eventually(lambda: isr(one, "orders", 1) == [1, 2, 3], "the other partition has not returned")
+    assert isr(one, "orders") == [2, 3]
+    assert "replicamanager_offlinereplicacount 1" in get(one, "/metrics")
+    assert "glasslog_storage_damage_found_total 0" not in get(one, "/metrics")
+
+    loop.unlink()
+    nodes.wait_until_in_sync("orders")
