@@ -9,6 +9,17 @@
 
 namespace glasslog::storage {
 
+Job run_each(std::deque<Job> jobs) {
+    return [jobs = std::move(jobs)](Completion completion) mutable -> Step {
+        for (; !jobs.empty(); jobs.pop_front()) {
+            Step next = jobs.front()(std::exchange(completion, {}));
+            const auto* const finished = std::get_if<Finished>(&next);
+            if (finished == nullptr || finished->error) return next;
+        }
+        return Finished{};
+    };
+}
+
 JobRunner::JobRunner(runtime::Executor& executor, runtime::Disk& disk)
     : executor_(executor), disk_(disk) {}
 

@@ -18,6 +18,7 @@
 #include "core/runtime/gate.hpp"
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -141,6 +142,9 @@ using Job = UniqueFunction<Step(Completion)>;
 
 // Returns a job that runs the operations one by one, up to the first error.
 Job run_in_order(std::vector<DiskOp> operations);
+
+// Returns a job that runs the jobs one by one, up to the first error.
+Job run_each(std::deque<Job> jobs);
 
 // Runs one job at a time.
 class JobRunner {

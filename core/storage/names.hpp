@@ -24,6 +24,7 @@ enum class SegmentFile : std::uint8_t { log, offset_index, time_index, txn_index
 // Returns ".log", ".index", ".timeindex", ".txnindex" or ".snapshot".
 std::string_view suffix(SegmentFile kind);
 
+inline constexpr std::string_view epoch_file_name = "leader-epoch-checkpoint";
 inline constexpr std::string_view deleted_suffix = ".deleted";
 inline constexpr std::string_view temporary_suffix = ".tmp";
 

@@ -1,6 +1,7 @@
 #include "core/storage/compaction/compaction_job.hpp"
 
 #include "core/base/check.hpp"
+#include "core/storage/atomic_file.hpp"
 #include "core/storage/compaction/swap.hpp"
 
 #include <fmt/format.h>
@@ -31,7 +32,18 @@ void CompactionJob::resume() {
 }
 
 Step CompactionJob::step(const Completion& completion) {
-    if (completion.error) return Finished{completion.error};
+    const bool is_missing = completion.error && completion.error->code == IoCode::not_found;
+    if (index_reader_) {
+        Step next = index_reader_(completion);
+        if (std::holds_alternative<DiskOp>(next) || (completion.error && !is_missing)) return next;
+        index_reader_ = Job();
+        index_read();
+    } else if (is_missing && scanner_ && !plan_.claims.empty()) {
+        queue_.clear();
+        reject_damaged(0, "the file is missing");
+    } else if (completion.error) {
+        return Finished{completion.error};
+    }
     if (std::exchange(is_reading_, false)) {
         scanner_->feed(completion.bytes.view());
         io_bytes_ += completion.bytes.size();
@@ -39,6 +51,7 @@ Step CompactionJob::step(const Completion& completion) {
     while (queue_.empty()) {
         if (pause_) return Finished{};
         advance();
+        if (index_reader_ && queue_.empty()) return index_reader_({});
         // Uncompressed records count twice: they are scanned and decoded.
         const std::uint64_t work = scanned_bytes_ + filter_.decoded_bytes() - slice_start_;
         if (!pause_ && work > plan_.request.limits.slice_bytes) pause_ = Pause::slice;
@@ -64,13 +77,7 @@ void CompactionJob::advance() {
             return;
         }
         if (phase_ == Phase::copy && !cleaned_) begin_group();
-        const SegmentSummary& segment = plan_.segments[place_.segment];
-        queue_.emplace_back(
-            OpenFile{source_slot,
-                     plan_.directory + "/" + segment_file_name(segment.base, SegmentFile::log)});
-        // A rewritten batch gets a new checksum, which would hide damage that is not found here.
-        scanner_.emplace(place_.position, segment.size_bytes, CheckCrc::yes);
-        return;
+        return open_segment();
     }
     const ScanResult result = scanner_->next();
     if (const auto* wants = std::get_if<WantsBytes>(&result)) {
@@ -78,7 +85,7 @@ void CompactionJob::advance() {
         return;
     }
     if (const auto* broken = std::get_if<BrokenBatch>(&result))
-        return reject(broken->position, broken->reason);
+        return reject_damaged(broken->position, broken->reason);
     const auto* batch = std::get_if<ScannedBatch>(&result);
     if (batch == nullptr) return segment_ended();
     const log::BatchFacts& facts = batch->facts;
@@ -86,13 +93,64 @@ void CompactionJob::advance() {
     // The CRC does not cover the base offset. If damage turned 5 into 500, an old value would pass
     // for the latest of its key, and the real one would be removed.
     if (facts.base_offset < segment.base || facts.last_offset >= segment.end)
-        return reject(batch->position, "the offsets are outside this segment");
+        return reject_damaged(batch->position, "the offsets are outside this segment");
+    const Witnesses witnesses{&plan_.epochs,
+                              index_ ? &*index_ : nullptr,
+                              check_.next() == no_offset || !plan_.claims.contains(segment.base)};
+    const protocol::BatchView view = *protocol::BatchView::read(scanner_->batch());
+    if (const auto wrong = check_.accept(view, batch->position, witnesses))
+        return reject_damaged(batch->position, *wrong);
     scanned_bytes_ += facts.size_bytes;
     if (phase_ == Phase::map) return map(*batch);
     if (phase_ == Phase::copy) return copy(*batch);
     // A marker above the high watermark can still be truncated, which reopens its transaction. A
     // read_committed consumer would stop before its a=2, and find the a=1 that it replaced gone.
     if (facts.base_offset >= plan_.request.high_watermark || !survey_->add(facts)) end_survey();
+}
+
+// A compacted segment takes two calls, because its index is read first.
+void CompactionJob::open_segment() {
+    const SegmentSummary& segment = plan_.segments[place_.segment];
+    const auto path = [&](SegmentFile kind) {
+        return plan_.directory + "/" + segment_file_name(segment.base, kind);
+    };
+    const auto claim = plan_.claims.find(segment.base);
+    if (index_ && index_->base() != segment.base) index_.reset();
+    if (claim != plan_.claims.end() && claim->second.is_compacted && !index_) {
+        if (!queue_.empty()) return;
+        index_bytes_ = std::make_shared<std::vector<std::uint8_t>>();
+        index_reader_ =
+            read_whole({path(SegmentFile::offset_index), index_file_bytes_max}, index_bytes_);
+        return;
+    }
+    queue_.emplace_back(OpenFile{source_slot, path(SegmentFile::log)});
+    // A rewritten batch gets a new checksum, which would hide damage that is not found here.
+    scanner_.emplace(place_.position, segment.size_bytes, CheckCrc::yes);
+    check_ = BatchCheck(place_.position == 0 ? segment.base : no_offset);
+}
+
+void CompactionJob::index_read() {
+    const SegmentClaim& claim = plan_.claims.at(plan_.segments[place_.segment].base);
+    auto index = decode_offset_index(*index_bytes_, {claim.base, claim.log_bytes}, Padding::none);
+    io_bytes_ += index_bytes_->size();
+    if (index && sum_of(*index_bytes_) == claim.offset_index) {
+        index_ = std::move(*index);
+        return;
+    }
+    reject_damaged(0, "its checksum is wrong");
+    damage_->extent = DamageExtent::index;
+    damage_->path =
+        plan_.directory + "/" + segment_file_name(claim.base, SegmentFile::offset_index);
+}
+
+void CompactionJob::reject_damaged(std::uint64_t position, const std::string& reason) {
+    const SegmentSummary& segment = plan_.segments[place_.segment];
+    reject(position, reason);
+    damage_ = {
+        .segment = segment.base,
+        .offset = std::clamp(check_.next(), segment.base, std::max(segment.base, segment.end - 1)),
+        .path = plan_.directory + "/" + segment_file_name(segment.base, SegmentFile::log),
+        .reason = fmt::format("{} at position {}", reason, position)};
 }
 
 void CompactionJob::move_to(Place place) {
@@ -103,7 +161,7 @@ void CompactionJob::move_to(Place place) {
 
 void CompactionJob::segment_ended() {
     if (scanner_->position() != plan_.segments[place_.segment].size_bytes)
-        return reject(scanner_->position(), "the file ends early");
+        return reject_damaged(scanner_->position(), "the file ends early");
     move_to({place_.segment + 1, 0});
     if (phase_ == Phase::copy && place_.segment == group_end_) end_group();
 }
@@ -223,6 +281,8 @@ void CompactionJob::end_group() {
     indexes_->seal();
     Segment& segment = cleaned_->segment;
     segment.largest = indexes_->largest();
+    segment.is_compacted = true;
+    cleaned_->claim = claim_for(segment, *indexes_);
     SegmentIndexes::Unwritten entries = indexes_->take_unwritten();
     write_index(SegmentFile::offset_index, std::move(entries.offset_entries));
     write_index(SegmentFile::time_index, std::move(entries.time_entries));

@@ -42,6 +42,8 @@
 
 #include "core/storage/compaction/batch_filter.hpp"
 #include "core/storage/compaction/plan.hpp"
+#include "core/storage/integrity/batch_check.hpp"
+#include "core/storage/integrity/damage.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/segment/batch_scan.hpp"
@@ -58,6 +60,7 @@ namespace glasslog::storage {
 // A new segment, and the old ones that it replaces.
 struct CleanedSegment {
     Segment segment;
+    SegmentClaim claim;
     std::vector<Offset> bases;
     Offset end;  // where the last old segment ends
     std::uint64_t bytes_before = 0;
@@ -94,6 +97,9 @@ public:
 
     const std::string& complaint() const { return complaint_; }
 
+    // Set if the complaint is about a file, and not about the records that a producer has sent.
+    const std::optional<Damage>& damage() const { return damage_; }
+
     // True if the pass ends at a transaction whose marker it must not read yet.
     bool is_blocked() const { return is_blocked_; }
 
@@ -111,6 +117,9 @@ private:
     };
 
     void advance();
+    void open_segment();
+    void index_read();
+    void reject_damaged(std::uint64_t position, const std::string& reason);
     void move_to(Place place);
     void segment_ended();
     void map(const ScannedBatch& batch);
@@ -139,6 +148,11 @@ private:
 
     Place place_;  // where the scanner began
     std::optional<BatchScanner> scanner_;
+    BatchCheck check_{no_offset};
+    Job index_reader_;  // loads the offset index of a compacted segment before the scanner begins
+    std::shared_ptr<std::vector<std::uint8_t>> index_bytes_;
+    std::optional<OffsetIndex> index_;
+    std::optional<Damage> damage_;
 
     std::optional<TransactionSurvey> survey_;  // in its phase
     std::optional<Place> survey_start_;

@@ -7,6 +7,7 @@
 #include "core/storage/compaction/offset_map.hpp"
 #include "core/storage/compaction/policy.hpp"
 #include "core/storage/compaction/rule.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/segment/segment.hpp"
 
 #include <map>
@@ -43,6 +44,11 @@ struct CompactionPlan {
     IndexLimits indexes;
     Hash128 secret{};
     CompactionRule rule = CompactionRule::correct;
+
+    // A segment with a claim is verified against it and the epochs, because the claim of the new
+    // segment would cover up its damage.
+    std::map<Offset, SegmentClaim> claims;
+    log::EpochCache epochs;
 };
 
 }  // namespace glasslog::storage

@@ -20,14 +20,15 @@ std::string with_crc(const std::string& words, std::uint32_t& crc) {
 }
 
 std::string claim_line(std::string_view word, const SegmentClaim& claim, std::uint32_t& crc) {
-    std::string words = fmt::format("{} {} {} {} {} {} {:d}",
+    std::string words = fmt::format("{} {} {} {} {} {} {:d} {:d}",
                                     word,
                                     claim.base,
                                     claim.end,
                                     claim.log_bytes,
                                     claim.largest.timestamp.milliseconds(),
                                     claim.largest.offset,
-                                    claim.is_compacted);
+                                    claim.is_compacted,
+                                    claim.has_snapshot);
     for (const FileSum& sum : {claim.offset_index, claim.time_index, claim.txn_index})
         words += fmt::format(" {} {}", sum.size_bytes, sum.crc);
     return with_crc(words, crc);
@@ -59,15 +60,16 @@ SegmentClaim claim_of(const std::vector<std::int64_t>& numbers) {
             .end = Offset(numbers[1]),
             .log_bytes = static_cast<std::uint64_t>(numbers[2]),
             .largest = {WallTime::from_milliseconds(numbers[3]), Offset(numbers[4])},
-            .offset_index = sum(6),
-            .time_index = sum(8),
-            .txn_index = sum(10),
-            .is_compacted = numbers[5] != 0};
+            .offset_index = sum(7),
+            .time_index = sum(9),
+            .txn_index = sum(11),
+            .is_compacted = numbers[5] != 0,
+            .has_snapshot = numbers[6] != 0};
 }
 
 // Returns false if the line has no meaning.
 bool apply_line(const std::vector<std::string_view>& words, Seal& seal) {
-    constexpr std::size_t claim_number_count = 12;
+    constexpr std::size_t claim_number_count = 13;
     std::vector<std::int64_t> numbers;
     for (std::size_t i = 1; i < words.size(); ++i) {
         const auto number = parse_number<std::int64_t>(words[i]);
@@ -104,6 +106,22 @@ FileSum sum_of(ByteView content) {
     return {content.size(), crc32c(content)};
 }
 
+const FileSum& SegmentClaim::sum_for(SegmentFile kind) const {
+    if (kind == SegmentFile::offset_index) return offset_index;
+    return kind == SegmentFile::time_index ? time_index : txn_index;
+}
+
+SegmentClaim claim_for(const Segment& segment, const SegmentIndexes& indexes) {
+    return {.base = segment.base,
+            .end = segment.end,
+            .log_bytes = segment.size_bytes,
+            .largest = indexes.largest(),
+            .offset_index = sum_of(indexes.offsets().encode_from(0).view()),
+            .time_index = sum_of(indexes.times().encode_from(0).view()),
+            .txn_index = sum_of(log::encode_transaction_index(segment.aborted).view()),
+            .is_compacted = segment.is_compacted};
+}
+
 std::string epoch_line(const log::EpochStart& epoch, std::uint32_t& crc) {
     return with_crc(fmt::format("epoch {} {}", epoch.epoch, epoch.start), crc);
 }
@@ -125,8 +143,9 @@ std::string encode_seal(const Seal& seal, std::uint32_t& crc) {
         2 + seal.epochs.entries().size() + seal.segments.size() + (seal.closed ? 1 : 0);
     crc = 0;
     std::string text = with_crc(fmt::format("seal 1 {} {}", count, seal.topic_id), crc);
-    text += with_crc(
-        fmt::format("start {} {} {:d}", seal.first_base, seal.log_start, seal.has_gaps), crc);
+    text +=
+        with_crc(fmt::format("start {} {} {:d}", seal.first_base, seal.log_start, seal.has_gaps),
+                 crc);
     for (const log::EpochStart& epoch : seal.epochs.entries())
         text += epoch_line(epoch, crc);
     for (const auto& [base, claim] : seal.segments)

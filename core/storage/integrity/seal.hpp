@@ -25,7 +25,8 @@
 #include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"
 #include "core/log/epoch_cache.hpp"
-#include "core/storage/segment/time_index.hpp"
+#include "core/storage/names.hpp"
+#include "core/storage/segment/segment.hpp"
 
 #include <cstdint>
 #include <map>
@@ -57,9 +58,19 @@ struct SegmentClaim {
     FileSum time_index = {};
     FileSum txn_index = {};
     bool is_compacted = false;  // compaction has written it, or its offsets have gaps
+    bool has_snapshot = false;  // there is a producer snapshot at `end`
+
+    // `kind` is one of the three indexes.
+    const FileSum& sum_for(SegmentFile kind) const;
 
     friend bool operator==(const SegmentClaim&, const SegmentClaim&) = default;
 };
+
+// Describes a segment whose files have all entries of `indexes`.
+SegmentClaim claim_for(const Segment& segment, const SegmentIndexes& indexes);
+
+// A seal with this first_base claims nothing. It stands while all files of a log are replaced.
+inline constexpr Offset withdrawn_base{INT64_MAX};
 
 struct Seal {
     Uuid topic_id;          // zero if it is unknown, as for the metadata log
@@ -70,6 +81,8 @@ struct Seal {
     std::map<Offset, SegmentClaim> segments;  // sealed ones, by base offset
     Offset synced_end{0};
     std::optional<SegmentClaim> closed;  // the active segment, if nothing was claimed after a close
+
+    friend bool operator==(const Seal&, const Seal&) = default;
 };
 
 // Returns a whole file, which consists of a head. `crc` becomes that of its last line.

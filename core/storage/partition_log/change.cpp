@@ -33,7 +33,7 @@ Duration PartitionLog::State::draw_jitter() {
 
 void PartitionLog::State::roll(runtime::IoDone<void> done) {
     CHECK(is_open_ && !is_closed_);
-    if (refuse_failed(done)) return;
+    if (refuse_change(done)) return;
     if (is_rebuilding_) {
         deferred_.emplace_back([this, done = std::move(done)]() mutable { roll(std::move(done)); });
         return;
@@ -59,6 +59,9 @@ void PartitionLog::State::begin_segment(Offset base) {
         sealed->snapshot = log::encode_snapshot(producers_);
         snapshot_end_ = base;
     }
+    sealed->claim = claim_for(old, *active_);
+    sealed->claim.is_compacted |= sealed->ends_with_gap;
+    sealed->claim.has_snapshot = base == old.end && base > old.base;
     // The index stays in memory until its files are written; afterwards it is a cached index.
     old.index = std::make_shared<const SegmentIndexSnapshot>(
         SegmentIndexSnapshot{active_->offsets(), active_->times()});
@@ -140,12 +143,14 @@ void PartitionLog::State::begin_writing(Offset base,
                                         bool is_flushed) {
     CHECK(writes_in_flight_ == 0, "an append would overtake one to the old segment");
     if (Segment* segment = find_segment(base)) segment->file = active_file_;
-    if (is_flushed) {
-        flusher_.flushed(sealed->base, sealed->end);
-    } else {
+    if (!is_flushed) {
         flusher_.queue(std::move(*sealed));
+        return exclusive_over();
     }
-    exclusive_over();
+    flusher_.claim(sealed->claim, [this, sealed] {
+        if (!failure_) flusher_.flushed(sealed->base, sealed->end);
+        exclusive_over();
+    });
 }
 
 // Files are cut, renamed or closed only when nothing else works on them. Suppose that the log is
@@ -162,7 +167,8 @@ void PartitionLog::State::check_settled() {
     if (on_settled_.empty() || cleaner_.is_busy()) return;
     // A cancelled move ends before the log is closed.
     if (is_closed_ && mover_ && mover_->is_cancelled()) return;
-    const bool is_busy = writes_in_flight_ > 0 || flusher_.is_busy() || epoch_writes_ > 0;
+    const bool is_busy =
+        writes_in_flight_ > 0 || flusher_.is_busy() || epoch_writes_ > 0 || seal_.is_busy();
     if (is_busy && !failure_) return;
     // The actions run in a later task, because this may be called from inside a job's last
     // callback.
@@ -175,7 +181,7 @@ void PartitionLog::State::check_settled() {
 void PartitionLog::State::truncate_to(Offset end, runtime::IoDone<void> done) {
     CHECK(is_open_ && !is_closed_);
     CHECK(end >= Offset(0));
-    if (refuse_failed(done)) return;
+    if (refuse_change(done)) return;
     if (is_rebuilding_) {
         deferred_.emplace_back(
             [this, end, done = std::move(done)]() mutable { truncate_to(end, std::move(done)); });
@@ -189,8 +195,9 @@ void PartitionLog::State::truncate_to(Offset end, runtime::IoDone<void> done) {
         return restart_at(std::min(end, log_start_), {}, std::move(done));
     RecoveryPlan plan;
     plan.cut_at = end;
+    plan.sets_aside = end < committed_end_;
     plan.open.log_start = std::min(log_start_, end);
-    rebuild(std::move(plan), std::move(done));
+    rebuild(std::move(plan), {}, std::move(done));
     log_end_ = end;
     log_start_ = std::min(log_start_, end);
     // Reads try the tail first, and would find the removed batches in place of their successors.
@@ -222,25 +229,33 @@ void PartitionLog::State::restart_at(Offset start,
     RecoveryPlan plan;
     plan.restart_at = start;
     plan.history = std::move(history);
-    rebuild(std::move(plan), std::move(done));
+    plan.sets_aside = is_incomplete() || (start < segments_.front().base &&
+                                          start < committed_end_ && log_start_ < log_end_);
+    rebuild(std::move(plan), {}, std::move(done));
     log_start_ = start;
     log_end_ = start;
     tail_.drop_from(Offset(0));
 }
 
-// Truncation runs the recovery job, which treats the first removed batch like a torn one.
-void PartitionLog::State::rebuild(RecoveryPlan plan, runtime::IoDone<void> done) {
+// Truncation runs the recovery job, which treats the first removed batch like a torn one. A repair
+// runs it after its `change` of the files.
+void PartitionLog::State::rebuild(RecoveryPlan plan, Job change, runtime::IoDone<void> done) {
+    if (repairer_ && !change) repairer_->cancel();
     is_rebuilding_ = true;
     cleaner_.cancel();
-    in_order([this, plan = std::move(plan), done = std::move(done)]() mutable {
+    auto run = [this,
+                plan = std::move(plan),
+                change = std::move(change),
+                done = std::move(done)]() mutable {
+        run_rebuild(std::move(plan), std::move(change), std::move(done));
+    };
+    in_order([this, run = std::move(run)]() mutable {
         is_exclusive_ = true;
-        when_settled([this, plan = std::move(plan), done = std::move(done)]() mutable {
-            run_rebuild(std::move(plan), std::move(done));
-        });
+        when_settled(std::move(run));
     });
 }
 
-void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> done) {
+void PartitionLog::State::run_rebuild(RecoveryPlan plan, Job change, runtime::IoDone<void> done) {
     if (failure_) {
         is_rebuilding_ = false;
         exclusive_over();
@@ -259,32 +274,50 @@ void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> d
     plan.directory = directory_;
     plan.limits = config_.indexes;
     plan.rule = rules_.recovery;
-    plan.open = {.shutdown = Shutdown::unclean,
-                 .recovery_point =
-                     std::min({recovery_point_, unsaved_epochs_, plan.cut_at.value_or(Offset(0))}),
-                 .log_start = plan.open.log_start,
-                 .producer_count_max = config_.producer_count_max,
-                 .is_tiered = config_.is_tiered};
+    plan.now = runtime_.clock.wall();
+    plan.checks_integrity = checks_integrity();
+    plan.seal = seal_.file();
+    seal_.close_file();
+    const bool is_repair = static_cast<bool>(change);
+    plan.open.recovery_point =
+        std::min({recovery_point_, unsaved_epochs_, plan.cut_at.value_or(recovery_point_)});
+    plan.open.producer_count_max = config_.producer_count_max;
+    plan.open.is_tiered = config_.is_tiered;
     const auto recovered = std::make_shared<RecoveredLog>();
-    run_exclusive(
-        recover_log(std::move(plan), recovered),
-        [this, recovered, done = std::move(done)](Expected<void, IoError> outcome) mutable {
-            is_rebuilding_ = false;
-            if (outcome) rebuilt(*recovered);
-            answer<void>(std::move(done), std::move(outcome));
-            // The deferred calls run all at once, because later calls must find the log end that
-            // these appends lead to.
-            for (Action& call : std::exchange(deferred_, {}))
-                call();
-        });
+    std::deque<Job> jobs;
+    if (is_repair) jobs.push_back(std::move(change));
+    jobs.push_back(recover_log(std::move(plan), recovered));
+    run_exclusive(run_each(std::move(jobs)),
+                  [this, recovered, is_repair, done = std::move(done)](
+                      Expected<void, IoError> outcome) mutable {
+                      is_rebuilding_ = false;
+                      if (outcome) rebuilt(*recovered, is_repair);
+                      answer<void>(std::move(done), std::move(outcome));
+                      // The deferred calls run all at once, because later calls must find the log
+                      // end that these appends lead to.
+                      for (Action& call : std::exchange(deferred_, {}))
+                          call();
+                  });
 }
 
-void PartitionLog::State::rebuilt(RecoveredLog& recovered) {
+void PartitionLog::State::rebuilt(RecoveredLog& recovered, bool is_repair) {
     // A checkpoint with the recovery point from before the truncation may be being written. If it
     // says 100 and create_segment() assumed less, a roll at 50 would not flush first, and recovery
     // would trust a segment whose tail a power loss has taken.
     saved_recovery_point_ = std::max(saved_recovery_point_, recovery_point_);
+    const bool was_incomplete = is_incomplete();
+    const log::EpochCache epochs = epochs_;
     adopt(recovered);
+    if (is_incomplete()) tail_.drop_from(Offset(0));
+    if (is_incomplete() || (is_repair && was_incomplete))
+        return trace_recovery({.shutdown = Shutdown::clean}, recovered.report);
+    if (is_repair) {
+        // The epoch of a leader may have no records yet.
+        if (!epochs.entries().empty() && epochs.entries().back().start == log_end_)
+            begin_epoch(epochs.entries().back().epoch, log_end_);
+        trace::emit(runtime_.trace, kinds::LogSynced{name_.topic, name_.index, log_end_});
+        return;
+    }
     // The records that replace the removed ones are dirty. If they counted as clean, no pass would
     // map their keys, and older values would stay for ever.
     cleaner_.set_clean_end(std::min(cleaner_.clean_end(), active().base));
@@ -301,7 +334,7 @@ void PartitionLog::State::apply_retention(WallTime now,
                                           Offset high_watermark,
                                           runtime::IoDone<RetentionResult> done) {
     CHECK(is_open_ && !is_closed_);
-    if (refuse_failed(done)) return;
+    if (refuse_change(done)) return;
     if (is_rebuilding_) {
         deferred_.emplace_back([this, now, high_watermark, done = std::move(done)]() mutable {
             apply_retention(now, high_watermark, std::move(done));
@@ -311,7 +344,7 @@ void PartitionLog::State::apply_retention(WallTime now,
     // A pass of compaction reads the oldest segments, and its swap would bring deleted ones back.
     // If retention cancelled it, a pass that takes longer than the interval of this check would
     // never end. So a later call deletes the segments. `delete_oldest` asserts it.
-    if (cleaner_.is_running())
+    if (cleaner_.is_running() || repairer_)
         return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
     std::vector<SegmentSummary> all = summaries();
     // A timestamp in the future keeps a segment in the store, but not on the disk (KAFKA-20609).
@@ -354,19 +387,33 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
                                           .partition = name_.index,
                                           .base = bases.back()});
     }
+    select_damage(Offset(0));
     if (config_.is_tiered) {
         trace::emit(runtime_.trace,
                     kinds::LocalStartMoved{name_.topic, name_.index, local_start()});
     } else {
         advance_log_start(segments_.front().base);
     }
-    in_order([this, bases = std::move(bases)]() mutable {
+    auto rename = [this, bases = std::move(bases)]() mutable {
+        failure_ ? exclusive_over() : rename_deleted(std::move(bases));
+    };
+    // Without this, the next start would find the segments missing.
+    auto withdraw = [this,
+                     first = segments_.front().base,
+                     start = log_start_,
+                     rename = std::move(rename)]() mutable {
+        Seal seal = seal_.seal();
+        seal.first_base = first;
+        seal.log_start = start;
+        seal.epochs.truncate_from_start(std::min(start, first));
+        seal.segments.erase(seal.segments.begin(), seal.segments.lower_bound(first));
+        seal_.replace(std::move(seal));
+        write_seal(SealFile::Durability::synced, std::move(rename));
+    };
+    in_order([this, withdraw = std::move(withdraw)]() mutable {
         is_exclusive_ = true;
         // A running flush still opens files by their old names.
-        when_settled([this, bases = std::move(bases)]() mutable {
-            if (failure_) return exclusive_over();
-            rename_deleted(std::move(bases));
-        });
+        when_settled(std::move(withdraw));
     });
 }
 
@@ -410,6 +457,7 @@ void PartitionLog::State::close(runtime::IoDone<void> done) {
     }
     is_closed_ = true;
     if (mover_) mover_->cancel();
+    if (repairer_) repairer_->cancel();
     cleaner_.cancel();
     remover_.cancel();
     in_order([this, done = std::move(done)]() mutable {
@@ -421,6 +469,11 @@ void PartitionLog::State::close(runtime::IoDone<void> done) {
 
 void PartitionLog::State::close_now(runtime::IoDone<void> done) {
     if (refuse_failed(done)) return exclusive_over();
+    // Its seal lacks the claim of a close, so the next start recovers it.
+    if (is_incomplete()) {
+        answer<void>(std::move(done), {});
+        return exclusive_over();
+    }
     // The marker of a clean shutdown follows, and the next start verifies nothing.
     CHECK(writes_in_flight_ == 0 && !flusher_.is_busy(), "unsynced records would count as clean");
     active_->seal();
@@ -431,15 +484,21 @@ void PartitionLog::State::close_now(runtime::IoDone<void> done) {
     if (log_end_ > snapshot_end_) last.snapshot = log::encode_snapshot(producers_);
     runner_.lend(sealed_slot, active_file_);
     std::vector<DiskOp> operations = flusher_.operations_of(last);
-    run_exclusive(run_in_order(std::move(operations)),
-                  [this, done = std::move(done)](Expected<void, IoError> outcome) mutable {
-                      if (outcome) {
-                          recovery_point_ = log_end_;
-                          snapshot_end_ = log_end_;
-                          flusher_.durable_to(log_end_);
-                      }
-                      answer<void>(std::move(done), std::move(outcome));
-                  });
+    auto closed = [this, done = std::move(done)]() mutable {
+        if (refuse_failed(done)) return;
+        recovery_point_ = snapshot_end_ = log_end_;
+        flusher_.durable_to(log_end_);
+        seal_.close_file();
+        answer<void>(std::move(done), {});
+    };
+    run_exclusive(
+        run_in_order(std::move(operations)),
+        [this, closed = std::move(closed)](const Expected<void, IoError>& outcome) mutable {
+            SegmentClaim claim = claim_for(active(), *active_);
+            claim.has_snapshot = claim.end > claim.base;
+            if (outcome) seal_.add_closed(claim);
+            write_seal(SealFile::Durability::synced, std::move(closed));
+        });
 }
 
 }  // namespace glasslog::storage

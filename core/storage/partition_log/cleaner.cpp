@@ -91,7 +91,8 @@ bool PartitionLog::Cleaner::must_roll(const CompactionRequest& request) const {
 }
 
 std::optional<std::uint32_t> PartitionLog::Cleaner::need(const CompactionRequest& request) const {
-    const bool is_usable = !log_.failure_ && !log_.is_rebuilding_ && !log_.is_closed_;
+    const bool is_usable =
+        !log_.failure_ && !log_.is_rebuilding_ && !log_.is_closed_ && !log_.damage_;
     if (!is_usable || log_.mover_ || is_uncleanable_ || stage_ != Stage::idle) return std::nullopt;
     const DirtyRange range = range_of(request);
     if (is_due(range, request)) return range.ratio;
@@ -140,6 +141,10 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
         plan.request.limits.map_bytes_max = OffsetMap::entry_bytes * (key_count + 1);
     }
     plan.rule = log_.rules_.compaction;
+    if (log_.checks_integrity()) {
+        plan.claims = log_.seal_.seal().segments;
+        plan.epochs = log_.epochs_;
+    }
     return plan;
 }
 
@@ -186,7 +191,11 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
             if (read_count_ == 0) swap();
             return;
         case CompactionJob::Pause::corrupt:
-            give_up(job.complaint());
+            if (job.damage() && log_.checks_integrity()) {
+                log_.note_damage(*job.damage());
+            } else {
+                give_up(job.complaint());
+            }
             return discard({});
         case CompactionJob::Pause::over:
             blocked_.reset();
@@ -284,16 +293,28 @@ void PartitionLog::Cleaner::swap() {
                     .bytes_after = static_cast<std::int64_t>(cleaned.segment.size_bytes),
                     .removed_records = cleaned.removed_count,
                     .removed = removed_offsets(cleaned)});
-    pass_->runner.run(run_in_order(swap_operations(log_.directory_, cleaned.bases)),
-                      [this](const Expected<void, IoError>& outcome) {
-                          // Some old segments may be gone, and only recovery can complete the swap.
-                          // So the log fails.
-                          if (!outcome) log_.fail(outcome.error());
-                          if (!outcome) return finish(outcome);
-                          replace_segments(*pass_->job.cleaned());
-                          if (is_cancelled_) return finish({});
-                          rest();
-                      });
+    // After a crash, either the old segments or the new one can be there.
+    Seal seal = log_.seal_.seal();
+    pass_->has_snapshot = seal.segments[cleaned.bases.back()].has_snapshot;
+    for (const Offset base : cleaned.bases)
+        seal.segments.erase(base);
+    seal.has_gaps = true;
+    log_.seal_.replace(std::move(seal));
+    log_.write_seal(SealFile::Durability::synced, [this] { swap_files(); });
+}
+
+void PartitionLog::Cleaner::swap_files() {
+    if (log_.failure_) return finish(Unexpected{*log_.failure_});
+    auto swapped = [this](const Expected<void, IoError>& outcome) {
+        // Some old segments may be gone, and only recovery can complete the swap. So the log fails.
+        if (!outcome) log_.fail(outcome.error());
+        if (!outcome) return finish(outcome);
+        replace_segments(*pass_->job.cleaned());
+        if (is_cancelled_) return finish({});
+        rest();
+    };
+    const std::vector<Offset>& bases = pass_->job.cleaned()->bases;
+    pass_->runner.run(run_in_order(swap_operations(log_.directory_, bases)), std::move(swapped));
 }
 
 void PartitionLog::Cleaner::replace_segments(const CleanedSegment& cleaned) {
@@ -308,6 +329,14 @@ void PartitionLog::Cleaner::replace_segments(const CleanedSegment& cleaned) {
     log_.search_.forget(cleaned.segment.base, cleaned.end);
     log_.tail_.drop_below(cleaned.end);
     ++log_.rewrite_count_;
+    SegmentClaim claim = cleaned.claim;
+    claim.has_snapshot = pass_->has_snapshot && claim.end == cleaned.end;
+    log_.seal_.add_segment(claim);
+    log_.seal_.replace(log_.current_seal());
+    log_.write_seal(SealFile::Durability::synced, [] {});
+    log_.damages_.erase(log_.damages_.lower_bound(claim.base),
+                        log_.damages_.lower_bound(cleaned.end));
+    log_.select_damage(Offset(0));
 }
 
 // Starts the reads and the changes that have waited.

@@ -103,7 +103,8 @@ private:
         CompactionJob job;
         JobRunner runner;
         std::array<std::shared_ptr<runtime::File>, CompactionJob::slots.size()> files;
-        Offset readable_end;  // when the pass began
+        Offset readable_end;        // when the pass began
+        bool has_snapshot = false;  // at the end of the segments that are being swapped
         runtime::IoDone<void> done;
         runtime::Timer timer;
     };
@@ -119,6 +120,7 @@ private:
     void rest();
     void read_ended();
     void swap();
+    void swap_files();
     void replace_segments(const CleanedSegment& cleaned);
     void leave_stage(Stage next);
     void give_up(const std::string& reason);

@@ -14,7 +14,7 @@ void PartitionLog::State::assign_epoch(LeaderEpoch epoch, Offset start) {
         deferred_.emplace_back([this, epoch, start] { assign_epoch(epoch, start); });
         return;
     }
-    begin_epoch(epoch, start);
+    if (!is_incomplete()) begin_epoch(epoch, start);
 }
 
 // A follower can get records of an older epoch than the latest: this replica was elected then, but
@@ -46,7 +46,8 @@ void PartitionLog::State::epochs_changed(Offset from) {
     unsaved_epochs_ = std::min(unsaved_epochs_, from);
     ++epoch_changes_;
     last_epoch_change_ = from;
-    if (config_.saves_epochs_at_once) save_epochs();
+    // A write would not wait for the last pass of a move.
+    if (config_.saves_epochs_at_once && !mover_) save_epochs();
 }
 
 // A write covers only the changes before it. If epoch 5 begins while the file for epoch 4 is

@@ -64,21 +64,31 @@ std::vector<DiskOp> PartitionLog::Flusher::operations_of(Flush& flush) const {
 void PartitionLog::Flusher::queue(Flush flush) {
     CHECK(!flush.ends_with_gap && log_.is_named_, "recovery would not notice a lost tail");
     flushes_.push_back(std::move(flush));
-    if (!runner_.is_running()) flush_next();
+    if (!is_flushing_) flush_next();
 }
 
 void PartitionLog::Flusher::flush_next() {
-    if (flushes_.empty() || log_.failure_) return log_.check_settled();
+    is_flushing_ = !flushes_.empty() && !log_.failure_;
+    if (!is_flushing_) return log_.check_settled();
     Flush flush = std::move(flushes_.front());
     flushes_.pop_front();
     runner_.lend(sealed_slot, flush.file);
     std::vector<DiskOp> operations = operations_of(flush);
-    runner_.run(run_in_order(std::move(operations)),
-                [this, base = flush.base, end = flush.end](Expected<void, IoError> outcome) {
-                    if (!outcome) return log_.fail(outcome.error());
-                    flushed(base, end);
-                    flush_next();
-                });
+    auto synced = [this, segment = flush.claim, end = flush.end](Expected<void, IoError> outcome) {
+        if (!outcome) return log_.fail(outcome.error());
+        claim(segment, [this, base = segment.base, end] {
+            if (!log_.failure_) flushed(base, end);
+            flush_next();
+        });
+    };
+    runner_.run(run_in_order(std::move(operations)), std::move(synced));
+}
+
+// The recovery point waits for the claim, so that recovery finds one for each segment that it does
+// not scan.
+void PartitionLog::Flusher::claim(const SegmentClaim& segment, UniqueFunction<void()> then) {
+    log_.seal_.add_segment(segment);
+    log_.write_seal(SealFile::Durability::synced, std::move(then));
 }
 
 // Segments are flushed in order, so everything below `end` is durable. If the segment at 10
@@ -138,6 +148,18 @@ void PartitionLog::Flusher::sync_step() {
     // the active segment behind the hole, although its records were reported as synced. The
     // property `synced-is-durable` checks it.
     if (flushes_done_ < syncing_->flush_number) return;
+    if (std::exchange(syncing_->is_claimed, true)) return;
+    // The claim follows the sync, or a torn write would pass for damage. Where it may come later
+    // than the answer, a power loss can take it; the other replicas then know the records.
+    log_.seal_.add_synced(syncing_->upto);
+    if (log_.config_.syncs_seal || log_.seal_.has_unsynced_epochs())
+        return log_.write_seal(SealFile::Durability::synced, [this] { finish_sync(); });
+    log_.write_seal(SealFile::Durability::written, [] {});
+    finish_sync();
+}
+
+void PartitionLog::Flusher::finish_sync() {
+    if (!syncing_) return;  // the log has failed
     SyncRequest finished = *std::exchange(syncing_, std::nullopt);
     durable_to(finished.upto);
     // This is also correct during a roll: the records are in active_file_, or in a segment whose
@@ -167,7 +189,7 @@ void PartitionLog::Flusher::refuse_syncs(const IoError& error) {
 }
 
 bool PartitionLog::Flusher::is_busy() const {
-    return !flushes_.empty() || runner_.is_running() || syncing_ || next_sync_;
+    return !flushes_.empty() || is_flushing_ || syncing_ || next_sync_;
 }
 
 }  // namespace glasslog::storage

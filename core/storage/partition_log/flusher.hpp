@@ -3,6 +3,7 @@
 // PartitionLog::Flusher makes a log durable. It flushes sealed segments, one at a time and in
 // order, and syncs the active one on request. It is private to storage.
 
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
 #include "core/storage/segment/segment.hpp"
@@ -26,6 +27,7 @@ struct Flush {
     SegmentIndexes::Unwritten indexes;
     Bytes aborted;   // the content of its .txnindex; empty: it has no such file
     Bytes snapshot;  // the producers at `end`; empty if the file exists already
+    SegmentClaim claim;
 };
 
 class PartitionLog::Flusher {
@@ -41,6 +43,8 @@ public:
     void expect_flush() { ++flushes_issued_; }
 
     void queue(Flush flush);
+    // Called when the files of a segment are durable. `then` also runs after a failure.
+    void claim(const SegmentClaim& segment, UniqueFunction<void()> then);
     void flushed(Offset base, Offset end);
     void durable_to(Offset end);
 
@@ -57,17 +61,20 @@ private:
         std::uint64_t flush_number = 0;  // flushes that must have finished, too
         std::vector<runtime::IoDone<Offset>> done;
         bool is_file_synced = false;
+        bool is_claimed = false;
     };
 
     void flush_next();
     void start_sync();
     void sync_active_file();
     void sync_step();
+    void finish_sync();
 
     State& log_;
     std::deque<Flush> flushes_;
     std::uint64_t flushes_issued_ = 0;
     std::uint64_t flushes_done_ = 0;
+    bool is_flushing_ = false;
     JobRunner runner_;
     std::optional<SyncRequest> syncing_;
     std::optional<SyncRequest> next_sync_;

@@ -16,7 +16,6 @@ namespace {
 
 constexpr FileSlot original_slot{1};
 constexpr FileSlot copy_slot{2};
-constexpr std::string_view epoch_file_name = "leader-epoch-checkpoint";
 
 // The last pass copies what was appended during a pass of at most this size.
 constexpr std::uint64_t short_pass_bytes_max = 4 << 20;
@@ -24,6 +23,11 @@ constexpr std::uint64_t short_pass_bytes_max = 4 << 20;
 // A full disk would take the other replicas in its directory offline. So a move leaves a twentieth
 // of it free, or this much.
 constexpr std::uint64_t spare_bytes_max = 1 << 30;
+
+// These files are replaced as a whole, so a copy of the same size can have another content.
+bool is_replaced_file(std::string_view name) {
+    return name == epoch_file_name || name == seal_file_name;
+}
 
 }  // namespace
 
@@ -74,7 +78,7 @@ void PartitionLog::Mover::begin_pass() {
     pass_bytes_ = 0;
     list(log_.directory_, [this, is_outdated](const Entries& files) {
         for (const runtime::DirectoryEntry& file : files) {
-            if (parse_segment_file_name(file.name) || file.name == epoch_file_name)
+            if (parse_segment_file_name(file.name) || is_replaced_file(file.name))
                 to_copy_[file.name] = {0, file.size};
         }
         list(plan_.future,
@@ -87,9 +91,8 @@ void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {
     moved_bytes_ = 0;
     for (const runtime::DirectoryEntry& copy : copies) {
         const auto file = to_copy_.find(copy.name);
-        // The epoch file is replaced as a whole, so a copy of the same size can have other epochs.
         const bool is_valid =
-            !are_outdated && file != to_copy_.end() && copy.name != epoch_file_name;
+            !are_outdated && file != to_copy_.end() && !is_replaced_file(copy.name);
         const bool is_log = copy.name.ends_with(".log");
         if (is_valid && copy.size == file->second.end) {
             to_copy_.erase(file);
@@ -184,6 +187,7 @@ void PartitionLog::Mover::end_pass() {
 
 void PartitionLog::Mover::begin_last_pass() {
     if (log_.failure_) return finish({});
+    if (log_.is_incomplete()) return finish(Unexpected{State::error_of(*log_.damage_)});
     if (rewrite_count_ == log_.rewrite_count_) return begin_pass();
     trace::mark(log_.runtime_.trace, trace::Mark::rewritten_while_moving);
     // Everything must be copied again, and the log does not wait for that.
@@ -219,6 +223,7 @@ void PartitionLog::Mover::continue_in_copy() {
     const std::string& old_path = log_.active_file_->path();
     const std::string active = plan_.target + old_path.substr(old_path.rfind('/'));
     log_.directory_ = plan_.target;
+    log_.seal_.close_file();
     log_.epoch_file_.set_path(plan_.target + "/" + std::string(epoch_file_name));
     run(run_in_order({RenamePath{plan_.future, plan_.target},
                       SyncDirectory{parent_of(plan_.target)},
@@ -255,7 +260,8 @@ void PartitionLog::set_directory(std::string directory) {
 
 void PartitionLog::move(MovePlan plan, runtime::IoDone<void> done) {
     CHECK(!state_->is_closed_ && !state_->mover_);
-    CHECK(!state_->config_.saves_epochs_at_once, "that write would not wait for the last pass");
+    if (state_->damage_)
+        return state_->answer<void>(std::move(done), Unexpected{State::error_of(*state_->damage_)});
     state_->cleaner_.cancel();
     state_->mover_ = std::make_unique<Mover>(*state_, std::move(plan), std::move(done));
 }

@@ -89,6 +89,7 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
     is_open_ = true;
     how.producer_count_max = config_.producer_count_max;
     how.is_tiered = config_.is_tiered;
+    opened_as_ = how;
     saved_recovery_point_ = saved_recovery_point_min_ = how.recovery_point;
     if (how.shutdown == Shutdown::unclean) {
         trace::emit(runtime_.trace,
@@ -102,7 +103,9 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
                       .limits = config_.indexes,
                       .rule = rules_.recovery,
                       .cut_at = std::nullopt,
-                      .restart_at = std::nullopt};
+                      .restart_at = std::nullopt,
+                      .now = runtime_.clock.wall(),
+                      .checks_integrity = checks_integrity()};
     run_exclusive(
         recover_log(std::move(plan), recovered),
         [this, how, recovered, done = std::move(done)](Expected<void, IoError> outcome) mutable {
@@ -156,12 +159,25 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     is_named_ = !recovered.is_new;
     snapshot_end_ = recovered.snapshot_end;
     jitter_ = draw_jitter();
+    seal_.reset(recovered.seal, recovered.has_seal_file);
+    adopt_damage(recovered);
 }
 
 void PartitionLog::State::trace_recovery(const OpenLog& how, const RecoveryReport& report) {
     runtime::Trace& trace = runtime_.trace;
     const bool was_cut = report.cut_bytes > 0 || report.dropped_segment_count > 0;
+    if (report.was_unsealed || report.has_torn_seal) {
+        runtime::DamageCounters& counters = trace.damage_counters();
+        ++(report.was_unsealed ? counters.unsealed_count : counters.torn_count);
+        trace::log(trace,
+                   trace::LogLevel::info,
+                   "storage",
+                   fmt::format("{}: the seal was {}; the log is verified, and has a new one",
+                               directory_,
+                               report.has_torn_seal ? "torn" : "missing or outdated"));
+    }
     if (was_cut) {
+        ++trace.damage_counters().torn_count;
         trace::emit(trace,
                     kinds::RecoveryCut{.topic = name_.topic,
                                        .partition = name_.index,
@@ -196,7 +212,7 @@ void PartitionLog::State::trace_recovery(const OpenLog& how, const RecoveryRepor
 void PartitionLog::State::append(const AppendRequest& request, runtime::IoDone<void> done) {
     CHECK(is_open_ && !is_closed_);
     CHECK(!request.facts.empty());
-    if (refuse_failed(done)) return;
+    if (refuse_change(done)) return;
     const Offset first = request.facts.front().base_offset;
     CHECK(first >= log_end_, "append at {}, log end {}", first, log_end_);
     const bool must_wait = is_exclusive_ || is_rebuilding_ || !pipeline_.empty();
@@ -239,8 +255,43 @@ void PartitionLog::State::roll_and_write(const AppendRequest& request, runtime::
     }
     unwritten_.push_back(log_end_);
     record(request);
+    seal_before_writing();
     if (is_forced(runtime_, runtime::RarePath::evicted_tail)) tail_.drop_below(log_end_);
     write(request.batches, written_of(request), std::move(done));
+}
+
+// The seal gets a new epoch, or learns of gaps, before the batch is written. After a crash,
+// recovery would otherwise take that batch for damaged. An epoch needs no sync here: each change of
+// the leader would delay the first records of all its partitions.
+void PartitionLog::State::seal_before_writing() {
+    const bool has_new_epoch = seal_.add_epochs(stored_epochs_);
+    const bool has_first_gap = active().is_compacted && !seal_.seal().has_gaps;
+    if (!has_new_epoch && !has_first_gap) return;
+    if (has_first_gap) seal_.replace(current_seal());
+    in_order([this] {
+        is_exclusive_ = true;
+        write_seal(SealFile::Durability::written, [this] { exclusive_over(); });
+    });
+}
+
+// Returns the seal for a replacement of its file, without what the log has outgrown.
+Seal PartitionLog::State::current_seal() const {
+    Seal seal = seal_.seal();
+    seal.has_gaps = std::ranges::any_of(segments_, [&](const Segment& segment) {
+        return segment.is_compacted && !seal.segments.contains(segment.base);
+    });
+    return seal;
+}
+
+// `then` also runs after a failure.
+void PartitionLog::State::write_seal(SealFile::Durability durability, Action then) {
+    if (failure_) return runtime_.executor.post(gate_.wrap(std::move(then)));
+    seal_.write(durability,
+                [this, then = std::move(then)](const Expected<void, IoError>& outcome) mutable {
+                    if (!outcome) fail(outcome.error());
+                    then();
+                    check_settled();
+                });
 }
 
 PartitionLog::State::Written PartitionLog::State::written_of(const AppendRequest& request) const {
@@ -300,6 +351,7 @@ void PartitionLog::State::record(const AppendRequest& request) {
         CHECK(facts.base_offset >= log_end_);
         active_->add(facts, segment.size_bytes);
         if (!segment.first_timestamp) segment.first_timestamp = facts.max_timestamp;
+        segment.is_compacted |= facts.base_offset > segment.end;
         segment.size_bytes += facts.size_bytes;
         segment.end = facts.last_offset + 1;
         log_end_ = segment.end;
@@ -390,7 +442,7 @@ void PartitionLog::State::exclusive_over() {
 
 void PartitionLog::State::sync(runtime::IoDone<Offset> done) {
     CHECK(is_open_ && !is_closed_);
-    if (refuse_failed(done)) return;
+    if (refuse_change(done)) return;
     if (is_rebuilding_) {
         deferred_.emplace_back([this, done = std::move(done)]() mutable { sync(std::move(done)); });
         return;
@@ -403,6 +455,7 @@ void PartitionLog::State::sync(runtime::IoDone<Offset> done) {
 }
 
 void PartitionLog::State::advance_log_start(Offset start) {
+    if (is_incomplete() && !is_rebuilding_) return;
     CHECK(start <= log_end_, "log start {} log end {}", start, log_end_);
     // The truncation sets the log start when it ends.
     if (is_rebuilding_)

@@ -186,6 +186,9 @@ public:
     // the remaining records before `done` runs.
     void truncate_to(Offset end, runtime::IoDone<void> done);
 
+    // A later truncate_to() below this offset sets aside what it removes (integrity/set_aside.hpp).
+    void set_committed_end(Offset end);
+
     // Removes all records, durably. The empty log begins at `start`.
     void restart_at(Offset start, runtime::IoDone<void> done);
 
@@ -249,9 +252,12 @@ public:
     // IoCode::damaged, and the log has reported it (integrity/report.hpp).
     const std::optional<Damage>& damage() const;
 
+    // Counts the times that damage() has got a new value.
+    std::uint64_t damage_count() const;
+
     // True if recovery, at the opening or in a truncation, has stopped at damage. The log then
-    // shows only the records before it, and changes no file. Only reads, repair(),
-    // abandon_damage(), restart_at() and close() may be called.
+    // shows only the records before it, and changes no file. All calls but reads, repair(),
+    // abandon_damage(), restart_at() and close() fail with IoCode::damaged.
     bool is_incomplete() const;
 
     // `notify` is called in a later task when damage() gets a value, except by open().
@@ -318,6 +324,7 @@ private:
     class Cleaner;
     class Flusher;
     class Mover;
+    class Repairer;
     class Search;
     class State;
     std::unique_ptr<State> state_;

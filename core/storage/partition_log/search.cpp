@@ -22,7 +22,6 @@ namespace {
 
 constexpr std::size_t read_bytes_max = 8 << 20;   // per read, unless one batch is larger
 constexpr std::size_t read_bytes_min = 16 << 10;  // at least this much per system call
-constexpr std::size_t index_file_bytes_max = 256U << 20;
 constexpr WallTime no_timestamp = WallTime::from_milliseconds(-1);
 
 // Calls `visit` for each record of the batch at or after `from`, until it returns true.
@@ -74,24 +73,31 @@ public:
         : log_(log),
           request_(request),
           done_(std::move(done)),
-          rewrite_count_(log.rewrite_count_) {}
+          rewrite_count_(log.rewrite_count_),
+          written_end_(log.written_end()) {}
+
+    void start_at(Located located) {
+        located_ = std::move(located);
+        check_ = BatchCheck(located_.next);
+        read();
+    }
 
     // log_ may be used in callbacks: they all go through its gate.
     void start(std::size_t segment) {
         const Offset base = log_.segments_[segment].base;
         if (const auto position = log_.search_.hinted(base, request_.from)) {
             const Segment& found = log_.segments_[segment];
-            if (found.file != nullptr) {
-                located_ = {base, found.file, *position, found.size_bytes};
-                return read();
+            const bool needs_index = found.is_compacted && segment + 1 < log_.segments_.size();
+            if (found.file != nullptr && (found.index != nullptr || !needs_index)) {
+                return start_at(
+                    {base, found.file, *position, found.size_bytes, request_.from, found.index});
             }
         }
         log_.search_.locate(base,
                             {request_.from, std::nullopt},
                             [self = shared_from_this()](Expected<Located, IoError> located) {
                                 if (!located) return self->fail(located.error());
-                                self->located_ = std::move(*located);
-                                self->read();
+                                self->start_at(std::move(*located));
                             });
     }
 
@@ -118,17 +124,21 @@ private:
         std::size_t at = 0;
         std::size_t first = 0;
         ReadResult result{.batches = {}, .first = no_offset, .next = request_.from};
+        const Witnesses witnesses = log_.search_.witnesses_for(located_, check_);
         while (at < chunk.size()) {
             const auto batch = BatchView::read(chunk.view().subspan(at));
-            if (!batch && batch.error() != BatchFault::incomplete)
-                return corrupt(at, name(batch.error()));
-            if (!batch) break;
+            if (!batch && batch.error() == BatchFault::incomplete) break;
+            const bool is_first = result.first == no_offset;
+            if (!is_first && (!batch || at - first + batch->size() > request_.max_bytes)) break;
+            if (!batch) return damaged(at, name(batch.error()));
+            // The batches before a damaged one are returned, and the next read reports it.
+            const std::optional<std::string> fault = verify(*batch, at, witnesses);
+            if (fault && is_first) return damaged(at, *fault);
+            if (fault) break;
             if (batch->last_offset() >= request_.from) {
-                const bool is_first = result.first == no_offset;
-                const bool is_allowed = is_first && request_.min_one_batch;
-                const std::size_t size = (is_first ? 0 : at - first) + batch->size();
-                if (batch->next_offset() > request_.upto) return finish(chunk, first, at, result);
-                if (size > request_.max_bytes && !is_allowed)
+                const bool is_too_large =
+                    batch->size() > request_.max_bytes && !request_.min_one_batch;
+                if (batch->next_offset() > request_.upto || is_too_large)
                     return finish(chunk, first, at, result);
                 if (is_first) first = at;
                 if (is_first) result.first = batch->base_offset();
@@ -136,9 +146,20 @@ private:
             }
             at += batch->size();
         }
-        if (result.first != no_offset || chunk.size() < wanted_)
-            return finish(chunk, first, at, result);
-        read_on(chunk, at);
+        if (result.first != no_offset) return finish(chunk, first, at, result);
+        if (chunk.size() == wanted_) return read_on(chunk, at);
+        if (check_.next() < written_end_ && log_.checks_integrity())
+            return damaged(at, "the file ends early");
+        finish(chunk, first, at, result);
+    }
+
+    // Batches that are skipped are verified, too, because their headers decide what is skipped.
+    std::optional<std::string> verify(const BatchView& batch,
+                                      std::size_t at,
+                                      const Witnesses& witnesses) {
+        if (!log_.checks_integrity()) return std::nullopt;
+        if (!batch.is_crc_right()) return "wrong checksum";
+        return check_.accept(batch, located_.position + at, witnesses);
     }
 
     // No requested batch is complete yet. The incomplete one at the end of the chunk has its size
@@ -152,7 +173,7 @@ private:
             needed_ = protocol::batch_length_end + static_cast<std::size_t>(std::max(length, 0));
         }
         if (located_.position + needed_ > located_.end && !rest.empty())
-            return corrupt(0, "the batch is longer than its segment");
+            return damaged(0, "the batch is longer than its segment");
         read();
     }
 
@@ -178,11 +199,17 @@ private:
         answer(std::move(result));
     }
 
-    void corrupt(std::size_t at, std::string_view why) {
-        fail({.code = IoCode::failed,
-              .subject = log_.path_of(located_.segment, SegmentFile::log),
-              .errno_value = 0,
-              .detail = fmt::format("no batch at {}: {}", located_.position + at, why)});
+    // A truncation or a repair does not wait for reads, so the file may have changed for a good
+    // reason. Then the read begins again.
+    void damaged(std::size_t at, std::string_view why) {
+        const bool is_overtaken = log_.is_rebuilding_ || rewrite_count_ != log_.rewrite_count_ ||
+                                  log_.find_segment(located_.segment) == nullptr;
+        if (is_overtaken) return log_.search_.read(request_, std::move(done_));
+        const Offset offset = check_.next() == no_offset ? request_.from : check_.next();
+        fail(log_.search_.report_damaged(
+            located_.segment,
+            offset,
+            fmt::format("{} at position {}", why, located_.position + at)));
     }
 
     void fail(const IoError& error) { answer(Unexpected{error}); }
@@ -196,7 +223,9 @@ private:
     ReadRequest request_;
     runtime::IoDone<ReadResult> done_;
     std::uint64_t rewrite_count_;  // the log's count when the read began
+    Offset written_end_;           // also at that time
     Located located_;
+    BatchCheck check_{no_offset};
     std::uint64_t wanted_ = 0;
     std::size_t needed_ = 0;
     bool is_async_ = false;
@@ -210,8 +239,13 @@ public:
 
     Scan(State& log, Located located, Visit visit, RecordDone done)
         : log_(log),
-          file_(std::move(located.file)),
-          scanner_(located.position, located.end, CheckCrc::no),
+          located_(std::move(located)),
+          scanner_(located_.position,
+                   located_.end,
+                   log.checks_integrity() ? CheckCrc::yes : CheckCrc::no),
+          check_(located_.next),
+          rewrite_count_(log.rewrite_count_),
+          written_end_(log.unwritten_.empty() ? Offset(INT64_MAX) : log.written_end()),
           visit_(std::move(visit)),
           done_(std::move(done)) {}
 
@@ -221,38 +255,51 @@ public:
             if (const auto* wants = std::get_if<WantsBytes>(&result)) return read(*wants);
             if (const auto* broken = std::get_if<BrokenBatch>(&result)) return refuse(*broken);
             const auto* batch = std::get_if<ScannedBatch>(&result);
+            if (batch == nullptr && scanner_.position() < located_.end)
+                return refuse({scanner_.position(), "the file ends early"});
             if (batch == nullptr) return log_.answer<Found>(std::move(done_), Found{});
+            const auto fault = check_.accept(*BatchView::read(scanner_.batch()),
+                                             batch->position,
+                                             log_.search_.witnesses_for(located_, check_));
+            if (fault && log_.checks_integrity()) return refuse({batch->position, *fault});
             if (auto found = visit_(*batch, scanner_.batch()))
                 return log_.answer<Found>(std::move(done_), std::move(found));
         }
     }
 
 private:
-    // This is an error and not an empty result, because the remaining records were not read.
+    // This is an error and not an empty result, because the remaining records were not read. Only
+    // batches that are still being written may be absent.
     void refuse(const BrokenBatch& broken) {
-        log_.answer<Found>(
-            std::move(done_),
-            Unexpected{IoError{
-                .code = IoCode::failed,
-                .subject = log_.directory_,
-                .detail = fmt::format("no batch at {}: {}", broken.position, broken.reason)}});
+        const bool is_writing = written_end_ != Offset(INT64_MAX);
+        if (is_writing && (check_.next() >= written_end_ || check_.next() == no_offset))
+            return log_.answer<Found>(std::move(done_), Found{});
+        const std::string reason = fmt::format("{} at position {}", broken.reason, broken.position);
+        IoError error{IoCode::failed, log_.directory_, 0, reason};
+        if (!log_.is_rebuilding_ && rewrite_count_ == log_.rewrite_count_)
+            error = log_.search_.report_damaged(located_.segment, check_.next(), reason);
+        log_.answer<Found>(std::move(done_), Unexpected{std::move(error)});
     }
 
     void read(const WantsBytes& wants) {
-        file_->read_at(wants.position,
-                       wants.max_bytes,
-                       log_.gate_.wrap([self = shared_from_this()](Expected<Bytes, IoError> bytes) {
-                           if (!bytes)
-                               return self->log_.answer<Found>(std::move(self->done_),
-                                                               Unexpected{bytes.error()});
-                           self->scanner_.feed(bytes->view());
-                           self->go_on();
-                       }));
+        located_.file->read_at(
+            wants.position,
+            wants.max_bytes,
+            log_.gate_.wrap([self = shared_from_this()](Expected<Bytes, IoError> bytes) {
+                if (!bytes)
+                    return self->log_.answer<Found>(std::move(self->done_),
+                                                    Unexpected{bytes.error()});
+                self->scanner_.feed(bytes->view());
+                self->go_on();
+            }));
     }
 
     State& log_;
-    std::shared_ptr<runtime::File> file_;
+    Located located_;
     BatchScanner scanner_;
+    BatchCheck check_;
+    std::uint64_t rewrite_count_;  // the log's count when the scan began
+    Offset written_end_;           // also at that time, if appends were under way
     Visit visit_;
     RecordDone done_;
 };
@@ -267,7 +314,66 @@ IoError PartitionLog::Search::gone(Offset offset) const {
                                   log_.log_end_)};
 }
 
+IoError PartitionLog::Search::report_damaged(Offset base,
+                                             Offset offset,
+                                             const std::string& reason) {
+    const Damage damage{.segment = base,
+                        .offset = std::max(offset, base),
+                        .path = log_.path_of(base, SegmentFile::log),
+                        .reason = reason};
+    if (log_.find_segment(base) != nullptr) log_.note_damage(damage);
+    return State::error_of(damage);
+}
+
+// The index is consulted for the first batch, whose offset only it knows, and for gaps.
+Witnesses PartitionLog::Search::witnesses_for(const Located& located,
+                                              const BatchCheck& check) const {
+    const Segment* const segment = log_.find_segment(located.segment);
+    if (segment != nullptr && !segment->is_compacted && check.next() != no_offset)
+        return {&log_.epochs_};
+    if (segment == &log_.segments_.back()) return {&log_.epochs_, &log_.active_->offsets()};
+    const SegmentIndexSnapshot* index = located.index.get();
+    if (index == nullptr && segment != nullptr) index = segment->index.get();
+    if (index == nullptr || index->is_damaged) return {&log_.epochs_, nullptr, true};
+    return {&log_.epochs_, &index->offsets};
+}
+
+// A missing file counts as empty.
+void PartitionLog::Search::read_small_file(const std::string& path, runtime::IoDone<Bytes> done) {
+    auto opened = [this, done = std::move(done)](
+                      Expected<std::unique_ptr<runtime::File>, IoError> file) mutable {
+        if (!file && file.error().code == IoCode::not_found) return done(Bytes());
+        if (!file) return done(Unexpected{file.error()});
+        const std::shared_ptr<runtime::File> held = std::move(*file);
+        const auto size = std::min<std::uint64_t>(held->size(), index_file_bytes_max);
+        held->read_at(
+            0,
+            static_cast<std::size_t>(size),
+            log_.gate_.wrap([held, done = std::move(done)](Expected<Bytes, IoError> bytes) mutable {
+                done(std::move(bytes));
+            }));
+    };
+    log_.runtime_.disk.open(path, runtime::OpenMode::read, log_.gate_.wrap(std::move(opened)));
+}
+
+// Reads from `file` instead of the segment's own handle and the tail.
+void PartitionLog::Search::read_file(std::shared_ptr<runtime::File> file,
+                                     const ReadRequest& request,
+                                     runtime::IoDone<ReadResult> done) {
+    const Offset base = log_.segments_[log_.segment_holding(request.from)].base;
+    auto reader = [this, base, file = std::move(file), request, done = std::move(done)](
+                      const Expected<void, IoError>& loaded) mutable {
+        const Segment* const segment = log_.find_segment(base);
+        if (!loaded || segment == nullptr) return done(Unexpected{gone(request.from)});
+        Located located = position_in(*segment, {request.from, std::nullopt});
+        located.file = std::move(file);
+        std::make_shared<Reader>(log_, request, std::move(done))->start_at(std::move(located));
+    };
+    load_index(base, std::move(reader));
+}
+
 std::optional<ReadResult> PartitionLog::Search::read_cached(const ReadRequest& request) const {
+    if (log_.is_incomplete()) return std::nullopt;
     if (log_.failure_ || request.from < log_.local_start() || request.from > log_.log_end_)
         return std::nullopt;
     // Batches that are appended during a truncation are below log_end_, but not in the tail yet.
@@ -289,6 +395,9 @@ void PartitionLog::Search::read(const ReadRequest& request, runtime::IoDone<Read
             [this, request, done = std::move(done)]() mutable { read(request, std::move(done)); });
         return;
     }
+    // IoCode::not_found would make a consumer reset its position.
+    if (log_.is_incomplete() && request.from >= log_.log_end_)
+        return log_.answer<ReadResult>(std::move(done), Unexpected{State::error_of(*log_.damage_)});
     if (request.from < log_.local_start() || request.from > log_.log_end_)
         return log_.answer<ReadResult>(std::move(done), Unexpected{gone(request.from)});
     if (auto cached = read_cached(request))
@@ -333,8 +442,18 @@ void PartitionLog::Search::open_segment(Offset base, runtime::IoDone<void> then)
     log_.runtime_.disk.open(
         log_.path_of(base, SegmentFile::log),
         runtime::OpenMode::read,
-        log_.gate_.wrap([this, base, then = std::move(then)](
+        log_.gate_.wrap([this, base, count = log_.rewrite_count_, then = std::move(then)](
                             Expected<std::unique_ptr<runtime::File>, IoError> file) mutable {
+            // A repair can have replaced the file that was opened.
+            if (log_.is_rebuilding_ || count != log_.rewrite_count_) {
+                auto again = [this, base, then = std::move(then)]() mutable {
+                    open_segment(base, std::move(then));
+                };
+                return log_.is_rebuilding_ ? search_after_rebuild(std::move(again)) : again();
+            }
+            if (!file && file.error().code == IoCode::not_found &&
+                log_.find_segment(base) != nullptr)
+                return then(Unexpected{report_damaged(base, base, "it is missing")});
             if (!file) return then(Unexpected{file.error()});
             Segment* found = log_.find_segment(base);
             if (found == nullptr) return then(Unexpected{gone(base)});
@@ -355,44 +474,65 @@ void PartitionLog::Search::load_index(Offset base, runtime::IoDone<void> then) {
     if (!is_loading) load = std::make_unique<IndexLoad>(log_.runtime_);
     load->waiting.push_back(std::move(then));
     if (is_loading) return;
-    // A file that cannot be read leaves its index empty.
+    load->rewrite_count = log_.rewrite_count_;
+    const auto note = [this, base](const Expected<void, IoError>& read) -> IndexLoad& {
+        IndexLoad& running = *index_loads_.at(base);
+        running.has_read_error |= !read && read.error().code != IoCode::not_found;
+        return running;
+    };
+    auto read_times = [this, base, note](const Expected<void, IoError>& first) {
+        IndexLoad& running = note(first);
+        running.runner.run(
+            read_whole({log_.path_of(base, SegmentFile::time_index), index_file_bytes_max},
+                       running.times),
+            [this, base, note](const Expected<void, IoError>& second) {
+                note(second);
+                index_loaded(base);
+            });
+    };
     load->runner.run(
         read_whole({log_.path_of(base, SegmentFile::offset_index), index_file_bytes_max},
                    load->offsets),
-        [this, base](const Expected<void, IoError>&) {
-            IndexLoad& first_done = *index_loads_.at(base);
-            first_done.runner.run(
-                read_whole({log_.path_of(base, SegmentFile::time_index), index_file_bytes_max},
-                           first_done.times),
-                [this, base](const Expected<void, IoError>&) { index_loaded(base); });
-        });
+        std::move(read_times));
 }
 
-// An invalid index counts as empty: searches scan the segment instead.
 void PartitionLog::Search::index_loaded(Offset base) {
     const std::unique_ptr<IndexLoad> load = std::move(index_loads_.at(base));
     index_loads_.erase(base);
-    if (const Segment* found = log_.find_segment(base)) {
-        auto offsets =
-            decode_offset_index(*load->offsets, {base, found->size_bytes}, Padding::zeros);
-        auto times = decode_time_index(*load->times, base, Padding::zeros);
-        if (!offsets || !times)
-            trace::log(
-                log_.runtime_.trace,
-                trace::LogLevel::warning,
-                "storage",
-                fmt::format(
-                    "{}: the index of segment {} is invalid, so reads scan the whole segment; to "
-                    "rebuild it, stop the broker, delete the .index file, and restart",
-                    log_.directory_,
-                    segment_file_name(base, SegmentFile::log)));
-        keep_index(base,
-                   std::make_shared<const SegmentIndexSnapshot>(
-                       SegmentIndexSnapshot{offsets ? std::move(*offsets) : OffsetIndex(base),
-                                            times ? std::move(*times) : TimeIndex(base)}));
+    const bool is_overtaken = log_.is_rebuilding_ || load->rewrite_count != log_.rewrite_count_;
+    const Segment* const found = log_.find_segment(base);
+    if (found != nullptr && !is_overtaken) keep_index(base, check_index(*found, *load));
+    for (runtime::IoDone<void>& waiting : load->waiting) {
+        auto again = [this, base, then = std::move(waiting)]() mutable {
+            load_index(base, std::move(then));
+        };
+        log_.is_rebuilding_ ? search_after_rebuild(std::move(again)) : again();
     }
-    for (runtime::IoDone<void>& then : load->waiting)
-        then({});
+}
+
+// Indexes that are damaged or unreadable count as empty, so searches scan the segment instead.
+std::shared_ptr<const SegmentIndexSnapshot> PartitionLog::Search::check_index(
+    const Segment& segment, const IndexLoad& load) {
+    const Offset base = segment.base;
+    auto offsets = decode_offset_index(*load.offsets, {base, segment.size_bytes}, Padding::zeros);
+    auto times = decode_time_index(*load.times, base, Padding::zeros);
+    const auto& claims = log_.seal_.seal().segments;
+    const auto claim = claims.find(base);
+    const auto is_intact = [&](SegmentFile kind, ByteView content) {
+        if (!log_.checks_integrity() || claim->second.sum_for(kind) == sum_of(content)) return true;
+        log_.note_damage({.extent = DamageExtent::index,
+                          .segment = base,
+                          .offset = base,
+                          .path = log_.path_of(base, kind),
+                          .reason = "it is missing, or has a wrong checksum"});
+        return false;
+    };
+    const bool is_usable = !load.has_read_error && claim != claims.end() &&
+                           is_intact(SegmentFile::offset_index, *load.offsets) &&
+                           is_intact(SegmentFile::time_index, *load.times) && offsets && times;
+    return std::make_shared<const SegmentIndexSnapshot>(
+        is_usable ? SegmentIndexSnapshot{std::move(*offsets), std::move(*times)}
+                  : SegmentIndexSnapshot{OffsetIndex(base), TimeIndex(base), true});
 }
 
 void PartitionLog::Search::forget_index(Offset base) {
@@ -440,20 +580,31 @@ void PartitionLog::Search::locate(Offset base,
         runtime.executor.at(runtime.clock.now() + pause / 2, log_.gate_.wrap(std::move(go_on)));
 }
 
+// The index of a sealed segment must be loaded.
+Located PartitionLog::Search::position_in(const Segment& segment, const Target& target) const {
+    const bool is_active = &segment == &log_.segments_.back();
+    const OffsetIndex& offsets = is_active ? log_.active_->offsets() : segment.index->offsets;
+    const TimeIndex& times = is_active ? log_.active_->times() : segment.index->times;
+    Offset from = target.offset;
+    if (target.timestamp) from = std::max(from, times.lookup(*target.timestamp).offset);
+    const std::uint64_t position = offsets.lookup(from);
+    return {.segment = segment.base,
+            .file = segment.file,
+            .position = position,
+            .end = segment.size_bytes,
+            .next = position == 0 ? segment.base : no_offset,
+            .index = segment.index};
+}
+
 void PartitionLog::Search::locate_now(Offset base,
                                       const Target& target,
                                       runtime::IoDone<Located> then) {
     auto look_up = [this, base, target](runtime::IoDone<Located> done) {
         const Segment* segment = log_.find_segment(base);
-        if (segment == nullptr || segment->file == nullptr)
-            return done(Unexpected{gone(target.offset)});
-        const bool is_active = base == log_.segments_.back().base;
-        const std::shared_ptr<const SegmentIndexSnapshot> held = segment->index;
-        const OffsetIndex& offsets = is_active ? log_.active_->offsets() : held->offsets;
-        const TimeIndex& times = is_active ? log_.active_->times() : held->times;
-        Offset from = target.offset;
-        if (target.timestamp) from = std::max(from, times.lookup(*target.timestamp).offset);
-        done(Located{base, segment->file, offsets.lookup(from), segment->size_bytes});
+        if (segment == nullptr) return done(Unexpected{gone(target.offset)});
+        // A truncation or a repair has closed the file while the index was read.
+        if (segment->file == nullptr) return locate_now(base, target, std::move(done));
+        done(position_in(*segment, target));
     };
     open_segment(base,
                  [this, base, look_up = std::move(look_up), then = std::move(then)](

@@ -3,6 +3,7 @@
 // PartitionLog::Search reads a log by offset, and searches it by time. It loads the indexes of
 // sealed segments, and keeps the most recently used ones. It is private to storage.
 
+#include "core/storage/integrity/batch_check.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
 #include "core/storage/segment/segment.hpp"
@@ -22,6 +23,9 @@ struct Located {
     std::shared_ptr<runtime::File> file;
     std::uint64_t position = 0;  // a batch begins here
     std::uint64_t end = 0;       // where the batches in the file end
+    Offset next = no_offset;     // see BatchCheck
+    std::shared_ptr<const SegmentIndexSnapshot> index =
+        {};  // of a sealed segment, if it was needed
 };
 
 class PartitionLog::Search {
@@ -35,6 +39,8 @@ public:
     void read(const ReadRequest& request, runtime::IoDone<ReadResult> done);
     void offset_for_timestamp(WallTime timestamp, RecordDone done);
     void offset_of_max_timestamp(RecordDone done);
+
+    void scrub(Offset from, std::size_t max_bytes, runtime::IoDone<Scrubbed> done);
 
     void keep_index(Offset base, std::shared_ptr<const SegmentIndexSnapshot> index);
     void forget_index(Offset base);
@@ -54,6 +60,8 @@ private:
         std::shared_ptr<std::vector<std::uint8_t>> times =
             std::make_shared<std::vector<std::uint8_t>>();
         std::vector<runtime::IoDone<void>> waiting;
+        std::uint64_t rewrite_count = 0;  // of the log, when the read began
+        bool has_read_error = false;
     };
 
     // The end of a read, where a sequential reader continues.
@@ -71,11 +79,20 @@ private:
 
     class Reader;
     class Scan;
+    class Scrub;
 
     void search_after_rebuild(UniqueFunction<void()> search);
     void open_segment(Offset base, runtime::IoDone<void> then);
     void load_index(Offset base, runtime::IoDone<void> then);
     void index_loaded(Offset base);
+    std::shared_ptr<const SegmentIndexSnapshot> check_index(const Segment&, const IndexLoad& load);
+    Located position_in(const Segment& segment, const Target& target) const;
+    Witnesses witnesses_for(const Located& located, const BatchCheck& check) const;
+    IoError report_damaged(Offset base, Offset offset, const std::string& reason);
+    void read_small_file(const std::string& path, runtime::IoDone<Bytes> done);
+    void read_file(std::shared_ptr<runtime::File> file,
+                   const ReadRequest&,
+                   runtime::IoDone<ReadResult>);
     void locate(Offset base, const Target& target, runtime::IoDone<Located> then);
     void locate_now(Offset base, const Target& target, runtime::IoDone<Located> then);
     RecordDone again_if_overtaken(UniqueFunction<void(RecordDone)> search, RecordDone done);

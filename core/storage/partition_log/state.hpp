@@ -23,13 +23,17 @@
 // 4. Retention removes the oldest segment first (rename_deleted), and a truncation the newest.
 // 5. Files are replaced or removed only when no write or sync is under way (when_settled).
 // 6. After a failed write or sync, nothing is acknowledged again (fail).
+// 7. The seal claims only what is durable, and withdraws a claim before its files change
+//    (Flusher::claim, rename_deleted, Cleaner::swap).
 
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/seal_file.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/partition_log/cleaner.hpp"
 #include "core/storage/partition_log/flusher.hpp"
 #include "core/storage/partition_log/mover.hpp"
 #include "core/storage/partition_log/remover.hpp"
+#include "core/storage/partition_log/repairer.hpp"
 #include "core/storage/partition_log/search.hpp"
 #include "core/storage/partition_log/tail.hpp"
 #include "core/trace/kinds/partition.hpp"
@@ -70,6 +74,18 @@ public:
     void close(runtime::IoDone<void> done);
     void check_settled();
 
+    // --- damages.cpp, scrub.cpp
+    bool is_incomplete() const;
+    static IoError error_of(const Damage& damage);
+    void note_damage(const Damage& damage);
+    void repair(BatchSource source, runtime::IoDone<void> done);
+    void abandon_damage(runtime::IoDone<void> done);
+
+    bool checks_integrity() const { return rules_.integrity == IntegrityRule::checks; }
+
+    // The records below it are in their files.
+    Offset written_end() const { return unwritten_.empty() ? log_end_ : unwritten_.front(); }
+
     Offset local_start() const {
         return segments_.empty() || is_rebuilding_ ? log_start_
                                                    : std::max(log_start_, segments_.front().base);
@@ -91,11 +107,20 @@ public:
         return failure_.has_value();
     }
 
+    // Works like refuse_failed(), for a call that an incomplete log refuses, too.
+    template <typename T>
+    bool refuse_change(runtime::IoDone<T>& done) {
+        if (failure_ || is_rebuilding_ || !is_incomplete()) return refuse_failed(done);
+        answer<T>(std::move(done), Unexpected{error_of(*damage_)});
+        return true;
+    }
+
 private:
     friend PartitionLog;
     friend Cleaner;
     friend Flusher;
     friend Mover;
+    friend Repairer;
     friend Search;
 
     void adopt(RecoveredLog& recovered);
@@ -117,14 +142,22 @@ private:
     void create_files(Offset base, std::shared_ptr<Flush> sealed, std::vector<DiskOp> first);
     void begin_writing(Offset base, std::shared_ptr<Flush> sealed, bool is_flushed);
     void remove_epochs_from(Offset end, runtime::IoDone<void> done);
-    void rebuild(RecoveryPlan plan, runtime::IoDone<void> done);
-    void run_rebuild(RecoveryPlan plan, runtime::IoDone<void> done);
-    void rebuilt(RecoveredLog& recovered);
+    void rebuild(RecoveryPlan plan, Job change, runtime::IoDone<void> done);
+    void run_rebuild(RecoveryPlan plan, Job change, runtime::IoDone<void> done);
+    void rebuilt(RecoveredLog& recovered, bool is_repair);
     void delete_oldest(std::size_t count);
     void rename_deleted(std::vector<Offset> bases);
     void close_now(runtime::IoDone<void> done);
     void when_settled(Action action);  // after all writes, flushes, syncs and checkpoints so far
     Duration draw_jitter();
+    void seal_before_writing();
+    Seal current_seal() const;
+    void write_seal(SealFile::Durability durability, Action then);
+    void notify_damage();
+    void select_damage(Offset from);
+    void adopt_damage(const RecoveredLog& recovered);
+    void recover_repaired(Job change, const Damage&, std::optional<Damage>, runtime::IoDone<void>);
+    void remove_expired_asides();
 
     runtime::Runtime runtime_;
     std::string directory_;
@@ -176,6 +209,18 @@ private:
     Remover remover_{runtime_, directory_};
     std::uint64_t rewrite_count_ = 0;  // completed truncations and swaps of compaction
     std::unique_ptr<Mover> mover_;     // during a move
+
+    OpenLog opened_as_;
+    SealFile seal_{runtime_, directory_};
+    std::map<Offset, Damage> damages_;  // by segment
+    std::optional<Damage> damage_;      // the one to repair next
+    std::uint64_t damage_count_ = 0;
+    Offset damaged_segment_end_;  // see RecoveredLog
+    std::string repaired_path_;   // recovery need not report this file again
+    Offset committed_end_{0};
+    bool has_asides_ = false;
+    UniqueFunction<void()> on_damage_;
+    std::unique_ptr<Repairer> repairer_;  // during a repair
     runtime::Gate gate_;
 };
 

@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/compaction/swap.hpp"
+#include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
 #include <fmt/format.h>
@@ -14,7 +15,6 @@ namespace glasslog::storage {
 
 namespace {
 
-constexpr std::string_view epoch_file = "leader-epoch-checkpoint";
 constexpr std::size_t small_file_bytes_max = 256U << 20;
 
 // The marker of a restart ends like a deleted file, so that Kafka removes it. If it outlived the
@@ -34,6 +34,7 @@ std::optional<Offset> parse_restart_marker(std::string_view name) {
 }
 
 bool is_junk(std::string_view name) {
+    if (name == seal_file_name) return false;
     return name.ends_with(deleted_suffix) || name.ends_with(temporary_suffix) ||
            name.ends_with(cleaned_suffix);
 }
@@ -87,21 +88,15 @@ Step RecoveryJob::run_phase(Completion& completion) {
         case Phase::list:
             return ask(ListDirectory{plan_.directory}, Phase::sort);
         case Phase::sort:
-            return sort_entries(completion);
+            return list_segments(completion);
+        case Phase::seal:
+            return load_seal();
         case Phase::epochs:
             return load_epochs();
         case Phase::aborted:
             return load_aborted();
         case Phase::snapshot:
             return load_snapshot();
-        case Phase::sealed:
-            return open_sealed();
-        case Phase::sealed_last_entries:
-            return check_last_entries(completion);
-        case Phase::sealed_first_header:
-            return check_first_header(completion);
-        case Phase::sealed_doubtful:
-            return begin_pass(Pass::rebuild);
         case Phase::sealed_finished:
             return sealed_finished(completion);
         case Phase::tail_offset_index:
@@ -117,6 +112,10 @@ Step RecoveryJob::run_phase(Completion& completion) {
         case Phase::scanning:
             scanner_->feed(completion.bytes.view());
             return scan_on();
+        case Phase::probing:
+            return probed(completion);
+        case Phase::cut:
+            return cut_segment();
         case Phase::scanned:
             segment_.modified_at = completion.modified_at;
             return pass_finished();
@@ -171,7 +170,13 @@ std::string RecoveryJob::segment_path(Offset base, SegmentFile kind) const {
     return path(segment_file_name(base, kind));
 }
 
-Step RecoveryJob::sort_entries(const Completion& completion) {
+// Returns the last segment whose base is at or below `offset`, or the first one.
+std::size_t RecoveryJob::holding(Offset offset) const {
+    const auto above = std::ranges::upper_bound(found_, offset, {}, &Found::base);
+    return above == found_.begin() ? 0 : static_cast<std::size_t>(above - found_.begin()) - 1;
+}
+
+Step RecoveryJob::list_segments(Completion& completion) {
     const auto is_swap = [](const runtime::DirectoryEntry& entry) {
         return !entry.is_directory && entry.name.ends_with(swap_suffix);
     };
@@ -182,46 +187,48 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
         reading_ = recover_swaps(plan_.directory, completion.entries);
         return reading_({});
     }
-    // The entries are sorted by name, so a segment's .index comes before its .log.
-    std::map<Offset, Found> found;
-    std::vector<std::pair<SegmentFileName, std::uint64_t>> files;
-    // During a truncation, other files may be written at the same time: quorum-state, a snapshot.
-    const bool is_opening = !plan_.cut_at && !plan_.restart_at;
-    for (const runtime::DirectoryEntry& entry : completion.entries) {
-        if (entry.is_directory) continue;
+    entries_ = std::move(completion.entries);
+    std::erase_if(entries_, [](const runtime::DirectoryEntry& one) { return one.is_directory; });
+    // The entries are sorted by name, and so by offset.
+    for (const runtime::DirectoryEntry& entry : entries_) {
         if (const auto start = parse_restart_marker(entry.name)) {
             plan_.restart_at = start;
             result_->report.reason = "a restart of the log at this offset was interrupted";
-        } else if (is_opening && is_junk(entry.name)) {
-            queue_.emplace_back(RemovePath{path(entry.name), {}});
         }
-        if (entry.name == epoch_file) has_epochs_ = true;
-        if (const auto name = parse_segment_file_name(entry.name))
-            files.emplace_back(*name, entry.size);
+        has_epochs_ |= entry.name == epoch_file_name;
+        has_seal_file_ |= entry.name == seal_file_name;
+        result_->has_asides |= entry.name.ends_with(aside_suffix);
+        const auto name = parse_segment_file_name(entry.name);
+        if (name && name->kind == SegmentFile::log) found_.push_back({name->base, entry.size});
+        if (name && name->kind == SegmentFile::snapshot) snapshots_.insert(name->base);
     }
-    for (const auto& [name, size] : files) {
-        if (name.kind == SegmentFile::log)
-            found[name.base] = {.base = name.base, .log_bytes = size};
-        if (name.kind == SegmentFile::snapshot) snapshots_.insert(name.base);
-    }
-    for (const auto& [name, size] : files) {
-        const auto owner = found.find(name.base);
-        const bool is_index = name.kind != SegmentFile::log && name.kind != SegmentFile::snapshot;
+    return go(Phase::seal);
+}
+
+// Gives each segment its indexes, and removes leftover files.
+Step RecoveryJob::sort_entries() {
+    for (const runtime::DirectoryEntry& entry : std::exchange(entries_, {})) {
+        // While the log is open, other files may be being written: quorum-state, a snapshot.
+        const bool is_leftover = (is_junk(entry.name) && !parse_restart_marker(entry.name)) ||
+                                 is_expired_aside(entry.name, plan_.now);
+        if (is_leftover && !plan_.seal) queue_.emplace_back(RemovePath{path(entry.name), {}});
+        const auto name = parse_segment_file_name(entry.name);
+        if (!name || name->kind == SegmentFile::log || name->kind == SegmentFile::snapshot)
+            continue;
+        const auto owner = std::ranges::lower_bound(found_, name->base, {}, &Found::base);
         // An index without its log is left from a deletion. A later segment with the same base
         // would inherit its positions and aborted transactions. The property `indexes-agree` checks
         // it.
-        if (is_index && owner == found.end()) {
-            queue_.emplace_back(RemovePath{segment_path(name.base, name.kind), {}});
-        } else if (name.kind == SegmentFile::offset_index) {
-            owner->second.offset_index_bytes = size;
-        } else if (name.kind == SegmentFile::time_index) {
-            owner->second.time_index_bytes = size;
-        } else if (name.kind == SegmentFile::txn_index) {
-            owner->second.has_txn_index = true;
+        if (owner == found_.end() || owner->base != name->base) {
+            queue_.emplace_back(RemovePath{path(entry.name), {}});
+        } else if (name->kind == SegmentFile::offset_index) {
+            owner->offset_index_bytes = entry.size;
+        } else if (name->kind == SegmentFile::time_index) {
+            owner->time_index_bytes = entry.size;
+        } else {
+            owner->has_txn_index = true;
         }
     }
-    for (const auto& [base, segment] : found)
-        found_.push_back(segment);
     // The removals are synced before anything else. Otherwise a second crash could bring back an
     // old index beside a new segment with the same name.
     if (!queue_.empty()) queue_.emplace_back(SyncDirectory{plan_.directory});
@@ -229,12 +236,16 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
 }
 
 Step RecoveryJob::load_epochs() {
-    if (has_epochs_ && !content_) return read_file(std::string(epoch_file), Phase::epochs);
+    if (has_epochs_ && !content_) return read_file(std::string(epoch_file_name), Phase::epochs);
     if (content_ && !is_missing_) {
         auto epochs = log::decode_epoch_checkpoint(*content_);
         if (epochs) {
             result_->epochs = std::move(*epochs);
+        } else if (has_seal_ && plan_.checks_integrity) {
+            find(std::string(epoch_file_name), epochs.error().text());
+            must_write_epochs_ = true;
         } else {
+            find(std::string(epoch_file_name), epochs.error().text());
             // Only a scan of the whole log finds all epochs again. Without them, replicas could not
             // tell where their logs diverge. The price is that any segment can be cut.
             plan_.open.shutdown = Shutdown::unclean;
@@ -243,36 +254,59 @@ Step RecoveryJob::load_epochs() {
             has_damaged_file_ = true;
         }
     }
+    compare_epochs();
     return load_aborted();
 }
 
-// Reads the .txnindex files one after the other; all entries stay in memory. An invalid file is
-// rebuilt by a scan from its segment on. If it merely counted as empty, read_committed consumers
-// would receive the aborted records.
+// Reads the .txnindex files one after the other; all entries stay in memory.
 Step RecoveryJob::load_aborted() {
-    if (phase_ == Phase::aborted) {
-        Found& found = found_[current_];
-        auto entries = log::decode_transaction_index(*content_, found.base);
-        // A marker beyond the segment shows that the file belongs to other records. After a clean
-        // shutdown all earlier segments are durable, so the scan can begin here; after a crash it
-        // must still cover everything from the saved recovery point on.
-        const bool fits = entries && (entries->empty() || is_last() ||
-                                      entries->back().last_offset < found_[current_ + 1].base);
-        has_damaged_file_ |= !fits;
-        if (fits) {
-            found.aborted = std::move(*entries);
-        } else if (std::exchange(plan_.open.shutdown, Shutdown::unclean) == Shutdown::clean) {
-            plan_.open.recovery_point = found.base;
-        } else {
-            plan_.open.recovery_point = std::min(plan_.open.recovery_point, found.base);
-        }
-        ++current_;
-    }
+    if (phase_ == Phase::aborted) check_aborted(*content_);
     while (current_ < found_.size() && !found_[current_].has_txn_index)
-        ++current_;
-    if (current_ == found_.size()) return next_snapshot();
-    return read_file(segment_file_name(found_[current_].base, SegmentFile::txn_index),
-                     Phase::aborted);
+        check_aborted({});
+    if (current_ < found_.size()) {
+        return read_file(segment_file_name(found_[current_].base, SegmentFile::txn_index),
+                         Phase::aborted);
+    }
+    expect_snapshots();
+    return next_snapshot();
+}
+
+// An invalid or missing file is rebuilt by a scan from its segment on. If it merely counted as
+// empty, read_committed consumers would receive the aborted records.
+void RecoveryJob::check_aborted(ByteView content) {
+    Found& found = found_[current_];
+    const SegmentClaim* const claim = plan_.checks_integrity ? claim_of(current_) : nullptr;
+    found.has_claimed_aborts = claim != nullptr && claim->txn_index == sum_of(content);
+    auto entries = log::decode_transaction_index(content, found.base);
+    // A marker beyond the segment shows that the file belongs to other records.
+    const bool is_valid = entries && (entries->empty() || is_last() ||
+                                      entries->back().last_offset < found_[current_ + 1].base);
+    ++current_;
+    if (is_valid && (claim == nullptr || found.has_claimed_aborts)) {
+        found.aborted = std::move(*entries);
+        return;
+    }
+    if (claim != nullptr || !entries) {
+        find(segment_file_name(found.base, SegmentFile::txn_index),
+             found.has_txn_index ? "its checksum is wrong" : "it is missing");
+    }
+    has_damaged_file_ = true;
+    // After a clean shutdown all earlier segments are durable, so the scan can begin here; after a
+    // crash it must still cover everything from the saved recovery point on.
+    const bool was_clean = std::exchange(plan_.open.shutdown, Shutdown::unclean) == Shutdown::clean;
+    plan_.open.recovery_point =
+        was_clean ? found.base : std::min(plan_.open.recovery_point, found.base);
+}
+
+// A missing snapshot is written again by a replay of its segment.
+void RecoveryJob::expect_snapshots() {
+    for (std::size_t i = 0; i < found_.size() && plan_.checks_integrity && !plan_.restart_at; ++i) {
+        const SegmentClaim* const claim = claim_of(i);
+        if (claim == nullptr || !claim->has_snapshot || snapshots_.contains(claim->end)) continue;
+        find(segment_file_name(claim->end, SegmentFile::snapshot), "it is missing");
+        snapshot_limit_ = std::min(snapshot_limit_, claim->base);
+        has_damaged_file_ = true;
+    }
 }
 
 // Tries the newest usable snapshot, then older ones, down to the first segment. After an unclean
@@ -281,13 +315,9 @@ Step RecoveryJob::load_aborted() {
 // `finish_log` asserts it.
 Step RecoveryJob::next_snapshot() {
     if (found_.empty()) return make_plan();
-    Offset limit = candidate_ ? *candidate_ - 1 : Offset(INT64_MAX);
-    if (plan_.open.shutdown == Shutdown::unclean) {
-        const auto is_above = [](Offset point, const Found& found) { return point < found.base; };
-        const auto above =
-            std::upper_bound(found_.begin(), found_.end(), plan_.open.recovery_point, is_above);
-        limit = std::min(limit, above == found_.begin() ? above->base : (above - 1)->base);
-    }
+    Offset limit = candidate_ ? *candidate_ - 1 : snapshot_limit_;
+    if (plan_.open.shutdown == Shutdown::unclean)
+        limit = std::min(limit, found_[holding(plan_.open.recovery_point)].base);
     const auto above = snapshots_.upper_bound(limit);
     // A snapshot below the first segment is useless, because the batches after it are deleted and
     // cannot be replayed.
@@ -301,8 +331,13 @@ Step RecoveryJob::next_snapshot() {
 
 Step RecoveryJob::load_snapshot() {
     const auto entries = log::decode_snapshot(*content_);
-    has_damaged_file_ |= is_missing_ || !entries;
-    if (is_missing_ || !entries) return next_snapshot();
+    if (!entries) {
+        find(segment_file_name(*candidate_, SegmentFile::snapshot), entries.error().text());
+        has_damaged_file_ = true;
+        snapshots_.erase(*candidate_);
+        damaged_snapshots_.insert(*candidate_);
+        return next_snapshot();
+    }
     const auto is_open = [](const auto& entry) { return entry.transaction_start != no_offset; };
     if (std::ranges::any_of(*entries, is_open) && may_lack_markers()) return next_snapshot();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
@@ -332,7 +367,7 @@ bool RecoveryJob::may_lack_markers() const {
 // also those from the recovery point on, and always the last one. Suppose that the checkpoint says
 // 100, and the log is truncated to 40 and grows to 45 before a power loss. The last five records
 // may be torn, although they are below the recovery point. They can only be in the last segment,
-// because a roll below the saved recovery point flushes first (create_segment). `open_sealed`
+// because a roll below the saved recovery point flushes first (create_segment). `trust_segment`
 // asserts that no segment beyond the recovery point is skipped.
 Step RecoveryJob::make_plan() {
     if (plan_.restart_at) {
@@ -348,12 +383,6 @@ Step RecoveryJob::make_plan() {
         begin_empty(plan_.restart_at.value_or(plan_.open.log_start));
         return go(Phase::finish);
     }
-    const auto holding = [&](Offset offset) {
-        const auto is_above = [](Offset asked, const Found& found) { return asked < found.base; };
-        const auto above = std::upper_bound(found_.begin(), found_.end(), offset, is_above);
-        return above == found_.begin() ? std::size_t{0}
-                                       : static_cast<std::size_t>(above - found_.begin()) - 1;
-    };
     const bool is_clean = plan_.open.shutdown == Shutdown::clean;
     first_recovered_ = is_clean ? found_.size() : holding(plan_.open.recovery_point);
     first_replayed_ = candidate_ ? holding(*candidate_) : 0;
@@ -378,6 +407,7 @@ void RecoveryJob::mark_restart(Offset start) {
 }
 
 void RecoveryJob::forget_everything() {
+    withdraw_seal();
     // The snapshots are removed durably before a new segment exists. After a crash, recovery would
     // otherwise apply an old snapshot to the new records. The property `producer-state-kept` checks
     // it.
@@ -386,7 +416,7 @@ void RecoveryJob::forget_everything() {
             RemovePath{segment_path(offset, SegmentFile::snapshot), IfMissing::go_on});
     if (!snapshots_.empty()) queue_.emplace_back(SyncDirectory{plan_.directory});
     snapshots_.clear();
-    drop_segments_from(0);
+    drop_segments_from(0, plan_.sets_aside && plan_.restart_at);
     must_write_epochs_ |= !result_->epochs.entries().empty();
     result_->epochs = {};
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
@@ -441,15 +471,29 @@ Step RecoveryJob::next_segment() {
     const Found& found = found_[current_];
     segment_ = Segment{.base = found.base, .end = found.base, .size_bytes = found.log_bytes};
     segment_.largest = {WallTime(), found.base};
+    const SegmentClaim* const claim = claim_of(current_);
+    segment_.is_compacted =
+        claim != nullptr ? claim->is_compacted : !has_seal_ && found.base < plan_.open.clean_end;
+    is_at_cut_ = false;
+    after_gap_.reset();
+    unconfirmed_.reset();
+    result_->report.was_unsealed |= !has_seal_ && found.log_bytes > 0;
     if (current_ >= first_recovered_) return begin_pass(Pass::recover);
     segment_.aborted = found.aborted;
-    const bool is_tail = is_last() && plan_.open.shutdown == Shutdown::clean;
-    if (is_tail && !is_doubtful(found)) return begin_pass(Pass::tail);
-    if (is_tail) return recover_last_segment("the index is missing or has a wrong size");
+    const bool has_other_size =
+        plan_.checks_integrity && claim != nullptr && found.log_bytes != claim->log_bytes;
+    if (has_other_size || found.is_missing) {
+        broken_ = {std::min(found.log_bytes, claim == nullptr ? 0 : claim->log_bytes),
+                   "the file has another size than it had"};
+        if (is_last()) return recover_last_segment(SegmentFile::log, broken_.reason);
+        if (current_ < first_replayed_) return skip_damaged_segment();
+    }
+    const bool has_indexes = has_claimed_indexes();
+    if (is_last()) return has_indexes ? begin_pass(Pass::tail) : recover_last_segment({}, "");
     // This segment is durable. It is read only if the producers need its batches, or if its indexes
     // cannot be trusted to lead a read to the right batch.
-    if (current_ >= first_replayed_ || is_doubtful(found)) return begin_pass(Pass::rebuild);
-    return go(Phase::sealed);
+    return current_ >= first_replayed_ || !has_indexes ? begin_pass(Pass::rebuild)
+                                                       : trust_segment();
 }
 
 Step RecoveryJob::finish_log() {
@@ -489,11 +533,13 @@ Step RecoveryJob::finish_log() {
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
     write_epochs_if_changed();
     remove_snapshots();
+    if (doubt_) result_->findings.push_back(*std::exchange(doubt_, std::nullopt));
     // The log will count its names as durable, but a new log that is truncated before its first
     // sync has never synced them. A power loss would then take the whole file, although its records
     // are synced. This also makes the removal of a .txnindex durable (write_aborted). The property
     // `synced-is-durable` checks it.
     if (log.report.scanned_segment_count > 0) queue_.emplace_back(SyncDirectory{plan_.directory});
+    finish_seal();
     return go(Phase::done);
 }
 
@@ -510,18 +556,26 @@ Step RecoveryJob::finish_or_repeat() {
         plan_.open.recovery_point < log.segments.front().base &&
         producers_end_ < log.segments.back().base &&
         log.producers.first_open_transaction().value_or(producers_end_) < producers_end_;
-    if (!is_in_doubt) return Finished{};
+    if (!is_in_doubt || is_stopped_) return Finished{};
     plan_.open.recovery_point = log.log_end;
-    log.segments.clear();
+    if (plan_.seal) plan_.seal = file_;
+    return repeat();
+}
+
+Step RecoveryJob::repeat() {
+    result_->segments.clear();
+    result_->damages.clear();
+    result_->epochs = {};
     *this = RecoveryJob(plan_, result_);
     queue_.emplace_back(CloseFile{active_slot});
     return go(Phase::list);
 }
 
 void RecoveryJob::write_epochs_if_changed() {
-    if (!std::exchange(must_write_epochs_, false)) return;
+    if (!std::exchange(must_write_epochs_, false) && result_->epochs == file_epochs_) return;
+    file_epochs_ = result_->epochs;
     const std::string text = log::encode_epoch_checkpoint(result_->epochs);
-    enqueue(write_atomically(path(std::string(epoch_file)),
+    enqueue(write_atomically(path(std::string(epoch_file_name)),
                              Bytes::copy_of(as_bytes(text)),
                              scratch_slot));
 }
@@ -547,6 +601,11 @@ void RecoveryJob::remove_snapshots() {
     }
     for (const Offset offset : snapshots_) {
         if (offset <= result_->log_end && wanted.contains(offset)) continue;
+        queue_.emplace_back(
+            RemovePath{segment_path(offset, SegmentFile::snapshot), IfMissing::go_on});
+    }
+    for (const Offset offset : damaged_snapshots_) {
+        if (snapshots_.contains(offset)) continue;
         queue_.emplace_back(
             RemovePath{segment_path(offset, SegmentFile::snapshot), IfMissing::go_on});
     }

@@ -4,19 +4,20 @@
 // job (job.hpp): a state machine that asks for one operation at a time, so that tests can crash it
 // between any two. A truncation runs the same job, and treats the first removed batch as torn.
 //
-//   list --> sort --> epochs --> aborted --> snapshot --> each segment --> finish --> done
+//   list --> seal --> epochs --> aborted --> snapshot --> each segment --> finish --> done
 //    ^        |                                 ^              |
 //    +--------+                                 +--------------+
 //    after completing the                       the last segment is not as
 //    swaps of compaction                        a clean shutdown leaves it
 //
-// `sort` removes leftover files. The next three states read leader-epoch-checkpoint, the .txnindex
-// files and a producer snapshot. Each segment is then read in one of four ways:
+// The seal (integrity/seal.hpp) says which files must exist. The next three states read
+// leader-epoch-checkpoint, the .txnindex files and a producer snapshot. Each segment is then
+// treated in one of four ways:
 //
-//   sealed   It is below the recovery point, so only the end of its time index is read.
+//   sealed   It is below the recovery point, and its files have the sizes that the seal knows.
 //   rebuild  It is below the recovery point, but is scanned for an index or for producers.
 //   tail     It is the last one after a clean shutdown; the batches after the snapshot are read.
-//   recover  It may be torn, so every batch is verified, and the file is cut at the first bad one.
+//   recover  It may be torn, so it is scanned, and cut at the first bad batch above the synced end.
 //
 // A compacted log whose recovery point may be lost is recovered twice (finish_or_repeat).
 //
@@ -27,8 +28,8 @@
 // 1. Everything that may be unsynced is verified, as the disk has it (make_plan, scan_opened).
 // 2. Nothing after the first bad batch or hole is kept (scan_broke, has_hole).
 // 3. Segments are deleted newest first, each durably (drop_segments_from).
-// 4. Cutting begins no earlier than in the segment that holds the recovery point. A bad batch that
-//    is found in an earlier segment is an error (scan_broke).
+// 4. Nothing is cut that was synced. A bad batch there is damage, at which recovery stops without
+//    changing the rest (judge_break).
 // 5. Snapshots and epochs of records that are gone are neither used nor kept (next_snapshot,
 //    accept, remove_snapshots).
 // 6. What is kept is synced before the log is used (scan_ended, finish_log).
@@ -37,11 +38,8 @@
 // Rule 1 relies on the recovery point, which PartitionLog advances only over durable segments
 // (partition_log/state.hpp).
 //
-// The argument assumes that the disk keeps what it has synced. Where the `recover` pass reads,
-// later damage looks like a torn write, and synced records are cut off with it. That pass covers
-// the whole segment of the recovery point, and begins earlier if leader-epoch-checkpoint or a
-// .txnindex is invalid (load_epochs, load_aborted). The other passes verify no checksums. See
-// docs/explanation/storage.md, "Recovery".
+// Damage in a file that follows from the batches is repaired on the way. See
+// docs/explanation/storage.md, "Recovery", and docs/explanation/damage.md.
 
 #include "core/base/errors.hpp"
 #include "core/base/ids.hpp"
@@ -49,6 +47,7 @@
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/storage/integrity/damage.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/segment/segment.hpp"
 
@@ -100,9 +99,17 @@ struct RecoveryReport {
     std::uint64_t cut_bytes = 0;  // removed from the end of the truncated segment
     std::uint32_t dropped_segment_count = 0;
     std::uint32_t rebuilt_index_count = 0;
-    std::string reason;  // why it was truncated; empty when it was not
+    std::string reason;          // why it was truncated; empty when it was not
+    bool was_unsealed = false;   // the log has records, but had no seal
+    bool has_torn_seal = false;  // a power loss explains that
 
     friend bool operator==(const RecoveryReport&, const RecoveryReport&) = default;
+};
+
+// A damaged file that recovery has replaced.
+struct Finding {
+    std::string path;
+    std::string reason;
 };
 
 // The parts of an opened log. The last segment is the active one; its file remains open in
@@ -117,6 +124,14 @@ struct RecoveredLog {
     Offset log_end;
     Offset snapshot_end;  // covered by the newest producer snapshot
     RecoveryReport report;
+
+    DecodedSeal seal;
+    bool has_seal_file = false;
+    std::vector<Finding> findings;
+    std::vector<Damage> damages;             // by segment; the last one can have stopped recovery
+    Offset damaged_segment_end = no_offset;  // then this is the base of the next segment, if any
+    std::vector<std::pair<std::string, std::uint64_t>> set_aside;  // new files, with their bytes
+    bool has_asides = false;                                       // from before
 };
 
 inline constexpr FileSlot active_slot{0};
@@ -129,10 +144,19 @@ struct RecoveryPlan {
     std::optional<Offset> cut_at;         // the first batch that reaches this offset counts as torn
     std::optional<Offset> restart_at;     // deletes everything; the empty log begins here
     std::optional<History> history = {};  // with restart_at: describes the records below it
+
+    WallTime now = {};
+    bool checks_integrity = true;
+    std::optional<DecodedSeal> seal = {};  // of a log that is open already
+    Offset written_end{0};                 // that log has written the records below it
+    bool sets_aside = false;               // what cut_at or restart_at removes
+    bool abandons = false;                 // the cut can be at damage before cut_at
+    // The segment and position of a batch that only the next one has shown to be bad.
+    std::optional<std::pair<Offset, std::uint64_t>> distrusted = {};
 };
 
-// The job sets `result` when it finishes without an error. It fails after an error of the disk, and
-// if it finds a corrupt batch in a segment before the one that holds the recovery point.
+// The job sets `result` when it finishes without an error. It fails only after an error of the
+// disk.
 Job recover_log(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result);
 
 }  // namespace glasslog::storage

@@ -2,7 +2,7 @@
 
 // RecoveryJob is the state machine of recover_log(), and is private to storage. recovery.hpp has
 // its states and its safety argument. recovery.cpp has the phases in the order in which they run,
-// recovery_segment.cpp the scan of one segment.
+// recovery_segment.cpp the scan of one segment, and recovery_seal.cpp all that concerns damage.
 
 #include "core/storage/names.hpp"
 #include "core/storage/recovery/recovery.hpp"
@@ -31,13 +31,10 @@ private:
     enum class Phase : std::uint8_t {
         list,
         sort,
+        seal,
         epochs,
         aborted,
         snapshot,
-        sealed,
-        sealed_last_entries,
-        sealed_first_header,
-        sealed_doubtful,
         sealed_finished,
         tail_offset_index,
         tail_time_index,
@@ -46,6 +43,8 @@ private:
         scan_open,
         scan_reloaded,
         scanning,
+        probing,
+        cut,
         scanned,
         finish,
         done,
@@ -53,7 +52,7 @@ private:
 
     // Says how a segment is scanned.
     enum class Pass : std::uint8_t {
-        recover,  // completely, with checksums; truncated at the first invalid batch
+        recover,  // completely; truncated at a torn batch
         rebuild,  // completely, for its index or producer state; below the recovery point
         tail,     // after the last index entry, when the shutdown was clean
     };
@@ -66,6 +65,15 @@ private:
         std::optional<std::uint64_t> time_index_bytes{};
         bool has_txn_index = false;
         log::AbortedTransactions aborted{};  // the content of its .txnindex
+        bool has_claimed_aborts = false;     // that is what the seal claims
+        bool is_missing = false;
+    };
+
+    // A batch in an epoch that neither the seal nor leader-epoch-checkpoint has.
+    struct Unconfirmed {
+        LeaderEpoch epoch;
+        std::uint64_t position = 0;
+        Offset offset;
     };
 
     // --- recovery.cpp
@@ -74,9 +82,12 @@ private:
     Step ask(DiskOp operation, Phase then);
     Step read_file(const std::string& name, Phase then);
     Step fail(std::string detail);
-    Step sort_entries(const Completion& completion);
+    Step list_segments(Completion& completion);
+    Step sort_entries();
     Step load_epochs();
     Step load_aborted();
+    void check_aborted(ByteView content);
+    void expect_snapshots();
     Step next_snapshot();
     Step load_snapshot();
     bool may_lack_markers() const;
@@ -88,17 +99,15 @@ private:
     Step next_segment();
     Step finish_log();
     Step finish_or_repeat();
+    Step repeat();
     void write_epochs_if_changed();
     void remove_snapshots();
     void enqueue(std::vector<DiskOp> operations);
 
     // --- recovery_segment.cpp
-    Step open_sealed();
-    Step check_last_entries(const Completion& completion);
-    Step check_first_header(const Completion& completion);
-    Step sealed_checked(bool fits);
+    Step trust_segment();
     Step sealed_finished(const Completion& completion);
-    bool is_doubtful(const Found& found) const;
+    bool has_claimed_indexes();
     Step begin_pass(Pass pass);
     Step tail_indexes();
     Step tail_opened(const Completion& completion);
@@ -106,14 +115,44 @@ private:
     Step scan_on();
     std::optional<std::string> accept(const ScannedBatch& batch);
     Step scan_broke(const BrokenBatch& broken);
+    Step set_tail_aside();
+    Step cut_segment();
     bool has_hole() const;
+    std::optional<std::string> missing_end() const;
+    Step scan_reached_end();
     Step scan_ended();
-    void drop_segments_from(std::size_t index);
+    void drop_segments_from(std::size_t index, bool sets_aside);
+    void seal_segment();
     void write_indexes();
     void write_aborted();
     void write_missing_snapshot(Offset next_base);
     Step pass_finished();
-    Step recover_last_segment(const std::string& why);
+    Step recover_last_segment(SegmentFile suspect, const std::string& why);
+
+    // --- recovery_seal.cpp
+    Step load_seal();
+    void note_broken_seal(const std::string& reason);
+    bool is_seal_outdated() const;
+    void expect_records();
+    void expect_segment(Offset base);
+    const SegmentClaim* claim_of(std::size_t index) const;
+    void find(const std::string& name, const std::string& reason);
+    void compare_epochs();
+    std::optional<std::string> check_unprotected(const ScannedBatch& batch);
+    Step distrust(std::uint64_t position);
+    Step judge_break(BrokenBatch broken);
+    Step probed(const Completion& completion);
+    Damage damage_here(DamageExtent extent) const;
+    Step skip_damaged_segment();
+    Step stop_at_damage(DamageExtent extent);
+    void withdraw_claims(Offset end);
+    void withdraw_seal();
+    void finish_seal();
+    void write_seal();
+
+    std::size_t holding(Offset offset) const;
+
+    bool is_opening() const { return !plan_.seal && !plan_.cut_at && !plan_.restart_at; }
 
     std::string path(const std::string& name) const;
     std::string segment_path(Offset base, SegmentFile kind) const;
@@ -128,6 +167,7 @@ private:
     std::shared_ptr<std::vector<std::uint8_t>> content_;
     bool is_missing_ = false;
 
+    std::vector<runtime::DirectoryEntry> entries_;
     std::vector<Found> found_;  // by base offset
     std::set<Offset> snapshots_;
     bool has_epochs_ = false;
@@ -144,6 +184,24 @@ private:
     std::optional<BatchScanner> scanner_;
     std::unique_ptr<SegmentIndexes> indexes_;
     Segment segment_;
+    BrokenBatch broken_;  // where its scan has stopped
+    bool is_at_cut_ = false;
+    std::optional<std::uint64_t>
+        after_gap_;  // the position of its last batch, if that follows a gap
+    std::optional<Unconfirmed> unconfirmed_;
+
+    DecodedSeal file_;  // the seal, as it is to be written
+    Seal saved_;        // as it is in its file
+    bool has_seal_file_ = false;
+    bool has_seal_ = false;             // the file was valid, and had claims
+    bool is_seal_current_ = false;      // lines can be appended to it
+    log::EpochCache file_epochs_;       // as leader-epoch-checkpoint has them
+    Offset synced_end_{0};              // a bad or missing batch below it is damage
+    Offset flushed_end_{0};             // so is one in a segment that ends at or below it
+    Offset snapshot_limit_{INT64_MAX};  // the replay begins at or below it, to rewrite a snapshot
+    std::set<Offset> damaged_snapshots_;
+    std::optional<Finding> doubt_;  // holds unless the batches turn out to be damaged
+    bool is_stopped_ = false;       // at damage
 };
 
 }  // namespace glasslog::storage

@@ -4,6 +4,7 @@
 #include "core/base/check.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
 #include <fmt/format.h>
@@ -19,46 +20,18 @@ constexpr std::size_t max_timestamp_at = 35;  // in the header of a batch
 
 }  // namespace
 
-// A sealed segment is not scanned. Its largest timestamp is in the last entry of its time index. An
-// index whose end does not fit the segment is rebuilt, because retention depends on it.
-Step RecoveryJob::open_sealed() {
-    const Found& found = found_[current_];
+// A sealed segment is not read. Retention goes by its largest timestamp, so that comes from the
+// seal, and not from the time index, which has no checksum of its own.
+Step RecoveryJob::trust_segment() {
     segment_.end = found_[current_ + 1].base;
     CHECK(plan_.open.shutdown == Shutdown::clean || segment_.end <= plan_.open.recovery_point,
           "a segment that may be torn is not verified");
-    const std::uint64_t size = *found.time_index_bytes;
-    const auto wanted =
-        static_cast<std::size_t>(std::min<std::uint64_t>(size, 2 * time_index_entry_bytes));
-    const bool is_empty = size == 0;
-    queue_.emplace_back(is_empty ? ReadFile{scratch_slot, 0, protocol::batch_header_size}
-                                 : ReadFile{scratch_slot, size - wanted, wanted});
-    phase_ = is_empty ? Phase::sealed_first_header : Phase::sealed_last_entries;
-    return OpenFile{scratch_slot,
-                    segment_path(found.base, is_empty ? SegmentFile::log : SegmentFile::time_index),
-                    runtime::OpenMode::read,
-                    IfMissing::fail};
-}
-
-Step RecoveryJob::check_last_entries(const Completion& completion) {
-    const auto last = decode_time_index(completion.bytes.view(), segment_.base, Padding::none);
-    if (!last || last->entries().empty()) return sealed_checked(false);
-    segment_.largest = last->entries().back();
-    return sealed_checked(segment_.largest.offset < segment_.end &&
-                          segment_.largest.timestamp > WallTime::from_milliseconds(0));
-}
-
-// Only a segment whose records have no timestamps has an empty time index.
-Step RecoveryJob::check_first_header(const Completion& completion) {
-    const ByteView header = completion.bytes.view();
-    if (header.size() < protocol::batch_header_size) return sealed_checked(header.empty());
-    return sealed_checked(load_be<std::int64_t>(header.data() + max_timestamp_at) < 0);
-}
-
-Step RecoveryJob::sealed_checked(bool fits) {
-    if (fits) queue_.emplace_back(ModifiedAt{segment_path(segment_.base, SegmentFile::log)});
-    phase_ = fits ? Phase::sealed_finished : Phase::sealed_doubtful;
-    if (!fits) segment_.end = segment_.base;  // for the scan
-    return CloseFile{scratch_slot};
+    if (const SegmentClaim* const claim = claim_of(current_)) {
+        segment_.largest = claim->largest;
+        if (plan_.checks_integrity) segment_.size_bytes = claim->log_bytes;
+    }
+    queue_.emplace_back(ModifiedAt{segment_path(segment_.base, SegmentFile::log)});
+    return go(Phase::sealed_finished);
 }
 
 Step RecoveryJob::sealed_finished(const Completion& completion) {
@@ -68,11 +41,18 @@ Step RecoveryJob::sealed_finished(const Completion& completion) {
     return next_segment();
 }
 
-// Indexes have no checksum: without reading them, only their size can be checked.
-bool RecoveryJob::is_doubtful(const Found& found) const {
-    return !found.offset_index_bytes || !found.time_index_bytes ||
-           *found.offset_index_bytes % offset_index_entry_bytes != 0 ||
-           *found.time_index_bytes % time_index_entry_bytes != 0;
+// Only the sizes are compared here. The checksums are verified when an index is read.
+bool RecoveryJob::has_claimed_indexes() {
+    const Found& found = found_[current_];
+    const SegmentClaim* const claim = claim_of(current_);
+    if (claim == nullptr) return false;
+    const auto fits = [&](SegmentFile kind, std::optional<std::uint64_t> size) {
+        if (size == claim->sum_for(kind).size_bytes) return true;
+        find(segment_file_name(found.base, kind), size ? "its size is wrong" : "it is missing");
+        return false;
+    };
+    const bool has_offsets = fits(SegmentFile::offset_index, found.offset_index_bytes);
+    return fits(SegmentFile::time_index, found.time_index_bytes) && has_offsets;
 }
 
 Step RecoveryJob::begin_pass(Pass pass) {
@@ -92,10 +72,13 @@ Step RecoveryJob::begin_pass(Pass pass) {
 
 Step RecoveryJob::tail_indexes() {
     const Found& found = found_[current_];
-    if (is_missing_) return recover_last_segment("the index is missing");
-    if (phase_ == Phase::tail_offset_index) {
+    const SegmentFile kind =
+        phase_ == Phase::tail_offset_index ? SegmentFile::offset_index : SegmentFile::time_index;
+    if (plan_.checks_integrity && sum_of(*content_) != claim_of(current_)->sum_for(kind))
+        return recover_last_segment(kind, "its checksum is wrong");
+    if (kind == SegmentFile::offset_index) {
         auto offsets = decode_offset_index(*content_, {found.base, found.log_bytes}, Padding::none);
-        if (!offsets) return recover_last_segment(offsets.error().what);
+        if (!offsets) return recover_last_segment(kind, offsets.error().what);
         indexes_ = std::make_unique<SegmentIndexes>(std::move(*offsets),
                                                     TimeIndex(found.base),
                                                     plan_.limits);
@@ -103,7 +86,7 @@ Step RecoveryJob::tail_indexes() {
                          Phase::tail_time_index);
     }
     auto times = decode_time_index(*content_, found.base, Padding::none);
-    if (!times) return recover_last_segment(times.error().what);
+    if (!times) return recover_last_segment(kind, times.error().what);
     indexes_ =
         std::make_unique<SegmentIndexes>(indexes_->offsets(), std::move(*times), plan_.limits);
     return ask(OpenFile{active_slot,
@@ -122,7 +105,9 @@ Step RecoveryJob::tail_opened(const Completion& completion) {
             WallTime::from_milliseconds(load_be<std::int64_t>(header.data() + max_timestamp_at));
     }
     const std::uint64_t begin = indexes_->offsets().lookup(producers_end_);
-    scanner_.emplace(begin, segment_.size_bytes, CheckCrc::no);
+    scanner_.emplace(begin,
+                     segment_.size_bytes,
+                     plan_.checks_integrity ? CheckCrc::yes : CheckCrc::no);
     return scan_on();
 }
 
@@ -130,15 +115,15 @@ Step RecoveryJob::scan_opened(const Completion& completion) {
     segment_.size_bytes = completion.size;
     // A plausible length proves nothing. Pages reach the disk in any order, so after a power loss a
     // batch can have its header and its end, but zeros in between. The planted mistake trust_length
-    // accepts it. The other passes read only synced data. The property `log-intact` checks it.
-    const bool checks_crc = pass_ == Pass::recover && plan_.rule != RecoveryRule::trust_length;
+    // accepts it. The property `log-intact` checks it.
+    const bool checks_crc =
+        pass_ == Pass::recover ? plan_.rule != RecoveryRule::trust_length : plan_.checks_integrity;
     scanner_.emplace(0, completion.size, checks_crc ? CheckCrc::yes : CheckCrc::no);
     // After a failed sync, the page cache can contain batches that the disk does not have, and that
     // no later sync will write. They would pass the scan, count as durable, and vanish in the next
     // power loss. So the scan reads from the disk. A truncation needs no such care, because a log
     // whose sync has failed refuses it. The property `synced-is-durable` checks it.
-    const bool is_opening = !plan_.cut_at && !plan_.restart_at;
-    if (is_opening && pass_ == Pass::recover)
+    if (!plan_.cut_at && pass_ == Pass::recover)
         return ask(DropCache{active_slot}, Phase::scan_reloaded);
     return scan_on();
 }
@@ -150,8 +135,11 @@ Step RecoveryJob::scan_on() {
         if (const auto* wants = std::get_if<WantsBytes>(&result))
             return ask(ReadFile{active_slot, wants->position, wants->max_bytes}, Phase::scanning);
         if (const auto* broken = std::get_if<BrokenBatch>(&result)) return scan_broke(*broken);
-        if (std::holds_alternative<EndOfScan>(result)) return scan_ended();
+        if (std::holds_alternative<EndOfScan>(result)) return scan_reached_end();
         const auto& batch = std::get<ScannedBatch>(result);
+        // Either batch can be the damaged one, but only the earlier one is out of the ordinary.
+        if (after_gap_ && batch.facts.base_offset < segment_.end && !plan_.distrusted)
+            return distrust(*after_gap_);
         if (const auto refusal = accept(batch)) return scan_broke({batch.position, *refusal});
     }
 }
@@ -161,16 +149,16 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     const log::BatchFacts& facts = batch.facts;
     // The checksum does not cover the base offset, so a batch must also fit its place. If a torn
     // write turned offset 18 into 2, the log would have two records at 2, and its indexes would be
-    // out of order. `OffsetIndex::append` asserts that order. An offset that is too high passes,
-    // because compaction leaves such gaps.
+    // out of order. `OffsetIndex::append` asserts that order.
     if (facts.base_offset < segment_.end)
         return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
     const bool fits = facts.base_offset >= segment_.base &&
                       facts.last_offset - segment_.base <= INT32_MAX && batch.position <= INT32_MAX;
     if (!fits) return fmt::format("offset {} is outside this segment", facts.base_offset);
+    if (auto refusal = check_unprotected(batch)) return refusal;
     // A batch is kept or removed as a whole, so a truncation can end below `cut_at`.
-    if (plan_.cut_at && facts.last_offset >= *plan_.cut_at)
-        return fmt::format("truncated to {}", *plan_.cut_at);
+    is_at_cut_ = plan_.cut_at && facts.last_offset >= *plan_.cut_at;
+    if (is_at_cut_) return fmt::format("truncated to {}", *plan_.cut_at);
 
     if (pass_ == Pass::tail) {
         const TimestampOffset largest = indexes_->largest();
@@ -209,18 +197,25 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
     // The `tail` pass starts from an index that may itself be wrong, so it never cuts. An entry
     // that points into the middle of a batch looks like a torn write, and intact records would be
     // lost. The `recover` pass needs no index, and decides instead.
-    if (pass_ == Pass::tail) return recover_last_segment(broken.reason);
-    // These records were synced, so no crash explains the damage. Cutting here would silently
-    // discard acknowledged records, in this segment and in all later ones. The next statement
-    // asserts that only a segment from the recovery point on is cut.
-    if (pass_ == Pass::rebuild)
-        return fail(
-            fmt::format("{}: {} at position {}, below the recovery point: synced records are "
-                        "corrupt; restore the partition from a backup or another replica",
-                        segment_file_name(segment_.base, SegmentFile::log),
-                        broken.reason,
-                        broken.position));
+    if (pass_ == Pass::tail) return recover_last_segment(SegmentFile::log, broken.reason);
+    return unconfirmed_ && !plan_.distrusted ? distrust(unconfirmed_->position)
+                                             : judge_break(broken);
+}
+
+Step RecoveryJob::set_tail_aside() {
+    const bool is_kept = !plan_.cut_at || plan_.sets_aside;
+    if (!is_kept || broken_.position >= segment_.size_bytes) return cut_segment();
+    const std::string aside = path(aside_file_name(segment_.base, plan_.now));
+    result_->set_aside.emplace_back(aside, segment_.size_bytes - broken_.position);
+    phase_ = Phase::cut;
+    reading_ = copy_end_of_file(active_slot, broken_.position, scratch_slot, aside);
+    return reading_({});
+}
+
+Step RecoveryJob::cut_segment() {
     CHECK(current_ >= first_recovered_, "synced records would be cut");
+    const BrokenBatch& broken = broken_;
+    withdraw_claims(segment_.end);
     // Later segments are deleted before the file is cut. In the other order, a crash could leave
     // segment 0 ending at offset 8 beside segment 10, and the replica would claim 8 and 9 without
     // having them. `has_hole` would miss this gap after a truncation below the saved recovery
@@ -232,7 +227,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                                 segment_file_name(segment_.base, SegmentFile::log),
                                 broken.reason,
                                 broken.position);
-    drop_segments_from(current_ + 1);
+    drop_segments_from(current_ + 1, !plan_.cut_at || plan_.sets_aside);
     // If the torn bytes stayed, new batches would follow them, and the next recovery would cut
     // those off although they were synced. The planted mistake keep_torn_tail leaves them, except
     // in a truncation. The property `log-intact` checks it.
@@ -253,6 +248,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
+    if (claim_of(current_) != nullptr && file_.seal.segments.contains(next)) return false;
     // No segment reaches this far, so the roll was across a gap. Such a roll syncs the old segment
     // first (create_segment), which has therefore lost nothing.
     const bool is_far = next - segment_.base > std::int64_t{INT32_MAX} + 1;
@@ -261,31 +257,46 @@ bool RecoveryJob::has_hole() const {
     // without compaction counts as damage.
     const bool is_synced = snapshots_.lower_bound(next) != snapshots_.end();
     const bool is_wide = next - segment_.end > INT32_MAX / 2;
-    const bool is_gap =
-        next > segment_.end && (is_far || (is_synced && (is_wide || plan_.open.is_compacted)));
+    const bool is_compacted = plan_.open.is_compacted || segment_.is_compacted;
+    const bool is_gap = next > segment_.end && (is_far || (is_synced && (is_wide || is_compacted)));
     return next != segment_.end && !is_gap;
 }
 
-Step RecoveryJob::scan_ended() {
+// Says what shows that the file has lost whole batches at its end.
+std::optional<std::string> RecoveryJob::missing_end() const {
+    const SegmentClaim* const claim = plan_.checks_integrity ? claim_of(current_) : nullptr;
+    if (claim != nullptr &&
+        (segment_.end != claim->end || scanner_->position() != claim->log_bytes))
+        return fmt::format("the records end at {} instead of {}", segment_.end, claim->end);
+    if (is_last() && segment_.end < synced_end_ && plan_.open.log_start < synced_end_)
+        return fmt::format("the records from {} to {} are missing", segment_.end, synced_end_ - 1);
+    // Kafka's compaction can leave a gap at the end of a segment, under any later cleanup.policy.
+    const bool is_known = claim == nullptr && plan_.checks_integrity && !plan_.open.is_foreign;
+    if ((pass_ != Pass::recover && !is_known) || !has_hole()) return std::nullopt;
+    return fmt::format("the next segment is {}, but it should begin at offset {}",
+                       segment_file_name(found_[current_ + 1].base, {}),
+                       segment_.end);
+}
+
+Step RecoveryJob::scan_reached_end() {
+    if (unconfirmed_ && !plan_.distrusted) return distrust(unconfirmed_->position);
+    if (const auto missing = missing_end()) return scan_broke({scanner_->position(), *missing});
     // A clean shutdown leaves no snapshot or index that describes more than the log has. If one
     // does, records are missing: a retry of them would count as a duplicate, and an abort would
     // hide the records that take their offsets.
-    if (pass_ == Pass::tail && segment_.end < producers_end_)
-        return recover_last_segment("the log ends before the producer snapshot");
     const bool has_later_marker =
         !segment_.aborted.empty() && segment_.aborted.back().last_offset >= segment_.end;
-    if (pass_ == Pass::tail && (has_later_marker || indexes_->reaches_beyond(segment_.end)))
-        return recover_last_segment("an index has offsets beyond the end of the segment");
+    if (pass_ == Pass::tail && (segment_.end < producers_end_ || has_later_marker ||
+                                indexes_->reaches_beyond(segment_.end)))
+        return recover_last_segment(SegmentFile::log, "it ends before a snapshot or an index");
+    return scan_ended();
+}
+
+Step RecoveryJob::scan_ended() {
     if (pass_ == Pass::recover) {
         RecoveryReport& report = result_->report;
         report.scanned_bytes += scanner_->position();
         ++report.scanned_segment_count;
-        if (has_hole()) {
-            report.reason = fmt::format("the next segment is {}, but it should begin at offset {}",
-                                        segment_file_name(found_[current_ + 1].base, {}),
-                                        segment_.end);
-            drop_segments_from(current_ + 1);
-        }
         // The log will count all that is kept as durable. LogDirectory has synced the files at the
         // start, but a truncation keeps appends that nobody has synced, and a power loss would take
         // them. It could also undo the cut, and bring the removed records back. The property
@@ -293,16 +304,38 @@ Step RecoveryJob::scan_ended() {
         queue_.emplace_back(SyncFile{active_slot});
         write_aborted();
     }
-    // A durable segment ends where the next one begins, even if its last offsets have no records.
-    if (pass_ == Pass::rebuild) segment_.end = found_[current_ + 1].base;
-    if (pass_ != Pass::tail) write_indexes();
-    segment_.largest = indexes_->largest();
     if (!is_last()) {
         queue_.emplace_back(CloseFile{active_slot});
-        write_missing_snapshot(found_[current_ + 1].base);
+        seal_segment();
+    } else if (pass_ != Pass::tail) {
+        write_indexes();
     }
+    indexes_->continue_at(segment_.end);
+    segment_.largest = indexes_->largest();
+    // A durable segment ends where the next one begins, even if its last offsets have no records.
+    if (pass_ == Pass::rebuild) segment_.end = found_[current_ + 1].base;
     queue_.emplace_back(ModifiedAt{segment_path(segment_.base, SegmentFile::log)});
     return go(Phase::scanned);
+}
+
+// Indexes that the seal describes stay as they are. New ones can have other entries, and would pass
+// for damaged if a crash came before the new seal.
+void RecoveryJob::seal_segment() {
+    Found& found = found_[current_];
+    const Offset next = found_[current_ + 1].base;
+    const bool has_indexes = has_claimed_indexes();
+    if (!has_indexes) write_indexes();
+    write_missing_snapshot(next);
+    SegmentClaim claim = claim_for(segment_, *indexes_);
+    if (has_indexes) {
+        claim.offset_index = claim_of(current_)->offset_index;
+        claim.time_index = claim_of(current_)->time_index;
+    }
+    claim.is_compacted |= segment_.end < next;
+    claim.has_snapshot = segment_.end == next && snapshots_.contains(next);
+    found.offset_index_bytes = claim.offset_index.size_bytes;
+    found.time_index_bytes = claim.time_index.size_bytes;
+    file_.seal.segments[claim.base] = claim;
 }
 
 // Replaces the .txnindex by what the scan has found, so that it lists no marker that was cut off.
@@ -310,6 +343,10 @@ Step RecoveryJob::scan_ended() {
 // that take its offsets. The property `indexes-agree` checks it.
 void RecoveryJob::write_aborted() {
     const Found& found = found_[current_];
+    if (found.has_claimed_aborts && !is_last()) {
+        segment_.aborted = found.aborted;
+        return;
+    }
     const std::string file = segment_path(found.base, SegmentFile::txn_index);
     if (segment_.aborted.empty()) {
         if (found.has_txn_index) queue_.emplace_back(RemovePath{file, IfMissing::go_on});
@@ -332,7 +369,7 @@ void RecoveryJob::write_missing_snapshot(Offset next_base) {
 }
 
 Step RecoveryJob::pass_finished() {
-    if (!is_last() && !plan_.open.is_compacted) {
+    if (!is_last() && !plan_.open.is_compacted && !segment_.is_compacted) {
         const Offset next = found_[current_ + 1].base;
         CHECK(next == segment_.end || next - segment_.base > INT32_MAX / 2,
               "the log would claim records that it lacks");
@@ -347,10 +384,17 @@ Step RecoveryJob::pass_finished() {
 // Deletes the newest segment first, and each one durably. In any other order a crash could leave
 // the segments 0 and 20 without 10, and below the recovery point no scan would find that hole. The
 // property `log-intact` checks it.
-void RecoveryJob::drop_segments_from(std::size_t index) {
+void RecoveryJob::drop_segments_from(std::size_t index, bool sets_aside) {
     for (std::size_t i = found_.size(); i > index; --i) {
         const Offset base = found_[i - 1].base;
-        queue_.emplace_back(RemovePath{segment_path(base, SegmentFile::log), IfMissing::fail});
+        const std::string file = segment_path(base, SegmentFile::log);
+        if (sets_aside && found_[i - 1].log_bytes > 0) {
+            const std::string aside = path(aside_file_name(base, plan_.now));
+            queue_.emplace_back(RenamePath{file, aside});
+            result_->set_aside.emplace_back(aside, found_[i - 1].log_bytes);
+        } else {
+            queue_.emplace_back(RemovePath{file, IfMissing::fail});
+        }
         queue_.emplace_back(SyncDirectory{plan_.directory});
         for (const SegmentFile kind :
              {SegmentFile::offset_index, SegmentFile::time_index, SegmentFile::txn_index}) {
@@ -383,8 +427,12 @@ void RecoveryJob::write_indexes() {
     }
 }
 
-// The clean-shutdown marker was wrong: the last segment is recovered as after an unclean shutdown.
-Step RecoveryJob::recover_last_segment(const std::string& why) {
+// The last segment is not as a clean shutdown leaves it, and is recovered as after an unclean one.
+// `why` says what is wrong with the file `suspect`, unless that has been reported.
+Step RecoveryJob::recover_last_segment(SegmentFile suspect, const std::string& why) {
+    if (!why.empty() && plan_.checks_integrity)
+        doubt_ = {segment_path(segment_.base, suspect), why};
+    result_->damages.clear();
     plan_.open.shutdown = Shutdown::unclean;
     plan_.open.recovery_point = found_.back().base;
     result_->report.reason = why;

@@ -29,6 +29,15 @@ std::uint64_t OffsetIndex::lookup(Offset offset) const {
     return static_cast<std::uint64_t>((next - 1)->position);
 }
 
+std::optional<Offset> OffsetIndex::last_offset_at(std::uint64_t position) const {
+    const auto position_of = [](const OffsetIndexEntry& entry) {
+        return static_cast<std::uint64_t>(entry.position);
+    };
+    const auto at = std::ranges::lower_bound(entries_, position, {}, position_of);
+    if (at == entries_.end() || position_of(*at) != position) return std::nullopt;
+    return base_ + at->relative_offset;
+}
+
 Bytes OffsetIndex::encode_from(std::size_t first) const {
     std::vector<std::uint8_t> out((entries_.size() - first) * offset_index_entry_bytes);
     std::uint8_t* at = out.data();

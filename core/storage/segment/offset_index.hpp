@@ -1,9 +1,8 @@
 #pragma once
 
 // OffsetIndex is a sparse map from offset to file position in one segment. The file `<base>.index`
-// has entries of 8 bytes, relative offset i32 (offset - base), position i32, both increasing. There
-// is no checksum. An index is valid if its entries increase and are within the segment; otherwise
-// it is rebuilt.
+// has entries of 8 bytes, relative offset i32 (offset - base), position i32, both increasing. Its
+// checksum is in the seal of the log.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"
@@ -11,6 +10,7 @@
 #include "core/base/ids.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -23,6 +23,7 @@ struct OffsetIndexEntry {
     friend auto operator<=>(const OffsetIndexEntry&, const OffsetIndexEntry&) = default;
 };
 
+inline constexpr std::size_t index_file_bytes_max = 256U << 20;
 inline constexpr std::size_t offset_index_entry_bytes = 8;
 static_assert(sizeof(OffsetIndexEntry) == offset_index_entry_bytes);
 
@@ -37,6 +38,9 @@ public:
     // Returns the position at which a scan for `offset` starts: that of the last entry at or before
     // `offset`, or 0.
     std::uint64_t lookup(Offset offset) const;
+
+    // Returns the offset of the entry for the batch at `position`, if there is one.
+    std::optional<Offset> last_offset_at(std::uint64_t position) const;
 
     std::span<const OffsetIndexEntry> entries() const { return entries_; }
 

@@ -13,6 +13,7 @@ SegmentIndexes::SegmentIndexes(OffsetIndex offsets, TimeIndex times, IndexLimits
       times_(std::move(times)),
       limits_(limits),
       largest_{WallTime(), offsets_.base()},
+      end_(offsets_.base()),
       offsets_written_(offsets_.entries().size()),
       times_written_(times_.entries().size()) {
     if (!times_.entries().empty()) largest_ = times_.entries().back();
@@ -26,7 +27,10 @@ void SegmentIndexes::add(const log::BatchFacts& facts, std::uint64_t position) {
         offsets_.append(facts.last_offset, position);
         times_.maybe_append(largest_);
         bytes_since_entry_ = 0;
+    } else if (facts.base_offset > end_) {
+        offsets_.append(facts.last_offset, position);
     }
+    end_ = facts.last_offset + 1;
     bytes_since_entry_ += facts.size_bytes;
 }
 

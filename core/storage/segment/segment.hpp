@@ -35,8 +35,12 @@ public:
 
     // `facts` begins at `position`. An entry is added when more than interval_bytes were appended
     // since the last one, not counting this batch: (last offset, position), and (largest timestamp
-    // so far, the last offset of its batch) when that timestamp is new.
+    // so far, the last offset of its batch) when that timestamp is new. A batch after a gap in the
+    // offsets always gets an entry in the offset index, which vouches for its base offset.
     void add(const log::BatchFacts& facts, std::uint64_t position);
+
+    // Indexes that were read from disk must learn where their segment ends.
+    void continue_at(Offset end) { end_ = end; }
 
     // Adds the last entry of the time index, which every sealed segment has.
     void seal();
@@ -70,6 +74,7 @@ private:
     TimeIndex times_;
     IndexLimits limits_;
     TimestampOffset largest_;
+    Offset end_;  // of the last batch
     std::uint64_t bytes_since_entry_ = 0;
     std::size_t offsets_written_ = 0;
     std::size_t times_written_ = 0;
@@ -78,6 +83,7 @@ private:
 struct SegmentIndexSnapshot {
     OffsetIndex offsets;
     TimeIndex times;
+    bool is_damaged = false;  // both are empty, because their files cannot be trusted
 };
 
 // The state of one segment in memory. `file` and `index` of a sealed segment are opened when they
@@ -94,6 +100,7 @@ struct Segment {
     std::shared_ptr<runtime::File> file{};
     std::shared_ptr<const SegmentIndexSnapshot> index{};
     log::AbortedTransactions aborted{};  // its .txnindex, complete
+    bool is_compacted = false;           // compaction has written it, or its offsets have gaps
 
     SegmentSummary summary() const;
 };

@@ -1,0 +1,347 @@
+// This part of RecoveryJob compares the folder with its seal (integrity/seal.hpp), tells damage
+// from a torn tail, and keeps the seal true while files change.
+
+#include "core/storage/atomic_file.hpp"
+#include "core/storage/recovery/recovery_job.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::storage {
+
+namespace {
+
+log::EpochCache epochs_between(log::EpochCache epochs, Offset begin, Offset end) {
+    epochs.truncate_from_start(begin);
+    epochs.truncate_from_end(end);
+    return epochs;
+}
+
+// True if `bytes` contain the header of a batch whose base offset is plausible after `end`.
+bool has_later_header(ByteView bytes, Offset end) {
+    constexpr std::size_t magic_at = 16;
+    constexpr std::size_t record_count_at = 57;
+    for (std::size_t at = 1; at + protocol::batch_header_size <= bytes.size(); ++at) {
+        if (bytes[at + magic_at] != protocol::batch_magic) continue;
+        const Offset base(load_be<std::int64_t>(&bytes[at]));
+        const auto batch = protocol::BatchView::read(bytes.subspan(at));
+        const bool has_records = load_be<std::int32_t>(&bytes[at + record_count_at]) > 0;
+        if (base > end && base - end <= INT32_MAX && has_records &&
+            (!batch || batch->is_crc_right()))
+            return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+Step RecoveryJob::load_seal() {
+    if (plan_.seal) {
+        file_ = *plan_.seal;
+        has_seal_ = is_seal_current_ = true;
+    } else if (has_seal_file_ && !content_) {
+        return read_file(std::string(seal_file_name), Phase::seal);
+    } else if (auto decoded = decode_seal(content_ ? ByteView(*content_) : ByteView())) {
+        file_ = std::move(*decoded);
+        has_seal_ = file_.seal.first_base != withdrawn_base;
+        is_seal_current_ = !file_.has_broken_end;
+        if (file_.has_broken_end) note_broken_seal("a line has a wrong checksum");
+    } else if (has_seal_file_ || !plan_.open.is_foreign) {
+        note_broken_seal(has_seal_file_ ? decoded.error().text() : "it is missing");
+    }
+    content_.reset();
+    if (has_seal_ && is_seal_outdated()) {
+        has_seal_ = false;
+        if (plan_.open.shutdown == Shutdown::clean) note_broken_seal("it is outdated");
+        plan_.open.shutdown = Shutdown::unclean;
+    }
+    saved_ = file_.seal;
+    if (!has_seal_) file_.seal = {.has_gaps = true};
+    expect_records();
+    return sort_entries();
+}
+
+// A power loss can tear the last lines of a seal, and the whole seal of a log that has never synced
+// a segment. A new folder has no seal yet.
+void RecoveryJob::note_broken_seal(const std::string& reason) {
+    const bool was_clean = plan_.open.shutdown == Shutdown::clean;
+    const bool has_records = plan_.open.recovery_point > Offset(0);
+    if (was_clean ? has_seal_file_ || has_records : has_records && !has_seal_) {
+        find(std::string(seal_file_name), reason);
+    } else if (has_seal_file_) {
+        result_->report.has_torn_seal = true;
+    }
+}
+
+// An outdated seal would call the files damaged that have changed since. It is recognized by
+// records that it should know.
+bool RecoveryJob::is_seal_outdated() const {
+    if (plan_.seal || found_.empty()) return false;
+    const Seal& seal = file_.seal;
+    const Found& last = found_.back();
+    if (plan_.open.shutdown == Shutdown::clean && seal.closed) {
+        return plan_.open.recovery_point > seal.closed->end &&
+               std::pair(last.base, last.log_bytes) >
+                   std::pair(seal.closed->base, seal.closed->log_bytes);
+    }
+    const auto is_unknown = [&](const Found& one, const Found& next) {
+        return one.base >= seal.synced_end && next.base <= plan_.open.recovery_point;
+    };
+    return std::ranges::adjacent_find(found_, is_unknown) != found_.end();
+}
+
+// Sets the offset below which every record must be there, and adds the segments that are missing.
+void RecoveryJob::expect_records() {
+    const Seal& seal = file_.seal;
+    const bool was_clean = plan_.open.shutdown == Shutdown::clean;
+    if (!plan_.cut_at && !plan_.restart_at)
+        plan_.open.log_start = std::max(plan_.open.log_start, seal.log_start);
+    if (!plan_.checks_integrity || plan_.restart_at) return;
+    // After a crash, the saved recovery point can be from before a truncation, which leaves a seal.
+    const bool is_emptied = found_.empty() && !has_seal_file_ && !plan_.open.is_foreign;
+    synced_end_ = plan_.cut_at.value_or(std::max(seal.synced_end, plan_.written_end));
+    if (was_clean || is_emptied) synced_end_ = std::max(synced_end_, plan_.open.recovery_point);
+    flushed_end_ = plan_.open.recovery_point;
+    if (was_clean && has_seal_ && !seal.closed) {
+        plan_.open.shutdown = Shutdown::unclean;
+        if (is_seal_current_) doubt_ = {path(std::string(seal_file_name)), "its end is missing"};
+    }
+    for (const auto& [base, claim] : seal.segments) {
+        if (claim.end > plan_.open.log_start) expect_segment(base);
+    }
+    if (was_clean && seal.closed) expect_segment(seal.closed->base);
+    if (found_.empty()) {
+        const Offset first = has_seal_ ? seal.first_base : plan_.open.log_start;
+        if (synced_end_ > plan_.open.log_start) expect_segment(first);
+    } else if (has_seal_ && found_.front().base > std::max(seal.first_base, plan_.open.log_start)) {
+        // This would look like retention, and the followers of this log would delete their copies.
+        expect_segment(seal.first_base);
+    }
+}
+
+// An empty file stands in for a missing one, and is then found to be too short.
+void RecoveryJob::expect_segment(Offset base) {
+    const auto at = std::ranges::lower_bound(found_, base, {}, &Found::base);
+    if (at != found_.end() && at->base == base) return;
+    found_.insert(at, Found{.base = base, .is_missing = true});
+    queue_.emplace_back(OpenFile{scratch_slot,
+                                 segment_path(base, SegmentFile::log),
+                                 runtime::OpenMode::create_or_append});
+    queue_.emplace_back(CloseFile{scratch_slot});
+}
+
+// The last segment is the active one, whose files are described only after a clean shutdown.
+const SegmentClaim* RecoveryJob::claim_of(std::size_t index) const {
+    const Seal& seal = file_.seal;
+    const Offset base = found_[index].base;
+    if (index + 1 == found_.size()) {
+        const bool is_closed = plan_.open.shutdown == Shutdown::clean && seal.closed;
+        return is_closed && seal.closed->base == base ? &*seal.closed : nullptr;
+    }
+    const auto found = seal.segments.find(base);
+    return found == seal.segments.end() ? nullptr : &found->second;
+}
+
+void RecoveryJob::find(const std::string& name, const std::string& reason) {
+    const auto is_known = [&](const Finding& one) { return one.path == path(name); };
+    if (plan_.checks_integrity && std::ranges::none_of(result_->findings, is_known))
+        result_->findings.push_back({path(name), reason});
+}
+
+// The file may lag behind the log from the segment of the recovery point on.
+void RecoveryJob::compare_epochs() {
+    const Seal& seal = file_.seal;
+    file_epochs_ = result_->epochs;
+    if (!has_seal_ || !plan_.checks_integrity) return;
+    result_->epochs = seal.epochs;
+    if (found_.empty() || seal.epochs.entries().empty() || !is_opening()) return;
+    const Offset begin = std::max(plan_.open.log_start, seal.epochs.entries().front().start);
+    const Offset end = plan_.open.shutdown == Shutdown::clean
+                           ? seal.synced_end
+                           : std::min(seal.synced_end, found_[holding(flushed_end_)].base);
+    const Offset from = plan_.open.is_tiered ? begin : std::max(begin, found_.front().base);
+    if (epochs_between(file_epochs_, from, end) != epochs_between(seal.epochs, from, end))
+        find(std::string(epoch_file_name), "it does not have the leader epochs of the records");
+}
+
+// Checks what the CRC leaves out. The seal gets a new epoch before the batch, but a power loss can
+// keep only the batch. One flipped bit cannot change two batches, so the next one can confirm it.
+std::optional<std::string> RecoveryJob::check_unprotected(const ScannedBatch& batch) {
+    const log::BatchFacts& facts = batch.facts;
+    if (!plan_.checks_integrity) return std::nullopt;
+    if (plan_.distrusted == std::pair(segment_.base, batch.position))
+        return fmt::format("the batch at {} has a wrong offset or epoch", facts.base_offset);
+    const bool is_first_read = pass_ == Pass::tail && segment_.end == segment_.base;
+    const bool follows_gap = facts.base_offset > segment_.end && !is_first_read;
+    const SegmentClaim* const claim = claim_of(current_);
+    const bool may_have_gaps = claim != nullptr ? claim->is_compacted : file_.seal.has_gaps;
+    const Offset synced = file_.seal.synced_end;
+    if (follows_gap && (!may_have_gaps || (segment_.end < synced && synced <= facts.last_offset)))
+        return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
+    after_gap_ = follows_gap ? std::optional(batch.position) : std::nullopt;
+    segment_.is_compacted |= follows_gap;
+
+    const LeaderEpoch epoch = facts.leader_epoch;
+    if (!has_seal_ || epoch == no_leader_epoch || facts.last_offset < plan_.open.log_start)
+        return std::nullopt;
+    const LeaderEpoch sealed =
+        file_.seal.epochs.epoch_at(facts.last_offset).value_or(no_leader_epoch);
+    if (unconfirmed_ && unconfirmed_->epoch != epoch) return "the leader epochs are out of order";
+    if (epoch == sealed) return std::nullopt;
+    if (epoch < sealed) return fmt::format("the leader epoch {} should be {}", epoch, sealed);
+    if (!unconfirmed_ && file_epochs_.epoch_at(facts.last_offset) != epoch) {
+        unconfirmed_ = {epoch, batch.position, facts.base_offset};
+        return std::nullopt;
+    }
+    file_.seal.epochs.assign(epoch, unconfirmed_ ? unconfirmed_->offset : facts.base_offset);
+    unconfirmed_.reset();
+    return std::nullopt;
+}
+
+// The batch at `position` has been applied to the producers, so recovery begins again.
+Step RecoveryJob::distrust(std::uint64_t position) {
+    plan_.distrusted = {segment_.base, position};
+    return repeat();
+}
+
+// Decides about a segment that has no valid batch at `broken.position`.
+Step RecoveryJob::judge_break(BrokenBatch broken) {
+    broken_ = std::move(broken);
+    const bool is_needed = pass_ == Pass::recover || current_ >= first_replayed_;
+    if (!plan_.checks_integrity && pass_ == Pass::rebuild)
+        return fail(fmt::format("{} at position {}", broken_.reason, broken_.position));
+    if (!is_needed) return skip_damaged_segment();
+    if (plan_.cut_at && (is_at_cut_ || segment_.end >= *plan_.cut_at)) return set_tail_aside();
+    // These records were synced, so no crash explains the damage. A cut would discard acknowledged
+    // records, in this segment and in all later ones, and the followers of this log would do the
+    // same.
+    const bool is_flushed = !is_last() && found_[current_ + 1].base <= flushed_end_;
+    const bool is_synced = segment_.end < synced_end_ && plan_.open.log_start < synced_end_;
+    if (pass_ == Pass::rebuild || ((is_flushed || is_synced) && !plan_.abandons))
+        return stop_at_damage(DamageExtent::rest_of_log);
+    if (!plan_.open.has_replicas || !plan_.checks_integrity) return set_tail_aside();
+    return ask(ReadFile{active_slot, broken_.position, chunk_bytes_max}, Phase::probing);
+}
+
+// Without syncs, most records of a crashed broker are above its synced end. If each replica cut its
+// log at a flipped bit, the earliest cut that all have would lose what another one still has.
+Step RecoveryJob::probed(const Completion& completion) {
+    const bool has_more = has_later_header(completion.bytes.view(), segment_.end);
+    return has_more ? stop_at_damage(DamageExtent::perhaps_torn) : set_tail_aside();
+}
+
+Damage RecoveryJob::damage_here(DamageExtent extent) const {
+    const bool is_missing = found_[current_].is_missing;
+    return {.extent = extent,
+            .segment = segment_.base,
+            .offset = segment_.end,
+            .path = segment_path(segment_.base, SegmentFile::log),
+            .reason = is_missing
+                          ? "it is missing"
+                          : fmt::format("{} at position {}", broken_.reason, broken_.position)};
+}
+
+// Nothing depends on the batches of this segment, so the log opens without them.
+Step RecoveryJob::skip_damaged_segment() {
+    result_->damages.push_back(damage_here(DamageExtent::batches));
+    if (scanner_) queue_.emplace_back(CloseFile{active_slot});
+    scanner_.reset();
+    if (claim_of(current_) == nullptr) {
+        // With a lower time, retention could delete it early, and a search by time would skip it.
+        segment_.largest = {WallTime::from_milliseconds(INT64_MAX / 2), segment_.base};
+        segment_.is_compacted = file_.seal.has_gaps;
+    }
+    return trust_segment();
+}
+
+// The log opens with the records before the damage. Only the seal is written, so that the next
+// start expects the same records.
+Step RecoveryJob::stop_at_damage(DamageExtent extent) {
+    RecoveredLog& log = *result_;
+    Seal& seal = file_.seal;
+    if (!has_seal_) {
+        seal.epochs = log.epochs;
+        seal.first_base = found_.front().base;
+    }
+    const Offset later = extent == DamageExtent::rest_of_log ? found_.back().base : Offset(0);
+    seal.synced_end = std::max({seal.synced_end, synced_end_, later});
+    seal.log_start = plan_.open.log_start;
+    Damage damage = damage_here(extent);
+    damage.end = std::max(seal.synced_end, segment_.end);
+    damage.last_epoch = seal.epochs.epoch_at(damage.end - 1).value_or(no_leader_epoch);
+    log.damages.push_back(std::move(damage));
+    log.damaged_segment_end = is_last() ? no_offset : found_[current_ + 1].base;
+    segment_.size_bytes = broken_.position;
+    segment_.largest = indexes_->largest();
+    log.log_end = segment_.end;
+    log.log_start = std::min(plan_.open.log_start, log.log_end);
+    if (!plan_.open.is_tiered) log.log_start = std::max(log.log_start, found_.front().base);
+    log.snapshot_end = log.log_end;
+    log.epochs.truncate_from_end(log.log_end);
+    log.segments.push_back(std::exchange(segment_, {}));
+    log.active = std::move(indexes_);
+    is_stopped_ = true;
+    write_seal();
+    return go(Phase::done);
+}
+
+// Called before records from `end` on are removed. If the seal still claimed them after a crash,
+// the truncation would pass for damage.
+void RecoveryJob::withdraw_claims(Offset end) {
+    Seal& seal = file_.seal;
+    seal.synced_end = std::min(seal.synced_end, end);
+    seal.log_start = std::min(seal.log_start, plan_.open.log_start);
+    if (seal.closed && seal.closed->end > end) seal.closed.reset();
+    for (auto at = seal.segments.lower_bound(segment_.base); at != seal.segments.end();) {
+        seal.has_gaps |= at->second.is_compacted;
+        at = seal.segments.erase(at);
+    }
+    if (has_seal_) write_seal();
+}
+
+void RecoveryJob::withdraw_seal() {
+    file_.seal = {.topic_id = file_.seal.topic_id, .first_base = withdrawn_base, .has_gaps = true};
+    if (has_seal_file_) write_seal();
+}
+
+// Describes the log as recovery leaves it.
+void RecoveryJob::finish_seal() {
+    const RecoveredLog& log = *result_;
+    Seal& seal = file_.seal;
+    const Segment& active = log.segments.back();
+    seal.first_base = log.segments.front().base;
+    seal.log_start = is_opening() ? std::min(seal.log_start, log.log_start) : log.log_start;
+    seal.epochs = log.epochs;
+    seal.synced_end = log.log_end;
+    std::erase_if(seal.segments, [&](const auto& entry) {
+        return entry.first >= active.base ||
+               !std::ranges::binary_search(log.segments, entry.first, {}, &Segment::base);
+    });
+    seal.has_gaps = std::ranges::any_of(log.segments, [&](const Segment& one) {
+        return one.is_compacted && !seal.segments.contains(one.base);
+    });
+    if (seal.closed && (seal.closed->base != active.base || seal.closed->end != log.log_end))
+        seal.closed.reset();
+    if (seal.closed) seal.closed->has_snapshot &= snapshots_.contains(log.log_end);
+    if (!log.is_new || has_seal_file_) return write_seal();
+    seal.topic_id = plan_.open.topic_id;
+    result_->seal = file_;
+}
+
+void RecoveryJob::write_seal() {
+    if (!plan_.open.topic_id.is_zero()) file_.seal.topic_id = plan_.open.topic_id;
+    if (!has_seal_file_ || !is_seal_current_ || !(file_.seal == saved_)) {
+        const std::string text = encode_seal(file_.seal, file_.crc);
+        enqueue(write_atomically(path(std::string(seal_file_name)),
+                                 Bytes::copy_of(as_bytes(text)),
+                                 scratch_slot));
+        saved_ = file_.seal;
+        file_.line_count = 0;
+    }
+    has_seal_file_ = is_seal_current_ = result_->has_seal_file = true;
+    result_->seal = file_;
+}
+
+}  // namespace glasslog::storage
