@@ -84,8 +84,8 @@ void LogLoader::report_unreadable() const {
                trace::LogLevel::error,
                "coordinator",
                fmt::format("cannot read on from offset {} of {}-{}: the file or the disk is "
-                           "damaged, and this coordinator is unavailable; make another replica "
-                           "the leader, or restore the partition from a backup",
+                           "damaged; this coordinator is unavailable until the replica is "
+                           "repaired, or another one leads",
                            next_,
                            source_.topic,
                            source_.partition.index));

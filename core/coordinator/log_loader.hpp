@@ -33,8 +33,9 @@ public:
         LeaderEpoch epoch;
     };
 
-    // A batch for which this fails is logged and skipped. That keeps the partition's other keys
-    // available, at the price that those in the batch continue from an older state.
+    // The log has verified each batch, so this fails only for one that a client has written to the
+    // topic. Such a batch is the same on all replicas and no coordinator's, so it is logged and
+    // passed over. Otherwise one Produce could stop the partition's groups for ever.
     using Apply = UniqueFunction<Expected<void, DecodeError>(const protocol::BatchView&)>;
 
     // Starts reading. `done` is not called if the leader epoch ends first; for an empty log it is

@@ -37,6 +37,8 @@ struct ReplicaOptions {
         settings::log_flush_start_offset_checkpoint_interval.default_value;
     Duration producer_expiration = settings::producer_id_expiration.default_value;
     Duration replica_lag_max = settings::replica_lag_time_max.default_value;
+    Duration scrub_interval = settings::scrub_interval.default_value;
+    std::int64_t scrub_bytes_per_second = settings::scrub_bytes_per_second.default_value;
     FetcherOptions fetcher;
     std::shared_ptr<storage::TailBudget> tail_budget;  // set by the manager of each reactor
     DiskGuard* guard = nullptr;                        // set by the manager of each reactor

@@ -9,9 +9,6 @@
 #include "core/replication/partition/next_request.hpp"
 #include "core/replication/replica_observer.hpp"
 #include "core/replication/tiered/remote_log.hpp"
-#include "core/trace/event.hpp"
-#include "core/trace/kinds/tiered.hpp"
-#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -23,8 +20,6 @@
 namespace glasslog::replication {
 
 namespace {
-
-namespace kinds = trace::kinds;
 
 // Kafka's default of request.timeout.ms. The coordinator sends the marker again afterwards.
 constexpr Duration marker_timeout = Duration::seconds(30);
@@ -42,31 +37,6 @@ AppendResult refused(protocol::BatchRefusal refusal, Offset log_start) {
     for (protocol::RecordRefusal& record : refusal.records)
         result.record_errors.push_back({record.index, std::move(record.message)});
     return result;
-}
-
-void trace_batch(runtime::Trace& sink,
-                 const storage::PartitionName& name,
-                 const log::BatchFacts& facts) {
-    if (facts.marker) {
-        const bool commits = facts.marker->kind == log::EndMarker::Kind::commit;
-        trace::emit(sink,
-                    kinds::MarkerAppended{
-                        name.topic,
-                        name.index,
-                        facts.base_offset,
-                        facts.producer_id,
-                        facts.producer_epoch,
-                        commits ? trace::MarkerResult::commit : trace::MarkerResult::abort,
-                        facts.marker->coordinator_epoch});
-    } else if (facts.is_transactional && !facts.is_control) {
-        trace::emit(sink,
-                    kinds::TransactionalBatch{name.topic,
-                                              name.index,
-                                              facts.base_offset,
-                                              facts.last_offset,
-                                              facts.producer_id,
-                                              facts.producer_epoch});
-    }
 }
 
 }  // namespace
@@ -118,29 +88,37 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
         fail_to_open(loaded.error());
     } else {
         log_.on_failure([this](const IoError& error) { fail(error); });
-        const Offset start = loaded->log_start;
-        // Only committed records leave the disk, so the high watermark is at least the local start.
-        OpenedLog log{
-            .log_start = start,
-            .log_end = loaded->log_end,
-            .synced_end = log_.synced_end(),
-            .high_watermark = std::max(setup_.high_watermark.value_or(start), log_.local_start()),
-            .epochs = log_.epochs(),
-            .producers = log_.producers()};
-        partition_.emplace(std::move(log),
-                           partition_config(setup_.settings, setup_.options.replica_lag_max),
-                           setup_.options.rules);
-        if (observer_ != nullptr) observer_->on_recovered(*this);
-        report_local_start();
-        if (setup_.high_watermark > loaded->log_end || setup_.how.log_start > start ||
-            setup_.how.clean_end > log_.clean_end()) {
-            lower_saved_high_watermark();
-        } else {
-            take_due_role();
-        }
+        log_.on_damage([this] { log_damaged(); });
+        load_machine();
+        if (log_.damage()) listener_.on_damage(*this);
     }
     release_waiting();
     if (opened_) std::exchange(opened_, {})();
+}
+
+void Replica::load_machine() {
+    const Offset start = log_.log_start();
+    // Only committed records leave the disk, so the high watermark is at least the local start.
+    OpenedLog log{
+        .log_start = start,
+        .log_end = log_.log_end(),
+        .synced_end = log_.synced_end(),
+        .high_watermark = std::max(setup_.high_watermark.value_or(start), log_.local_start()),
+        .epochs = log_.epochs(),
+        .producers = log_.producers()};
+    partition_.emplace(std::move(log),
+                       partition_config(setup_.settings, setup_.options.replica_lag_max),
+                       setup_.options.rules);
+    is_incomplete_ = log_.is_incomplete();
+    if (observer_ != nullptr) observer_->on_recovered(*this);
+    if (is_incomplete_) return;
+    report_local_start();
+    if (setup_.high_watermark > log_.log_end() || setup_.how.log_start > start ||
+        setup_.how.clean_end > log_.clean_end()) {
+        lower_saved_high_watermark();
+    } else {
+        take_due_role();
+    }
 }
 
 // Recovery has ended below the checkpoint. If the log were refilled first, a second crash would
@@ -150,7 +128,8 @@ void Replica::lower_saved_high_watermark() {
     save_lowered(log_.log_end(), setup_.how.log_start > log_.log_start(), [this] {
         save_clean_end(setup_.how.clean_end, [this] {
             cut_at_.reset();
-            take_due_role();
+            setup_.high_watermark = state()->high_watermark;
+            if (may_change_role()) take_due_role();
         });
     });
 }
@@ -197,6 +176,8 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
         answer({.error = WireError::not_leader_or_follower});
     for (auto& [ticket, answer] : std::exchange(reads_, {}))
         answer(Unexpected{IoError{.code = IoCode::closed, .subject = log_.directory()}});
+    for (auto& [ticket, answer] : std::exchange(scrubs_, {}))
+        answer(Unexpected{IoError{.code = IoCode::closed, .subject = log_.directory()}});
     if (!partition_) {  // the log could not be opened
         runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable { done(false); }));
         return;
@@ -215,7 +196,8 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
 // log end, and assign offsets above records that are about to be removed. `check_invariants`
 // asserts it.
 void Replica::lead(Lead lead) {
-    due_role_ = std::move(lead);
+    due_role_ = role_ = std::move(lead);
+    if (std::get<Lead>(role_).epoch == lost_epoch_) due_role_ = role_ = {};
     if (may_change_role()) take_due_role();
 }
 
@@ -223,12 +205,14 @@ void Replica::lead(Lead lead) {
 // taken after the truncation, although another broker leads. `on(Lead)` asserts the order of
 // epochs.
 void Replica::follow(Follow follow) {
-    due_role_ = std::move(follow);
+    due_role_ = role_ = std::move(follow);
     if (may_change_role()) take_due_role();
 }
 
+// An incomplete log must not lead, because its followers would truncate to its end. Nor does it
+// follow, because an append would overwrite what it may still repair.
 bool Replica::may_change_role() const {
-    return partition_ && !state()->is_truncating && !cut_at_;
+    return partition_ && !state()->is_truncating && !cut_at_ && !is_incomplete_;
 }
 
 void Replica::take_due_role() {
@@ -267,7 +251,7 @@ bool Replica::admit_epoch(LeaderEpoch epoch, NodeId leader) {
 }
 
 void Replica::resign() {
-    due_role_ = {};
+    due_role_ = role_ = {};
     if (partition_) run({Resign{}});
 }
 
@@ -624,7 +608,7 @@ void Replica::leader_range(const LeaderRange& event) {
 
 // A Fetch of a follower can also commit records and change the ISR.
 FetchReply Replica::fetch(const Fetch& event) {
-    if (!event.reader.is_follower() && is_outdated())
+    if (!event.reader.is_follower() && !event.reader.is_tool() && is_outdated())
         return {.error = WireError::not_leader_or_follower};
     if (!event.reader.is_follower() || !partition_) return ask<FetchReply>(event);
     Effects effects = step(event);
@@ -739,7 +723,7 @@ bool must_save_log_start(const State& state, const storage::PartitionLog& log) {
 // Retention stops at the high watermark. Followers may not have fetched the records above it, and
 // would skip them if the leader deleted them. `move_log_start` asserts it.
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
-    if (!partition_ || has_failed_) return done();
+    if (!partition_ || has_failed_ || is_incomplete_) return done();
     if (!setup_.settings.is_tiered || !must_save_log_start(*state(), log_))
         return delete_expired(now, retention_limit(*state()), std::move(done));
     // Suppose that the store has 0 to 5, and that the segments up to 13 go with a log start of 14.
@@ -811,7 +795,7 @@ void Replica::start_from_store(const Requested& requested, storage::History hist
 
 // Called when the local start or remote.storage.enable may have changed.
 void Replica::report_local_start() {
-    if (!partition_ || state()->is_truncating) return;
+    if (!partition_ || state()->is_truncating || is_incomplete_) return;
     if (setup_.settings.is_tiered) return run({Tiered{log_.local_start(), state()->copied_end}});
     // Without tiering, the copies may be deleted (RemoteTasks::next_to_delete). So they release no
     // further local segment, and the log start moves past the records that only the store has.
@@ -836,49 +820,6 @@ void Replica::move(const storage::MovePlan& plan, runtime::IoDone<void> done) {
         if (log_.failure()) fail(*log_.failure());
     };
     log_.move(plan, gate_.wrap(std::move(moved)));
-}
-
-// ------------------------------------------------------------------------------------------- trace
-
-void Replica::trace_step(const Effects& effects) {
-    const auto& [topic, index] = setup_.name;
-    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
-    const State& state = partition_->state();
-    if (effects.follows) {
-        trace::emit(runtime_.trace,
-                    kinds::LeaderChanged{topic, index, *effects.follows, state.leader_epoch});
-    }
-    if (effects.is_isr_changed) {
-        trace::emit(runtime_.trace, kinds::IsrChanged{topic, index, state.isr, state.leader_epoch});
-    }
-    if (effects.high_watermark_moved) {
-        trace::emit(runtime_.trace,
-                    kinds::HighWatermarkMoved{topic, index, *effects.high_watermark_moved});
-    }
-}
-
-void Replica::trace_transactions(const Effects& effects, const Input& input) {
-    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
-    if (effects.append) {
-        log::BatchFacts facts = std::get<Produce>(input.event).facts;
-        facts.base_offset = effects.append->base_offset;
-        facts.last_offset = facts.base_offset + facts.last_offset.value();
-        trace_batch(runtime_.trace, setup_.name, facts);
-    }
-    if (effects.append_replicated) {
-        for (const log::BatchFacts& facts : std::get<Replicated>(input.event).batches)
-            trace_batch(runtime_.trace, setup_.name, facts);
-    }
-}
-
-void Replica::trace_stable_end(const Effects& effects) {
-    if (!effects.is_stable_end_changed || !runtime_.trace.wants(runtime::TraceLevel::state)) return;
-    const State& state = partition_->state();
-    trace::emit(runtime_.trace,
-                kinds::LastStableOffsetMoved{setup_.name.topic,
-                                             setup_.name.index,
-                                             state.stable_end,
-                                             state.is_held});
 }
 
 }  // namespace glasslog::replication

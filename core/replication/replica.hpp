@@ -54,6 +54,12 @@ public:
         std::optional<std::size_t> future = {};  // during a move
     };
 
+    // What Repairs has decided about the damage of the log.
+    struct DamageState {
+        bool is_withdrawn = false;  // see ReplicaListener::on_withdrawn
+        bool is_stuck = false;      // no other replica has supplied the lost batches for a while
+    };
+
     Replica(const runtime::Runtime& runtime, ReplicaListener& listener, ReplicaSetup setup);
     ~Replica();
 
@@ -181,6 +187,23 @@ public:
     // True if cleaner-offset-checkpoint had a line for this partition at the start.
     bool had_clean_end() const { return setup_.how.clean_end > Offset(0); }
 
+    // Repairs calls these, the first two only if may_repair(). They work like those of the log.
+    void repair(storage::BatchSource source, runtime::IoDone<void> done);
+    void abandon_damage(UniqueFunction<void()> done);
+    void set_damage_state(DamageState state);
+
+    const DamageState& damage_state() const { return damage_state_; }
+
+    bool may_repair() const {
+        return !state()->is_truncating && !cut_at_ && is_incomplete_ == log_.is_incomplete();
+    }
+
+    // False while the metadata names this replica as the leader of an epoch that it has left.
+    bool knows_role() const { return lost_epoch_ == no_leader_epoch || role_.index() != 0; }
+
+    // `done` is called exactly once, and within the call if the log is not open.
+    void scrub(Offset from, std::size_t max_bytes, runtime::IoDone<storage::Scrubbed> done);
+
     const storage::PartitionLog& log() const { return log_; }
 
     // Responds to all waiting requests, then closes the log. Afterwards only recovery_point() can
@@ -256,6 +279,9 @@ private:
     bool enter_failure();
     bool is_outdated() const;
     void fail_to_open(const IoError& error);
+    void load_machine();
+    void log_damaged();
+    void reload();
     void note_read_error(const IoError& error);
     void lower_saved_high_watermark();
     void save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done);
@@ -307,6 +333,10 @@ private:
     bool is_stepping_ = false;
 
     std::variant<std::monostate, Lead, Follow> due_role_;  // until the log is open, or truncated
+    std::variant<std::monostate, Lead, Follow> role_;      // the latest one, for a new machine
+    LeaderEpoch lost_epoch_ = no_leader_epoch;             // it led when its log became incomplete
+    bool is_incomplete_ = false;  // the machine lacks records, and has no role
+    DamageState damage_state_;
     Readable readable_;
     bool can_fetch_ = false;
     UniqueFunction<void()> opened_;
@@ -317,6 +347,7 @@ private:
     std::map<RequestToken, Answer<ListOffsetReply>> by_time_;
     std::map<RequestToken, Answer<DeleteRecordsReply>> deletes_;
     std::map<std::uint64_t, runtime::IoDone<storage::ReadResult>> reads_;
+    std::map<std::uint64_t, runtime::IoDone<storage::Scrubbed>> scrubs_;
     std::optional<Offset> recovery_point_;     // after a clean close
     std::optional<Offset> cut_at_;             // while the log is cut below the high watermark
     std::optional<storage::History> history_;  // during start_from_store()

@@ -20,6 +20,8 @@ bool Replica::enter_failure() {
 // partitions went on, they would count as copies of records that they no longer have. The test
 // `AFailedSyncIsReportedOnceAndLaterAppendsFail` checks it.
 void Replica::fail(const IoError& error) {
+    // An incomplete log refuses changes, and calls log_damaged().
+    if (error.code == IoCode::damaged) return;
     if (error.code == IoCode::full || error.errno_value == EACCES || error.errno_value == EPERM)
         return fail_alone(error);
     if (!enter_failure()) return;

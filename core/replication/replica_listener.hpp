@@ -36,6 +36,9 @@ public:
     // The disk of a log directory other than the first has failed. May be called more than once.
     virtual void on_directory_failure(std::size_t directory, const IoError& error) = 0;
 
+    // The log has damage (PartitionLog::damage).
+    virtual void on_damage(const Replica& replica) = 0;
+
     // The replica asks the controller to take it out of the ISR and the ELR, and to elect others,
     // because it lacks records or cannot store new ones. It calls again when that is over.
     virtual void on_withdrawn(const Replica& replica, bool is_withdrawn) = 0;

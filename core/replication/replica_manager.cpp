@@ -8,6 +8,8 @@
 #include "core/replication/fetch/follower_feeds.hpp"
 #include "core/replication/follower/replica_fetchers.hpp"
 #include "core/replication/maintenance/log_maintenance.hpp"
+#include "core/replication/maintenance/repairs.hpp"
+#include "core/replication/maintenance/scrubber.hpp"
 #include "core/replication/replica.hpp"
 #include "core/replication/replica_set.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
@@ -34,6 +36,7 @@ bool differ(const Map& before, const Map& after) {
 LogSize size_of(const Replica& replica) {
     const Replica::Place& place = replica.place();
     LogSize size{replica.id(), replica.name(), replica.size_bytes(), place.directory, place.wanted};
+    size.is_damaged = replica.log().damage().has_value();
     if (place.wanted == place.directory) return size;
     size.moved_bytes = replica.log().moved_bytes();
     std::uint64_t bytes = 0;
@@ -47,7 +50,8 @@ LogSize size_of(const Replica& replica) {
 // A log that follows nobody keeps its end. One without a role follows nobody in any epoch.
 void describe_for_election(const Replica& replica, LeaderEpoch epoch, protocol::LogReport& report) {
     const State* const state = replica.state();
-    if (replica.has_failed()) {
+    if (replica.has_failed() ||
+        (replica.damage_state().is_stuck && replica.log().is_incomplete())) {
         report.leader_epoch = epoch;
         report.condition = protocol::LogCondition::unreadable;
         report.high_watermark = replica.known_high_watermark();
@@ -120,6 +124,7 @@ public:
             if (!is_stopping_) {
                 maintenance_.start();
                 remote_tasks_.start();
+                scrubber_.start();
             }
             done();
         });
@@ -151,6 +156,8 @@ public:
         fetchers_.stop();
         maintenance_.stop();
         moves_.stop();
+        repairs_.stop();
+        scrubber_.stop();
         remote_tasks_.stop();
         replicas_.close_all([this, done = std::move(done)]() mutable {
             maintenance_.write_all([this, done = std::move(done)](bool is_written) mutable {
@@ -385,6 +392,8 @@ public:
         replicas_.reopen_later(replica, error);
     }
 
+    void on_damage(const Replica& replica) override { repairs_.notice(replica.id()); }
+
     void on_withdrawn(const Replica& replica, bool is_withdrawn) override {
         auto& report = is_withdrawn ? offline_ : online_;
         if (report) report(replica.id());
@@ -514,6 +523,8 @@ private:
     LogMaintenance maintenance_;
     ReplicaMoves moves_;
     RemoteTasks remote_tasks_;
+    Repairs repairs_{runtime_, replicas_, *this};
+    Scrubber scrubber_{runtime_, replicas_};
     UniqueFunction<void(IoError)> failed_;
     UniqueFunction<void(const PartitionId&)> offline_;
     UniqueFunction<void(const PartitionId&)> online_;

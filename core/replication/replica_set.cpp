@@ -240,6 +240,7 @@ void ReplicaSet::add(const Topic& topic,
                        .high_watermark = {},
                        .settings = settings,
                        .options = options_};
+    setup.how.has_replicas = topic.find(index)->replicas.size() > 1;
     // What was found at the start is valid only then. A replica that is added later has a new
     // folder, to which the old log start and high watermark do not apply.
     const storage::FoundPartition* folder = has_started_ ? nullptr : find_folder(id, topic.name);

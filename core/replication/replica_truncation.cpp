@@ -62,12 +62,14 @@ void Replica::truncate_log(const Truncate& how) {
     const bool leaves_only_deleted = how.end > Offset(0) && how.end <= log_.log_start();
     if (leaves_only_deleted && how.end < state()->high_watermark)
         return log_.restart_at(how.end, std::move(done));
+    log_.set_committed_end(state()->high_watermark);
     log_.truncate_to(how.end, std::move(done));
 }
 
 void Replica::truncated(const Expected<void, IoError>& outcome) {
-    if (!outcome) return fail(outcome.error());
+    if (!outcome && outcome.error().code != IoCode::damaged) return fail(outcome.error());
     cut_at_.reset();
+    if (is_incomplete_ || log_.is_incomplete()) return is_closing_ ? void() : log_damaged();
     const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
     if (is_from_store && log_.log_end() > state()->log_end) {
         trace::emit(runtime_.trace,

@@ -175,6 +175,7 @@ struct LogSize {
     std::size_t wanted = 0;     // another one while the replica moves, or waits for that
     std::uint64_t moved_bytes = 0;
     std::int64_t unmoved_count = 0;  // offsets of the segments that are not completely copied
+    bool is_damaged = false;
 };
 
 }  // namespace glasslog::replication

@@ -117,6 +117,8 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
     options.log_start_checkpoint_interval =
         config.get(settings::log_flush_start_offset_checkpoint_interval);
     options.replica_lag_max = config.get(settings::replica_lag_time_max);
+    options.scrub_interval = config.get(settings::scrub_interval);
+    options.scrub_bytes_per_second = config.get(settings::scrub_bytes_per_second);
     options.fetcher.listener = config.replication_listener;
     options.fetcher.wait_max = config.get(settings::replica_fetch_wait_max);
     options.fetcher.bytes_min = config.get(settings::replica_fetch_min_bytes);

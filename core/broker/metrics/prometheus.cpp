@@ -277,6 +277,8 @@ void write_damage_metrics(const NodeSample& sample, Exposition& to) {
         .value(damage.found_count);
     out.metric("damage_repaired_total", "Times that a damaged file was repaired")
         .value(damage.repaired_count);
+    out.metric("damaged_replicas", "Replicas whose damage is not repaired yet")
+        .value(std::ranges::count_if(sample.replicas, &ReplicaSample::is_damaged));
     out.metric("torn_tails_total", "Unsynced ends of files that recovery has cut")
         .value(damage.torn_count);
     out.metric("unsealed_logs_total", "Logs that were verified because they had no seal")

@@ -75,6 +75,7 @@ void sample_replicas(const replication::ReplicaManager& replicas, NodeSample& sa
     for (const replication::LogSize& size : replicas.log_sizes()) {
         const replication::State& state = *replicas.find(size.partition);
         sample.replicas.push_back(sample_replica(size, state));
+        sample.replicas.back().is_damaged = size.is_damaged;
         sample.waiting_produce_count += state.produces.size();
     }
 }

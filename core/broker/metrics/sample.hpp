@@ -28,6 +28,7 @@ struct ReplicaSample {
     std::int64_t log_end = 0;
     std::int64_t follower_lag = 0;  // committed records that a follower does not have
     bool is_offline = false;
+    bool is_damaged = false;
     bool is_leader = false;
     // These three are 0 unless the replica leads.
     std::int64_t replica_count = 0;

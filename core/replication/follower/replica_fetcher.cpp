@@ -277,8 +277,8 @@ void ReplicaFetcher::take(const PartitionId& id, const FetchResponse::Partition&
         default:
             return back_off(id, std::string(protocol::name(answer.error_code)));
     }
-    followed.failure_count = 0;
     if (answer.diverging_epoch.end_offset == no_offset) return replicate(id, *replica, answer);
+    followed.failure_count = 0;
     changed_.insert(id);
     replica->diverged(
         {requested, {answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset}});
@@ -289,19 +289,24 @@ void ReplicaFetcher::replicate(const PartitionId& id,
                                const FetchResponse::Partition& answer) {
     auto received =
         received_batches(answer.records.value_or(Payload()).flatten(), runtime_.clock.wall());
-    if (!received) return back_off(id, received.error());
+    if (!received) return reject(id, replica, received.error());
     Followed& followed = partitions_.at(id);
     Replicated response{.requested = followed.confirmed->requested,
                         .batches = std::move(received->facts),
                         .high_watermark = answer.high_watermark,
                         .log_start = answer.log_start_offset};
-    if (const auto problem = complaint(*replica.state(), response)) return back_off(id, *problem);
+    if (const auto problem = complaint(*replica.state(), response)) {
+        // A response to an earlier position is no fault of the leader.
+        const bool is_current = response.requested == next_request(*replica.state());
+        return is_current ? reject(id, replica, *problem) : back_off(id, *problem);
+    }
     if (const auto problem = replica.disk_refusal(DiskWriter::follower, received->bytes.size())) {
         // The leader's log start may let retention make room.
         response.batches.clear();
         back_off(id, *problem);
         return replica.replicate(std::move(response), {}, [] {});
     }
+    followed.failure_count = 0;
     followed.is_busy = true;
     if (writing_count_++ == 0) writing_.clear();
     writing_.push_back(id);
@@ -312,6 +317,21 @@ void ReplicaFetcher::replicate(const PartitionId& id,
     if (writing_count_ == 0 || write_timer_.is_armed()) return;
     write_timer_ = runtime_.executor.at(runtime_.clock.now() + write_wait_max,
                                         gate_.wrap([this] { stop_awaiting_writes(); }));
+}
+
+void ReplicaFetcher::reject(const PartitionId& id, const Replica& replica, const std::string& why) {
+    if (partitions_.at(id).failure_count == 0) {
+        trace::log(
+            runtime_.trace,
+            trace::LogLevel::error,
+            "replication",
+            fmt::format("rejecting records of {} from broker {}: {}; its disk or the network "
+                        "may be damaged; retrying",
+                        storage::partition_directory_name(replica.name()),
+                        peers_.leader,
+                        why));
+    }
+    back_off(id, why);
 }
 
 // The partitions that still write leave the session until they have finished.

@@ -96,6 +96,7 @@ private:
     void replicate(const PartitionId& id,
                    Replica& replica,
                    const protocol::FetchResponse::Partition& answer);
+    void reject(const PartitionId& id, const Replica& replica, const std::string& why);
     void written(const PartitionId& id, std::uint64_t round);
     void stop_awaiting_writes();
     void ask_range(const PartitionId& id, const Requested& requested);

@@ -63,7 +63,13 @@ WireError Stepper::read_error(LeaderEpoch current) const {
 
 WireError Stepper::fetch_error(const Fetch& event) const {
     if (event.reader.is_follower()) return follower_error(event);
-    const bool follows = state_.role == Role::follower && state_.leader != no_node;
+    // Damaged replicas repair each other in this way, and no leader is elected until one of them is
+    // complete. A request with an epoch is that of a coordinator, for the leader's log.
+    const bool is_repair = event.reader.is_tool() && event.current_leader_epoch == no_leader_epoch;
+    if (is_repair && state_.is_truncating) return WireError::offset_not_available;
+    if (is_repair && state_.role == Role::none && event.offset >= state_.local_end)
+        return WireError::offset_not_available;
+    const bool follows = is_repair || (state_.role == Role::follower && state_.leader != no_node);
     if (!follows || !event.reader.accepts_followers) return read_error(event.current_leader_epoch);
     if (state_.is_failed) return WireError::kafka_storage_error;
     return epoch_error(event.current_leader_epoch);

@@ -100,6 +100,7 @@ private:
                 std::vector<ObjectChange> objects,
                 LeaderEpoch epoch,
                 Done done);
+    void verify_source(const RemoteSegment& segment, Offset from, std::uint64_t damage_count, Done);
     void delete_segment(const RemoteSegment& segment, Done done);
     void remove_objects(const RemoteSegment& segment, Done done);
     void change_objects(std::vector<ObjectChange> changes, int attempt, Done done);

@@ -60,7 +60,7 @@ bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
                                                {},
                                                &storage::SegmentSummary::end);
     const Offset limit = std::min(replica.state()->last_stable_offset(), log.flushed_end());
-    if (next == local.end() || next->end > limit) return false;
+    if (next == local.end() || next->end > limit || log.damage()) return false;
     const CopyLag lag = copy_lag_of(replicas_, replica.name().topic);
     if (!is_copy_due(lag, log.config().retention, {next, local.end()}, runtime_.clock.wall()))
         return false;
@@ -178,7 +178,39 @@ void RemoteTasks::upload(const RemoteSegment& segment,
         metadata_.append(update_of(segment.id, RemoteState::copied),
                          gate_.wrap(std::move(finished)));
     };
-    change_objects(std::move(objects), 1, std::move(uploaded));
+    const Replica* const source = replicas_.find(segment.id.partition_id());
+    const std::uint64_t damage_count = source == nullptr ? 0 : source->log().damage_count();
+    auto verify = [this, segment, damage_count, uploaded = std::move(uploaded)](
+                      Expected<void, IoError> outcome) mutable {
+        verify_source(segment,
+                      segment.base,
+                      damage_count,
+                      [outcome = std::move(outcome), uploaded = std::move(uploaded)](
+                          const Expected<void, IoError>& verified) mutable {
+                          uploaded(outcome ? verified : outcome);
+                      });
+    };
+    change_objects(std::move(objects), 1, std::move(verify));
+}
+
+// All replicas delete a segment that the store has, so a damaged copy would replace their intact
+// ones. The files are verified after the upload, because damage stays: what is intact then, and was
+// not repaired since `damage_count`, was intact when it was read.
+void RemoteTasks::verify_source(const RemoteSegment& segment,
+                                Offset from,
+                                std::uint64_t damage_count,
+                                Done done) {
+    Replica* const replica = replicas_.find(segment.id.partition_id());
+    if (replica == nullptr) return done({});  // the caller notices that
+    if (replica->log().damage() || replica->log().damage_count() != damage_count)
+        return done(Unexpected{IoError{IoCode::damaged, replica->log().directory()}});
+    if (from == no_offset || from >= segment.end()) return done({});
+    auto scrubbed = [this, segment, damage_count, done = std::move(done)](
+                        const Expected<storage::Scrubbed, IoError>& result) mutable {
+        if (!result) return done(Unexpected{result.error()});
+        verify_source(segment, result->next, damage_count, std::move(done));
+    };
+    replica->scrub(from, storage::chunk_bytes_max, gate_.wrap(std::move(scrubbed)));
 }
 
 // The objects are removed only when `deleting` has been read back and has taken effect. Suppose

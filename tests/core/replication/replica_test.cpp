@@ -22,6 +22,8 @@ using testing::ElementsAre;
 
 class FailOnError final : public ReplicaListener {
 public:
+    void on_damage(const Replica&) override { ADD_FAILURE() << "damaged"; }
+
     void on_withdrawn(const Replica&, bool) override { ADD_FAILURE() << "withdrawn"; }
 
     void on_notify(const Notify&) override {}

@@ -102,7 +102,12 @@ private:
             by_id ? image.find_topic(asked.topic_id) : image.find_topic(asked.topic);
         const AclResource resource =
             AclResource::topic(topic == nullptr ? asked.topic : topic->name);
-        const bool is_denied = (topic != nullptr || !by_id) && follower_of(call_).value() < 0 &&
+        // A broker that repairs its replica reads as a tool does, with the right of a follower.
+        const bool is_broker =
+            follower_of(call_).value() >= 0 ||
+            (replication::Reader{follower_of(call_)}.is_tool() &&
+             call_.access.may(AclOperation::cluster_action, AclResource::cluster()));
+        const bool is_denied = (topic != nullptr || !by_id) && !is_broker &&
                                !call_.access.require(AclOperation::read, resource);
         FetchResponse::Topic& out = plan_.response.responses.emplace_back();
         out.topic = asked.topic;

@@ -1,0 +1,61 @@
+#include "core/replication/maintenance/repair_policy.hpp"
+
+#include "core/replication/partition/isr.hpp"
+
+#include <algorithm>
+
+namespace glasslog::replication {
+
+namespace {
+
+using storage::DamageExtent;
+
+// Most repairs take milliseconds, and need not change the leader.
+constexpr Duration repair_grace = Duration::seconds(1);
+
+// After a crash of all brokers, the others need some time to answer.
+constexpr Duration repair_patience = Duration::seconds(5);
+
+bool has_other_leader(const metadata::PartitionState& partition, NodeId self) {
+    return partition.leader != no_node && partition.leader != self;
+}
+
+}  // namespace
+
+// A log that lacks only some batches in its middle loses nothing by leading, and refuses only
+// these. If it withdrew as the last member of the ISR, all records would be unavailable.
+bool must_withdraw(const RepairProgress& progress,
+                   const metadata::PartitionState& partition,
+                   NodeId self) {
+    if (partition.replicas.size() == 1) return false;
+    switch (progress.extent) {
+        case DamageExtent::index:
+        case DamageExtent::perhaps_torn:
+            return false;
+        case DamageExtent::batches:
+            return progress.has_failed &&
+                   std::ranges::any_of(partition.isr, [self](NodeId one) { return one != self; });
+        case DamageExtent::rest_of_log:
+            return progress.has_failed || progress.stalled >= repair_grace;
+    }
+    return false;
+}
+
+// Suppose that the replica cut its log while it was still in the ISR. If it were elected next, the
+// others would cut theirs.
+bool must_abandon(const RepairProgress& progress,
+                  const metadata::PartitionState& partition,
+                  NodeId self) {
+    if (!progress.has_failed || progress.extent == DamageExtent::index) return false;
+    // Nothing was known to be synced there, so this is the cut that recovery has put off.
+    if (progress.extent == DamageExtent::perhaps_torn)
+        return partition.replicas.size() == 1 || progress.has_leader_refused || is_stuck(progress);
+    return progress.has_leader_refused && has_other_leader(partition, self) &&
+           !is_member(partition.isr, self) && !is_member(partition.eligible_leader_replicas, self);
+}
+
+bool is_stuck(const RepairProgress& progress) {
+    return progress.has_failed && progress.stalled >= repair_patience;
+}
+
+}  // namespace glasslog::replication
