@@ -5,6 +5,7 @@
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/internal.hpp"
 #include "core/log/epoch_cache.hpp"
+#include "core/raft/machine/quorum.hpp"
 #include "core/raft/rules.hpp"
 #include "core/raft/types.hpp"
 
@@ -45,6 +46,18 @@ struct Options {
     std::uint64_t seed = 0;  // for random timeouts; it differs after each restart
 };
 
+// The end of a lost tail whose length nobody knows.
+inline constexpr Offset unknown_end{INT64_MAX};
+
+// Damage has taken records that this node had synced, and perhaps acknowledged.
+struct Loss {
+    LogTail tail;  // the log was at most this up to date
+    // The other voter, if the quorum has had exactly two since a committed record.
+    NodeId partner = no_node;
+
+    friend bool operator==(const Loss&, const Loss&) = default;
+};
+
 // State found on the disk. voters: first the voters of the snapshot or the configuration, then each
 // voter set in the log.
 struct Opened {
@@ -54,6 +67,7 @@ struct Opened {
     log::EpochCache epochs;
     std::optional<SnapshotId> snapshot;  // the newest
     std::vector<VotersAt> voters;
+    std::optional<Loss> loss = {};
 };
 
 }  // namespace glasslog::raft

@@ -73,6 +73,12 @@ enum class FlushRule : std::uint8_t {
     never,  // kraft-no-flush
 };
 
+// What a voter does that has lost synced records.
+enum class LossRule : std::uint8_t {
+    remembers,
+    forgets,  // damaged-voter-votes: it goes on as if it had never had them
+};
+
 class VoteJudge;
 
 struct Rules {
@@ -88,6 +94,7 @@ struct Rules {
     ReadRule read = ReadRule::after_commit;
     RestartRule restart = RestartRule::resigned;
     FlushRule flush = FlushRule::before_acknowledging;
+    LossRule loss = LossRule::remembers;
     VoteJudge* judge = nullptr;  // If it is set, it replaces `vote_log`.
 };
 

@@ -253,6 +253,13 @@ constexpr Mistake mistakes_of_raft[]{
      .plant = [](PlantedRules& r) {
          r.quorum.flush = raft::FlushRule::never;
          r.ensemble_quorum.flush = raft::FlushRule::never; }},
+    {.name = "damaged-voter-votes",
+     .about = "A voter that has lost synced records votes as if it had never had them.",
+     .source = "Alagappan and others, 2018",
+     .planted_in = in_scenarios,
+     .plant = [](PlantedRules& r) {
+         r.quorum.loss = raft::LossRule::forgets;
+         r.ensemble_quorum.loss = raft::LossRule::forgets; }},
 };
 
 constexpr Mistake mistakes_of_controller[]{

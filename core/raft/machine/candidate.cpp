@@ -14,7 +14,7 @@ namespace glasslog::raft {
 void Stepper::handle_role_timeout() {
     CHECK(!is_leader(), "a leader has no election timeout");
     state_.role_deadline = Instant::never();
-    if (!state_.is_voter()) {
+    if (!state_.may_stand()) {
         // The leader does not respond: discover_leader() asks the other nodes.
         if (state_.role == Role::follower) state_.is_leader_gone = true;
         // A leader that removed itself: the next leader has a higher epoch.
@@ -54,7 +54,7 @@ void Stepper::on(const Refused& event) {
 // node that is cut off would raise its epoch at every timeout, and on its return that epoch would
 // depose a working leader. The property `no-disruption` checks it.
 void Stepper::become_prospective() {
-    CHECK(state_.is_voter(), "only a voter starts a pre-vote");
+    CHECK(state_.may_stand(), "only an undamaged voter starts a pre-vote");
     CHECK(!is_leader(), "a leader starts no election");
     // This planted mistake skips the pre-vote.
     if (options_.rules.pre_vote == PreVoteRule::none) return become_candidate();
@@ -66,7 +66,7 @@ void Stepper::become_prospective() {
 }
 
 void Stepper::become_candidate() {
-    CHECK(state_.is_voter(), "only a voter becomes a candidate");
+    CHECK(state_.may_stand(), "only an undamaged voter becomes a candidate");
     CHECK(!is_leader(), "a leader starts no election");
     leave_role(WireError::not_leader_or_follower);
     state_.role = Role::candidate;

@@ -107,6 +107,12 @@ struct SnapshotRefused {
 // Resign from leadership, for a controlled shutdown.
 struct Resign {};
 
+// Records that the node has yet to apply cannot be read from its disk, or can be read again. Their
+// offsets and epochs are still known.
+struct Readability {
+    bool is_readable = true;
+};
+
 using Event = std::variant<Start,
                            Tick,
                            Received,
@@ -120,7 +126,8 @@ using Event = std::variant<Start,
                            SnapshotTaken,
                            SnapshotInstalled,
                            SnapshotRefused,
-                           Resign>;
+                           Resign,
+                           Readability>;
 
 // --------------------------------------------------------------------------------------- effects
 

@@ -66,6 +66,7 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
         state_.snapshot_fetch = SnapshotFetch{.id = *response.snapshot};
         return;
     }
+    end_loss_if_caught_up(response);
     append_fetched(sent.id, response);
     if (!response.batches.empty() && effects_.append.empty()) back_off(sent.to);
     update_follower_high_watermark(response.high_watermark);

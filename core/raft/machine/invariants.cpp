@@ -34,6 +34,10 @@ Broken check_role(const State& state) {
     if ((state.role == Role::leader) != names_itself) {
         return "a node must name itself as leader exactly while it is leader";
     }
+    const bool stands = state.role == Role::prospective || state.role == Role::candidate ||
+                        state.role == Role::leader;
+    if (stands && (state.loss || state.is_unreadable))
+        return "a node whose log is damaged stands for election or leads";
     switch (state.role) {
         case Role::leader:
             if (state.voted != state.self) return "a leader has not voted for itself";
@@ -54,9 +58,9 @@ Broken check_role(const State& state) {
     return std::nullopt;
 }
 
-// Every voter except the leader has a timeout, so it cannot wait forever.
+// Every undamaged voter except the leader has a timeout, so it cannot wait forever.
 Broken check_timers(const State& state) {
-    if (state.is_failed || state.role == Role::leader || !state.is_voter()) return std::nullopt;
+    if (state.is_failed || state.role == Role::leader || !state.may_stand()) return std::nullopt;
     if (state.role_deadline == Instant::never()) return "a voter that is not leader has no timeout";
     return std::nullopt;
 }

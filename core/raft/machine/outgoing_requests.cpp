@@ -30,7 +30,7 @@ void Stepper::send_due_requests() {
         case Role::follower:
             return send_request_to_leader();
         case Role::unattached:
-            if (!state_.is_voter()) discover_leader();
+            if (!state_.may_stand()) discover_leader();
             return;
     }
 }
@@ -100,7 +100,7 @@ void Stepper::send_end_quorum_epoch() {
 }
 
 void Stepper::send_request_to_leader() {
-    if (!state_.is_voter() && state_.is_leader_gone) return discover_leader();
+    if (!state_.may_stand() && state_.is_leader_gone) return discover_leader();
     const NodeId leader = state_.leader;
     if (!can_send_to(leader) || send_voter_change(leader)) return;
     if (state_.snapshot_fetch) {

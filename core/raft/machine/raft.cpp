@@ -15,7 +15,8 @@ namespace {
 void open_quorum(State& state, const Options& options, const QuorumState& saved) {
     state.saved = saved;
     state.epoch = saved.epoch;
-    const LeaderEpoch logged = state.last_epoch();
+    const LeaderEpoch logged =
+        std::max(state.last_epoch(), state.loss ? state.loss->tail.epoch : LeaderEpoch(0));
     // The log and quorum-state are separate files, so after a crash the log can be ahead. No vote
     // of that epoch is lost: it would have been sent only after quorum-state was durable.
     if (logged > saved.epoch) {
@@ -89,6 +90,7 @@ Raft::Raft(Options options, Opened opened) : options_(std::move(options)) {
     state_.voter_history = std::move(opened.voters);
     // Only a snapshot moves the log start, and a snapshot contains only committed records.
     if (state_.log_start > Offset(0)) state_.high_watermark = state_.log_start;
+    if (options_.rules.loss == LossRule::remembers) state_.loss = opened.loss;
     open_quorum(state_, options_, opened.quorum);
 }
 
@@ -104,13 +106,15 @@ Effects Stepper::run(const Event& event) {
         only.fatal = effects_.fatal;
         return only;
     }
+    end_loss_if_restored();
     send_due_requests();
     finish();
     return std::move(effects_);
 }
 
 void Stepper::on(const Start&) {
-    const bool is_alone = state_.is_voter() && state_.voters().size() == 1;
+    end_loss_if_restored();
+    const bool is_alone = state_.may_stand() && state_.voters().size() == 1;
     // The only voter is a majority by itself, so it need not wait for a timeout.
     if (is_alone) return become_candidate();
     // This planted mistake resumes the old epoch. A leader that has lost unsynced records would

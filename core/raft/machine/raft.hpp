@@ -39,10 +39,12 @@
 // 5. Majorities still overlap while the voters change. They change by one at a time, and only after
 //    the leader has committed in its epoch (voter_change_error). A voter that has lost its disk is
 //    a different voter (is_self, find_progress).
+// 6. A voter that has lost synced records does not stand for election, and votes as if it still had
+//    them, until it has them again (covers_loss).
 //
 // Timeouts, pre-votes and resigning only serve progress: no rule above depends on a clock. The
-// nodes must not lie, and disks must keep what they have synced. CHECKs and invariants.cpp assert
-// what one node can see. Rules that span nodes are properties, which the simulator checks.
+// nodes must not lie, and the driver must notice what a disk has lost. CHECKs and invariants.cpp
+// assert what one node can see. Rules that span nodes are properties, which the simulator checks.
 //
 //   log_start <= high_watermark <= log_end,  synced_end <= log_end
 //

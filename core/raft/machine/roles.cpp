@@ -190,7 +190,7 @@ void Stepper::maybe_transition(const View& view) {
             return;
         case Role::follower:
             // An observer that was looking for a new leader has found one: it fetches again.
-            if (!state_.is_voter() && state_.is_leader_gone) {
+            if (!state_.may_stand() && state_.is_leader_gone) {
                 if (view.leader == state_.leader) return become_follower(view);
                 // An epoch has a second leader if the voters have lost their disks. Its records
                 // would seem to continue those of the first, so only a log without any starts over.

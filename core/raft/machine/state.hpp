@@ -118,6 +118,8 @@ struct State {
     log::EpochCache epochs;
     std::optional<SnapshotId> snapshot;
     std::vector<VotersAt> voter_history;  // sorted by offset; the last one applies
+    std::optional<Loss> loss;             // until the log has the lost records again
+    bool is_unreadable = false;           // see the event Readability
 
     Election election;
     Leading leading;
@@ -141,6 +143,9 @@ struct State {
     std::int16_t kraft_version() const { return voter_history.back().kraft_version; }
 
     bool is_voter() const { return voters().contains(self); }
+
+    // A voter that may not stand for election looks for a leader as an observer does.
+    bool may_stand() const { return is_voter() && !loss && !is_unreadable; }
 
     // `leader` alone proves nothing, because a node remembers it across a restart.
     bool has_live_leader() const {

@@ -81,6 +81,13 @@ private:
     bool is_self(const ReplicaKey& voter) const;
     bool is_addressed_to_self(const ReplicaKey& voter) const;
 
+    // --- damaged_voter.cpp
+    void on(const Readability& event);
+    bool covers_loss(const VoteRequest& request) const;
+    void end_loss_if_restored();
+    void end_loss_if_caught_up(const FetchResponse& response);
+    void resume_standing();
+
     // --- forged_requests.cpp
     void detect_forgery(NodeId sender, LeaderEpoch epoch);
     WireError verify_with(NodeId sender);

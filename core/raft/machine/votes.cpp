@@ -57,6 +57,8 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
         CHECK(!is_behind || state_.voted.id != no_node || options_.rules.judge != nullptr ||
                   options_.rules.vote_log == VoteLogRule::any_log,
               "a vote goes to a log that is at least as new");
+        CHECK(state_.voted.id != no_node || covers_loss(request),
+              "a vote goes to a log that has what this node has lost");
         needs_durable_quorum_state_ = true;
         if (state_.voted.id == no_node) effects_.has_role_changed = true;
         state_.voted = request.candidate;
@@ -102,6 +104,7 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
 // leader wrote both last records, and it is at least as long, or it ends with the record of a later
 // leader, which had x by this very rule. `handle_request` asserts it.
 bool Stepper::is_up_to_date(const VoteRequest& request) const {
+    if (!covers_loss(request)) return false;
     // This planted mistake votes for any log.
     if (options_.rules.vote_log == VoteLogRule::any_log) return true;
     const bool is_as_new =

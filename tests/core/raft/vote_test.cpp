@@ -57,6 +57,53 @@ TEST_F(VoteTest, AVoteIsDurableBeforeItIsSent) {
     EXPECT_TRUE(last_.reply.empty());
 }
 
+TEST_F(VoteTest, AVoterWithALossVotesAsIfItStillHadTheRecords) {
+    opened_.loss = Loss{{LeaderEpoch(2), Offset(5)}};
+    for (const bool is_pre_vote : {false, true}) {
+        Raft raft = booted();
+        VoteRequest asked = request(4, is_pre_vote);
+
+        asked.end = Offset(4);
+        EXPECT_FALSE(ask(raft, asked).is_granted);
+        asked.end = Offset(5);
+        EXPECT_TRUE(ask(raft, asked).is_granted);
+    }
+}
+
+TEST_F(VoteTest, AVoterWithALossTrustsTheOtherOneOfTwoVoters) {
+    opened_.voters = {{no_offset, VoterSet({voter(1), voter(2)}), 1}};
+    opened_.loss = Loss{{LeaderEpoch(2), Offset(5)}, NodeId(2)};
+    Raft raft = booted();
+
+    EXPECT_TRUE(ask(raft, request(4)).is_granted);
+}
+
+// The record that has added the other voters can be among the lost ones.
+TEST_F(VoteTest, AVoterWithALossNeverStandsForElection) {
+    opened_.voters = {{no_offset, VoterSet({voter(1)}), 1}};
+    opened_.loss = Loss{{LeaderEpoch(2), Offset(5)}};
+    Raft raft = booted();
+
+    static_cast<void>(raft.step(now_ + Duration::seconds(60), Tick{}));
+
+    EXPECT_EQ(raft.state().role, Role::unattached);
+    EXPECT_EQ(check_invariants(raft.state()), std::nullopt);
+}
+
+TEST_F(VoteTest, AVoterStandsForElectionOnlyWhileItCanReadItsLog) {
+    Raft raft = booted();
+    const auto role_after = [&](const Event& event) {
+        static_cast<void>(raft.step(now_, event));
+        now_ = now_ + Duration::seconds(60);
+        static_cast<void>(raft.step(now_, Tick{}));
+        return raft.state().role;
+    };
+
+    EXPECT_EQ(role_after(Readability{false}), Role::unattached);
+    EXPECT_EQ(role_after(Readability{true}), Role::prospective);
+    EXPECT_EQ(role_after(Readability{false}), Role::unattached);
+}
+
 TEST_F(VoteTest, VotesOnceInAnEpochAndRepeatsTheResponse) {
     Raft raft = booted();
     ASSERT_TRUE(ask(raft, request(4)).is_granted);
