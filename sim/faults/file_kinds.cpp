@@ -24,6 +24,7 @@ constexpr FileKind file_kind_table[]{
     {"meta-properties", FilePlace::log_directory, "meta.properties"},
     {"clean-marker", FilePlace::log_directory, ".kafka_cleanshutdown", FileUse::evidence},
     {"bootstrap", FilePlace::log_directory, "bootstrap.checkpoint"},
+    {"quorum-memory", FilePlace::log_directory, "quorum-memory"},
     {"checked-copy", FilePlace::log_directory, ".checked"},
     {"metadata-segment", FilePlace::quorum, ".log", FileUse::records},
     {"metadata-index", FilePlace::quorum, "index", FileUse::derived},

@@ -7,9 +7,11 @@
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/raft/quorum_memory.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/replication/requests.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/checked_copy.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
 
 #include <fmt/format.h>
@@ -264,7 +266,16 @@ Expected<LossPlan, IoError> plan_loss(const std::string& folder) {
 
 Expected<std::vector<std::string>, IoError> accept_loss(const LossPlan& plan) {
     std::vector<std::string> aside;
-    for (const std::string& path : plan.damaged_snapshots) {
+    std::vector<std::string> unwanted;
+    // This file would miss what is given up here. The vote of the node is also in quorum-state.
+    if (plan.log.is_metadata_log()) {
+        const std::string memory =
+            fmt::format("{}/{}", storage::parent_of(plan.log.path), raft::quorum_memory_file_name);
+        unwanted = {memory, memory + std::string(storage::copy_suffix)};
+        std::erase_if(unwanted, [](const std::string& path) { return !os::path_exists(path); });
+    }
+    unwanted.insert(unwanted.end(), plan.damaged_snapshots.begin(), plan.damaged_snapshots.end());
+    for (const std::string& path : unwanted) {
         TRY(copy_aside(path, aside));
         TRY(os::remove_tree(path));
     }

@@ -4,6 +4,7 @@
 #include "cli/node/verify/read_directory.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/disk/directory_work.hpp"
+#include "core/raft/quorum_memory.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/seal.hpp"
 
@@ -81,6 +82,7 @@ public:
             check_pair(in(checkpoint_file_name(static_cast<CheckpointKind>(i))),
                        !has_seal_,
                        report);
+        check_pair(in(raft::quorum_memory_file_name), false, report);
         check_bootstrap(report);
         check_folders_exist(*entries, report);
         if (!has_seal_ && authorship.has_unsealed_records) {

@@ -68,6 +68,9 @@ raft::QuorumOptions quorum_options(const Config& config, const storage::OpenedDi
                                   [](const storage::FoundPartition& one) {
                                       return one.name.topic == metadata::metadata_topic;
                                   });
+    options.is_foreign = opened.is_foreign;
+    options.scrub_bytes_per_second = config.get(settings::scrub_bytes_per_second);
+    options.scrub_interval = config.get(settings::scrub_interval);
     options.fetch_bytes_max = config.get(settings::controller_quorum_fetch_max_bytes);
     options.snapshot_bytes_max = config.get(settings::controller_quorum_fetch_snapshot_max_bytes);
     return options;

@@ -5,6 +5,7 @@
 #include "core/protocol/metadata_record.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/report.hpp"
 #include "core/storage/names.hpp"
 
 #include <fmt/format.h>
@@ -70,6 +71,31 @@ void bootstrap_records(storage::JobRunner& runner,
                    if (records) return done(Found(*std::move(records)));
                    done(Unexpected{IoError{.subject = path, .detail = records.error().text()}});
                });
+}
+
+// The file never changes, so an intact copy is never outdated.
+void check_bootstrap(runtime::Trace& sink,
+                     storage::CheckedFile& file,
+                     bool is_foreign,
+                     runtime::IoDone<void> done) {
+    auto loaded = [&sink, &file, done = std::move(done)](
+                      Expected<storage::PairVerdict, IoError> verdict) mutable {
+        if (!verdict) return done(Unexpected{std::move(verdict).error()});
+        if (verdict->rival) return file.write(*verdict->content, std::move(done));
+        if (verdict->content) {
+            const auto read = raft::decode_snapshot(*verdict->content, LeaderEpoch(0));
+            if (!read) {
+                storage::report_damage(
+                    sink,
+                    file.path(),
+                    read.error().text(),
+                    "only a new cluster needs it; if this is one, format the "
+                    "directory again, and otherwise remove the file and its copy");
+            }
+        }
+        done({});
+    };
+    file.load(is_foreign, std::move(loaded));
 }
 
 std::vector<FormattedFile> formatted_files(const Formatting& formatting) {

@@ -17,6 +17,7 @@
 #include "core/protocol/messages/quorum/control_records.hpp"
 #include "core/runtime/disk.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/integrity/checked_copy.hpp"
 #include "core/storage/job.hpp"
 
 #include <optional>
@@ -41,6 +42,13 @@ Expected<std::vector<Record>, DecodeError> decode_bootstrap(const Bytes& file);
 void bootstrap_records(storage::JobRunner& runner,
                        const std::string& directory,
                        runtime::IoDone<std::optional<std::vector<Record>>> done);
+
+// Compares bootstrap.checkpoint with its checked copy, and restores one from the other. `sink` and
+// `file` must exist until `done` has run.
+void check_bootstrap(runtime::Trace& sink,
+                     storage::CheckedFile& file,
+                     bool is_foreign,
+                     runtime::IoDone<void> done);
 
 // The options of `glasslog storage format`. voters: the initial voters of a quorum with
 // kraft.version 1.

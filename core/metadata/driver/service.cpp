@@ -106,6 +106,7 @@ public:
           options_(std::move(options)),
           directory_(directory.path()),
           reader_(runtime.executor, runtime.disk),
+          bootstrap_file_(runtime, fmt::format("{}/{}", directory_, bootstrap_file_name)),
           log_(runtime, directory, options_.quorum),
           publisher_(runtime),
           fold_(Image()),
@@ -125,8 +126,22 @@ public:
         CHECK(options_.controller.records_per_request_max <= options_.batch.records_max);
     }
 
+    // The file gets its copy before the log gets its seal, after which a missing copy is damage.
     void start(UniqueFunction<void(Expected<void, IoError>)> done) {
+        auto checked = [this, done = std::move(done)](Expected<void, IoError> outcome) mutable {
+            if (is_stopped_) return;
+            if (!outcome) return done(std::move(outcome));
+            start_log(std::move(done));
+        };
+        check_bootstrap(runtime_.trace,
+                        bootstrap_file_,
+                        options_.quorum.is_foreign,
+                        gate_.wrap(std::move(checked)));
+    }
+
+    void start_log(UniqueFunction<void(Expected<void, IoError>)> done) {
         raft::LogListener listener;
+        listener.on_snapshot_wanted = [this] { settle_soon(); };
         listener.on_snapshot = [this](raft::LoadedSnapshot snapshot) { load(std::move(snapshot)); };
         listener.on_batch = [this](const raft::CommittedBatch& batch) { apply(batch); };
         listener.on_leadership = [this](LeaderEpoch epoch) { gain(epoch); };
@@ -366,6 +381,7 @@ private:
     ServiceOptions options_;
     std::string directory_;
     storage::JobRunner reader_;
+    storage::CheckedFile bootstrap_file_;
     raft::ReplicatedLog log_;
     Publisher publisher_;
     ImageFold fold_;  // has applied all committed records

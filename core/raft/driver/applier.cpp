@@ -12,6 +12,7 @@ namespace glasslog::raft {
 namespace {
 
 constexpr std::size_t apply_bytes_max = 1 << 20;
+constexpr Duration damaged_read_backoff = Duration::milliseconds(200);
 
 }  // namespace
 
@@ -102,6 +103,7 @@ void Applier::load_snapshot() {
         // The log start has changed during the read, and the snapshot may have been removed.
         if (log_.log_start() != id.end) return schedule();
         if (!snapshot) return failed_(std::move(snapshot).error());
+        is_blocked_ = false;
         applied_ = id.end;
         committed_ = std::max(committed_, id.end);
         if (listener_.on_snapshot) {
@@ -126,12 +128,28 @@ void Applier::read_committed() {
         is_reading_ = false;
         // A snapshot may have replaced the requested records.
         if (applied_ < log_.log_start()) return schedule();
+        if (!result && result.error().code == IoCode::damaged) return wait_for_repair();
         if (!result) return failed_(std::move(result).error());
         notify_batches(*result);
     }));
 }
 
+void Applier::wait_for_repair() {
+    is_blocked_ = true;
+    is_scheduled_ = true;
+    pause_timer_ =
+        runtime_.executor.at(runtime_.clock.now() + damaged_read_backoff, gate_.wrap([this] {
+            is_scheduled_ = false;
+            advance();
+        }));
+}
+
+void Applier::ask_for_snapshot() {
+    if (!is_stopped_ && listener_.on_snapshot_wanted) listener_.on_snapshot_wanted();
+}
+
 void Applier::notify_batches(const storage::ReadResult& result) {
+    is_blocked_ = false;
     const Bytes bytes = result.batches.flatten();
     if (bytes.empty()) {
         return failed_(
@@ -143,7 +161,7 @@ void Applier::notify_batches(const storage::ReadResult& result) {
         if (!batch) return failed_({.subject = log_.path(), .detail = "invalid batch in the log"});
         // A damaged batch stops the node: one changed bit can turn the Deny of an ACL into an
         // Allow.
-        if (!batch->is_crc_right()) return failed_(log_.damage(batch->base_offset()));
+        if (!batch->is_crc_right()) return failed_(log_.wrong_crc(batch->base_offset()));
         const std::size_t size = batch->size();
         if (batch->next_offset() > applied_) {
             applied_ = batch->next_offset();

@@ -48,6 +48,12 @@ public:
     // The listener has received all records below.
     Offset applied() const { return applied_; }
 
+    // True while the next records are damaged on the disk. They are read again at intervals.
+    bool is_blocked() const { return is_blocked_; }
+
+    // Asks the listener to call take_snapshot(). Called in a task of its own.
+    void ask_for_snapshot();
+
     // True while this node leads the epoch of the last on_leadership.
     bool is_active() const {
         return notified_epoch_ && leadership_ && notified_epoch_ == leadership_->epoch;
@@ -60,6 +66,7 @@ private:
     void notify_leadership();
     void load_snapshot();
     void read_committed();
+    void wait_for_repair();
     void notify_batches(const storage::ReadResult& result);
 
     const runtime::Runtime& runtime_;
@@ -73,6 +80,7 @@ private:
     std::optional<LeaderEpoch> notified_epoch_;
     bool is_scheduled_ = false;  // advance() is posted
     bool is_reading_ = false;    // advance() is posted after the read
+    bool is_blocked_ = false;
     bool is_stopped_ = false;
     runtime::Timer pause_timer_;
     runtime::Gate gate_;

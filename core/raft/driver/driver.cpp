@@ -21,6 +21,8 @@ namespace kinds = trace::kinds;
 MetadataLogOptions log_options(const QuorumOptions& options) {
     return {.shutdown = options.shutdown,
             .is_new = options.is_new,
+            .is_foreign = options.is_foreign,
+            .self = options.machine.self,
             .configured = options.configured};
 }
 
@@ -85,10 +87,14 @@ ReplicatedLog::Driver::Driver(const runtime::Runtime& runtime,
       log_(runtime, directory, log_options(options_)),
       applier_(runtime, log_),
       peers_(runtime, options_.machine.self.id, timeouts(options_.machine.timing)),
-      read_queue_(runtime, options_.answer_bytes_left) {
+      read_queue_(runtime, options_.answer_bytes_left),
+      repairer_(runtime, log_, context_, options_.machine),
+      scrubber_(runtime, log_, options_.scrub_bytes_per_second, options_.scrub_interval) {
     not_open_.self = options_.machine.self;
+    not_open_.is_unreadable = true;
     not_open_.voter_history = {options_.configured};
     log_.on_failure([this](IoError error) { fail(std::move(error)); });
+    log_.on_damage([this] { runtime_.executor.post(gate_.wrap([this] { tend_damage(); })); });
     applier_.on_failure([this](IoError error) { fail(std::move(error)); });
     applier_.on_progress([this] { complete_confirmed_reads(); });
 }
@@ -111,9 +117,16 @@ void ReplicatedLog::Driver::opened(Opened found) {
     options.seed = runtime_.random.draw("raft", std::string(log_topic));
     raft_.emplace(std::move(options), std::move(found));
     warn_about_configured_voters();
+    complete_start();
+    applier_.snapshot_installed();
+    scrubber_.start();
+    step({Start{}});
+}
+
+void ReplicatedLog::Driver::complete_start() {
+    if (!started_) return;
     applier_.start(std::move(listener_));
     std::exchange(started_, {})({});
-    step({Start{}});
 }
 
 // Warns if controller.quorum.voters contradicts the log, or is missing.
@@ -156,6 +169,8 @@ void ReplicatedLog::Driver::close() {
     stop_timer_.cancel();
     tick_.cancel();
     peers_.close();
+    repairer_.close();
+    scrubber_.stop();
     clear_in_order(pending_replies_);
     is_closed_ = true;
     log_.close([this](const Expected<void, IoError>& closed) {
@@ -170,6 +185,8 @@ void ReplicatedLog::Driver::fail(IoError error) {
     if (std::exchange(has_failed_, true)) return;
     tick_.cancel();
     peers_.close();
+    repairer_.close();
+    scrubber_.stop();
     if (started_) {
         std::exchange(started_, {})(Unexpected{std::move(error)});
     } else {
@@ -263,6 +280,7 @@ void ReplicatedLog::Driver::write(const Effects& effects, const Input& input) {
     }
     for (const Append& append : effects.append)
         log_.append(bytes_of(append, input));
+    log_.remember(state(), effects.save.has_value());
     if (effects.save) log_.save(*effects.save, state().voter_history.back());
 }
 
@@ -382,6 +400,7 @@ void ReplicatedLog::Driver::install_snapshot(SnapshotId id) {
 void ReplicatedLog::Driver::take_snapshot(NewSnapshot snapshot, runtime::IoDone<void> done) {
     const SnapshotId id = snapshot.id;
     CHECK(id.end <= applier_.applied(), "{} {}", id.end, applier_.applied());
+    if (wants_snapshot_at(id.end)) wanted_snapshot_end_ = unknown_end;
     Snapshot content{.last_contained_time = snapshot.time, .records = std::move(snapshot.values)};
     // The snapshot gets the voters at its end. Suppose that it took an uncommitted "remove C" from
     // later in the log, which the next leader truncates. After a restart, this node would still
@@ -654,8 +673,8 @@ void ReplicatedLog::Driver::reply_from_snapshot(ReplyFromSnapshot what) {
     if (at != pending_replies_.end()) queue_read(std::move(what), at->second);
 }
 
-// If the records have been removed or cannot be read, the response has no records, and the replica
-// fetches again.
+// If the records have been removed or cannot be read, the response has an error, and the replica
+// fetches again. Without the error, it would conclude that it has the leader's whole log.
 void ReplicatedLog::Driver::start_read(ReplyFromLog what, std::size_t bytes_max) {
     auto read = [this, token = what.token, head = std::move(what.head)](
                     Expected<storage::ReadResult, IoError> result) mutable {
@@ -665,6 +684,7 @@ void ReplicatedLog::Driver::start_read(ReplyFromLog what, std::size_t bytes_max)
             head.error = WireError::fenced_leader_epoch;
             return finish_read(token, std::move(head), {});
         }
+        if (!result || result->batches.empty()) head.error = WireError::request_timed_out;
         finish_read(token, std::move(head), result ? std::move(result->batches) : Payload());
     };
     log_.read({what.offset, what.upto, bytes_max}, gate_.wrap(std::move(read)));

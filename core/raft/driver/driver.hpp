@@ -22,7 +22,9 @@
 #include "core/raft/driver/metadata_log.hpp"
 #include "core/raft/driver/peers.hpp"
 #include "core/raft/driver/read_queue.hpp"
+#include "core/raft/driver/repairer.hpp"
 #include "core/raft/driver/replicated_log.hpp"
+#include "core/raft/driver/scrubber.hpp"
 #include "core/raft/machine/raft.hpp"
 #include "core/raft/wire/wire.hpp"
 #include "core/runtime/gate.hpp"
@@ -68,6 +70,8 @@ public:
 
     bool is_sending_snapshot() const { return runtime_.clock.now() < next_piece_deadline_; }
 
+    bool wants_snapshot_at(Offset end) const { return end >= wanted_snapshot_end_; }
+
 private:
     // An event and its bytes, which the machine does not receive: the values of a Propose, the
     // batches of a Fetch response, or the range of a FetchSnapshot response.
@@ -98,6 +102,7 @@ private:
 
     // --- steps, writes and snapshots
     void opened(Opened opened);
+    void complete_start();
     void warn_about_configured_voters();
     void step(Input input);
     Effects step_machine(const Event& event);
@@ -118,6 +123,16 @@ private:
     void fail(IoError error);
     void finish_stop();
     void close();
+
+    // --- damage.cpp
+    void tend_damage();
+    void tend_damage_later();
+    void update_readability();
+    std::vector<runtime::Endpoint> repair_peers() const;
+    void end_repair_at_start(const RepairFindings& findings);
+    void end_repair(const RepairFindings& findings);
+    void want_snapshot(Offset end);
+    void serve_repair(Offset from, Answer<protocol::FetchResponse> done);
 
     // --- requests to other nodes, and responses to theirs
     void send(Send what);
@@ -149,6 +164,8 @@ private:
     Applier applier_;
     Peers peers_;
     ReadQueue read_queue_;
+    Repairer repairer_;
+    Scrubber scrubber_;
     Instant next_piece_deadline_;  // for the next request of a replica that fetches a snapshot
     std::optional<Raft> raft_;
     State not_open_;
@@ -159,6 +176,13 @@ private:
     bool is_stopping_ = false;
     bool has_failed_ = false;
     bool is_closed_ = false;
+
+    bool is_repairing_ = false;          // an attempt is running, or waits for repair_timer_
+    bool is_outgrowing_ = false;         // snapshots are taken to get rid of a damaged segment
+    int hopeless_count_ = 0;             // attempts in a row in which an intact node could not help
+    std::size_t repair_read_count_ = 0;  // disk reads for the repairs of other nodes
+    Offset wanted_snapshot_end_ = unknown_end;
+    runtime::Timer repair_timer_;
 
     std::deque<Input> inputs_;
     bool is_stepping_ = false;

@@ -125,6 +125,17 @@ Expected<Batch, DecodeError> describe_batch(const protocol::BatchView& view) {
     return batch;
 }
 
+bool is_leader_change(const protocol::BatchView& batch) {
+    if (!batch.is_control()) return false;
+    const auto section = protocol::RecordSection::open(batch, batch_content_bytes_max);
+    if (!section) return false;
+    protocol::RecordIterator records = section->records();
+    if (!records.next()) return false;
+    const auto& key = records.record().key;
+    return key && key->size() >= 4 &&
+           load_be<std::int16_t>(key->data() + 2) == protocol::leader_change_type;
+}
+
 Expected<DescribedBatches, DecodeError> describe_batches(const Bytes& bytes) {
     DescribedBatches described;
     std::size_t at = 0;

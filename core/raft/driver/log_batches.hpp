@@ -30,6 +30,9 @@ Bytes value_batch(std::span<const Bytes> values, const BatchStamp& stamp);
 // Errors: wrong CRC, invalid offsets, invalid control record. digest: the CRC.
 Expected<Batch, DecodeError> describe_batch(const protocol::BatchView& batch);
 
+// True for the batch with which a leader begins its epoch.
+bool is_leader_change(const protocol::BatchView& batch);
+
 // The batches in `bytes`, with the bytes of each. An incomplete last batch is ignored.
 struct DescribedBatches {
     std::vector<Batch> batches;

@@ -1,9 +1,7 @@
 #include "core/raft/driver/metadata_log.hpp"
 
 #include "core/log/batch_facts.hpp"
-#include "core/protocol/batch/record_batch.hpp"
-#include "core/raft/driver/log_batches.hpp"
-#include "core/raft/quorum_state.hpp"
+#include "core/storage/integrity/report.hpp"
 
 #include <fmt/format.h>
 
@@ -14,12 +12,8 @@ namespace glasslog::raft {
 
 namespace {
 
-constexpr std::size_t scan_bytes_max = 1 << 20;
-constexpr std::size_t quorum_bytes_max = 64U << 10;
-
-storage::PartitionName partition_name() {
-    return {std::string(log_topic), log_partition};
-}
+// A broker fetches without waiting for its writes, so it could queue them without end.
+constexpr std::size_t waiting_count_max = 100'000;
 
 storage::LogConfig log_config(const MetadataLogOptions& options) {
     storage::LogConfig config;
@@ -28,6 +22,8 @@ storage::LogConfig log_config(const MetadataLogOptions& options) {
     config.tail_bytes_max = options.tail_bytes_max;
     // After a snapshot has replaced the log, the next Fetch needs the epoch of the snapshot.
     config.saves_epochs_at_once = true;
+    // Otherwise damage to an acknowledged record could pass for a torn write.
+    config.syncs_seal = true;
     return config;
 }
 
@@ -39,203 +35,10 @@ MetadataLog::MetadataLog(const runtime::Runtime& runtime,
     : runtime_(runtime),
       directory_(directory),
       options_(std::move(options)),
-      path_(directory.partition_path(partition_name())),
+      path_(directory.partition_path({std::string(log_topic), log_partition})),
       log_(runtime, path_, log_config(options_)),
-      quorum_path_(fmt::format("{}/{}", path_, quorum_state_file_name)),
-      quorum_file_(runtime.executor, runtime.disk, quorum_path_),
-      snapshots_(runtime, path_),
-      reader_(runtime.executor, runtime.disk) {}
-
-// --------------------------------------------------------------------------------------- opening
-
-void MetadataLog::open(runtime::IoDone<Opened> done) {
-    opening_ = std::move(done);
-    found_.voters = {options_.configured};
-    if (!options_.is_new) return list_snapshots();
-    directory_.create_partition(partition_name(),
-                                metadata_topic_id,
-                                open_gate_.wrap([this](Expected<std::string, IoError> made) {
-                                    const bool is_there =
-                                        made || made.error().code == IoCode::exists;
-                                    if (!is_there) return fail_open(made.error());
-                                    list_snapshots();
-                                }));
-}
-
-void MetadataLog::list_snapshots() {
-    snapshots_.open(open_gate_.wrap([this](Expected<std::vector<SnapshotId>, IoError> listed) {
-        if (!listed) return fail_open(std::move(listed).error());
-        load_newest();
-    }));
-}
-
-void MetadataLog::load_newest() {
-    if (snapshots_.all().empty()) return read_quorum_state();
-    const SnapshotId id = snapshots_.all().back();
-    snapshots_.load(id, open_gate_.wrap([this, id](Expected<Snapshot, IoError> loaded) {
-        if (!loaded) return fail_open(std::move(loaded).error());
-        const bool is_bootstrap = id == bootstrap_snapshot;
-        if (!is_bootstrap) found_.snapshot = id;
-        if (loaded->kraft_version >= 1) {
-            found_.voters = {{is_bootstrap ? no_offset : id.end - 1,
-                              VoterSet(std::move(loaded->voters.voters)),
-                              loaded->kraft_version}};
-        }
-        read_quorum_state();
-    }));
-}
-
-// A missing file means that no save has ever completed, and so no vote was sent: the file is
-// replaced atomically, and never removed. The node cannot notice that someone has deleted it.
-void MetadataLog::read_quorum_state() {
-    auto content = std::make_shared<std::vector<std::uint8_t>>();
-    reader_.run(storage::read_whole({quorum_path_, quorum_bytes_max}, content),
-                open_gate_.wrap([this, content](Expected<void, IoError> read) {
-                    const bool is_missing = !read && read.error().code == IoCode::not_found;
-                    if (is_missing) return open_log();
-                    if (!read) return fail_open(std::move(read).error());
-                    take_quorum_state(*content);
-                }));
-}
-
-// An unreadable or empty file is an error. It had the vote of this node, which could vote a second
-// time in that epoch if it started without it.
-void MetadataLog::take_quorum_state(ByteView text) {
-    const auto state = decode_quorum_state(as_text(text));
-    if (!state) {
-        return fail_open(
-            {.subject = quorum_path_,
-             .detail = fmt::format("{}; without this file the node could vote twice: restore it "
-                                   "from a backup, or remove the data directory and format it, "
-                                   "which makes the node a new replica",
-                                   state.error().text())});
-    }
-    found_.quorum = *state;
-    known_ = voters_in_quorum_state(as_text(text));
-    known_.push_back(state->leader);
-    known_.push_back(state->voted.id);
-    open_log();
-}
-
-// Without settings for the quorum, a node is its only voter. If it has been in a quorum with other
-// nodes, it would commit records that these nodes do not have.
-std::optional<IoError> MetadataLog::check_alone() const {
-    const VotersAt& configured = options_.configured;
-    const bool is_alone = configured.kraft_version >= dynamic_voters &&
-                          configured.voters.size() == 1 && found_.voters.back() == configured;
-    if (!is_alone) return std::nullopt;
-    const NodeId self = configured.voters.all().front().voter_id;
-    const auto other = std::find_if(known_.begin(), known_.end(), [&](NodeId one) {
-        return one != self && one != no_node;
-    });
-    if (other == known_.end()) return std::nullopt;
-    return IoError{
-        .subject = path_,
-        .detail = fmt::format("this node belongs to a quorum with controller {}, but its "
-                              "configuration names no controllers; start it with its "
-                              "configuration file, and set controller.quorum.voters or "
-                              "controller.quorum.bootstrap.servers there",
-                              *other)};
-}
-
-void MetadataLog::open_log() {
-    log_.open({.shutdown = options_.shutdown},
-              open_gate_.wrap([this](Expected<storage::Loaded, IoError> loaded) {
-                  opened(std::move(loaded));
-              }));
-}
-
-void MetadataLog::opened(Expected<storage::Loaded, IoError> loaded) {
-    if (!loaded) return fail_open(std::move(loaded).error());
-    is_open_ = true;
-    const SnapshotId newest = found_.snapshot.value_or(SnapshotId{});
-    // Without that snapshot, the node would apply the rest of the log to an incomplete state.
-    // `Applier::load_snapshot` asserts that it exists.
-    if (newest.end < loaded->log_start) {
-        return fail_open({.subject = path_,
-                          .detail = fmt::format("the log begins at offset {}, but the snapshot "
-                                                "of the earlier records is missing",
-                                                loaded->log_start)});
-    }
-    // The log ends below the snapshot, or has a different record there. The node crashed before a
-    // fetched snapshot had replaced the log, or lost unsynced records that its own snapshot
-    // contains. The snapshot is committed, so it wins. Otherwise the node would apply the records
-    // of a deposed leader on top of it, or append at offsets that it already covers. The test
-    // `FetchingASnapshotSurvivesAPowerLossAtAnyMoment` crashes a node during the replacement.
-    const bool is_inside = newest.end > loaded->log_start && newest.end <= loaded->log_end;
-    const bool is_other = is_inside && log_.epochs().epoch_at(newest.end - 1) != newest.epoch;
-    if (newest.end > loaded->log_end || is_other) {
-        return restart_at(newest, open_gate_.wrap([this](Expected<void, IoError> done) {
-            if (!done) return fail_open(std::move(done).error());
-            finish_open();
-        }));
-    }
-    log_.advance_log_start(newest.end);
-    scan(log_.log_start());
-}
-
-IoError MetadataLog::damage(Offset batch) const {
-    return {.subject = path_,
-            .detail = fmt::format("the batch at offset {} is damaged: its CRC is wrong; restore "
-                                  "the data directory from a backup, or replace this node with an "
-                                  "empty one if a majority of the others is intact",
-                                  batch)};
-}
-
-// Checks each batch, and reads the voter changes from the control records.
-void MetadataLog::scan(Offset from) {
-    if (from >= log_.log_end()) return finish_open();
-    read({from, log_.log_end(), scan_bytes_max},
-         open_gate_.wrap([this](Expected<storage::ReadResult, IoError> result) {
-             if (!result) return fail_open(std::move(result).error());
-             const Bytes bytes = result->batches.flatten();
-             if (bytes.empty()) {
-                 return fail_open(
-                     {.subject = path_, .detail = "the log has a gap: records are missing"});
-             }
-             for (ByteView left = bytes.view(); !left.empty();) {
-                 const auto batch = protocol::BatchView::read(left);
-                 if (!batch) {
-                     return fail_open({.subject = path_, .detail = "invalid batch in the log"});
-                 }
-                 if (!batch->is_crc_right()) return fail_open(damage(batch->base_offset()));
-                 if (!take_voters(*batch)) {
-                     return fail_open(
-                         {.subject = path_, .detail = "invalid control batch in the log"});
-                 }
-                 left = left.subspan(batch->size());
-             }
-             scan(result->next);
-         }));
-}
-
-bool MetadataLog::take_voters(const protocol::BatchView& view) {
-    if (!view.is_control()) return true;
-    const auto batch = describe_batch(view);
-    if (!batch) return false;
-    const VotersAt before = found_.voters.back();
-    const bool is_news = batch->voters || batch->kraft_version;
-    if (!is_news || batch->end - 1 <= before.offset) return true;
-    found_.voters.push_back({batch->end - 1,
-                             batch->voters.value_or(before.voters),
-                             batch->kraft_version.value_or(before.kraft_version)});
-    return true;
-}
-
-void MetadataLog::finish_open() {
-    if (auto refusal = check_alone()) return fail_open(std::move(*refusal));
-    found_.log_start = log_.log_start();
-    found_.log_end = log_.log_end();
-    found_.epochs = log_.epochs();
-    log_.on_failure([this](IoError error) { fail(std::move(error)); });
-    requested_end_ = found_.log_end;
-    synced_count_ = change_count_;
-    std::exchange(opening_, {})(std::move(found_));
-}
-
-void MetadataLog::fail_open(IoError error) {
-    if (opening_) std::exchange(opening_, {})(Unexpected{std::move(error)});
-}
+      files_(runtime, directory.path(), path_, options_.self.directory),
+      snapshots_(runtime, path_) {}
 
 // --------------------------------------------------------------------------------------- changes
 
@@ -246,10 +49,9 @@ void MetadataLog::append(Bytes batch) {
     CHECK(facts->base_offset == requested_end_, "{} {}", facts->base_offset, requested_end_);
     requested_end_ = facts->last_offset + 1;
     ++change_count_;
-    log_.append({.batches = std::move(batch), .facts = {&*facts, 1}},
-                gate_.wrap([this](Expected<void, IoError> written) {
-                    if (!written) fail(std::move(written).error());
-                }));
+    when_complete([this, batch = std::move(batch), facts = *facts] {
+        log_.append({.batches = batch, .facts = {&facts, 1}}, or_fail());
+    });
 }
 
 void MetadataLog::truncate(Offset end) {
@@ -260,27 +62,87 @@ void MetadataLog::truncate(Offset end) {
     // 8 and 9. That sync has not written them, so it must report 8, or they would be acknowledged.
     // `check_round` asserts it.
     if (round_) round_->upto = std::min(round_->upto, end);
+    durable_end_ = std::min(durable_end_, end);
+    when_complete([this, end] { cut(end); });
+}
+
+// A truncation reads the remaining records again, and can find damage. The log is then incomplete,
+// and takes no further operation until it is repaired.
+void MetadataLog::cut(Offset end) {
+    cut_ = end;
     log_.truncate_to(end, gate_.wrap([this](Expected<void, IoError> done) {
-        if (!done) fail(std::move(done).error());
+        if (!done) return fail(std::move(done).error());
+        if (log_.is_incomplete()) return damaged_();
+        cut_.reset();
+        run_waiting();
     }));
+}
+
+void MetadataLog::when_complete(runtime::Task task) {
+    if (!is_blocked()) return task();
+    if (waiting_.size() < waiting_count_max) return waiting_.push_back(std::move(task));
+    fail({.code = IoCode::full,
+          .subject = path_,
+          .detail = "too many writes wait for a repair; check the disk, and restart the node"});
+}
+
+void MetadataLog::run_waiting() {
+    while (!is_blocked() && !waiting_.empty() && !has_failed_ && !is_closing_) {
+        runtime::Task task = std::move(waiting_.front());
+        waiting_.pop_front();
+        task();
+    }
+}
+
+runtime::IoDone<void> MetadataLog::or_fail() {
+    return gate_.wrap([this](Expected<void, IoError> done) {
+        if (!done) fail(std::move(done).error());
+    });
+}
+
+// Returns the callback for a save that the next sync() must wait for.
+runtime::IoDone<void> MetadataLog::count_save() {
+    running_saves_.insert(++saves_requested_);
+    return gate_.wrap([this, number = saves_requested_](Expected<void, IoError> written) {
+        if (!written) return fail(std::move(written).error());
+        running_saves_.erase(number);
+        check_round();
+    });
 }
 
 void MetadataLog::save(const QuorumState& state, const VotersAt& voters) {
     if (has_failed_ || is_closing_) return;
-    std::vector<NodeId> ids;
-    for (const Voter& voter : voters.voters.all())
-        ids.push_back(voter.voter_id);
-    const std::string text = voters.kraft_version >= 1
-                                 ? encode_quorum_state(state)
-                                 : encode_quorum_state_with_voters(state, ids);
-    ++saves_requested_;
-    quorum_file_.write(
-        Bytes::copy_of(as_bytes(text)),
-        gate_.wrap([this, number = saves_requested_](Expected<void, IoError> written) {
-            if (!written) return fail(std::move(written).error());
-            saves_done_ = std::max(saves_done_, number);
-            check_round();
-        }));
+    files_.save_state(state, voters, count_save());
+}
+
+// New voters are durable here before their record is acknowledged. Otherwise a node that loses the
+// record could take itself for one of two voters. During a loss, the machine has older voters than
+// the file.
+void MetadataLog::remember(const State& state, bool will_save) {
+    if (has_failed_ || is_closing_) return;
+    if (std::exchange(has_loss_, state.loss.has_value()) && !state.loss)
+        storage::report_repair(runtime_.trace, path_, "the lost records were fetched again");
+    high_watermark_ = std::max(high_watermark_, state.high_watermark);
+    QuorumMemory& memory = files_.memory();
+    memory.committed_end = std::max(memory.committed_end, std::min(high_watermark_, durable_end_));
+    const auto snapshot = snapshots_.newest();
+    bool has_changed = std::exchange(memory.snapshot, snapshot) != snapshot;
+    bool has_other_voters = false;
+    if (!state.loss) {
+        const VotersAt& voters = state.voter_history.back();
+        const bool is_dynamic = voters.kraft_version >= dynamic_voters;
+        has_other_voters = is_dynamic ? memory.voters != voters : memory.voters != VotersAt();
+        if (has_other_voters) memory.voters = is_dynamic ? voters : VotersAt();
+        NodeId partner = no_node;
+        if (voters.voters.size() == 2 && state.is_voter() && voters.offset < memory.committed_end) {
+            const auto all = voters.voters.all();
+            partner = all[all[0].voter_id == state.self.id ? 1 : 0].voter_id;
+        }
+        has_changed |= std::exchange(memory.partner, partner) != partner;
+        has_changed |= std::exchange(memory.lost, std::nullopt).has_value();
+    }
+    if (will_save || (!has_changed && !has_other_voters)) return;
+    files_.save_memory(has_other_voters ? count_save() : or_fail());
 }
 
 void MetadataLog::sync(UniqueFunction<void(Offset)> done) {
@@ -298,7 +160,7 @@ void MetadataLog::sync(UniqueFunction<void(Offset)> done) {
         check_round();
     };
     if (synced_count_ < change_count_) {
-        log_.sync(gate_.wrap(std::move(log_done)));
+        when_complete([this, log_done] { log_.sync(gate_.wrap(log_done)); });
     } else {
         runtime_.executor.post(gate_.wrap(
             [log_done = std::move(log_done), end = requested_end_]() mutable { log_done(end); }));
@@ -309,9 +171,11 @@ void MetadataLog::sync(UniqueFunction<void(Offset)> done) {
 // the sync of the log alone released a vote, a power loss could erase that vote, and the node could
 // vote again in the epoch. The property `vote-once` checks it.
 void MetadataLog::check_round() {
-    if (!round_ || !round_->is_log_done || saves_done_ < round_->saves) return;
+    if (!round_ || !round_->is_log_done) return;
+    if (!running_saves_.empty() && *running_saves_.begin() <= round_->saves) return;
     Round over = *std::exchange(round_, std::nullopt);
     CHECK(over.upto <= requested_end_, "a sync does not vouch for truncated records");
+    durable_end_ = over.upto;
     over.done(over.upto);
 }
 
@@ -322,40 +186,157 @@ void MetadataLog::restart_at(SnapshotId snapshot, runtime::IoDone<void> done) {
     // As in truncate(), a running sync must not vouch for the records that will follow the
     // snapshot.
     if (round_) round_->upto = std::min(round_->upto, snapshot.end);
-    log_.restart_at(snapshot.end, gate_.wrap(std::move(done)));
-    log_.assign_epoch(snapshot.epoch, snapshot.end);
+    durable_end_ = std::min(durable_end_, snapshot.end);
+    start_ = snapshot.end;
+    when_complete([this, snapshot, done = std::move(done)]() mutable {
+        log_.restart_at(snapshot.end, gate_.wrap(std::move(done)));
+        log_.assign_epoch(snapshot.epoch, snapshot.end);
+    });
 }
 
 void MetadataLog::advance_start(Offset start, Offset high_watermark) {
     if (has_failed_ || is_closing_) return;
     CHECK(std::ranges::count(snapshots_.all(), start, &SnapshotId::end) > 0,
           "records are deleted only after their snapshot is durable");
-    log_.advance_log_start(std::min(start, log_.log_end()));
+    start_ = start;
+    high_watermark_ = std::max(high_watermark_, high_watermark);
     snapshots_.remove_below(start);
+    when_complete([this] { trim(); });
+}
+
+// Deletes the segments that end at or below the log start.
+void MetadataLog::trim() {
+    Offset first = log_.log_start();
+    for (const storage::SegmentSummary& segment : log_.segments()) {
+        if (segment.end <= start_) first = segment.end;
+    }
+    log_.advance_log_start(first);
     log_.apply_retention(runtime_.clock.wall(),
-                         high_watermark,
+                         high_watermark_,
                          gate_.wrap([this](Expected<storage::RetentionResult, IoError> applied) {
                              if (!applied) fail(std::move(applied).error());
                          }));
 }
 
 std::optional<storage::ReadResult> MetadataLog::read_cached(const Wanted& wanted) const {
+    if (is_blocked()) return std::nullopt;
     auto cached = log_.read_cached({.from = wanted.from,
                                     .upto = wanted.upto,
                                     .max_bytes = wanted.bytes_max,
                                     .min_one_batch = true});
-    // The records are not in the cache yet if their append waits for a truncation.
+    // The records are not in the cache yet if their append waits for a new segment.
     if (cached && cached->batches.empty()) return std::nullopt;
     return cached;
 }
 
 void MetadataLog::read(const Wanted& wanted, runtime::IoDone<storage::ReadResult> done) {
-    log_.read({.from = wanted.from,
-               .upto = wanted.upto,
-               .max_bytes = wanted.bytes_max,
-               .min_one_batch = true},
+    when_complete([this, wanted, done = std::move(done)]() mutable {
+        log_.read({.from = wanted.from,
+                   .upto = wanted.upto,
+                   .max_bytes = wanted.bytes_max,
+                   .min_one_batch = true},
+                  std::move(done));
+    });
+}
+
+// ---------------------------------------------------------------------------------------- damage
+
+IoError MetadataLog::wrong_crc(Offset batch) const {
+    return {.subject = path_,
+            .detail = fmt::format("the batch at offset {} is damaged: its CRC is wrong; restart "
+                                  "the node, which then checks and repairs its files",
+                                  batch)};
+}
+
+const VotersAt& MetadataLog::known_voters() const {
+    const VotersAt& remembered = files_.memory().voters;
+    const VotersAt& found = found_.voters.back();
+    const bool is_newer = remembered.offset >= found.offset || !opening_;
+    return remembered.voters.size() > 0 && is_newer ? remembered : found;
+}
+
+bool MetadataLog::is_alone() const {
+    const VoterSet& voters = known_voters().voters;
+    return voters.size() == 1 && voters.contains(options_.self);
+}
+
+void MetadataLog::repair(storage::BatchSource source, runtime::IoDone<void> done) {
+    if (cut_ && !log_.is_incomplete()) {
+        return runtime_.executor.post(gate_.wrap([this, done = std::move(done)]() mutable {
+            done(Unexpected{IoError{.subject = path_, .detail = "a truncation is running"}});
+        }));
+    }
+    // A repair ends with a recovery, which can leave the log incomplete. So writes wait as soon as
+    // it has something to change, but not while it only asks peers that may be down.
+    is_rewriting_ = log_.damage()->extent == storage::DamageExtent::index;
+    auto watched = [this, source = std::move(source)](Offset from,
+                                                      std::uint32_t attempt,
+                                                      runtime::IoDone<Bytes> got) {
+        const std::uint64_t number = repair_count_;
+        source(from,
+               attempt,
+               gate_.wrap(
+                   [this, number, got = std::move(got)](Expected<Bytes, IoError> batches) mutable {
+                       if (batches && number == repair_count_) is_rewriting_ = true;
+                       got(std::move(batches));
+                   }));
+    };
+    // The damage may have interrupted a truncation, which must be completed.
+    auto repaired = [this, was_cut = cut_.has_value(), done = std::move(done)](
+                        Expected<void, IoError> outcome) mutable {
+        ++repair_count_;
+        is_rewriting_ = false;
+        if (was_cut && !log_.is_incomplete() && !is_closing_) cut(*cut_);
+        run_waiting();
+        done(std::move(outcome));
+    };
+    log_.repair(std::move(watched), gate_.wrap(std::move(repaired)));
+}
+
+void MetadataLog::scrub(Offset from,
+                        std::size_t bytes_max,
+                        runtime::IoDone<storage::Scrubbed> done) {
+    when_complete([this, from, bytes_max, done = std::move(done)]() mutable {
+        log_.scrub(std::max(from, log_.log_start()), bytes_max, std::move(done));
+    });
+}
+
+// The first snapshot only has to pass the damage, so that followers no longer need these records.
+// The segment can be deleted when it is sealed, and a snapshot has reached its end.
+std::optional<Offset> MetadataLog::outgrow_damage() {
+    if (is_blocked()) return std::nullopt;
+    const storage::Damage damage = *log_.damage();
+    const std::vector<storage::SegmentSummary> segments = log_.segments();
+    const auto next = std::ranges::find_if(segments, [&](const storage::SegmentSummary& one) {
+        return one.base > damage.segment;
+    });
+    const Offset end = next == segments.end() ? log_.log_end() : next->base;
+    if (start_ >= end) {
+        trim();
+        return std::nullopt;
+    }
+    if (next == segments.end()) log_.roll(or_fail());
+    return damage.offset >= start_ ? damage.offset + 1 : end;
+}
+
+void MetadataLog::forget_damaged_snapshot(runtime::IoDone<void> done) {
+    files_.memory().snapshot = snapshots_.newest();
+    files_.save_memory(std::move(done));
+}
+
+bool MetadataLog::has_record(Offset offset) const {
+    return is_open_ && !is_closing_ && !has_failed_ && offset >= log_.log_start() &&
+           offset < log_.log_end();
+}
+
+void MetadataLog::read_for_repair(Offset from,
+                                  std::size_t bytes_max,
+                                  runtime::IoDone<storage::ReadResult> done) {
+    log_.read({.from = from, .upto = log_.log_end(), .max_bytes = bytes_max, .min_one_batch = true},
               std::move(done));
 }
+
+// ------------------------------------------------------------------------------------------- end
 
 void MetadataLog::fail(IoError error) {
     if (std::exchange(has_failed_, true)) return;
@@ -365,7 +346,14 @@ void MetadataLog::fail(IoError error) {
 void MetadataLog::close(runtime::IoDone<void> done) {
     open_gate_.close();
     is_closing_ = true;
-    if (is_open_) return log_.close(std::move(done));
+    if (is_open_ && (opening_ || has_failed_)) return log_.close(std::move(done));
+    // The last save notes how far the log reaches. Without it, the file is weaker, but not wrong.
+    if (is_open_) {
+        return files_.save_memory(
+            [this, done = std::move(done)](const Expected<void, IoError>&) mutable {
+                log_.close(std::move(done));
+            });
+    }
     runtime_.executor.post(gate_.wrap([this, done = std::move(done)]() mutable {
         done(Unexpected{IoError{.code = IoCode::closed, .subject = path_}});
     }));

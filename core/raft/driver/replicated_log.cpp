@@ -130,6 +130,10 @@ template <typename WireRequest, typename WireResponse>
 void ReplicatedLog::Driver::handle(const WireRequest& request, Answer<WireResponse> done) {
     auto parsed = from_wire(request, context_);
     auto* typed = std::get_if<0>(&parsed);
+    if constexpr (std::is_same_v<WireRequest, protocol::FetchRequest>) {
+        if (typed != nullptr && is_for_repair(*typed))
+            return serve_repair(typed->offset, std::move(done));
+    }
     if (typed == nullptr || !is_alive()) {
         WireResponse refused;
         refused.error_code = WireError::broker_not_available;
@@ -201,6 +205,10 @@ void ReplicatedLog::upgrade_kraft_version(std::int16_t level,
 
 void ReplicatedLog::take_snapshot(NewSnapshot snapshot, runtime::IoDone<void> done) {
     driver_->take_snapshot(std::move(snapshot), std::move(done));
+}
+
+bool ReplicatedLog::wants_snapshot_at(Offset end) const {
+    return driver_->wants_snapshot_at(end);
 }
 
 bool ReplicatedLog::is_active() const {

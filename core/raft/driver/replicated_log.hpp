@@ -16,6 +16,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/unique_function.hpp"
+#include "core/config/settings/logs.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/protocol/messages/quorum/add_raft_voter.hpp"
 #include "core/protocol/messages/quorum/begin_quorum_epoch.hpp"
@@ -50,7 +51,10 @@ struct QuorumOptions {
     // controller.quorum.voters.
     VotersAt configured;
     storage::Shutdown shutdown = storage::Shutdown::unclean;
-    bool is_new = true;                             // create the directory
+    bool is_new = true;                       // create the directory
+    bool is_foreign = true;                   // see storage::OpenLog
+    std::int64_t scrub_bytes_per_second = 0;  // 0: the files are not scrubbed
+    Duration scrub_interval = settings::scrub_interval.default_value;
     std::int32_t fetch_bytes_max = 1 << 20;         // controller.quorum.fetch.max.bytes
     std::int32_t snapshot_bytes_max = 1 << 20;      // controller.quorum.fetch.snapshot.max.bytes
     Duration stop_wait_max = Duration::seconds(1);  // for responses to EndQuorumEpoch
@@ -81,6 +85,8 @@ struct LogListener {
     UniqueFunction<void(LeaderEpoch)> on_leadership_lost;
     // The log has failed and the node should stop. Called once, as the last callback.
     UniqueFunction<void(IoError)> on_failure;
+    // A file is damaged that a snapshot can replace: see wants_snapshot_at().
+    UniqueFunction<void()> on_snapshot_wanted = {};
 };
 
 // Offset and epoch of the proposed records, if they become committed.
@@ -102,7 +108,8 @@ public:
     ReplicatedLog(const ReplicatedLog&) = delete;
     ReplicatedLog& operator=(const ReplicatedLog&) = delete;
 
-    // Opens the log and joins the quorum. Called once.
+    // Opens the log and joins the quorum. Called once. If the log is damaged, the start
+    // completes, and the node joins when other voters have helped; the only voter fails.
     void start(LogListener listener, runtime::IoDone<void> done);
 
     // Resigns if this node is leader, waits for responses at most stop_wait_max, and closes the
@@ -140,6 +147,9 @@ public:
 
     void take_snapshot(NewSnapshot snapshot, runtime::IoDone<void> done);
 
+    // True if a snapshot with this end should be taken now, because it replaces damaged files.
+    bool wants_snapshot_at(Offset end) const;
+
     // True from on_leadership until this node is no longer leader of that epoch.
     bool is_active() const;
 
@@ -153,7 +163,7 @@ public:
     // The high watermark; 0 while it is unknown.
     Offset committed_end() const;
 
-    // Until start() has completed, this is the state of a new machine.
+    // Until the log is open and complete, this is the state of a new machine.
     const State& state() const;
 
     // Handles requests from other nodes and administrators. A response can take a long time. No

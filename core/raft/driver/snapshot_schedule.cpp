@@ -26,7 +26,8 @@ void SnapshotSchedule::take_if_due(const SnapshotTriggers& triggers,
                                    UniqueFunction<std::vector<Bytes>()> values,
                                    UniqueFunction<void(IoError)> on_failure) {
     const bool is_due = bytes_ >= triggers.bytes || is_late(triggers) ||
-                        applied_.end - last_end_ >= triggers.record_count;
+                        applied_.end - last_end_ >= triggers.record_count ||
+                        log_.wants_snapshot_at(applied_.end);
     if (is_writing_) return;
     if (!is_due && (bytes_ == 0 || !is_forced(runtime_, runtime::RarePath::early_snapshot))) return;
     const Instant now = runtime_.clock.now();

@@ -1,6 +1,7 @@
 #include "core/raft/driver/snapshot_store.hpp"
 
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/report.hpp"
 
 #include <fmt/format.h>
 
@@ -129,15 +130,22 @@ void SnapshotStore::add(SnapshotId id) {
 // then may the log below the snapshot be deleted. Otherwise a power loss could leave a truncated
 // file under the final name, or no file, when the records that it replaces are already gone.
 // `MetadataLog::advance_start` asserts it.
-void SnapshotStore::rename_to_final(SnapshotId id, runtime::IoDone<void> done) {
+void SnapshotStore::rename_to_final(SnapshotSum file, runtime::IoDone<void> done) {
+    const SnapshotId id = file.id;
     std::vector<DiskOp> operations;
     operations.emplace_back(
         storage::RenamePath{path_of(id, SnapshotFileKind::partial), path_of(id), IfMissing::fail});
     operations.emplace_back(storage::SyncDirectory{directory_});
     run(storage::run_in_order(std::move(operations)),
-        [this, id, done = std::move(done)](Expected<void, IoError> renamed) mutable {
-            if (renamed) add(id);
-            done(std::move(renamed));
+        [this, file, done = std::move(done)](Expected<void, IoError> renamed) mutable {
+            if (!renamed) return done(std::move(renamed));
+            add(file.id);
+            expect(file);
+            while (!damaged_.empty() && *damaged_.begin() <= file.id) {
+                const std::string path = path_of(damaged_.extract(damaged_.begin()).value());
+                storage::report_repair(runtime_.trace, path, "a new snapshot has replaced it");
+            }
+            done({});
         });
 }
 
@@ -150,14 +158,16 @@ void SnapshotStore::write(SnapshotId id,
     for (Bytes& batch : encode_snapshot(content, how))
         bytes.append(std::move(batch));
     const auto size = static_cast<std::int64_t>(bytes.size());
+    const Bytes whole = bytes.flatten();
+    const SnapshotSum file{id, storage::sum_of(whole.view())};
     std::vector<DiskOp> operations =
-        append_to(path_of(id, SnapshotFileKind::partial), 0, std::move(bytes));
+        append_to(path_of(id, SnapshotFileKind::partial), 0, Payload(whole));
     operations.emplace_back(storage::SyncFile{slot});
     operations.emplace_back(storage::CloseFile{slot});
     run(storage::run_in_order(std::move(operations)),
-        [this, id, size, done = std::move(done)](Expected<void, IoError> written) mutable {
+        [this, file, size, done = std::move(done)](Expected<void, IoError> written) mutable {
             if (!written) return done(Unexpected{std::move(written).error()});
-            rename_to_final(id,
+            rename_to_final(file,
                             [size, done = std::move(done)](Expected<void, IoError> named) mutable {
                                 if (!named) return done(Unexpected{std::move(named).error()});
                                 done(size);
@@ -191,10 +201,10 @@ void SnapshotStore::accept(SnapshotId id, runtime::IoDone<Snapshot> done) {
         storage::OpenFile{slot, path, runtime::OpenMode::append, IfMissing::fail});
     operations.emplace_back(storage::SyncFile{slot});
     operations.emplace_back(storage::CloseFile{slot});
-    auto named = [this, id, done = std::move(done)](Expected<Snapshot, IoError> read) mutable {
-        if (!read) return done(std::move(read));
-        rename_to_final(id,
-                        [content = std::move(*read),
+    auto named = [this, id, done = std::move(done)](Expected<Content, IoError> read) mutable {
+        if (!read) return done(Unexpected{std::move(read).error()});
+        rename_to_final({id, read->sum},
+                        [content = std::move(read->snapshot),
                          done = std::move(done)](Expected<void, IoError> renamed) mutable {
                             if (!renamed) return done(Unexpected{std::move(renamed).error()});
                             done(std::move(content));
@@ -208,22 +218,89 @@ void SnapshotStore::accept(SnapshotId id, runtime::IoDone<Snapshot> done) {
 }
 
 void SnapshotStore::load(SnapshotId id, runtime::IoDone<Snapshot> done) {
-    read(path_of(id), id.epoch, std::move(done));
+    auto loaded = [this, id, done = std::move(done)](Expected<Content, IoError> content) mutable {
+        // A newer snapshot may have removed the file meanwhile.
+        const bool is_in_use = std::ranges::binary_search(all_, id);
+        if (!content) {
+            const IoError& error = content.error();
+            const bool is_missing = error.code == IoCode::not_found;
+            if (!is_in_use || (!is_missing && error.code != IoCode::damaged))
+                return done(Unexpected{error});
+            return done(Unexpected{note_damage(id, is_missing ? "it is missing" : error.detail)});
+        }
+        if (is_in_use && sums_.try_emplace(id, content->sum).first->second != content->sum)
+            return done(Unexpected{note_damage(id, "it is not the file that was written")});
+        done(std::move(content->snapshot));
+    };
+    read(path_of(id), id.epoch, std::move(loaded));
 }
 
-void SnapshotStore::read(std::string path, LeaderEpoch epoch, runtime::IoDone<Snapshot> done) {
+void SnapshotStore::expect(const SnapshotSum& written) {
+    if (all_.empty() || all_.back() < written.id) add(written.id);
+    if (std::ranges::binary_search(all_, written.id)) sums_[written.id] = written.sum;
+}
+
+IoError SnapshotStore::note_damage(SnapshotId id, const std::string& reason) {
+    if (damaged_.insert(id).second) {
+        storage::report_damage(runtime_.trace, path_of(id), reason, "it is not used");
+        if (notify_) notify_();
+    }
+    return {.code = IoCode::damaged, .subject = path_of(id), .detail = reason};
+}
+
+std::optional<SnapshotSum> SnapshotStore::newest() const {
+    const auto at = all_.empty() ? sums_.end() : sums_.find(all_.back());
+    if (at == sums_.end() || damaged_.contains(at->first)) return std::nullopt;
+    return SnapshotSum{at->first, at->second};
+}
+
+void SnapshotStore::set_damaged_aside(runtime::IoDone<void> done) {
+    std::vector<DiskOp> operations;
+    for (const SnapshotId id : std::exchange(damaged_, {})) {
+        const std::string to =
+            fmt::format("{}.{}.aside", path_of(id), runtime_.clock.wall().milliseconds());
+        operations.emplace_back(storage::RenamePath{path_of(id), to, IfMissing::go_on});
+        std::erase(all_, id);
+        sums_.erase(id);
+    }
+    if (!operations.empty()) operations.emplace_back(storage::SyncDirectory{directory_});
+    run(storage::run_in_order(std::move(operations)), std::move(done));
+}
+
+void SnapshotStore::read(std::string path, LeaderEpoch epoch, runtime::IoDone<Content> done) {
     auto content = std::make_shared<std::vector<std::uint8_t>>();
     run(storage::read_whole({path, limits_.file_bytes_max}, content),
         [this, path, epoch, content, done = std::move(done)](
             Expected<void, IoError> whole) mutable {
             if (!whole) return done(Unexpected{std::move(whole).error()});
-            auto snapshot = decode_snapshot(Bytes::from(std::move(*content)), epoch, limits_);
-            if (!snapshot) return done(Unexpected{broken(path, snapshot.error().text())});
-            done(std::move(*snapshot));
+            const Bytes file = Bytes::from(std::move(*content));
+            auto snapshot = decode_snapshot(file, epoch, limits_);
+            if (snapshot) return done(Content{std::move(*snapshot), storage::sum_of(file.view())});
+            done(Unexpected{IoError{.code = IoCode::damaged,
+                                    .subject = path,
+                                    .detail = snapshot.error().text()}});
         });
 }
 
+// Damage that arises during a transfer is found by the receiver, which then starts over.
 void SnapshotStore::serve(const Wanted& wanted, UniqueFunction<void(Range)> done) {
+    const bool is_damaged = damaged_.contains(wanted.id);
+    if (wanted.position != 0 && !is_damaged) return serve_unchecked(wanted, std::move(done));
+    auto checked = [this, wanted, done = std::move(done)](bool is_intact) mutable {
+        if (is_intact) return serve_unchecked(wanted, std::move(done));
+        done({.error = protocol::WireError::snapshot_not_found});
+    };
+    if (is_damaged) {
+        return runtime_.executor.post(
+            gate_.wrap([checked = std::move(checked)]() mutable { checked(false); }));
+    }
+    load(wanted.id,
+         [checked = std::move(checked)](const Expected<Snapshot, IoError>& loaded) mutable {
+             checked(loaded.has_value());
+         });
+}
+
+void SnapshotStore::serve_unchecked(const Wanted& wanted, UniqueFunction<void(Range)> done) {
     auto range = std::make_shared<Range>();
     run(read_range(path_of(wanted.id), wanted, range),
         [range, done = std::move(done)](const Expected<void, IoError>& read) mutable {
@@ -237,6 +314,7 @@ void SnapshotStore::remove_below(Offset end) {
     std::erase_if(all_, [&](const SnapshotId& id) {
         const bool is_old = id.end < end && id != bootstrap_snapshot;
         if (is_old) operations.emplace_back(storage::RemovePath{path_of(id), IfMissing::go_on});
+        if (is_old) sums_.erase(id);
         return is_old;
     });
     if (operations.empty()) return;

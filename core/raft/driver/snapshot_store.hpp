@@ -6,13 +6,17 @@
 // docs/explanation/raft.md.
 
 #include "core/protocol/errors.hpp"
+#include "core/raft/quorum_memory.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 #include "core/storage/job.hpp"
 
 #include <deque>
+#include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,10 +47,28 @@ public:
     // Called after the last piece. Checks the whole file, and gives it its final name.
     void accept(SnapshotId id, runtime::IoDone<Snapshot> done);
 
+    // Fails with IoCode::damaged if the file is missing, invalid, or not the one that was written.
+    // This is reported, and the snapshot is damaged() until it is replaced or set aside.
     void load(SnapshotId id, runtime::IoDone<Snapshot> done);
 
+    // Declares what an earlier process has written. Unless a newer snapshot has replaced it, it
+    // counts as one of all(), even if its file is missing.
+    void expect(const SnapshotSum& written);
+
+    // Nothing if the newest snapshot is damaged, or was neither written nor loaded.
+    std::optional<SnapshotSum> newest() const;
+
+    const std::set<SnapshotId>& damaged() const { return damaged_; }
+
+    // `notify` is called when damaged() grows.
+    void on_damage(UniqueFunction<void()> notify) { notify_ = std::move(notify); }
+
+    // Renames the damaged files, which then no longer count as snapshots.
+    void set_damaged_aside(runtime::IoDone<void> done);
+
     // Bytes [position, position + bytes_max) of the file, fewer at its end. Errors:
-    // snapshot_not_found, position_out_of_range.
+    // snapshot_not_found, position_out_of_range. The whole file is checked before its first bytes
+    // are served, and a damaged one counts as not found.
     struct Wanted {
         SnapshotId id;
         std::int64_t position = 0;
@@ -76,10 +98,17 @@ private:
         runtime::IoDone<void> done;
     };
 
+    struct Content {
+        Snapshot snapshot;
+        storage::FileSum sum;
+    };
+
     void run(storage::Job job, runtime::IoDone<void> done);
     void run_next();
-    void read(std::string path, LeaderEpoch epoch, runtime::IoDone<Snapshot> done);
-    void rename_to_final(SnapshotId id, runtime::IoDone<void> done);
+    void read(std::string path, LeaderEpoch epoch, runtime::IoDone<Content> done);
+    void rename_to_final(SnapshotSum file, runtime::IoDone<void> done);
+    void serve_unchecked(const Wanted& wanted, UniqueFunction<void(Range)> done);
+    IoError note_damage(SnapshotId id, const std::string& reason);
     void add(SnapshotId id);
 
     const runtime::Runtime& runtime_;
@@ -88,6 +117,9 @@ private:
     storage::JobRunner runner_;
     std::deque<Queued> queue_;  // the first is running
     std::vector<SnapshotId> all_;
+    std::map<SnapshotId, storage::FileSum> sums_;
+    std::set<SnapshotId> damaged_;
+    UniqueFunction<void()> notify_;
     SnapshotId receiving_;
     std::int64_t received_bytes_ = 0;
     runtime::Gate gate_;

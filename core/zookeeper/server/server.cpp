@@ -175,6 +175,7 @@ private:
         listener.on_leadership = [this](LeaderEpoch) { lead(); };
         listener.on_leadership_lost = [this](LeaderEpoch) { enter(Role::follower); };
         listener.on_failure = [this](IoError error) { fail(std::move(error)); };
+        listener.on_snapshot_wanted = [this] { snapshot_if_due(); };
         was_clean_ = opened.clean_shutdown.has_value();
         log_->start(std::move(listener), gate_.wrap([this](Expected<void, IoError> started) {
             if (is_stopping_) return;
@@ -353,6 +354,11 @@ private:
             resubmit();
         follow_if_current();
         answer_reconfigs();
+        snapshot_if_due();
+    }
+
+    void snapshot_if_due() {
+        if (has_failed_) return;
         const std::int64_t tree_bytes = member_.tree().state().znodes.bytes();
         snapshots_->take_if_due(
             {.bytes = std::max(config_.snapshot_after_bytes, tree_bytes),

@@ -39,6 +39,8 @@ raft::QuorumOptions quorum_options(const Config& config, const storage::OpenedDi
     options.shutdown =
         opened.clean_shutdown ? storage::Shutdown::clean : storage::Shutdown::unclean;
     options.is_new = opened.partitions.empty();
+    options.is_foreign = opened.is_foreign;
+    options.scrub_bytes_per_second = settings::scrub_bytes_per_second.default_value;
     std::vector<raft::Voter> voters;
     if (config.servers.empty()) voters.push_back({self, directory_id_of(self), {}, kraft_levels});
     for (const auto& [id, server] : config.servers) {

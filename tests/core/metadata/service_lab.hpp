@@ -123,6 +123,7 @@ public:
         options.quorum.shutdown =
             opened.clean_shutdown ? storage::Shutdown::clean : storage::Shutdown::unclean;
         options.quorum.is_new = opened.partitions.empty();
+        options.quorum.is_foreign = opened.is_foreign;
         return options;
     }
 

@@ -34,6 +34,13 @@ std::vector<std::string> values_of(const Bytes& bytes) {
     return values;
 }
 
+ReplicatedLog::NewSnapshot snapshot_of(const ListenerLog& received) {
+    ReplicatedLog::NewSnapshot snapshot{.id = {received.upto, received.epoch}};
+    for (const std::string& value : received.values)
+        snapshot.values.push_back(Bytes::copy_of(as_bytes(value)));
+    return snapshot;
+}
+
 protocol::ApiVersionsResponse api_versions() {
     protocol::ApiVersionsResponse response;
     for (const protocol::Api& api : protocol::apis())
@@ -111,18 +118,28 @@ private:
     void begin(const storage::OpenedDirectory& opened) {
         QuorumOptions options = lab_.options_of(id_);
         options.is_new = opened.partitions.empty();
+        options.is_foreign = opened.is_foreign;
         log_ = std::make_unique<ReplicatedLog>(runtime_, directory_, std::move(options));
         server_ = std::make_unique<rpc::Server>(runtime_, rpc::ServerLimits{}, *this);
         const auto bound = server_->listen({"CONTROLLER", {.host = name_of(id_), .port = port}});
         ASSERT_TRUE(bound) << bound.error().text();
         ListenerLog& received = lab_.received_[id_];
-        log_->start(listener(received), [&received](const Expected<void, IoError>& started) {
-            ASSERT_TRUE(started) << started.error().text();
-            received.is_open = true;
+        log_->start(listener(received), [this, &received](const Expected<void, IoError>& started) {
+            received.is_open = started.has_value();
+            if (started) return;
+            EXPECT_EQ(lab_.options_.voters, 1) << started.error().text();
+            received.failure = started.error();
         });
     }
 
-    static LogListener listener(ListenerLog& received) {
+    void take_wanted_snapshot(const ListenerLog& received) {
+        if (!log_->wants_snapshot_at(received.upto)) return;
+        log_->take_snapshot(snapshot_of(received), [](const Expected<void, IoError>& taken) {
+            EXPECT_TRUE(taken) << taken.error().text();
+        });
+    }
+
+    LogListener listener(ListenerLog& received) {
         return {.on_snapshot =
                     [&received](LoadedSnapshot snapshot) {
                         received.snapshots.push_back(snapshot.id.end);
@@ -148,7 +165,8 @@ private:
                     },
                 .on_leadership_lost =
                     [&received](LeaderEpoch epoch) { received.lost.push_back(epoch); },
-                .on_failure = [&received](IoError error) { received.failure = std::move(error); }};
+                .on_failure = [&received](IoError error) { received.failure = std::move(error); },
+                .on_snapshot_wanted = [this, &received] { take_wanted_snapshot(received); }};
     }
 
     QuorumLab& lab_;
@@ -193,6 +211,9 @@ QuorumOptions QuorumLab::options_of(NodeId node) const {
     options.machine.timing.fast_election_delay_max = options_.fast_election_delay_max;
     options.machine.joins_by_itself = options_.spares_join && node.value() > options_.voters;
     options.cluster_id = node == options_.other_cluster_node ? "another" : "cluster";
+    options.machine.rules = options_.rules;
+    options.scrub_interval = options_.scrub_interval;
+    if (options_.scrub_interval > Duration()) options.scrub_bytes_per_second = 1 << 20;
     options.snapshot_bytes_max = 200;  // so that a snapshot needs several requests
     for (const Voter& voter : voters)
         options.bootstrap_servers.push_back({.host = voter.endpoints[0].host, .port = port});
@@ -277,10 +298,7 @@ void QuorumLab::write(const std::string& value) {
 }
 
 void QuorumLab::snapshot(NodeId node) {
-    const ListenerLog& received = received_.at(node);
-    ReplicatedLog::NewSnapshot snapshot{.id = {received.upto, received.epoch}};
-    for (const std::string& value : received.values)
-        snapshot.values.push_back(Bytes::copy_of(as_bytes(value)));
+    ReplicatedLog::NewSnapshot snapshot = snapshot_of(received_.at(node));
     auto done = std::make_shared<bool>(false);
     log(node).take_snapshot(std::move(snapshot), [done](const Expected<void, IoError>& taken) {
         EXPECT_TRUE(taken) << taken.error().text();

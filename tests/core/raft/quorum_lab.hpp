@@ -38,6 +38,8 @@ struct LabOptions {
     bool spares_join = false;             // automatically
     NodeId other_cluster_node = no_node;  // formatted for another cluster
     bool is_static = false;               // static voters, kraft.version 0
+    Duration scrub_interval;              // 0: never
+    Rules rules = {};
 };
 
 class QuorumNode;

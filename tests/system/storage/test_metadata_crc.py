@@ -14,7 +14,7 @@ def check_that_damage_stops_every_start(node, segments):
     for _ in range(2):  # A supervisor starts it again.
         node.launch()
 
-        node.logged(r"the batch at offset \d+ is damaged: its CRC is wrong")
+        node.logged(r"the metadata log is damaged: .* only voter")
         assert node.process.wait(60) != 0
         assert segment.read_bytes() == damaged
 

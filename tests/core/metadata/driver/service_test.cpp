@@ -204,6 +204,20 @@ TEST(ServiceTest, NamesACorruptBootstrapFile) {
     EXPECT_THAT(lab.failure()->text(), testing::HasSubstr("data/bootstrap.checkpoint"));
 }
 
+TEST(ServiceTest, RestoresADamagedBootstrapFileFromItsCopy) {
+    ServiceLab lab;
+    const std::vector<Record> records{protocol::FeatureLevelRecord{"metadata.version", 27}};
+    const Bytes written = encode_bootstrap(records, 5);
+    lab.put_file("bootstrap.checkpoint", written.view());
+    ASSERT_TRUE(lab.start());
+    lab.crash(sim::CrashModel{});
+
+    lab.put_file("bootstrap.checkpoint", as_bytes("no snapshot"));
+    ASSERT_TRUE(lab.start());
+
+    EXPECT_EQ(lab.lab().image().contents("data/bootstrap.checkpoint"), written);
+}
+
 TEST(ServiceTest, EveryStartBeginsANewEpoch) {
     ServiceLab lab;
     ASSERT_TRUE(lab.start());

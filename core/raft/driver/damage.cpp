@@ -1,0 +1,160 @@
+// What the driver does about damaged files. docs/explanation/raft.md, "Damage".
+//
+// At the start there is no machine until the log is complete. The node fetches the damaged batches
+// from any peer. If none has them, it waits until an undamaged peer has a log that is as up to date
+// as its own was, gives up the rest, and catches up as a follower with a Loss. Giving up earlier
+// could destroy the only copy of later records.
+//
+// While the node runs, it also asks its peers first. What it has applied, it can instead replace by
+// a snapshot from memory, even as the only voter.
+
+#include "core/raft/driver/driver.hpp"
+#include "core/storage/integrity/report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::raft {
+
+namespace {
+
+constexpr Duration repair_backoff = Duration::milliseconds(500);
+constexpr int hopeless_count_max = 10;
+constexpr std::size_t repair_read_count_max = 8;
+constexpr std::size_t repair_bytes_max = 1 << 20;
+
+}  // namespace
+
+void ReplicatedLog::Driver::tend_damage() {
+    if (is_repairing_ || has_failed_ || is_stopping_ || (!raft_ && !log_.stall())) return;
+    if (!raft_) {
+        // Other nodes can reach this one only after its start.
+        if (!log_.is_alone()) complete_start();
+        is_repairing_ = true;
+        return repairer_.run(repair_peers(),
+                             [this](const RepairFindings& found) { end_repair_at_start(found); });
+    }
+    update_readability();
+    if (log_.damage()) {
+        is_repairing_ = true;
+        return repairer_.run(repair_peers(),
+                             [this](const RepairFindings& found) { end_repair(found); });
+    }
+    hopeless_count_ = 0;
+    if (std::exchange(is_outgrowing_, false)) {
+        storage::report_repair(runtime_.trace,
+                               log_.path(),
+                               "a snapshot has replaced the damaged segment");
+    }
+    if (log_.snapshots().damaged().empty()) return;
+    is_repairing_ = true;
+    const Offset end = log_.snapshots().damaged().rbegin()->end;
+    log_.forget_damaged_snapshot(gate_.wrap([this, end](const Expected<void, IoError>& saved) {
+        if (!saved) return fail(saved.error());
+        want_snapshot(end);
+        tend_damage_later();
+    }));
+}
+
+void ReplicatedLog::Driver::tend_damage_later() {
+    is_repairing_ = true;
+    repair_timer_ = runtime_.executor.at(runtime_.clock.now() + repair_backoff, [this] {
+        is_repairing_ = false;
+        tend_damage();
+    });
+}
+
+// Records that the node has applied are not lost, because its memory can replace them. The only
+// voter stays leader in any case, since nobody could succeed it.
+void ReplicatedLog::Driver::update_readability() {
+    const auto& damage = log_.damage();
+    const bool lacks_records = damage && damage->extent != storage::DamageExtent::index &&
+                               (log_.is_incomplete() || applier_.is_blocked());
+    const bool is_unreadable = lacks_records && !log_.is_alone();
+    if (is_unreadable != state().is_unreadable) step({Readability{!is_unreadable}});
+}
+
+// A broker that starts asks nobody: its copy backs no commit, so it can give up records at once.
+std::vector<runtime::Endpoint> ReplicatedLog::Driver::repair_peers() const {
+    if (log_.is_alone() || (!raft_ && !options_.machine.can_vote)) return {};
+    std::vector<runtime::Endpoint> peers;
+    std::vector<runtime::Endpoint> own;
+    for (const Voter& voter : (raft_ ? state().voters() : log_.known_voters().voters).all()) {
+        const Endpoint* const at = choose_endpoint(voter.endpoints, context_.listener);
+        if (at == nullptr) continue;
+        (voter.voter_id == options_.machine.self.id ? own : peers).push_back({at->host, at->port});
+    }
+    for (const runtime::Endpoint& at : options_.bootstrap_servers) {
+        if (std::ranges::count(peers, at) + std::ranges::count(own, at) == 0) peers.push_back(at);
+    }
+    return peers;
+}
+
+void ReplicatedLog::Driver::end_repair_at_start(const RepairFindings& findings) {
+    is_repairing_ = false;
+    if (is_stopping_) return;
+    if (findings.is_repaired) return log_.resume_open();
+    // The planted mistake does not wait for a peer that has the records.
+    const bool need_not_wait = !options_.machine.can_vote || log_.is_alone() ||
+                               options_.machine.rules.loss == LossRule::forgets;
+    if (need_not_wait || findings.can_replace(*log_.stall())) return log_.give_up();
+    tend_damage_later();
+}
+
+void ReplicatedLog::Driver::end_repair(const RepairFindings& findings) {
+    is_repairing_ = false;
+    if (is_stopping_) return;
+    if (findings.is_repaired) is_outgrowing_ = false;
+    update_readability();
+    tend_damage_later();
+    if (!log_.damage()) return;
+    if (!log_.is_incomplete() && !applier_.is_blocked()) {
+        is_outgrowing_ = true;
+        if (const auto end = log_.outgrow_damage()) want_snapshot(*end);
+        return;
+    }
+    // The peers have replaced these records by a snapshot. The machine cannot take back what it
+    // believes to be in the log, but after a restart it begins with a Loss.
+    const Loss all{{state().last_epoch(), state().log_end}};
+    const bool is_hopeless = log_.is_alone() || findings.can_replace(all);
+    hopeless_count_ = is_hopeless ? hopeless_count_ + 1 : 0;
+    if (hopeless_count_ < hopeless_count_max) return;
+    fail({.code = IoCode::damaged,
+          .subject = log_.path(),
+          .detail =
+              fmt::format("the records from offset {} on are damaged, and no other node has "
+                          "sent them; {}",
+                          log_.damage()->offset,
+                          log_.is_alone() ? "restore the data directory from a backup"
+                                          : "restart this node, which then fetches a snapshot")});
+}
+
+void ReplicatedLog::Driver::want_snapshot(Offset end) {
+    wanted_snapshot_end_ = std::min(wanted_snapshot_end_, end);
+    applier_.ask_for_snapshot();
+}
+
+void ReplicatedLog::Driver::serve_repair(Offset from, Answer<protocol::FetchResponse> done) {
+    FetchResponse head;
+    const State& now = state();
+    if (is_alive() && !now.loss && !now.is_unreadable) {
+        head.diverging = log::EpochEnd{now.last_epoch(), now.log_end};
+        if (now.role == Role::leader) head.view = {now.epoch, now.leader, {}};
+    }
+    auto respond = [this, head, done = std::move(done)](Payload batches) mutable {
+        done(to_fetch_response(head, {context_, std::move(batches)}));
+    };
+    if (repair_read_count_ >= repair_read_count_max || !log_.has_record(from))
+        return post_in_order([respond = std::move(respond)]() mutable { respond({}); });
+    ++repair_read_count_;
+    auto read = [this, respond = std::move(respond)](
+                    Expected<storage::ReadResult, IoError> result) mutable {
+        --repair_read_count_;
+        respond(result ? std::move(result->batches) : Payload());
+    };
+    log_.read_for_repair(from, repair_bytes_max, gate_.wrap(std::move(read)));
+}
+
+}  // namespace glasslog::raft
