@@ -116,6 +116,7 @@ nav:
       - explanation/groups.md
       - explanation/share-groups.md
       - explanation/transactions.md
+      - explanation/damage.md
       - explanation/tiered-storage.md
       - explanation/zookeeper.md
       - explanation/simulation.md

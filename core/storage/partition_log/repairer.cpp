@@ -67,10 +67,17 @@ RepairPlan PartitionLog::Repairer::plan() const {
                     .is_compacted = segment.is_compacted,
                     .epochs = seal.epochs};
     plan.epochs.truncate_from_start(log_.log_start_);
-    if (const auto claim = seal.segments.find(segment.base); claim != seal.segments.end()) {
-        plan.end = claim->second.end;
-        plan.size_bytes = claim->second.log_bytes;
-        plan.is_compacted = claim->second.is_compacted;
+    const auto sealed = seal.segments.find(segment.base);
+    const SegmentClaim* claim = sealed == seal.segments.end() ? nullptr : &sealed->second;
+    // The log has not been written since its close.
+    const bool is_closed = log_.is_incomplete() && log_.opened_as_.shutdown == Shutdown::clean &&
+                           seal.closed && seal.closed->base == segment.base &&
+                           seal.closed->end == damage_.end;
+    if (is_closed) claim = &*seal.closed;
+    if (claim != nullptr) {
+        plan.end = claim->end;
+        plan.size_bytes = claim->log_bytes;
+        plan.is_compacted = claim->is_compacted;
     } else if (log_.is_incomplete()) {
         plan.is_compacted = seal.has_gaps;
         if (plan.end == no_offset) plan.rest = RepairPlan::Rest::repaired;

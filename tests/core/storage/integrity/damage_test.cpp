@@ -1,0 +1,361 @@
+#include "core/storage/integrity/seal.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
+#include "tests/core/storage/filled_log.hpp"
+#include "tests/core/storage/storage_lab.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace glasslog::storage::test {
+namespace {
+
+using testing::Contains;
+using testing::EndsWith;
+using testing::Not;
+
+using Content = std::vector<std::uint8_t>;
+
+// Three segments with two epochs, an aborted transaction and an index entry for most batches.
+std::vector<BatchSpec> mixed_batches(int gap = 0) {
+    std::vector<BatchSpec> all;
+    for (int i = 0; i < 9; ++i) {
+        all.push_back(
+            {.base = (2 + gap) * i, .count = 2, .time = t0 + 10 * i, .epoch = i < 5 ? 1 : 4});
+    }
+    all[1].producer = all[2].producer = 7;
+    all[1].is_transactional = all[2].is_abort = true;
+    for (std::size_t i = 3; i < all.size(); ++i)
+        --all[i].base;  // the marker has one record
+    return all;
+}
+
+LogConfig indexed_segments() {
+    LogConfig config = small_segments();
+    config.indexes.interval_bytes = 120;
+    return config;
+}
+
+// One replica of the log of mixed_batches(), which is synced.
+class Copy : public StorageLab {
+public:
+    explicit Copy(int gap = 0) : StorageLab(indexed_segments()), specs(mixed_batches(gap)) {
+        must_open({.shutdown = Shutdown::clean});
+        for (const BatchSpec& spec : specs) {
+            EXPECT_TRUE(append(spec));
+            text += as_text(make_batch(spec).view());
+        }
+        EXPECT_TRUE(sync());
+        lab().run_until([&] { return false; });
+        end = log().log_end();
+        epochs = log().epochs();
+    }
+
+    // Returns how the next start opens the log.
+    OpenLog stop(Shutdown how) {
+        const Offset point = how == Shutdown::clean ? end : log().recovery_point();
+        if (how == Shutdown::clean) {
+            EXPECT_TRUE(close());
+        }
+        crash(std::nullopt);
+        return {.shutdown = how, .recovery_point = point, .is_foreign = false};
+    }
+
+    Content content_of(const std::string& name) {
+        const Bytes bytes = lab().image().contents(std::string(log_folder) + "/" + name).value();
+        return {bytes.view().begin(), bytes.view().end()};
+    }
+
+    void change(const std::string& name, const std::function<void(Content&)>& edit) {
+        Content content = content_of(name);
+        edit(content);
+        put_file(std::string(log_folder) + "/" + name, content);
+    }
+
+    void lose(const std::string& name) {
+        ASSERT_TRUE(lab().image().remove(std::string(log_folder) + "/" + name).has_value());
+    }
+
+    // Flips a bit in the value of the batch with this number.
+    void rot_batch(std::size_t number) {
+        const Bytes batch = make_batch(specs[number]);
+        for (const std::string& name : files()) {
+            if (!name.ends_with(".log")) continue;
+            change(name, [&](Content& content) {
+                const auto found = std::ranges::search(content, batch.view());
+                if (!found.empty()) *(found.end() - 3) ^= 1;
+            });
+        }
+    }
+
+    void scrub_all() {
+        for (Offset from(0); from != no_offset;)
+            from = await<Scrubbed>([&](auto done) { log().scrub(from, 200, std::move(done)); })
+                       ->value()
+                       .next;
+    }
+
+    // Returns true if the damage that was selected is gone.
+    bool repair_from(StorageLab& other) {
+        const auto source = [&](Offset from, std::uint32_t attempt, runtime::IoDone<Bytes> done) {
+            const auto read = other.await<ReadResult>([&](auto then) {
+                other.log().read({from, Offset(1000), 1 << 20, true}, std::move(then));
+            });
+            Expected<Bytes, IoError> result = Unexpected{IoError{IoCode::damaged}};
+            if (attempt == 0 && *read) result = (*read)->batches.flatten();
+            lab().runtime().executor.post(
+                [result, done = std::move(done)]() mutable { done(result); });
+        };
+        return await<void>([&](auto done) { log().repair(source, std::move(done)); })->has_value();
+    }
+
+    const runtime::DamageCounters& counters() { return lab().runtime().trace.damage_counters(); }
+
+    std::vector<BatchSpec> specs;
+    std::string text;
+    Offset end;
+    log::EpochCache epochs;
+};
+
+// The rule: no wrong data, a report, and a complete log after the repair.
+void expect_rule(Copy& copy, Copy& healthy, const OpenLog& how, bool must_report) {
+    copy.must_open(how);
+    if (!copy.log().is_incomplete()) {
+        ASSERT_EQ(copy.log().log_end(), copy.end);
+        std::string read = copy.read_all(Offset(0), 1);
+        if (read.ends_with("error")) read.resize(read.size() - 5);
+        ASSERT_TRUE(copy.text.starts_with(read));
+    }
+    for (int round = 0; round < 3; ++round) {
+        copy.scrub_all();
+        if (copy.log().damage()) {
+            ASSERT_TRUE(copy.repair_from(healthy)) << copy.log().damage()->reason;
+        }
+    }
+
+    ASSERT_FALSE(copy.log().damage());
+    ASSERT_EQ(copy.read_all(Offset(0)), copy.text);
+    ASSERT_EQ(copy.log().epochs(), copy.epochs);
+    ASSERT_EQ(copy.log().find_aborted({Offset(0), copy.end}).found.size(), 1U);
+    const runtime::DamageCounters& counted = copy.counters();
+    ASSERT_TRUE(!must_report ||
+                counted.found_count + counted.torn_count + counted.unsealed_count > 0);
+}
+
+// Recovery rebuilds these without reading them.
+bool is_rebuilt_anyway(const std::string& name, Shutdown how, Offset active_base) {
+    const auto file = parse_segment_file_name(name);
+    if (how == Shutdown::clean || !file) return false;
+    return file->base == active_base && file->kind != SegmentFile::log;
+}
+
+struct Setting {
+    Shutdown how;
+    int gap;
+};
+
+class EveryFile : public testing::TestWithParam<Setting> {
+protected:
+    using Harm = std::function<bool(Copy&, const std::string& name, std::size_t number)>;
+
+    // Calls `harm` for each file with the numbers from 0 on, until it returns false.
+    void sweep(const Harm& harm, bool may_pass_for_crash) {
+        const auto [how, gap] = GetParam();
+        Copy healthy(gap);
+        Copy sample(gap);
+        const Offset active_base = sample.log().segments().back().base;
+        sample.stop(how);
+        for (const std::string& name : sample.files()) {
+            for (std::size_t number = 0;; ++number) {
+                Copy copy(gap);
+                const OpenLog open = copy.stop(how);
+                if (!harm(copy, name, number)) break;
+                SCOPED_TRACE(fmt::format("{}, case {}", name, number));
+                const bool is_silent =
+                    is_rebuilt_anyway(name, how, active_base) ||
+                    (may_pass_for_crash && how == Shutdown::unclean && name == seal_file_name);
+                ASSERT_NO_FATAL_FAILURE(expect_rule(copy, healthy, open, !is_silent));
+            }
+        }
+    }
+};
+
+TEST_P(EveryFile, SurvivesAFlippedBit) {
+    sweep(
+        [](Copy& copy, const std::string& name, std::size_t number) {
+            // In a segment, every byte before the CRC of each batch is tried, and some others.
+            std::vector<std::size_t> positions;
+            const Content content = copy.content_of(name);
+            for (std::size_t at = 0; name.ends_with(".log") && at < content.size();) {
+                for (const std::size_t field :
+                     {0U, 4U, 7U, 8U, 11U, 12U, 15U, 16U, 18U, 26U, 40U, 65U})
+                    positions.push_back(at + field);
+                at += protocol::BatchView::read(ByteView(content).subspan(at))->size();
+            }
+            for (std::size_t at = 3; !name.ends_with(".log") && at < content.size();
+                 at += content.size() / 4 + 1)
+                positions.push_back(at);
+            if (number >= positions.size()) return false;
+            copy.change(name, [&](Content& bytes) {
+                bytes[positions[number]] ^= static_cast<std::uint8_t>(1U << (number % 5));
+            });
+            return true;
+        },
+        false);
+}
+
+TEST_P(EveryFile, SurvivesBeingMissingShortenedOrZeroed) {
+    sweep(
+        [](Copy& copy, const std::string& name, std::size_t number) {
+            const Content content = copy.content_of(name);
+            if (number > 4 || content.empty()) return false;
+            const auto first = protocol::BatchView::read(content);
+            const std::size_t boundary =
+                first && first->size() < content.size() ? first->size() : 0;
+            const std::array<std::size_t, 3> sizes{0, content.size() - 1, boundary};
+            if (number < 3) copy.change(name, [&](Content& bytes) { bytes.resize(sizes[number]); });
+            if (number == 3) copy.change(name, [](Content& bytes) { std::ranges::fill(bytes, 0); });
+            if (number == 4) copy.lose(name);
+            return true;
+        },
+        true);
+}
+
+INSTANTIATE_TEST_SUITE_P(LogDamage,
+                         EveryFile,
+                         testing::Values(Setting{Shutdown::clean, 0},
+                                         Setting{Shutdown::unclean, 0},
+                                         Setting{Shutdown::clean, 4}));
+
+TEST(LogDamage, IsNotReportedForAnIntactLog) {
+    for (const Shutdown how : {Shutdown::clean, Shutdown::unclean}) {
+        Copy copy(4);
+        copy.must_open(copy.stop(how));
+        copy.scrub_all();
+
+        EXPECT_EQ(copy.read_all(Offset(0)), copy.text);
+        EXPECT_EQ(copy.counters().found_count + copy.counters().unsealed_count, 0);
+    }
+}
+
+TEST(LogDamage, BelowTheSyncedEndLeavesAllFilesAsTheyAre) {
+    Copy copy;
+    const OpenLog how = copy.stop(Shutdown::unclean);
+    copy.rot_batch(7);
+    const std::string last = segment_file_name(Offset(copy.specs[6].base), SegmentFile::log);
+    const Content before = copy.content_of(last);
+
+    copy.must_open(how);
+
+    ASSERT_TRUE(copy.log().is_incomplete());
+    EXPECT_EQ(copy.log().damage()->offset, Offset(copy.specs[7].base));
+    EXPECT_EQ(copy.log().damage()->end, copy.end);
+    EXPECT_FALSE(copy.append({.base = copy.specs[7].base, .epoch = 4}));
+    copy.must_open(copy.stop(Shutdown::clean));
+    EXPECT_TRUE(copy.log().is_incomplete());
+    EXPECT_EQ(copy.content_of(last), before);
+}
+
+TEST(LogDamage, AboveTheSyncedEndIsATornTailThatIsSetAside) {
+    Copy copy;
+    copy.config().segment_bytes = 1 << 20;
+    copy.log().set_config(copy.config());
+    copy.specs.push_back({.base = copy.end.value(), .epoch = 4});
+    ASSERT_TRUE(copy.append(copy.specs.back()));
+    const OpenLog how = copy.stop(Shutdown::unclean);
+    copy.rot_batch(9);
+
+    copy.must_open(how);
+
+    EXPECT_FALSE(copy.log().damage());
+    EXPECT_EQ(copy.log().log_end(), copy.end);
+    EXPECT_EQ(copy.counters().found_count, 0);
+    EXPECT_EQ(copy.counters().set_aside_bytes, make_batch(copy.specs.back()).size());
+    EXPECT_THAT(copy.files(), Contains(EndsWith(".aside")));
+}
+
+TEST(LogDamage, InDifferentPlacesIsRepairedByTheReplicasInTurn) {
+    Copy a;
+    Copy b;
+    const OpenLog how = a.stop(Shutdown::unclean);
+    b.stop(Shutdown::unclean);
+    a.rot_batch(6);
+    a.rot_batch(8);
+    b.rot_batch(7);
+    a.must_open(how);
+    b.must_open(how);
+
+    a.repair_from(b);
+    EXPECT_EQ(a.log().log_end(), Offset(a.specs[8].base));
+    EXPECT_TRUE(b.repair_from(a));
+    EXPECT_TRUE(a.repair_from(b));
+
+    EXPECT_EQ(a.read_all(Offset(0)), a.text);
+    EXPECT_EQ(b.read_all(Offset(0)), a.text);
+}
+
+TEST(LogDamage, IsNotRepairedWithRecordsOfAnotherEpoch) {
+    Copy copy;
+    StorageLab other;
+    other.must_open();
+    for (BatchSpec spec : copy.specs) {
+        spec.epoch = 0;
+        ASSERT_TRUE(other.append(spec));
+    }
+    copy.rot_batch(3);
+    copy.scrub_all();
+
+    EXPECT_FALSE(copy.repair_from(other));
+
+    EXPECT_EQ(copy.log().damage()->offset, Offset(copy.specs[3].base));
+}
+
+TEST(LogDamage, ThatIsAbandonedIsSetAsideWithAllThatFollows) {
+    Copy copy;
+    copy.rot_batch(4);
+    copy.scrub_all();
+
+    ASSERT_TRUE(copy.await<void>([&](auto done) { copy.log().abandon_damage(std::move(done)); })
+                    ->has_value());
+
+    const Offset cut(copy.specs[4].base);
+    EXPECT_FALSE(copy.log().damage());
+    EXPECT_EQ(copy.log().log_end(), cut);
+    EXPECT_EQ(
+        copy.read_all(Offset(0)).size() + static_cast<std::size_t>(copy.counters().set_aside_bytes),
+        copy.text.size());
+    copy.must_open(copy.stop(Shutdown::unclean));
+    EXPECT_FALSE(copy.log().damage());
+}
+
+TEST(LogDamage, BeforeTheEndOfATruncationDoesNotShortenTheLogSilently) {
+    Copy copy;
+    copy.rot_batch(6);
+
+    copy.await<void>(
+        [&](auto done) { copy.log().truncate_to(Offset(copy.specs[8].base), std::move(done)); });
+
+    EXPECT_TRUE(copy.log().is_incomplete());
+    EXPECT_THAT(copy.files(), Not(Contains(EndsWith(".aside"))));
+}
+
+TEST(Truncation, SetsAsideOnlyWhatWasCommitted) {
+    Copy copy;
+    const auto truncate = [&](std::size_t number) {
+        const Offset end(copy.specs[number].base);
+        copy.await<void>([&](auto done) { copy.log().truncate_to(end, std::move(done)); });
+    };
+    copy.log().set_committed_end(Offset(copy.specs[8].base));
+
+    truncate(8);
+    EXPECT_EQ(copy.counters().set_aside_bytes, 0);
+    truncate(4);
+
+    EXPECT_EQ(copy.counters().set_aside_bytes, 4 * make_batch(copy.specs[4]).size());
+}
+
+}  // namespace
+}  // namespace glasslog::storage::test
