@@ -48,6 +48,7 @@ void diagnose_advertised(const broker::Config& config, Diagnoses& out);
 void diagnose_limits(const broker::Config& config, const LimitFacts& facts, Diagnoses& out);
 void diagnose_disk(const os::DiskFacts& facts, Diagnoses& out);
 void diagnose_clock(const ClockFacts& facts, Diagnoses& out);
+void diagnose_durability(const broker::Config& config, Diagnoses& out);
 void diagnose_unused_settings(const broker::Config& config, Diagnoses& out);
 
 }  // namespace glasslog::cli

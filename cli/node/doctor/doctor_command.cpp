@@ -99,6 +99,7 @@ Diagnoses examine_node(const broker::Config& config) {
     examine_disk(config, all);
     for (const std::string& directory : broker::log_directories(config))
         examine_files(directory, all);
+    diagnose_durability(config, all);
     examine_clock(config, all);
     broker::Config secured = config;
     if (const auto security = read_node_security(secured, "security"); !security)

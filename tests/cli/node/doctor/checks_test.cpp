@@ -27,6 +27,16 @@ protected:
     Diagnoses found_;
 };
 
+TEST_F(DoctorTest, SaysWhatAPowerLossCanTake) {
+    diagnose_durability(configured({{"glasslog.durable.acks", "true"}}), found_);
+    diagnose_durability(configured({{"log.flush.interval.messages", "1"}}), found_);
+    diagnose_durability(configured({}), found_);
+    expect_one(Severity::warning, "the last 30 seconds");
+
+    diagnose_durability(configured({{"log.flush.interval.messages", "100"}}), found_);
+    expect_one(Severity::warning, "up to 99 records");
+}
+
 TEST_F(DoctorTest, WarnsOfAPublicListenerThatAdvertisesLoopback) {
     diagnose_advertised(configured({{"listeners", "A://:1,B://127.0.0.1:2,C://:3"},
                                     {"advertised.listeners", "C://shop:3"}}),
