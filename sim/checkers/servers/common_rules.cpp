@@ -1,6 +1,7 @@
 // The rules that hold for the responses of all APIs. They walk a message by its table of fields, so
 // an API needs no code for them.
 
+#include "core/protocol/messages/cluster/log_report.hpp"
 #include "core/protocol/messages/groups/heartbeat.hpp"
 #include "sim/checkers/servers/api_table.hpp"
 #include "sim/specification/servers.hpp"
@@ -69,7 +70,8 @@ private:
             lists_partitions && !is_partition ? name_of(table, value) : around;
         ++depth_;
         for (const Field& field : table.fields) {
-            if (field.spec.exists_in(version_))
+            // Glasslog's own fields are reports, which get no answer for each partition.
+            if (field.spec.exists_in(version_) && field.spec.tag < protocol::first_own_tag)
                 visit(*field.type, protocol::at(value, field.at), topic, is_listed);
         }
         --depth_;
