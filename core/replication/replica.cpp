@@ -196,6 +196,8 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
 // log end, and assign offsets above records that are about to be removed. `check_invariants`
 // asserts it.
 void Replica::lead(Lead lead) {
+    if (const bool is_sole = lead.replicas.size() == 1; std::exchange(is_sole_, is_sole) != is_sole)
+        configure_log();
     due_role_ = role_ = std::move(lead);
     if (std::get<Lead>(role_).epoch == lost_epoch_) due_role_ = role_ = {};
     if (may_change_role()) take_due_role();
@@ -205,6 +207,7 @@ void Replica::lead(Lead lead) {
 // taken after the truncation, although another broker leads. `on(Lead)` asserts the order of
 // epochs.
 void Replica::follow(Follow follow) {
+    if (follow.replicas.size() > 1 && std::exchange(is_sole_, false)) configure_log();
     due_role_ = role_ = std::move(follow);
     if (may_change_role()) take_due_role();
 }
@@ -213,6 +216,15 @@ void Replica::follow(Follow follow) {
 // follow, because an append would overwrite what it may still repair.
 bool Replica::may_change_role() const {
     return partition_ && !state()->is_truncating && !cut_at_ && !is_incomplete_;
+}
+
+// Without another replica, nobody could tell damage to the last synced records from a torn write.
+// So the seal and the epochs are then durable with every acknowledgement.
+void Replica::configure_log() {
+    storage::LogConfig config = log_config(setup_.settings, setup_.options);
+    config.syncs_seal = is_sole_ && setup_.settings.flush_messages != INT64_MAX;
+    config.saves_epochs_at_once = config.syncs_seal;
+    log_.set_config(config);
 }
 
 void Replica::take_due_role() {
@@ -257,7 +269,7 @@ void Replica::resign() {
 
 void Replica::configure(const metadata::TopicSettings& settings) {
     if (std::exchange(setup_.settings, settings) != settings) {
-        log_.set_config(log_config(settings, setup_.options));
+        configure_log();
         if (partition_)
             run({Configure{partition_config(settings, setup_.options.replica_lag_max)}});
         report_local_start();

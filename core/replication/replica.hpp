@@ -287,6 +287,7 @@ private:
     void save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done);
     void save_clean_end(Offset before, UniqueFunction<void()> done);
     bool may_change_role() const;
+    void configure_log();
     void take_due_role();
     bool admit_epoch(LeaderEpoch epoch, NodeId leader);
     void delete_expired(WallTime now, Offset limit, UniqueFunction<void()> done);
@@ -327,6 +328,7 @@ private:
     bool has_failed_ = false;
     bool has_reported_read_ = false;
     bool is_closing_ = false;
+    bool is_sole_ = false;  // it leads a partition without other replicas
 
     std::deque<Input> inputs_;  // events that arrived during a step
     std::deque<Later> later_;   // steps that were made during another one

@@ -10,6 +10,7 @@
 #include "core/replication/maintenance/log_maintenance.hpp"
 #include "core/replication/maintenance/repairs.hpp"
 #include "core/replication/maintenance/scrubber.hpp"
+#include "core/replication/partition/describe_log.hpp"
 #include "core/replication/replica.hpp"
 #include "core/replication/replica_set.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
@@ -49,23 +50,28 @@ LogSize size_of(const Replica& replica) {
 
 // A log that follows nobody keeps its end. One without a role follows nobody in any epoch.
 void describe_for_election(const Replica& replica, LeaderEpoch epoch, protocol::LogReport& report) {
-    const State* const state = replica.state();
-    if (replica.has_failed() ||
-        (replica.damage_state().is_stuck && replica.log().is_incomplete())) {
+    if (replica.has_failed()) {
         report.leader_epoch = epoch;
         report.condition = protocol::LogCondition::unreadable;
         report.high_watermark = replica.known_high_watermark();
         return;
     }
-    if (state == nullptr || state->leader_epoch != epoch || state->is_truncating) return;
+    const State& state = *replica.state();
+    if (!replica.log().is_incomplete()) {
+        if (state.leader_epoch != epoch || state.is_truncating) return;
+        report.leader_epoch = epoch;
+        return describe_log(state, report);
+    }
+    // The controller waits for a silent replica, so this one has time for its repair or its cut.
+    const storage::Damage& damage = *replica.log().damage();
+    if (!replica.damage_state().is_stuck || damage.extent == storage::DamageExtent::perhaps_torn)
+        return;
+    describe_log(state, report);
     report.leader_epoch = epoch;
-    report.log_end = state->log_end;
-    report.high_watermark = state->high_watermark;
-    const auto epochs = state->epochs.entries();
-    const std::size_t count = std::min(epochs.size(), protocol::LogReport::epoch_count_max);
-    // An epoch without records counts, too: its leader had all committed records when it began.
-    for (const log::EpochStart& one : epochs.last(count))
-        report.epochs.push_back({one.epoch, one.start});
+    report.condition = protocol::LogCondition::incomplete;
+    report.log_end = std::max(report.log_end, damage.end);
+    report.high_watermark = replica.known_high_watermark();
+    if (damage.last_epoch != no_leader_epoch) report.epochs = {{damage.last_epoch, damage.end}};
 }
 
 }  // namespace

@@ -163,6 +163,8 @@ void ReplicaChecks::check_candidate(const TrackedPartition& partition,
     // The loss of the only replica is no mistake of an election.
     const auto reason = partition.why_incomplete(replica);
     if (lack && reason && partition.state.replicas.size() < 2) return;
+    // In ZooKeeper mode the last member stays in the ISR while the logs are compared.
+    if (lack && reason && partition.is_zookeeper_mode && partition.state.leader == no_node) return;
     note(property::leader_candidate_complete,
          partition,
          lack,

@@ -289,7 +289,7 @@ constexpr Mistake mistakes_of_controller[]{
     {.name = "last-leader-without-comparison",
      .about = "After unclean restarts the last leader is elected, although another log is longer.",
      .source = "KIP-966",
-     .planted_in = in_scenarios,
+     .planted_in = in_scenarios | in_partitions,
      .plant = [](PlantedRules& r) {
          r.controller.recovery = metadata::RecoveryRule::last_known_leader; }},
     {.name = "fenced-replica-joins-isr",

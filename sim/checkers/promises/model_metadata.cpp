@@ -1,6 +1,7 @@
 // Follows the topics, their settings and their elections; a part of PromiseModel.
 
 #include "core/config/settings/logs.hpp"
+#include "core/metadata/controller/unclean_recovery.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/node_sets.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
@@ -139,6 +140,14 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
     partition.compares_logs = state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
     partition.was_elected_uncleanly =
         history_.operations().may_have_elected_uncleanly(partition.name);
+    const Instant now = cluster_.world().now();
+    if (change.before.leader != no_node) partition.leaderless_since = now;
+    const auto is_unregistered = [&](NodeId node) { return image_->find_broker(node) == nullptr; };
+    if (state.leader != no_node && state.leader_epoch != change.before.leader_epoch) {
+        partition.may_have_stopped_waiting =
+            now - partition.leaderless_since >= metadata::repair_patience ||
+            (!partition.is_zookeeper_mode && std::ranges::any_of(state.replicas, is_unregistered));
+    }
     // One image can show an election together with the end of its winner, which stays eligible.
     const std::vector<NodeId>& chosen =
         state.isr.empty() ? state.eligible_leader_replicas : state.isr;

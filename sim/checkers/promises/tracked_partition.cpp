@@ -44,7 +44,8 @@ std::optional<LossReason> TrackedPartition::why_incomplete(const TrackedReplica&
     if (!compares_logs || !replica.leads() || !is_shown_by_start(reason))
         return is_alone || is_zookeeper_mode ? std::optional(reason) : std::nullopt;
     const bool is_outdone = std::ranges::any_of(replicas, [&](const auto& entry) {
-        return entry.second.log.is_open && has_more(entry.second, replica);
+        const bool is_awaited = entry.second.log.is_open || !may_have_stopped_waiting;
+        return is_awaited && has_more(entry.second, replica);
     });
     const bool may_skip_logs = loosest.allows_unclean_election || was_elected_uncleanly;
     return is_alone && (!is_outdone || may_skip_logs) ? std::optional(reason) : std::nullopt;

@@ -94,8 +94,10 @@ struct TrackedPartition {
     std::int64_t serial = 0;  // differs from that of every other partition of the run
     PartitionFate& fate;
     bool is_zookeeper_mode = false;
-    bool compares_logs = false;          // the controller has unclean recovery for it
-    bool was_elected_uncleanly = false;  // an operator may have asked for that
+    bool compares_logs = false;  // the controller has unclean recovery for it
+    Instant leaderless_since;
+    bool may_have_stopped_waiting = false;  // for a replica, before the last election
+    bool was_elected_uncleanly = false;     // an operator may have asked for that
 
     metadata::PartitionState state;  // in the latest metadata
     std::vector<NodeId> guardians;

@@ -22,6 +22,7 @@ void plan_world(Plan& plan) {
     world.min_isr = plan.dice.holds(1, 5) ? 1 : 2;
     world.flush = plan.dice.holds(1, 6) ? 1 : 0;
     world.batch_count = plan.dice.holds(1, 2) ? 1 : 4;
+    world.reports_logs = plan.dice.holds(2, 3);
 }
 
 void plan_swarm(Plan& plan) {

@@ -161,6 +161,10 @@ void World::check_metadata() {
         electable.insert(electable.end(),
                          state.eligible_leader_replicas.begin(),
                          state.eligible_leader_replicas.end());
+        // The winner of a comparison may have lost records, but no committed ones.
+        if (options_.reports_logs && state.leader != no_node && state.leader_recovery_state != 0)
+            brokers_.at(static_cast<std::size_t>(state.leader.value() - 1)).is_suspect.at(index) =
+                false;
         for (const Broker& broker : brokers()) {
             if (broker.is_suspect.at(index) && is_registered(broker))
                 note(property::unclean_exclusion, unclean_exclusion(broker.id, electable));
@@ -174,14 +178,15 @@ void World::check_metadata() {
 // ------------------------------------------------------------------------------------------ budget
 
 // Replication survives a loss of power of one broker, if no other has ended uncleanly since all
-// replicas were in sync (KIP-966).
+// replicas were in sync (KIP-966). If the logs are compared, the others may crash.
 bool World::may_crash(const Broker& broker) const {
-    return (lossy_ & ~(1U << broker.id.value())) == 0;
+    return options_.reports_logs || (lossy_ & ~(1U << broker.id.value())) == 0;
 }
 
 bool World::may_lose_power(const Broker& broker) const {
+    const auto excluding = options_.reports_logs ? lossy_ : crashed_;
     return std::min(options_.min_isr, options_.replicas) > 1 &&
-           (crashed_ & ~(1U << broker.id.value())) == 0;
+           (excluding & ~(1U << broker.id.value())) == 0;
 }
 
 void World::renew_budget() {

@@ -2,6 +2,7 @@
 
 #include "core/metadata/controller/invariants.hpp"
 #include "core/metadata/image/features.hpp"
+#include "core/replication/partition/fetch_proof.hpp"
 
 #include <fmt/format.h>
 
@@ -21,7 +22,9 @@ metadata::ControllerOptions controller_options(const WorldOptions& options) {
 }  // namespace
 
 ControllerHost::ControllerHost(const WorldOptions& options)
-    : controller_(controller_options(options), {}) {
+    : controller_(controller_options(options), {}), last_incarnation_{7, 0} {
+    if (options.reports_logs)
+        last_incarnation_ = replication::proving_incarnation(last_incarnation_);
     replay(controller_.bootstrap());
     ignore(controller_.begin(Instant()), "no time passes for the controller");
     for (int id = 1; id <= options.brokers; ++id) {
@@ -85,7 +88,8 @@ BrokerEpoch ControllerHost::enroll(NodeId broker, BrokerEpoch clean_epoch) {
     protocol::BrokerRegistrationRequest request;
     request.broker_id = broker;
     request.cluster_id = "cluster";
-    request.incarnation_id = {7, ++incarnations_};
+    ++last_incarnation_.low;
+    request.incarnation_id = last_incarnation_;
     request.listeners.push_back({"PLAINTEXT", "localhost", 9092, 0});
     for (const auto& [name, levels] : metadata::supported_features())
         request.features.push_back({std::string(name), levels.first, levels.last});

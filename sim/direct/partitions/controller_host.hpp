@@ -66,7 +66,7 @@ private:
 
     metadata::Controller controller_;
     Offset next_{0};
-    std::uint64_t incarnations_ = 0;
+    Uuid last_incarnation_;
     std::vector<MetadataVersion> versions_;
     std::optional<std::string> broken_;
 };

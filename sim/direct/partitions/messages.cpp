@@ -1,6 +1,7 @@
 // Messages between the brokers of a world of partitions, and between brokers and the controller.
 
 #include "core/metadata/image/node_sets.hpp"
+#include "core/replication/partition/describe_log.hpp"
 #include "core/replication/partition/next_request.hpp"
 #include "sim/direct/partitions/world.hpp"
 #include "sim/properties/replication.hpp"
@@ -321,11 +322,34 @@ bool World::altered(const Place& place) {
     return true;
 }
 
-// A heartbeat applies only if it can change something: the broker is fenced, or it shuts down.
+bool World::report_logs(const Broker& broker) {
+    if (!options_.reports_logs || !broker.is_up) return false;
+    const MetadataVersion& seen = controller_.versions()[broker.seen];
+    protocol::AlterPartitionRequest request{broker.id, broker.epoch, {}};
+    for (std::size_t index = 0; index < static_cast<std::size_t>(options_.partitions); ++index) {
+        const Replica& replica = broker.replicas.at(index);
+        if (!replica.is_running() || replica.state().leader != no_node ||
+            replica.state().is_truncating)
+            continue;
+        protocol::LogReport& report = request.log_reports.emplace_back();
+        report.topic_id = seen.topic->id;
+        report.partition_index = PartitionIndex(static_cast<std::int32_t>(index));
+        report.leader_epoch = replica.state().leader_epoch;
+        replication::describe_log(replica.state(), report);
+    }
+    if (request.log_reports.empty()) return false;
+    controller_.ask<protocol::AlterPartitionResponse>(request);
+    check_metadata();
+    return true;
+}
+
+// A heartbeat applies only if it can change something: the broker is fenced, shuts down, or has
+// logs to report.
 bool World::beat(Broker& broker) {
     const bool is_needed = std::ranges::any_of(brokers_, &Broker::wants_shutdown) ||
                            controller_.latest().broker(broker.id)->is_fenced;
-    if (!broker.is_up || !is_needed) return false;
+    const bool has_reported = report_logs(broker);
+    if (!broker.is_up || !is_needed) return has_reported;
     const Offset applied = controller_.versions()[broker.seen].offset;
     const bool may_stop = controller_.beat(broker.id, broker.epoch, applied, broker.wants_shutdown);
     if (may_stop) shut_down(broker);

@@ -15,7 +15,8 @@ constexpr Field header_fields[]{
     Field::of<&WorldOptions::partitions>("partitions", 1, partitions_max, Shrinking::lower),
     Field::of<&WorldOptions::min_isr>("min-isr", 1, brokers_max, Shrinking::reset),
     Field::of<&WorldOptions::flush>("flush", 0, 1'000, Shrinking::reset),
-    Field::of<&WorldOptions::batch_count>("batches", 1, 1'000, Shrinking::reset)};
+    Field::of<&WorldOptions::batch_count>("batches", 1, 1'000, Shrinking::reset),
+    Field::of<&WorldOptions::reports_logs>("reports-logs", 0, 1, Shrinking::reset)};
 
 // The count of `move` is its target, and 0 would cancel the move.
 Command without_count(Command command) {

@@ -19,6 +19,7 @@ struct WorldOptions {
     int flush = 0;                   // flush.messages; 0: the logs are not synced
     int batch_count = 2;             // batches in a response to a follower
     bool has_larger_batches = true;  // false: each batch has one record
+    bool reports_logs = false;       // false: the brokers are Kafka's, whose logs nobody compares
     PlantedRules rules;
     PropertySet watched;
 };

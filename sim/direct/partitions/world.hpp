@@ -141,6 +141,7 @@ private:
     std::optional<replication::IsrAltered> ask_controller(const Place& place,
                                                           const AlterFlight& flight);
     bool beat(Broker& broker);
+    bool report_logs(const Broker& broker);
     bool fence(Broker& broker, bool is_former);
     bool move(std::size_t index, std::uint32_t target);
 
