@@ -20,11 +20,13 @@ def formatted(cluster, settings, *flags):
 
 
 def copy_of(cluster, node, changed_files):
-    """A node with the same settings and data. A change is (old, new), or None to remove a file."""
+    """A node with the same settings and data. A change is (old, new), or None to remove a file.
+    It is made on purpose, so the checked copy of the file is removed."""
     other = new_node(cluster, node.config)
     shutil.copytree(node.data, other.data)
     for name, change in changed_files.items():
         path = other.data / name
+        (other.data / f"{name}.checked").unlink(missing_ok=True)
         if change:
             path.write_text(path.read_text().replace(*change))
         else:

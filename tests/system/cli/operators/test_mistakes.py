@@ -245,7 +245,8 @@ def test_a_directory_with_foreign_files_is_not_formatted(cluster, glasslog, firs
 
     assert set(node.data.rglob("*")) == before
     shutil.rmtree(node.data / "backup-2024")
-    (node.format("-t", CLUSTER).data / "meta.properties").unlink()  # as after an interrupted format
+    for path in node.format("-t", CLUSTER).data.glob("meta.properties*"):
+        path.unlink()  # as after an interrupted format
     node.format("-t", CLUSTER)
 
 

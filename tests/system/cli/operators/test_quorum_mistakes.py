@@ -68,6 +68,7 @@ def test_a_first_controller_of_another_cluster_ends_when_the_others_run(nodes, v
     wrong = nodes[0].format("-t", CLUSTER, "--initial-controllers", voters)
     meta = wrong.data / "meta.properties"
     meta.write_text(meta.read_text().replace(CLUSTER, "other"))
+    (wrong.data / "meta.properties.checked").unlink()
     wrong.launch()
     until((wrong.data / ".lock").exists, wrong.log)
 

@@ -1,0 +1,179 @@
+"""`glasslog verify` on the directories and clusters of real nodes."""
+import json
+import subprocess
+
+import pytest
+from confluent_kafka import TopicPartition
+from confluent_kafka.admin import AdminClient
+from storage.common import Kafka
+
+from harness.protocol import batches
+from harness.waiting import eventually
+
+pytestmark = pytest.mark.timeout(300)
+
+FIRST = "00000000000000000000"
+COUNT = 30
+VALUES = [f"{number:02}".ljust(50_000, ".") for number in range(COUNT)]
+
+
+def fill(node, *flags):
+    """Two segments, with one record in each batch."""
+    node.run("topic", "create", "orders", "--config", "segment.bytes=1048576", *flags)
+    node.run("produce", "orders", input="\n".join(VALUES) + "\n")
+
+
+def flip(path, position, bit=0):
+    data = bytearray(path.read_bytes())
+    data[position] ^= 1 << bit
+    path.write_bytes(data)
+
+
+def position_of(folder, offset):
+    return sum(len(batch.data) for batch in batches.each(folder) if batch.base < offset)
+
+
+def findings(done):
+    return [(one["kind"], one["subject"].split("/")[-1], one.get("first_offset"), one.get("last_offset"))
+            for one in json.loads(done.stdout)["findings"]]
+
+
+def numbers(node):
+    lines = node.run("consume", "orders", "--from-beginning", "--exit-at-end").stdout.splitlines()
+    return [int(line[:2]) for line in lines]
+
+
+def contents(folder):
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+@pytest.fixture
+def stopped(cluster):
+    node = cluster()
+    fill(node)
+    return node.stop()
+
+
+def test_any_changed_file_is_named_and_none_is_touched(stopped, glasslog):
+    assert "no damage" in glasslog("verify", stopped.data).stdout
+    intact = {path: data for path, data in contents(stopped.data).items() if data}
+    assert len(intact) > 20
+
+    for path, data in intact.items():
+        flip(path, len(data) // 2)
+        before = contents(stopped.data)
+
+        found = findings(glasslog("verify", stopped.data, "--json", code=1))
+
+        assert ("damage", path.name.removesuffix(".checked")) in [
+            (kind, name.removesuffix(".checked")) for kind, name, _, _ in found]
+        assert contents(stopped.data) == before
+        path.write_bytes(data)
+
+
+@pytest.mark.quick
+def test_a_torn_tail_is_no_damage_but_a_missing_segment_is(stopped, glasslog):
+    folder = stopped.data / "orders-0"
+    stopped.start().kill()
+    last = max(folder.glob("*.log"))
+    last.write_bytes(last.read_bytes() + b"half a batch")
+    assert findings(glasslog("verify", stopped.data, "--json")) == [("torn", last.name, COUNT, None)]
+
+    (folder / f"{FIRST}.log").unlink()
+
+    found = findings(glasslog("verify", folder, "--json", code=1))
+    assert found[0] == ("damage", f"{FIRST}.log", 0, int(last.stem) - 1)
+    doctor = glasslog("doctor", "--data", stopped.data, "--listen", "127.0.0.1:0", code=None)
+    assert f"{FIRST}.log: it is missing; run glasslog verify" in doctor.stdout
+
+
+def test_a_node_that_rolls_compacts_and_deletes_causes_no_alarm(cluster, glasslog, spawn):
+    node = cluster(config={"log.cleaner.backoff.ms": 50, "log.retention.check.interval.ms": 50,
+                           "log.initial.task.delay.ms": 0, "log.segment.delete.delay.ms": 0})
+    node.run("topic", "create", "busy", "--config", "cleanup.policy=compact,delete", "--config",
+             "segment.ms=30", "--config", "retention.ms=1000", "--config", "min.cleanable.dirty.ratio=0")
+    producer = spawn("produce", "busy", "--key-separator", ":", "-b", node.address, stdin=subprocess.PIPE)
+
+    for turn in range(150):
+        producer.stdin.write(f"{turn % 5}:value\n")
+        producer.stdin.flush()
+        glasslog("verify", node.data)
+
+    assert not (node.data / f"busy-0/{FIRST}.log").exists(), "retention has deleted nothing"
+
+
+def test_accepting_a_loss_gives_up_only_the_damaged_records(stopped, glasslog):
+    folder = stopped.data / "orders-0"
+    segment, last = folder / f"{FIRST}.log", max(folder.glob("*.log"))
+    value, base, epoch = (position_of(folder, offset) + at for offset, at in ((3, 100), (6, 6), (9, 15)))
+    for position in (value, base, epoch):
+        flip(segment, position)
+    last.write_bytes(last.read_bytes()[:-10])
+    damaged = segment.read_bytes()
+    stopped.start().logged("is damaged")
+    assert "stop it first" in glasslog("verify", "--accept-loss", folder, code=1).stderr
+    stopped.stop()
+    assert "offset 3: bad batch" in glasslog("verify", "--accept-loss", folder, input="no\n", code=1).stdout
+    assert segment.read_bytes() == damaged
+
+    done = json.loads(glasslog("verify", "--accept-loss", folder, "--json", input="yes\n").stdout)
+
+    assert [(one["first_offset"], one["last_offset"]) for one in done["lost"]] == [(3, 3), (29, 29)]
+    assert [one["first_offset"] for one in done["kept"]] == [6, 9]
+    assert damaged in [path.read_bytes() for path in folder.glob("*.aside")]
+    assert "isvalid: false" in glasslog("dump", min(folder.glob("*.aside")), code=None).stdout
+    glasslog("verify", stopped.data)
+    stopped.start().run("produce", "orders", input="30\n")
+    assert numbers(stopped) == [number for number in range(COUNT + 1) if number not in (3, 29)]
+    assert "is damaged" not in stopped.log()
+    assert max(batch.base for batch in batches.each(folder)) == COUNT, "an offset was used twice"
+
+
+def test_the_replica_that_differs_is_named_with_its_offsets(cluster):
+    nodes = cluster(3)
+    fill(nodes, "--replication-factor", 3)
+    nodes.run("topic", "create", "other", "--replication-factor", 3)
+    nodes.run("produce", "other", input="\n".join(VALUES[:2] + VALUES[:2] + VALUES[4:]) + "\n")
+    eventually(lambda: "180 batches" in nodes.run("verify").stdout, "not all batches are compared")
+    node = nodes.node(3).stop()
+    assert "orders-0 on node 3: cannot be read" in nodes.node(1).run("verify", "orders", code=1).stdout
+    # Each batch of the other topic has a right checksum, offset and epoch, so no broker can notice.
+    ours, theirs = (list(batches.each(node.data / name)) for name in ("orders-0", "other-0"))
+    segment = node.data / f"orders-0/{FIRST}.log"
+    segment.write_bytes(segment.read_bytes().replace(
+        ours[2].data + ours[3].data, b"".join(ours[at].data[:16] + theirs[at].data[16:] for at in (2, 3))))
+    node.start()
+
+    def compared():
+        found = json.loads(nodes.run("verify", "orders", "--json", code=1).stdout)["findings"]
+        return [(one["replica"], one["first_offset"], one["last_offset"]) for one in found]
+
+    assert eventually(compared, "no difference is found") == [(3, 2, 3)]
+
+
+@pytest.mark.manual
+def test_a_visit_of_kafka_is_no_damage(stopped, glasslog):
+    folder = stopped.data / "orders-0"
+    flip(folder / f"{FIRST}.log", position_of(folder, 13) + 100)
+    glasslog("verify", "--accept-loss", folder, "--yes")
+    assert list(folder.glob("*.aside")) and list(stopped.data.glob("*.checked"))
+    kafka = Kafka(stopped)
+    try:
+        kafka.start()
+        eventually(lambda: stopped.run("produce", "orders", input="30\n"), "Kafka takes no record")
+        admin = AdminClient({"bootstrap.servers": kafka.address, "log_level": 0})
+        for deleted in admin.delete_records([TopicPartition("orders", 0, 5)]).values():
+            deleted.result(60)
+        served = numbers(stopped)
+        kafka.stop()
+    finally:
+        kafka.end()
+    assert served == [number for number in range(5, COUNT + 1) if number != 13]
+    assert not list(stopped.data.glob("*/seal.deleted"))
+    assert "no log has a seal" in glasslog("verify", stopped.data).stdout
+
+    for _ in range(2):
+        assert numbers(stopped.start()) == served
+        assert "damaged" not in stopped.stop().log()
+
+    assert "no log has a seal" not in glasslog("verify", stopped.data).stdout
