@@ -237,7 +237,7 @@ Expected<void, IoError> seal_again(const LossPlan& plan) {
 
 Expected<LossPlan, IoError> plan_loss(const std::string& folder) {
     const LogContext context = context_of_log(folder);
-    LossPlan plan{TRY(read_log_folder(folder, context.is_clean)), context.log_start};
+    LossPlan plan{TRY(read_log_folder(folder, context)), context.log_start};
     if (plan.log.is_changing())
         return loss_error(
             folder,

@@ -5,6 +5,7 @@
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/raft/quorum_memory.hpp"
+#include "core/raft/snapshot_file.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/seal.hpp"
 
@@ -82,7 +83,7 @@ public:
             check_pair(in(checkpoint_file_name(static_cast<CheckpointKind>(i))),
                        !has_seal_,
                        report);
-        check_pair(in(raft::quorum_memory_file_name), false, report);
+        check_quorum_memory(report);
         check_bootstrap(report);
         check_folders_exist(*entries, report);
         if (!has_seal_ && authorship.has_unsealed_records) {
@@ -113,6 +114,28 @@ private:
             pair ? judge_pair(*pair, !has_seal_) : storage::PairVerdict();
         if (!verdict.content) return {};
         return safe_offsets(kind, *verdict.content, verdict.rival.value_or(*verdict.content));
+    }
+
+    // After Kafka has run, the remembered snapshot can have been replaced by a newer one.
+    void check_quorum_memory(VerifyReport& report) const {
+        const std::string folder = in("__cluster_metadata-0");
+        check_pair(in(raft::quorum_memory_file_name), false, report);
+        const auto pair = read_pair_of(in(raft::quorum_memory_file_name));
+        const auto content = pair ? judge_pair(*pair, false).content : std::nullopt;
+        const auto memory = content ? raft::decode_quorum_memory(*content) : std::nullopt;
+        if (!memory) return;
+        if (!os::path_exists(folder))
+            return report.findings.push_back({FindingKind::damage, folder, "it is missing"});
+        if (!memory->snapshot) return;
+        const std::string path =
+            fmt::format("{}/{}", folder, raft::snapshot_file_name({memory->snapshot->id, {}}));
+        const auto file = read_if_present(path);
+        if (!file ||
+            (*file ? storage::sum_of((*file)->view()) == memory->snapshot->sum : is_foreign()))
+            return;
+        const char* const reason =
+            *file ? "it differs from its checksum in quorum-memory" : "it is missing";
+        report.findings.push_back({FindingKind::damage, path, reason});
     }
 
     void check_bootstrap(VerifyReport& report) const {

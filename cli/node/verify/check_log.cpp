@@ -3,6 +3,7 @@
 #include "cli/node/verify/log_survey.hpp"
 #include "cli/node/verify/read_directory.hpp"
 #include "core/log/producer_state.hpp"
+#include "core/os/process.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/quorum_state.hpp"
 #include "core/raft/snapshot_file.hpp"
@@ -61,8 +62,12 @@ public:
     Expected<void, IoError> run() {
         check_seal();
         TRY(check_topic_id());
-        for (const PlannedSegment& plan : log_.segments)
+        for (const PlannedSegment& plan : log_.segments) {
             TRY(context_.depth == VerifyDepth::seals ? check_sizes(plan) : check_segment(plan));
+            if (!plan.claim || !plan.claim->has_snapshot) continue;
+            const std::string snapshot = log_.file_of(plan.claim->end, SegmentFile::snapshot);
+            if (!os::path_exists(snapshot)) add(snapshot, "it is missing");
+        }
         if (log_.is_metadata_log())
             check_pair(in(raft::quorum_state_file_name), context_.is_foreign, report_);
         if (context_.depth == VerifyDepth::seals) return {};
@@ -181,10 +186,7 @@ private:
         const auto found = TRY(read_if_present(path));
         const Bytes file = found.value_or(Bytes());
         if (plan.claim) {
-            storage::FileSum sum = plan.claim->txn_index;
-            if (kind == SegmentFile::offset_index) sum = plan.claim->offset_index;
-            if (kind == SegmentFile::time_index) sum = plan.claim->time_index;
-            if (storage::sum_of(file.view()) != sum)
+            if (storage::sum_of(file.view()) != plan.claim->sum_for(kind))
                 add(path, found ? "it differs from its checksum in the seal" : "it is missing");
         } else if (kind == SegmentFile::txn_index) {
             const auto entries = log::decode_transaction_index(file.view(), plan.base);
@@ -259,7 +261,7 @@ private:
 
 VerifyReport check_log(const std::string& path, const LogContext& context) {
     VerifyReport report{.log_count = 1};
-    auto log = read_log_folder(path, context.is_clean);
+    auto log = read_log_folder(path, context);
     const Expected<void, IoError> outcome =
         log ? LogChecker(std::move(*log), context, report).run() : Unexpected{log.error()};
     if (!outcome) report.findings.push_back({FindingKind::unchecked, path, outcome.error().text()});

@@ -13,29 +13,41 @@
 namespace glasslog::cli {
 namespace {
 
-std::map<Offset, PlannedSegment> segments_by_base(const LogFolder& log, bool is_clean) {
-    std::map<Offset, PlannedSegment> all;
-    const auto at = [&all](Offset base) -> PlannedSegment& {
-        return all.try_emplace(base, PlannedSegment{base, base}).first->second;
-    };
-    for (const runtime::DirectoryEntry& entry : log.entries) {
-        const auto name = storage::parse_segment_file_name(entry.name);
-        if (name && name->kind == storage::SegmentFile::log) at(name->base);
+using PlannedSegments = std::map<Offset, PlannedSegment>;
+
+PlannedSegment& planned_at(PlannedSegments& all, Offset base) {
+    return all.try_emplace(base, PlannedSegment{base, base}).first->second;
+}
+
+// Adds the segments that are missing, unless they lie below the log start.
+void apply_seal(const storage::Seal& seal, const LogContext& context, PlannedSegments& all) {
+    const Offset start = std::max(context.log_start, seal.log_start);
+    for (const auto& [base, claim] : seal.segments) {
+        if (claim.end > start || all.contains(base)) planned_at(all, base).claim = claim;
     }
-    if (!log.seal || log.is_changing()) return all;
-    const storage::Seal& seal = log.seal->seal;
-    for (const auto& [base, claim] : seal.segments)
-        at(base).claim = claim;
-    if (seal.closed && is_clean) at(seal.closed->base).claim = seal.closed;
+    if (seal.closed && context.is_clean) planned_at(all, seal.closed->base).claim = seal.closed;
     all.erase(all.begin(), all.lower_bound(seal.first_base));
-    if (seal.synced_end > seal.first_base) at(seal.first_base);
+    const Offset first = all.empty() ? seal.synced_end : all.begin()->first;
+    if (first > std::max(start, seal.first_base)) planned_at(all, seal.first_base);
     for (auto& [base, one] : all) {
         one.has_gaps = one.claim ? one.claim->is_compacted : seal.has_gaps;
         if (one.claim) one.end_min = one.claim->end;
     }
-    if (all.empty()) return all;
-    PlannedSegment& last = all.rbegin()->second;
-    last.end_min = std::max(last.end_min, seal.synced_end);
+}
+
+PlannedSegments segments_by_base(const LogFolder& log, const LogContext& context) {
+    PlannedSegments all;
+    for (const runtime::DirectoryEntry& entry : log.entries) {
+        const auto name = storage::parse_segment_file_name(entry.name);
+        if (name && name->kind == storage::SegmentFile::log) planned_at(all, name->base);
+    }
+    if (log.is_changing()) return all;
+    if (log.seal) apply_seal(log.seal->seal, context, all);
+    // After a clean stop, the recovery point is the log end.
+    const Offset end = std::max(log.seal ? log.seal->seal.synced_end : Offset(0),
+                                context.is_clean ? context.recovery_point : Offset(0));
+    if (all.empty() && end > context.log_start) planned_at(all, context.log_start);
+    if (!all.empty()) all.rbegin()->second.end_min = std::max(all.rbegin()->second.end_min, end);
     return all;
 }
 
@@ -47,12 +59,7 @@ public:
     }
 
     // In a compacted segment, the offset index has an entry for each batch that follows a gap.
-    void trust_index(const storage::OffsetIndex& index) {
-        indexed_.emplace();
-        for (const storage::OffsetIndexEntry& entry : index.entries())
-            (*indexed_)[static_cast<std::size_t>(entry.position)] =
-                plan_.base + entry.relative_offset;
-    }
+    void trust_index(storage::OffsetIndex index) { index_ = std::move(index); }
 
     void run() {
         while (position_ < bytes_.size()) {
@@ -99,9 +106,9 @@ private:
     std::optional<Offset> base_of(const protocol::BatchView& batch) const {
         const Offset base = batch.base_offset();
         const std::int64_t count = std::int64_t{batch.last_offset_delta()} + 1;
-        if (indexed_) {
-            const auto entry = indexed_->find(position_);
-            return entry == indexed_->end() ? next_ : entry->second - (count - 1);
+        if (index_) {
+            const std::optional<Offset> last = index_->last_offset_at(position_);
+            return last ? *last - (count - 1) : next_;
         }
         if (base == next_) return base;
         const auto after = protocol::BatchView::read(bytes_.subspan(position_ + batch.size()));
@@ -112,7 +119,8 @@ private:
     }
 
     LeaderEpoch epoch_of(const protocol::BatchView& batch, Offset base) const {
-        if (log_.seal && base < log_.seal->seal.synced_end) {
+        if (log_.seal && batch.leader_epoch() != no_leader_epoch &&
+            base < log_.seal->seal.synced_end) {
             if (const auto sealed = log_.seal->seal.epochs.epoch_at(base)) return *sealed;
         }
         return batch.leader_epoch();
@@ -147,7 +155,7 @@ private:
     const PlannedSegment& plan_;
     SegmentSurvey& survey_;
     ByteView bytes_;
-    std::optional<std::map<std::size_t, Offset>> indexed_;  // last offsets, by position
+    std::optional<storage::OffsetIndex> index_;
     std::size_t position_ = 0;
     Offset next_;
 };
@@ -168,7 +176,7 @@ bool LogFolder::is_changing() const {
     });
 }
 
-Expected<LogFolder, IoError> read_log_folder(const std::string& path, bool is_clean) {
+Expected<LogFolder, IoError> read_log_folder(const std::string& path, const LogContext& context) {
     LogFolder log{path};
     const auto text = TRY(read_if_present(fmt::format("{}/{}", path, storage::seal_file_name)));
     if (text) {
@@ -176,8 +184,14 @@ Expected<LogFolder, IoError> read_log_folder(const std::string& path, bool is_cl
         if (!seal) log.seal_fault = seal.error().text();
         if (seal) log.seal = std::move(*seal);
     }
+    if (log.seal && context.is_clean && log.seal->seal.closed &&
+        log.seal->seal.closed->end < context.recovery_point) {
+        log.seal_fault = "it is outdated";
+        log.seal.reset();
+    }
+    if (log.seal && log.seal->seal.first_base == storage::withdrawn_base) log.seal.reset();
     log.entries = TRY(os::list_directory(path));
-    for (const auto& [base, one] : segments_by_base(log, is_clean)) {
+    for (const auto& [base, one] : segments_by_base(log, context)) {
         if (!log.segments.empty()) {
             PlannedSegment& before = log.segments.back();
             before.limit = base;

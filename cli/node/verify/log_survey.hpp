@@ -16,6 +16,20 @@
 
 namespace glasslog::cli {
 
+enum class VerifyDepth : std::uint8_t {
+    seals,    // reads small files, and compares the sizes of the others with the seals
+    batches,  // reads everything
+};
+
+// What the data directory says about a log.
+struct LogContext {
+    bool is_clean = false;   // the node has stopped cleanly
+    bool is_foreign = true;  // see storage::OpenedDirectory
+    Offset recovery_point{0};
+    Offset log_start{0};
+    VerifyDepth depth = VerifyDepth::batches;
+};
+
 // What the seal and the names of the files say about one segment.
 struct PlannedSegment {
     Offset base;
@@ -39,9 +53,8 @@ struct LogFolder {
     bool is_changing() const;
 };
 
-// Reads the seal first: a running node only adds to what it claims. `is_clean` says that the node
-// has stopped cleanly.
-Expected<LogFolder, IoError> read_log_folder(const std::string& path, bool is_clean);
+// Reads the seal first: a running node only adds to what it claims.
+Expected<LogFolder, IoError> read_log_folder(const std::string& path, const LogContext& context);
 
 // A batch with a right checksum. `base` and `epoch` are what its header should have.
 struct SurveyedBatch {

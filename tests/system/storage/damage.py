@@ -39,6 +39,7 @@ KINDS = {
     "checked_copy": FileKind("", "*-checkpoint.checked", is_of_kafka=False),
     "identity": FileKind("", "meta.properties", changes=False),
     "clean_marker": FileKind("", ".kafka_cleanshutdown"),
+    "quorum_memory": FileKind("", "quorum-memory", is_of_kafka=False),
     "metadata_segment": FileKind(METADATA, "*.log", ACTIVE),
     "metadata_snapshot": FileKind(METADATA, "*.checkpoint", ACTIVE, changes=False),
     "metadata_epochs": FileKind(METADATA, "leader-epoch-checkpoint"),

@@ -45,7 +45,7 @@ def settings(replica_count, is_durable):
             "broker.heartbeat.interval.ms": 500, "log.cleaner.backoff.ms": 200,
             "replica.high.watermark.checkpoint.interval.ms": 500,
             "metadata.log.max.record.bytes.between.snapshots": 2000,
-            "glasslog.metrics.listener": "127.0.0.1:0",
+            "glasslog.scrub.interval.ms": 3000, "glasslog.metrics.listener": "127.0.0.1:0",
             "glasslog.durable.acks": str(is_durable).lower(),
             **({"log.flush.interval.messages": 1} if is_durable else {})}
 
