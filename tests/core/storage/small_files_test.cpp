@@ -34,9 +34,9 @@ public:
         close();
     }
 
-    void seal(const Uuid& topic_id = sealed_id) {
+    void seal(const Uuid& id = sealed_id) {
         std::uint32_t crc = 0;
-        put(seal_path, encode_seal({.topic_id = topic_id}, crc));
+        put(seal_path, encode_seal({.topic_id = id}, crc));
     }
 
     // Returns an empty value after an error or a crash.
