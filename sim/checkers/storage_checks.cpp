@@ -25,6 +25,14 @@ std::optional<std::string> unsynced(const DiskImage& disk, const std::string& pa
                        disk.unsynced_bytes(*file));
 }
 
+bool has_bytes_after(std::span<const FileSegment> segments, Offset end) {
+    return std::ranges::any_of(segments, [end](const FileSegment& segment) {
+        const Offset next =
+            segment.batches.empty() ? segment.base : segment.batches.back().facts.last_offset + 1;
+        return next > end || (next == end && !segment.fault.empty());
+    });
+}
+
 }  // namespace
 
 void StorageChecks::note(const Property& property,
@@ -132,7 +140,13 @@ void StorageChecks::see_opened(Found found) {
                                log_end);
         note(property::synced_is_durable, found, text);
     }
-    inspect(found, segments_below(found, Offset(INT64_MAX)), log_end);
+    // A log that has stopped at a bad batch keeps what follows, and asks the other replicas. It is
+    // opened again when that is decided.
+    std::vector<FileSegment> segments = segments_below(found, Offset(INT64_MAX));
+    const bool may_be_incomplete =
+        found.partition->state.replicas.size() > 1 || !found.replica->wounds.empty();
+    if (may_be_incomplete && has_bytes_after(segments, log_end)) return;
+    inspect(found, std::move(segments), log_end);
 }
 
 void StorageChecks::see_synced(Found found) {

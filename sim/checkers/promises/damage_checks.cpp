@@ -83,7 +83,7 @@ void DamageChecks::see_wounds(NodeId node) {
 }
 
 void DamageChecks::see_found(NodeId node, const trace::kinds::DamageFound& found) {
-    bool is_explained = false;
+    bool is_explained = cluster_.has_disk_error(node);  // what cannot be read counts as damaged
     for (const Wound& wound : world_.disk(node).wounds()) {
         if (!is_about(found.path, wound)) continue;
         is_explained = cases_[node][wound.fault].is_reported = true;

@@ -314,8 +314,11 @@ void ServerWatch::judge_files(ReplicaMirror& mirror, bool is_opened) {
     const WithoutWounds sound(disk);
     const PartitionPast& past = view_.past.partitions[replica.id()];
     std::vector<FileSegment> segments = intact_segments(disk, replica.log().directory());
-    if (has_damaged_records(disk, mirror.name())) cut_segments(segments, replica.log().log_end());
+    const bool is_incomplete = replica.log().is_incomplete();
+    if (is_incomplete || has_damaged_records(disk, mirror.name()))
+        cut_segments(segments, replica.log().log_end());
     mirror.load(segments);
+    if (is_incomplete) return;
     Complaint complaint =
         is_opened ? judge_checkpoints(replica, past, restart_markers_, disk) : Complaint();
     if (!complaint && !segments.empty()) complaint = judge_recovery(mirror, segments, past, disk);
