@@ -86,8 +86,8 @@ constexpr FaultSection fault_sections[]{
      "records that have left its memory.\n\n"
      "A broker whose disk is dead, or whose sync has failed, stops and reports the error in the "
      "trace. That alone does not fail the run, and `restart` starts it again. On a full disk or "
-     "without file descriptors, only the partition that cannot write goes offline until the broker "
-     "restarts, and another replica leads it."},
+     "without file descriptors, a partition that cannot write is refused or goes offline, and "
+     "returns by itself."},
     {FaultPart::server, "Whole servers", "These are things that operators do, or get wrong."},
     {FaultPart::clock, "Clocks", "Each node has a monotonic clock and a wall clock."},
     {FaultPart::store,
@@ -161,7 +161,7 @@ std::string fault_in_chaos(const FaultKind& kind) {
     } else if (*kind.in_chaos != '\0') {
         out += ", with " + markdown::code(kind.in_chaos);
     }
-    if (kind.harm == sim::FaultHarm::offline_partitions) out += "; ends with a restart";
+    if (kind.needs_restart()) out += "; ends with a restart";
     return out;
 }
 

@@ -132,7 +132,7 @@ enum class FaultEnding : std::uint8_t {
 enum class FaultHarm : std::uint8_t {
     none,
     unclean_end,
-    offline_partitions,  // they stay offline until the broker restarts, which may be unclean
+    offline_partitions,  // they are offline for a while, or until a restart, which may be unclean
     data_loss,
 };
 
@@ -157,11 +157,15 @@ struct FaultKind {
     FaultEnding ends_by = FaultEnding::healing;
     Duration lasts = {};  // applies to a step without `for`; zero means until it is healed
     FaultHarm harm = FaultHarm::none;
+    bool is_outlived = false;        // the partitions return by themselves when it is healed
     const char* in_chaos = nullptr;  // the parameters that chaos uses; null if it cannot choose it
     RealFault real = RealFault::none;
     FaultSort sort = FaultSort::other;  // for readers of the trace
 
     std::string_view first_word() const { return keyword.empty() ? name : keyword; }
+
+    // A broker gets over all other errors of its disk by itself, or ends.
+    bool needs_restart() const { return harm == FaultHarm::offline_partitions && !is_outlived; }
 
     bool has_two_nodes() const {
         return nodes == FaultNodes::link || nodes == FaultNodes::direction;

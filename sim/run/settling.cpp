@@ -170,7 +170,7 @@ void Settling::help() {
         cluster_.speed_up_loads();
     std::set<NodeId> impaired;
     for (const FaultReport& report : world_.faults()) {
-        if (report.effects > 0 && kind_of(report.fault).harm == FaultHarm::offline_partitions)
+        if (report.effects > 0 && kind_of(report.fault).needs_restart())
             impaired.insert(nodes_of(report.fault).front());
     }
     if (impaired.empty()) return;

@@ -575,7 +575,7 @@ void StepRunner::end_fault(const Injected& fault) {
     if (kind.ends_by == FaultEnding::disarming) return start_again(fault.id, fault.node);
     if (!by_chance_.contains(fault.id) || fault.node == no_node) return;
     // After an error of the disk, the process has ended, or some of its partitions are offline.
-    if (kind.harm == FaultHarm::offline_partitions) cluster_.stop(fault.node);
+    if (kind.needs_restart()) cluster_.stop(fault.node);
     start_again(fault.id, fault.node);
 }
 
