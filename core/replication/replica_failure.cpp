@@ -59,6 +59,8 @@ ReplicaSetup Replica::setup_of_successor() const {
     next.how.shutdown = storage::Shutdown::unclean;
     if (!partition_) return next;
     next.how.recovery_point = recovery_point();
+    next.high_watermark = known_high_watermark();
+    if (is_incomplete_) return next;
     next.how.log_start = to_save(state()->log_start);
     next.how.is_compacted = next.how.is_compacted || setup_.settings.is_compacting;
     next.how.clean_end = log_.clean_end();

@@ -56,7 +56,8 @@ void ReplicaSet::plan_reopening(const PartitionId& id) {
 void ReplicaSet::reopen(const PartitionId& id) {
     Replica* const replica = find(id);
     if (replica == nullptr || is_closing_ || has_failed(replica->place().directory)) return;
-    if (replica->is_leader() && replica->has_peers()) return plan_reopening(id);
+    const bool leads = image_->find_partition(id.topic, id.index)->leader == options_.node;
+    if (leads && replica->has_peers()) return plan_reopening(id);
     Reopening& reopening = reopenings_.at(id);
     reopening.setup.emplace(replica->setup_of_successor());
     reopening.directory = replica->place().directory;
@@ -94,7 +95,7 @@ void ReplicaSet::note_opened(const Replica& replica) {
                "replication",
                fmt::format("opened partition {} again",
                            storage::partition_directory_name(replica.name())));
-    listener_.on_withdrawn(replica, false);
+    if (!replica.damage_state().is_withdrawn) listener_.on_withdrawn(replica, false);
 }
 
 // Without these lines, a crash would bring deleted records back, and hide the loss of the folder.

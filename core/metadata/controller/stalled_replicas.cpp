@@ -7,6 +7,7 @@
 
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/image_delta.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
@@ -24,8 +25,14 @@ void Controller::hand_over(const protocol::AlterPartitionRequest& request, Recor
         };
         return contains(partition.isr, id) && std::ranges::any_of(partition.isr, can_lead);
     };
-    if (request.hands_over_all) return update_leaders({.leaves = id}, can_leave, records);
     std::set<PartitionRef> listed;
+    if (request.hands_over_all) {
+        for (const auto& [topic, count] : by_broker_.topics_of(id)) {
+            const auto end = static_cast<std::int32_t>(image_.find_topic(topic)->partitions.size());
+            for (std::int32_t index = 0; index < end; ++index)
+                listed.insert({topic, PartitionIndex(index)});
+        }
+    }
     for (const protocol::Handover& one : request.handovers)
         listed.insert({one.topic_id, one.partition_index});
     for (const PartitionRef& which : listed) {
@@ -34,7 +41,12 @@ void Controller::hand_over(const protocol::AlterPartitionRequest& request, Recor
         ChangeScope scope = scope_of(*image_.find_topic(which.topic), ElectionKind::online);
         scope.presence.leaves = id;
         auto change = change_partition(which, *before, {.isr = without(before->isr, {id})}, scope);
-        if (change) records.emplace_back(std::move(*change));
+        if (!change) continue;
+        // Naming the leader raises the leader epoch. Otherwise the leader would remember that the
+        // follower was caught up a moment ago, and take it back at once. The scenario
+        // `stalled-voters` checks it.
+        if (change->leader == leader_unchanged) change->leader = before->leader;
+        records.emplace_back(std::move(*change));
     }
 }
 

@@ -217,7 +217,7 @@ void LogCleaner::compacted(const PartitionId& id,
                                replica->log().clean_end()));
     }
     if (replica != nullptr && !outcome) {
-        if (replica->log().failure()) {
+        if (replica->log().failure() || outcome.error().code == IoCode::damaged) {
             replica->fail(outcome.error());
         } else if (outcome.error().code != IoCode::full) {
             replica->fail_alone(outcome.error());

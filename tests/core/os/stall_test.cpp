@@ -110,7 +110,8 @@ protected:
     }
 
     MissingPage page_;
-    OsNode node_{OsNodeConfig{.reactors = 2, .root = root(), .make_trace = {}}};
+    OsNode node_{OsNodeConfig{
+        .reactors = 2, .log_directories = {"healthy"}, .root = root(), .make_trace = {}}};
     runtime::Runtime reactor_ = node_.runtimes()[0];
     std::unique_ptr<runtime::File> stalled_;
     std::unique_ptr<runtime::File> other_;
@@ -173,6 +174,29 @@ TEST_F(StallTest, WritesKeepTheirOrderDuringAndAfterAStall) {
     EXPECT_EQ(events_, "1 2 a 3 truncated b 4 synced last ");
     EXPECT_EQ(content("stalled"), "145");
     EXPECT_EQ(content("other"), "ab");
+}
+
+TEST_F(StallTest, AnotherLogDirectoryGoesOnWhileAWriteIsBlocked) {
+    ASSERT_TRUE(make_directories(path("healthy")));
+    std::unique_ptr<runtime::File> healthy;
+    const auto write_and_sync = [&](Expected<std::unique_ptr<runtime::File>, IoError> opened) {
+        healthy = *std::move(opened);
+        append(*healthy, text("a"), "a");
+        healthy->sync([&](auto) {
+            events_ += "synced ";
+            const auto writes = reactor_.disk.progress("stalled").of(runtime::DiskWork::write);
+            EXPECT_EQ(writes.begun - writes.ended, 1U);
+            page_.fill('x');
+        });
+    };
+
+    append(*stalled_, page_.bytes(), "last");
+    when_blocked(
+        [&] { reactor_.disk.open("healthy/log", runtime::OpenMode::create, write_and_sync); });
+    node_.run();
+
+    EXPECT_EQ(events_, "a synced last ");
+    EXPECT_EQ(content("healthy/log"), "a");
 }
 
 // The second stall begins in the thread that runs the reactor since the first one.
