@@ -7,7 +7,6 @@
 
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/directories.hpp"
-#include "core/metadata/image/image_delta.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
@@ -45,7 +44,8 @@ void Controller::hand_over(const protocol::AlterPartitionRequest& request, Recor
         // Naming the leader raises the leader epoch. Otherwise the leader would remember that the
         // follower was caught up a moment ago, and take it back at once. The scenario
         // `stalled-voters` checks it.
-        if (change->leader == leader_unchanged) change->leader = before->leader;
+        const bool keeps_leader = change->leader == protocol::PartitionChangeRecord().leader;
+        if (keeps_leader) change->leader = before->leader;
         records.emplace_back(std::move(*change));
     }
 }
