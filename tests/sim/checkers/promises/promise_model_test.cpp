@@ -96,14 +96,20 @@ TEST(PromiseModelTest, APowerLossExcusesNothingWhileAnotherGuardianIsLeft) {
     EXPECT_TRUE(breaks("mistake last-replica-standing\n" + text, property::acked_records_kept));
 }
 
-TEST(PromiseModelTest, TheLastLeaderMayLoseWhatItHasNotSynced) {
-    EXPECT_TRUE(loses_by(quick_cluster +
-                             "topic orders replicas 3 min.insync.replicas=2\n"
-                             "load p1 produce orders rate 50/s count 20\nload c1 consume orders\n"
-                             "when acked(p1) == 20 let L = leader(orders-0)\n"
-                             " crash followers(orders-0) for 1500ms\n"
-                             "after 500ms power-loss {L} for 2s\nend at 5s\n",
-                         LossReason::power_loss));
+TEST(PromiseModelTest, APowerLossExcusesOnlyWhatNoReplicaHasKept) {
+    const auto with = [](const std::string& fault_of_followers) {
+        return quick_cluster +
+               "disk crash-model lose-unsynced\ntopic orders replicas 3 min.insync.replicas=2\n"
+               "load p1 produce orders rate 50/s count 20\nload c1 consume orders\n"
+               "when acked(p1) == 20 let L = leader(orders-0)\n " +
+               fault_of_followers +
+               " followers(orders-0) for 3s\nafter 1500ms power-loss {L} for 500ms\nend at 6s\n";
+    };
+
+    EXPECT_TRUE(loses_by(with("power-loss"), LossReason::power_loss));
+    EXPECT_TRUE(is_green(with("crash") + "expect lost(p1) == 0\n"));
+    EXPECT_TRUE(breaks("mistake last-leader-without-comparison\n" + with("crash"),
+                       property::leader_candidate_complete));
 }
 
 TEST(PromiseModelTest, FlushMessagesLimitsWhatAPowerLossMayTake) {
