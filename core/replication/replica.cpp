@@ -182,12 +182,10 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
         runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable { done(false); }));
         return;
     }
-    const Offset end = log_.log_end();
-    log_.close(
-        gate_.wrap([this, end, done = std::move(done)](Expected<void, IoError> closed) mutable {
-            if (closed) recovery_point_ = end;
-            done(closed && !has_failed_);
-        }));
+    log_.close(gate_.wrap([this, done = std::move(done)](Expected<void, IoError> closed) mutable {
+        if (closed) recovery_point_ = log_.log_end();
+        done(closed && !has_failed_);
+    }));
 }
 
 // ------------------------------------------------------------------------------ roles and settings
@@ -383,7 +381,7 @@ void Replica::execute(const Effects& effects, Input& input) {
 }
 
 void Replica::sync_log() {
-    log_.sync(gate_.wrap([this](Expected<Offset, IoError> synced) {
+    log_.sync(machine_gate_.wrap([this](Expected<Offset, IoError> synced) {
         if (!synced) return fail(synced.error());
         run({Synced{*synced}});
     }));

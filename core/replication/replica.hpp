@@ -355,6 +355,7 @@ private:
     std::optional<storage::History> history_;  // during start_from_store()
     std::array<runtime::Timer, 3> timers_;
     std::optional<LeaderEpoch> forgotten_epoch_;  // the controllers have gone back from it
+    runtime::Gate machine_gate_;                  // closed when the machine is replaced
     runtime::Gate gate_;
 };
 

@@ -22,6 +22,7 @@ void Replica::reload() {
     run({Resign{}});
     for (runtime::Timer& timer : timers_)
         timer.cancel();
+    machine_gate_.close();
     due_role_ = role_;
     load_machine();
     listener_.on_following(*this);

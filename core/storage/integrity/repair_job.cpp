@@ -64,7 +64,7 @@ void RepairJob::scan() {
         queue_.emplace_back(ReadFile{original_slot, wants->position, wants->max_bytes});
         return;
     }
-    if (std::holds_alternative<ScannedBatch>(result) &&
+    if (std::holds_alternative<ScannedBatch>(result) && position_ != plan_.bad_position &&
         !check_.accept(*protocol::BatchView::read(scanner_->batch()), position_, witnesses()))
         return keep(scanner_->batch());
     scanner_.reset();

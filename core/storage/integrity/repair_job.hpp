@@ -29,7 +29,8 @@ struct RepairPlan {
     Offset end;  // the batches below it must exist
     // Says what becomes of the bytes after these batches.
     enum class Rest : std::uint8_t { dropped, left_to_caller, repaired } rest = Rest::dropped;
-    std::optional<std::uint64_t> size_bytes;  // if the seal knows it
+    std::optional<std::uint64_t> size_bytes;    // if the seal knows it
+    std::optional<std::uint64_t> bad_position;  // recovery has refused the batch there
     bool is_compacted = false;
     log::EpochCache epochs;
     std::optional<OffsetIndex> index;

@@ -406,7 +406,9 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
         seal.first_base = first;
         seal.log_start = start;
         seal.epochs.truncate_from_start(std::min(start, first));
-        seal.segments.erase(seal.segments.begin(), seal.segments.lower_bound(first));
+        // After a crash, the segments can still be there, without their claims.
+        while (!seal.segments.empty() && seal.segments.begin()->first < first)
+            seal.has_gaps |= seal.segments.extract(seal.segments.begin()).mapped().is_compacted;
         seal_.replace(std::move(seal));
         write_seal(SealFile::Durability::synced, std::move(rename));
     };

@@ -67,6 +67,7 @@ RepairPlan PartitionLog::Repairer::plan() const {
                     .is_compacted = segment.is_compacted,
                     .epochs = seal.epochs};
     plan.epochs.truncate_from_start(log_.log_start_);
+    if (log_.is_incomplete()) plan.bad_position = segment.size_bytes;
     const auto sealed = seal.segments.find(segment.base);
     const SegmentClaim* claim = sealed == seal.segments.end() ? nullptr : &sealed->second;
     // The log has not been written since its close.

@@ -241,6 +241,10 @@ Step RecoveryJob::load_epochs() {
         auto epochs = log::decode_epoch_checkpoint(*content_);
         if (epochs) {
             result_->epochs = std::move(*epochs);
+            // The decoder is as lenient as Kafka's, but a sealed file is one of ours.
+            must_write_epochs_ =
+                has_seal_ && as_text(*content_) != log::encode_epoch_checkpoint(result_->epochs);
+            if (must_write_epochs_) find(std::string(epoch_file_name), "its text has changed");
         } else if (has_seal_ && plan_.checks_integrity) {
             find(std::string(epoch_file_name), epochs.error().text());
             must_write_epochs_ = true;

@@ -76,11 +76,18 @@ void RecoveryJob::note_broken_seal(const std::string& reason) {
 }
 
 // An outdated seal would call the files damaged that have changed since. It is recognized by
-// records that it should know.
+// records that it should know, or by segments that compaction has merged.
 bool RecoveryJob::is_seal_outdated() const {
     if (plan_.seal || found_.empty()) return false;
     const Seal& seal = file_.seal;
     const Found& last = found_.back();
+    const auto has_absorbed = [&](const Found& one, const Found& next) {
+        const auto claim = seal.segments.find(one.base);
+        return claim != seal.segments.end() && claim->second.log_bytes != one.log_bytes &&
+               std::next(claim) != seal.segments.end() && std::next(claim)->first < next.base;
+    };
+    if (plan_.open.is_compacted && std::ranges::adjacent_find(found_, has_absorbed) != found_.end())
+        return true;
     if (plan_.open.shutdown == Shutdown::clean && seal.closed) {
         return plan_.open.recovery_point > seal.closed->end &&
                std::pair(last.base, last.log_bytes) >
@@ -109,8 +116,12 @@ void RecoveryJob::expect_records() {
         if (is_seal_current_) doubt_ = {path(std::string(seal_file_name)), "its end is missing"};
     }
     for (const auto& [base, claim] : seal.segments) {
-        if (claim.end > plan_.open.log_start) expect_segment(base);
+        const bool is_inside = !found_.empty() && base > found_.front().base;
+        if (claim.end > plan_.open.log_start || is_inside) expect_segment(base);
     }
+    // A segment is claimed only when the name of its successor is durable.
+    if (!found_.empty() && seal.segments.contains(found_.back().base))
+        expect_segment(seal.segments.at(found_.back().base).end);
     if (was_clean && seal.closed) expect_segment(seal.closed->base);
     if (found_.empty()) {
         const Offset first = has_seal_ ? seal.first_base : plan_.open.log_start;

@@ -280,7 +280,11 @@ std::optional<std::string> RecoveryJob::missing_end() const {
 
 Step RecoveryJob::scan_reached_end() {
     if (unconfirmed_ && !plan_.distrusted) return distrust(unconfirmed_->position);
-    if (const auto missing = missing_end()) return scan_broke({scanner_->position(), *missing});
+    const std::optional<std::string> missing = missing_end();
+    // The last batch may have moved down into the gap before it.
+    const bool may_have_moved = after_gap_ && segment_.end < synced_end_ && pass_ != Pass::tail;
+    if (missing && may_have_moved && !plan_.distrusted) return distrust(*after_gap_);
+    if (missing) return scan_broke({scanner_->position(), *missing});
     // A clean shutdown leaves no snapshot or index that describes more than the log has. If one
     // does, records are missing: a retry of them would count as a duplicate, and an abort would
     // hide the records that take their offsets.
@@ -293,6 +297,10 @@ Step RecoveryJob::scan_reached_end() {
 }
 
 Step RecoveryJob::scan_ended() {
+    if (found_[current_].is_missing) {
+        find(segment_file_name(segment_.base, SegmentFile::log), "it is missing");
+        doubt_.reset();
+    }
     if (pass_ == Pass::recover) {
         RecoveryReport& report = result_->report;
         report.scanned_bytes += scanner_->position();

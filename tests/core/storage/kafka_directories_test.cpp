@@ -77,7 +77,8 @@ TEST(KafkaDirectoryTest, OpensAPartitionThatKafkaClosedCleanly) {
 
     const Loaded loaded = lab.must_open({.shutdown = Shutdown::clean});
 
-    EXPECT_EQ(loaded.recovery, RecoveryReport{});
+    EXPECT_TRUE(loaded.recovery.was_unsealed);
+    EXPECT_EQ(loaded.recovery.cut_bytes, 0U);
     EXPECT_EQ(loaded.log_start, Offset(36));
     EXPECT_EQ(loaded.log_end, Offset(72));
     EXPECT_EQ(lab.log().segments().size(), 2U);
@@ -210,7 +211,8 @@ TEST(KafkaDirectoryTest, OpensABrokerThatWasStoppedCleanly) {
                      std::move(done));
         });
         ASSERT_TRUE(loaded && *loaded) << found.path;
-        EXPECT_EQ((*loaded)->recovery, RecoveryReport{}) << found.path;
+        EXPECT_EQ((*loaded)->recovery.cut_bytes, 0U) << found.path;
+        EXPECT_EQ(lab.lab().runtime().trace.damage_counters().found_count, 0) << found.path;
         if (found.recovery_point > Offset(0)) {
             EXPECT_EQ(log.log_end(), found.recovery_point);
         }

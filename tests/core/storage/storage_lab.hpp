@@ -197,6 +197,12 @@ public:
         ASSERT_TRUE(image.sync_directory(name.substr(0, slash)).has_value());
     }
 
+    // Leaves the folder as Apache Kafka or an early power loss does: nothing is known to be synced.
+    void remove_seal() {
+        EXPECT_TRUE(
+            lab_.image().remove(fmt::format("{}/{}", log_folder, seal_file_name)).has_value());
+    }
+
     PartitionLog& log() { return *log_; }
 
     sim::CrashTestNode& lab() { return lab_; }

@@ -63,6 +63,7 @@ private:
     void restart() {
         if (take(2) == 0) lab_.checkpoints.clean_end = lab_.log().clean_end();
         if (take(2) == 0) {
+            lab_.checkpoints.recovery_point = lab_.log().log_end();
             EXPECT_TRUE(lab_.close());
             EXPECT_FALSE(lab_.is_compacting());
             return lab_.reopen(Shutdown::clean);

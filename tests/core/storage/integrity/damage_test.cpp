@@ -342,6 +342,34 @@ TEST(LogDamage, BeforeTheEndOfATruncationDoesNotShortenTheLogSilently) {
     EXPECT_THAT(copy.files(), Not(Contains(EndsWith(".aside"))));
 }
 
+TEST(LogDamage, IsNotReportedAfterACrashAtAnyStepOfRetentionWithGaps) {
+    for (std::uint64_t steps = 0; steps < 40; ++steps) {
+        Copy copy(4);
+        copy.log().advance_log_start(copy.log().segments().back().base);
+        copy.log().apply_retention(WallTime::from_milliseconds(t0), copy.end, [](const auto&) {});
+        copy.lab().run_until([left = steps]() mutable { return left-- == 0; });
+        copy.crash(std::nullopt);
+
+        copy.must_open({.is_foreign = false});
+
+        EXPECT_EQ(copy.log().log_end(), copy.end) << steps;
+        EXPECT_EQ(copy.counters().found_count, 0) << steps;
+    }
+}
+
+TEST(LogDamage, InASegmentBelowTheLogStartDoesNotAbortRecovery) {
+    Copy copy;
+    copy.await<void>([&](auto done) { copy.log().roll(std::move(done)); });
+    copy.lab().run();
+    const std::vector<SegmentSummary> segments = copy.log().segments();
+    copy.crash(std::nullopt);
+    copy.lose(segment_file_name(segments[1].base, SegmentFile::log));
+
+    copy.must_open({.log_start = segments[2].base, .is_foreign = false});
+
+    EXPECT_GT(copy.counters().found_count, 0);
+}
+
 TEST(Truncation, SetsAsideOnlyWhatWasCommitted) {
     Copy copy;
     const auto truncate = [&](std::size_t number) {

@@ -382,6 +382,7 @@ TEST(PartitionLogChangeTest, KeepsTheSegmentsBehindOneThatKafkaHasCompacted) {
     const std::string last = append_soon(lab, {.base = 2});
     ASSERT_TRUE(lab.close());
     lab.put_file(lab.path(Offset(0), SegmentFile::log), as_bytes(first));
+    lab.remove_seal();
 
     lab.must_open({.is_compacted = true});
 

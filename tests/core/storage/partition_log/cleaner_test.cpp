@@ -583,6 +583,7 @@ protected:
         segment({"=keyless"});
         cleaned_ = lab_.contents(Offset(1), SegmentFile::log);
         lab_.crash(std::nullopt);
+        lab_.remove_seal();
         lab_.checkpoints.is_compacted = true;
         lab_.put_file(name(".log.swap"), cleaned_.view());
         lab_.put_file(name(".index.swap"), {});

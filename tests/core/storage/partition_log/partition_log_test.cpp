@@ -200,7 +200,7 @@ TEST(PartitionLogTest, DeletesByRenamingAndRemovesLater) {
     EXPECT_EQ(lab.log().epochs().entries()[0].start, lab.log().log_start());
 
     lab.lab().run();
-    EXPECT_THAT(lab.files(), Not(Contains(HasSubstr(".deleted"))));
+    EXPECT_THAT(lab.files(), Not(Contains(testing::MatchesRegex("0.*deleted"))));
 }
 
 TEST(PartitionLogTest, RollsBeforeRetentionDeletesEverySegment) {

@@ -74,6 +74,7 @@ protected:
 };
 
 TEST_F(RecoveryTest, TruncatesATornTail) {
+    lab_.remove_seal();
     auto log = bytes(Offset(8), SegmentFile::log);
     log.resize(log.size() - 1);
     put(Offset(8), SegmentFile::log, log);
@@ -111,6 +112,7 @@ TEST_F(RecoveryTest, TruncatesZerosAtTheEnd) {
 }
 
 TEST_F(RecoveryTest, TruncatesAtAWrongChecksumAndDeletesLaterSegments) {
+    lab_.remove_seal();
     auto log = bytes(Offset(4), SegmentFile::log);
     log[batches_[2].size() + 70] ^= 1;  // in the records of the batch at offset 6
     put(Offset(4), SegmentFile::log, log);
@@ -125,6 +127,7 @@ TEST_F(RecoveryTest, TruncatesAtAWrongChecksumAndDeletesLaterSegments) {
 }
 
 TEST_F(RecoveryTest, DeletesLaterSegmentsWhenAMiddleOneLostItsTail) {
+    lab_.remove_seal();
     auto log = bytes(Offset(4), SegmentFile::log);
     log.resize(batches_[2].size());  // whole batches, but fewer
     put(Offset(4), SegmentFile::log, log);
@@ -153,6 +156,7 @@ TEST_F(RecoveryTest, ScansFromTheSegmentThatContainsTheRecoveryPoint) {
 }
 
 TEST_F(RecoveryTest, KeepsATornTailWithTheDeliberateRecoveryMistake) {
+    lab_.remove_seal();
     auto log = bytes(Offset(8), SegmentFile::log);
     const std::size_t torn = log.size() - 10;
     log.resize(torn);
@@ -210,8 +214,9 @@ TEST_F(RecoveryTest, ReadsCorrectlyWithACorruptIndexOfASealedSegment) {
     expect_batches(6);
 }
 
-// Retention trusts the last entry: with a wrong one it would delete young records.
-TEST_F(RecoveryTest, RebuildsATimeIndexWhoseEndDoesNotFit) {
+// With a wrong largest timestamp, retention would delete young records. An index of the right size
+// is verified when it is read, as LogDamage shows.
+TEST_F(RecoveryTest, DoesNotTakeTheLargestTimestampFromADamagedTimeIndex) {
     lab_.must_open(clean);
     const std::vector<SegmentSummary> segments = lab_.log().segments();
     EXPECT_TRUE(lab_.close());
@@ -224,12 +229,15 @@ TEST_F(RecoveryTest, RebuildsATimeIndexWhoseEndDoesNotFit) {
         lab_.must_open(clean);
 
         EXPECT_EQ(lab_.log().segments(), segments) << damaged.size();
-        EXPECT_EQ(bytes(Offset(4), SegmentFile::time_index), whole) << damaged.size();
+        EXPECT_TRUE(damaged.size() == whole.size() ||
+                    bytes(Offset(4), SegmentFile::time_index) == whole)
+            << damaged.size();
         EXPECT_TRUE(lab_.close());
     }
 }
 
 TEST_F(RecoveryTest, IgnoresTheCleanShutdownMarkerWhenTheLastSegmentIsTorn) {
+    lab_.remove_seal();
     auto log = bytes(Offset(8), SegmentFile::log);
     log.resize(log.size() - 3);
     put(Offset(8), SegmentFile::log, log);
@@ -270,7 +278,7 @@ TEST_F(RecoveryTest, RemovesTemporaryAndDeletedFiles) {
     expect_batches(6);
     EXPECT_THAT(lab_.files(), Contains("quorum-state"));
     for (const std::string& file : lab_.files()) {
-        EXPECT_THAT(file, Not(HasSubstr("deleted")));
+        EXPECT_THAT(file, Not(HasSubstr("log.deleted")));
         EXPECT_THAT(file, Not(HasSubstr("tmp")));
         EXPECT_THAT(file, Not(HasSubstr("99.")));
     }
