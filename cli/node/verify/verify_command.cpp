@@ -36,10 +36,10 @@ constexpr const char* verify_examples =
     "  glasslog verify /var/lib/glasslog/orders-0 --json\n"
     "  glasslog verify -b 127.0.0.1:9092 orders\n"
     "  glasslog verify --accept-loss /var/lib/glasslog/orders-0\n"
-    "A directory is only read, and its node may be running. With -b, the replicas of the topics "
-    "(default: all) are compared below their high watermarks.\n"
-    "Exit codes: 0 no damage (a torn tail is not damage), 1 damage, or something could not be "
-    "read, 2 invalid input.";
+    "A directory is only read, and its node may be running. With -b, the replicas of\n"
+    "the topics (default: all) are compared below their high watermarks.\n"
+    "Exit codes: 0 no damage (a torn tail is not damage), 1 damage, or something\n"
+    "could not be read, 2 invalid input.";
 
 const char* name_of_finding(FindingKind kind) {
     constexpr std::array names{"damage", "unchecked", "torn", "note"};

@@ -44,6 +44,8 @@ def settings(replica_count, is_durable):
             "transaction.state.log.min.isr": in_sync, "broker.session.timeout.ms": 4000,
             "broker.heartbeat.interval.ms": 500, "log.cleaner.backoff.ms": 200,
             "replica.high.watermark.checkpoint.interval.ms": 500,
+            # As in Kafka, deleted records return if a broker is killed before this checkpoint.
+            "log.flush.start.offset.checkpoint.interval.ms": 300,
             "metadata.log.max.record.bytes.between.snapshots": 2000,
             "glasslog.scrub.interval.ms": 3000, "glasslog.metrics.listener": "127.0.0.1:0",
             "glasslog.durable.acks": str(is_durable).lower(),

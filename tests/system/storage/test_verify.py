@@ -90,16 +90,21 @@ def test_a_torn_tail_is_no_damage_but_a_missing_segment_is(stopped, glasslog):
 def test_a_node_that_rolls_compacts_and_deletes_causes_no_alarm(cluster, glasslog, spawn):
     node = cluster(config={"log.cleaner.backoff.ms": 50, "log.retention.check.interval.ms": 50,
                            "log.initial.task.delay.ms": 0, "log.segment.delete.delay.ms": 0})
-    node.run("topic", "create", "busy", "--config", "cleanup.policy=compact,delete", "--config",
-             "segment.ms=30", "--config", "retention.ms=1000", "--config", "min.cleanable.dirty.ratio=0")
-    producer = spawn("produce", "busy", "--key-separator", ":", "-b", node.address, stdin=subprocess.PIPE)
+    producers = []
+    for policy in ("compact", "delete"):
+        node.run("topic", "create", policy, "--config", f"cleanup.policy={policy}", "--config", "segment.ms=30",
+                 "--config", "retention.ms=200", "--config", "min.cleanable.dirty.ratio=0")
+        producers.append(spawn("produce", policy, "--key-separator", ":", "-b", node.address, stdin=subprocess.PIPE))
 
-    for turn in range(150):
-        producer.stdin.write(f"{turn % 5}:value\n")
-        producer.stdin.flush()
+    for turn in range(2000):
+        for producer in producers:
+            producer.stdin.write(f"{turn % 5}:value\n")
+            producer.stdin.flush()
         glasslog("verify", node.data)
+        if node.log().count("compacted compact-0") > 20 and not (node.data / f"delete-0/{FIRST}.log").exists():
+            return
 
-    assert not (node.data / f"busy-0/{FIRST}.log").exists(), "retention has deleted nothing"
+    pytest.fail("the node has not compacted and deleted segments")
 
 
 def test_accepting_a_loss_gives_up_only_the_damaged_records(stopped, glasslog):
