@@ -23,8 +23,12 @@ PlannedSegment& planned_at(PlannedSegments& all, Offset base) {
 void apply_seal(const storage::Seal& seal, const LogContext& context, PlannedSegments& all) {
     const Offset start = std::max(context.log_start, seal.log_start);
     for (const auto& [base, claim] : seal.segments) {
-        if (claim.end > start || all.contains(base)) planned_at(all, base).claim = claim;
+        const bool is_inside = !all.empty() && base >= all.begin()->first;
+        if (claim.end > start || is_inside) planned_at(all, base).claim = claim;
     }
+    // A segment is claimed only when the name of its successor is durable.
+    if (!all.empty() && all.rbegin()->second.claim)
+        planned_at(all, all.rbegin()->second.claim->end);
     if (seal.closed && context.is_clean) planned_at(all, seal.closed->base).claim = seal.closed;
     all.erase(all.begin(), all.lower_bound(seal.first_base));
     const Offset first = all.empty() ? seal.synced_end : all.begin()->first;
