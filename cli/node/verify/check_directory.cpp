@@ -84,6 +84,7 @@ public:
                        !has_seal_,
                        report);
         check_quorum_memory(report);
+        check_pair(in(storage::spare_log_starts_name), !has_seal_, report);
         check_bootstrap(report);
         check_folders_exist(*entries, report);
         if (!has_seal_ && authorship.has_unsealed_records) {
@@ -113,7 +114,11 @@ private:
         const storage::PairVerdict verdict =
             pair ? judge_pair(*pair, !has_seal_) : storage::PairVerdict();
         if (!verdict.content) return {};
-        return safe_offsets(kind, *verdict.content, verdict.rival.value_or(*verdict.content));
+        const auto spare = read_if_present(in(storage::spare_log_starts_name));
+        return storage::safe_offsets(
+            *verdict.content,
+            verdict.rival.value_or(*verdict.content),
+            kind == CheckpointKind::log_start && spare ? *spare : std::nullopt);
     }
 
     // After Kafka has run, the remembered snapshot can have been replaced by a newer one.

@@ -50,15 +50,17 @@ bool Authorship::is_meta_foreign(const std::vector<runtime::DirectoryEntry>& ent
     return !has_seal && (has_unsealed_records || !has_entry_named(entries, copy));
 }
 
-OffsetCheckpoint safe_offsets(CheckpointKind kind, const Bytes& copied, const Bytes& rival) {
+OffsetCheckpoint safe_offsets(const Bytes& copied,
+                              const Bytes& rival,
+                              const std::optional<Bytes>& spare) {
     auto offsets = decode_offset_checkpoint(copied.view());
     if (!offsets) return {};
     const auto others = decode_offset_checkpoint(rival.view());
-    // A log start that is too low brings deleted records back. If one bit differs, the file is
-    // either damaged, or newer with a higher start; the copy is safe in both cases.
-    const bool is_flip =
-        kind == CheckpointKind::log_start && differing_bit_count(copied.view(), rival.view()) == 1;
-    if (!others || is_flip) return std::move(*offsets);
+    const auto is_spare = [&](const Bytes& one) {
+        return spare && as_text(spare->view()) == as_text(one.view());
+    };
+    if (!others || is_spare(copied)) return std::move(*offsets);
+    if (is_spare(rival)) return *others;
     for (auto& [name, offset] : *offsets) {
         const auto other = others->find(name);
         offset = other == others->end() ? Offset(0) : std::min(offset, other->second);

@@ -24,6 +24,11 @@ inline constexpr std::string_view partition_metadata_name = "partition.metadata"
 // that time, the logs that have none yet are not damaged.
 inline constexpr std::string_view adoption_file_name = "adoption.pending";
 
+// A log start that is too high deletes records, and one that is too low brings deleted ones back.
+// If the checkpoint and its copy differ, this third file says which is right. It is written after
+// them, has its own copy, and exists only once a log has had a start above 0.
+inline constexpr std::string_view spare_log_starts_name = "spare-log-start-offset-checkpoint";
+
 enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
 
 inline constexpr std::size_t checkpoint_kind_count = 4;
@@ -53,7 +58,10 @@ bool has_entry_named(const std::vector<runtime::DirectoryEntry>& entries, std::s
 
 // Returns the offsets of a checkpoint whose file differs from its copy. Either can be the outdated
 // one, and a lower offset never deletes or hides a record, so each line gets the lower of the two.
-OffsetCheckpoint safe_offsets(CheckpointKind kind, const Bytes& copied, const Bytes& rival);
+// For log starts, a `spare` that equals one of the two decides.
+OffsetCheckpoint safe_offsets(const Bytes& copied,
+                              const Bytes& rival,
+                              const std::optional<Bytes>& spare);
 
 struct TopicIdVerdict {
     std::optional<Uuid> topic_id;  // no value: only the cluster's metadata can tell

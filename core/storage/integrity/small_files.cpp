@@ -140,7 +140,13 @@ void SmallFiles::take_clean_marker(runtime::IoDone<std::optional<BrokerEpoch>> d
 void SmallFiles::read_checkpoints(runtime::IoDone<Checkpoints> done) {
     adopt([this, done = std::move(done)](Expected<void, IoError> adopted) mutable {
         if (!adopted) return done(Unexpected{std::move(adopted).error()});
-        read_checkpoint(0, {}, std::move(done));
+        spare_.load(is_foreign_,
+                    [this, done = std::move(done)](Expected<PairVerdict, IoError> spare) mutable {
+                        if (!spare) return done(Unexpected{std::move(spare).error()});
+                        spare_found_ = spare->content;
+                        has_spare_ = spare->content.has_value();
+                        read_checkpoint(0, {}, std::move(done));
+                    });
     });
 }
 
@@ -167,15 +173,17 @@ void SmallFiles::read_checkpoint(std::size_t index,
         if (!verdict) return done(Unexpected{std::move(verdict).error()});
         const auto kind = static_cast<CheckpointKind>(index);
         all.at(index) = offsets_of(kind, *verdict);
-        if (!verdict->rival) return read_checkpoint(index + 1, std::move(all), std::move(done));
         const OffsetCheckpoint offsets = all.at(index);
-        write_checkpoint(kind,
-                         offsets,
-                         [this, index, all = std::move(all), done = std::move(done)](
-                             Expected<void, IoError> written) mutable {
-                             if (!unless_full(written)) return done(Unexpected{written.error()});
-                             read_checkpoint(index + 1, std::move(all), std::move(done));
-                         });
+        auto next = [this, index, all = std::move(all), done = std::move(done)](
+                        Expected<void, IoError> written) mutable {
+            if (!unless_full(written)) return done(Unexpected{written.error()});
+            read_checkpoint(index + 1, std::move(all), std::move(done));
+        };
+        // After a crash or a run of Kafka, the spare can be behind.
+        const bool needs_spare =
+            kind == CheckpointKind::log_start && (has_spare_ || !offsets.empty());
+        if (!verdict->rival && !needs_spare) return next({});
+        write_checkpoint(kind, offsets, std::move(next));
     };
     checkpoints_.at(index)->load(is_foreign_, std::move(loaded));
 }
@@ -184,7 +192,8 @@ void SmallFiles::read_checkpoint(std::size_t index,
 // first segment.
 OffsetCheckpoint SmallFiles::offsets_of(CheckpointKind kind, const PairVerdict& verdict) {
     if (!verdict.content) return {};
-    if (verdict.rival) return safe_offsets(kind, *verdict.content, *verdict.rival);
+    const auto spare = kind == CheckpointKind::log_start ? spare_found_ : std::nullopt;
+    if (verdict.rival) return safe_offsets(*verdict.content, *verdict.rival, spare);
     auto offsets = decode_offset_checkpoint(verdict.content->view());
     if (offsets) return std::move(*offsets);
     trace::log(runtime_.trace,
@@ -200,6 +209,19 @@ void SmallFiles::write_checkpoint(CheckpointKind kind,
                                   const OffsetCheckpoint& offsets,
                                   runtime::IoDone<void> done) {
     CheckedFile& file = *checkpoints_.at(static_cast<std::size_t>(kind));
+    const Bytes content = Bytes::copy_of(as_bytes(encode_offset_checkpoint(offsets)));
+    if (kind == CheckpointKind::log_start && !offsets.empty()) has_spare_ = true;
+    if (kind != CheckpointKind::log_start || !has_spare_)
+        return write_file(file, content, std::move(done));
+    write_file(file,
+               content,
+               [this, content, done = std::move(done)](Expected<void, IoError> written) mutable {
+                   written ? write_file(spare_, content, std::move(done))
+                           : done(std::move(written));
+               });
+}
+
+void SmallFiles::write_file(CheckedFile& file, Bytes content, runtime::IoDone<void> done) {
     // The deletion of a topic writes a checkpoint, and goes on if the disk is full. If that error
     // stayed with the file, the next checkpoint would stop the broker although it has room again.
     auto written = [&file, done = std::move(done)](Expected<void, IoError> outcome) mutable {
@@ -208,8 +230,7 @@ void SmallFiles::write_checkpoint(CheckpointKind kind,
         done(std::move(outcome));
     };
     file.recheck();
-    file.write(Bytes::copy_of(as_bytes(encode_offset_checkpoint(offsets))),
-               gate_.wrap(std::move(written)));
+    file.write(std::move(content), gate_.wrap(std::move(written)));
 }
 
 std::vector<DiskOp> SmallFiles::end_adoption() {

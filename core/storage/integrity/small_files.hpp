@@ -51,6 +51,7 @@ private:
 
     void list_folder(std::size_t index, Writers writers, runtime::IoDone<void> done);
     void read_checkpoint(std::size_t index, Checkpoints all, runtime::IoDone<Checkpoints> done);
+    void write_file(CheckedFile& file, Bytes content, runtime::IoDone<void> done);
     OffsetCheckpoint offsets_of(CheckpointKind kind, const PairVerdict& verdict);
     void adopt(runtime::IoDone<void> done);
 
@@ -64,6 +65,9 @@ private:
     bool is_adopting_ = false;
     PairVerdict meta_;
     std::array<std::unique_ptr<CheckedFile>, checkpoint_kind_count> checkpoints_;
+    CheckedFile spare_{runtime_, in(spare_log_starts_name)};
+    std::optional<Bytes> spare_found_;  // by the start
+    bool has_spare_ = false;
     runtime::Gate gate_;
 };
 

@@ -112,6 +112,7 @@ TEST(SmallFilesTest, ReportsAndRepairsAnyDamageOfAFileOrItsCopy) {
     SealedDirectory node;
     for (const std::string path : {"data/log-start-offset-checkpoint",
                                    "data/log-start-offset-checkpoint.checked",
+                                   "data/spare-log-start-offset-checkpoint",
                                    "data/meta.properties",
                                    "data/meta.properties.checked",
                                    "data/.kafka_cleanshutdown",
@@ -137,7 +138,7 @@ TEST(SmallFilesTest, ReportsAndRepairsAnyDamageOfAFileOrItsCopy) {
     }
 }
 
-TEST(SmallFilesTest, TakesTheLowerOffsetIfTheFileOrItsCopyIsOutdated) {
+TEST(SmallFilesTest, KeepsTheLogStartIfTheFileOrItsCopyIsOutdated) {
     for (const bool is_copy : {false, true}) {
         SealedDirectory node;
         node.open();
@@ -149,10 +150,18 @@ TEST(SmallFilesTest, TakesTheLowerOffsetIfTheFileOrItsCopyIsOutdated) {
         const OpenedDirectory opened = node.open();
 
         EXPECT_EQ(node.found_count, 1);
-        EXPECT_EQ(opened.partitions.at(0).log_start, Offset(100));
+        EXPECT_EQ(opened.partitions.at(0).log_start, Offset(7000));
         node.open();
         EXPECT_EQ(node.found_count, 0);
     }
+}
+
+TEST(SmallFilesTest, TakesTheLowerOffsetsIfNothingShowsWhichAreRight) {
+    const Bytes copied = Bytes::copy_of(as_bytes("0\n3\na 0 5\nb 0 9\nc 0 4\n"));
+    const Bytes rival = Bytes::copy_of(as_bytes("0\n3\na 0 7\nb 0 2\nd 0 4\n"));
+
+    EXPECT_EQ(encode_offset_checkpoint(safe_offsets(copied, rival, std::nullopt)),
+              "0\n3\na 0 5\nb 0 2\nc 0 0\n");
 }
 
 TEST(SmallFilesTest, DoesNotBelieveTheMarkerOfAnEarlierCleanShutdown) {

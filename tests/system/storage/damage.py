@@ -33,6 +33,7 @@ KINDS = {
     "topic_id": FileKind("orders-0", "partition.metadata", changes=False),
     "seal": FileKind("orders-0", "seal.deleted", is_of_kafka=False),
     "log_starts": FileKind("", "log-start-offset-checkpoint"),
+    "spare_log_starts": FileKind("", "spare-log-start-offset-checkpoint", is_of_kafka=False),
     "recovery_points": FileKind("", "recovery-point-offset-checkpoint"),
     "high_watermarks": FileKind("", "replication-offset-checkpoint"),
     "clean_ends": FileKind("", "cleaner-offset-checkpoint"),
