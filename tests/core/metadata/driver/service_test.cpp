@@ -212,6 +212,7 @@ TEST(ServiceTest, RestoresADamagedBootstrapFileFromItsCopy) {
     ASSERT_TRUE(lab.start());
     lab.crash(sim::CrashModel{});
 
+    ASSERT_TRUE(lab.lab().image().remove("data/bootstrap.checkpoint").has_value());
     lab.put_file("bootstrap.checkpoint", as_bytes("no snapshot"));
     ASSERT_TRUE(lab.start());
 

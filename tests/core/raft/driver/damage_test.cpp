@@ -210,6 +210,7 @@ TEST(QuorumDamageTest, NoticesAnOlderSnapshotUnderTheNameOfTheNewest) {
     const std::string path = lab.snapshot_path(node);
 
     lab.world().crash(node);
+    lab.world().inject(sim::LoseFile{node, path});
     lab.world().disk(node).put(path, older);
     lab.world().restart(node);
 
