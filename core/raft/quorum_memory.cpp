@@ -10,7 +10,7 @@ namespace glasslog::raft {
 
 namespace {
 
-constexpr std::size_t memory_number_count = 12;
+constexpr std::size_t memory_number_count = 13;
 
 }  // namespace
 
@@ -31,6 +31,7 @@ Bytes encode_quorum_memory(const QuorumMemory& memory) {
     add(memory.partner.value());
     add(lost.epoch.value());
     add(lost.end.value());
+    add(memory.has_bootstrap_snapshot);
     Snapshot content{.kraft_version = memory.voters.kraft_version};
     const auto voters = memory.voters.voters.all();
     content.voters.voters.assign(voters.begin(), voters.end());
@@ -70,6 +71,7 @@ std::optional<QuorumMemory> decode_quorum_memory(const Bytes& content) {
     lost.epoch = LeaderEpoch(static_cast<std::int32_t>(next()));
     lost.end = Offset(next());
     if (lost.end != no_offset) memory.lost = lost;
+    memory.has_bootstrap_snapshot = next() != 0;
     return memory;
 }
 

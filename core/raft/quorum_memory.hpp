@@ -31,6 +31,7 @@ struct QuorumMemory {
     QuorumState state;
     Offset committed_end{0};              // the records below were committed, and durable here
     std::optional<SnapshotSum> snapshot;  // the newest
+    bool has_bootstrap_snapshot = false;  // Kafka removes it when it has a newer one
     VotersAt voters;                      // the newest; empty with kraft.version 0
     NodeId partner = no_node;             // see Loss
     std::optional<LogTail> lost;

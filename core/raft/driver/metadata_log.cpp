@@ -127,6 +127,8 @@ void MetadataLog::remember(const State& state, bool will_save) {
     memory.committed_end = std::max(memory.committed_end, std::min(high_watermark_, durable_end_));
     const auto snapshot = snapshots_.newest();
     bool has_changed = std::exchange(memory.snapshot, snapshot) != snapshot;
+    const bool has_bootstrap = std::ranges::binary_search(snapshots_.all(), bootstrap_snapshot);
+    has_changed |= std::exchange(memory.has_bootstrap_snapshot, has_bootstrap) != has_bootstrap;
     bool has_other_voters = false;
     if (!state.loss) {
         const VotersAt& voters = state.voter_history.back();

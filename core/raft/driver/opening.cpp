@@ -86,6 +86,7 @@ void MetadataLog::list_snapshots() {
     snapshots_.open(open_gate_.wrap([this](Expected<std::vector<SnapshotId>, IoError> listed) {
         if (!listed) return fail_open(std::move(listed).error());
         if (const auto& written = files_.memory().snapshot) snapshots_.expect(*written);
+        if (files_.memory().has_bootstrap_snapshot && has_seal_) snapshots_.expect_bootstrap();
         load_snapshot(snapshots_.all().size());
     }));
 }

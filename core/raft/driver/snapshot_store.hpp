@@ -55,6 +55,9 @@ public:
     // counts as one of all(), even if its file is missing.
     void expect(const SnapshotSum& written);
 
+    // Makes the bootstrap snapshot one of all(), even if its file is missing.
+    void expect_bootstrap() { add(bootstrap_snapshot); }
+
     // Nothing if the newest snapshot is damaged, or was neither written nor loaded.
     std::optional<SnapshotSum> newest() const;
 
