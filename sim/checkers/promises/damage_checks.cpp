@@ -1,6 +1,7 @@
 #include "sim/checkers/promises/damage_checks.hpp"
 
 #include "core/config/settings/logs.hpp"
+#include "core/raft/snapshot_file.hpp"
 #include "sim/properties/server_files.hpp"
 
 #include <fmt/format.h>
@@ -31,6 +32,18 @@ Offset contiguous_end(const DiskImage& disk, const std::string& folder) {
     return end;
 }
 
+// True for a snapshot of the quorum if its folder has a newer one.
+bool is_superseded_snapshot(const DiskImage& disk, const std::string& path) {
+    const std::size_t slash = path.rfind('/');
+    const auto name = raft::parse_snapshot_file_name(path.substr(slash + 1));
+    if (!name || name->id == raft::bootstrap_snapshot) return false;
+    const auto entries = disk.list(path.substr(0, slash));
+    return entries && std::ranges::any_of(*entries, [&](const runtime::DirectoryEntry& entry) {
+               const auto other = raft::parse_snapshot_file_name(entry.name);
+               return other && other->kind == raft::SnapshotFileKind::whole && other->id > name->id;
+           });
+}
+
 }  // namespace
 
 // `fault` completes a sentence about the file, and is null if the property holds.
@@ -48,7 +61,7 @@ void DamageChecks::note(const Property& property,
 void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
     kind.match([&](const kinds::DiskState&) { see_wounds(node); },
-               [&](const kinds::NodeStarted&) { see_wounds(node); },
+               [&](const kinds::NodeStarted&) { see_start(node); },
                [&](const kinds::LogOpened&) { report_.compared(property::no_false_damage); },
                [&](const kinds::DamageFound& e) { see_found(node, e); },
                [&](const kinds::BytesSetAside& e) { see_set_aside(node, e.path); },
@@ -82,6 +95,19 @@ void DamageChecks::see_wounds(NodeId node) {
     }
 }
 
+// A start lists an old snapshot that waits for its removal, but has no reason to read it.
+void DamageChecks::see_start(NodeId node) {
+    see_wounds(node);
+    const DiskImage& disk = world_.disk(node);
+    for (const Wound& wound : disk.wounds()) {
+        Case& known = cases_[node][wound.fault];
+        const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
+        if (is_unmet && wound.sort != Wound::Sort::changed &&
+            is_superseded_snapshot(disk, wound.path))
+            known.forgiven_effects = UINT64_MAX;
+    }
+}
+
 void DamageChecks::see_found(NodeId node, const trace::kinds::DamageFound& found) {
     bool is_explained = cluster_.has_disk_error(node);  // what cannot be read counts as damaged
     for (const Wound& wound : world_.disk(node).wounds()) {
@@ -104,7 +130,8 @@ void DamageChecks::see_end(NodeId node) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
         Case& known = cases_[node][wound.fault];
-        if (disk.is_open(wound)) known.forgiven_effects = effects_of(node, wound);
+        if (disk.is_open(wound))
+            known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->has_lost_claims) known.synced_end.reset();
     }

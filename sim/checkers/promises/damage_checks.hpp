@@ -42,6 +42,7 @@ private:
     };
 
     void see_wounds(NodeId node);
+    void see_start(NodeId node);
     void see_found(NodeId node, const trace::kinds::DamageFound& found);
     void see_set_aside(NodeId node, const std::string& path);
     void see_end(NodeId node);
