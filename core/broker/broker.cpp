@@ -388,7 +388,10 @@ private:
             Uuid& id = on_disk[found.name.topic];
             id = found.topic_id.value_or(id);
         }
-        zookeeper_->load(std::move(self), std::move(on_disk), [this] { open_logs(); });
+        zookeeper_->load(std::move(self), std::move(on_disk), [this] {
+            report_missing_folders(*opened_, *image(), runtimes_.front().trace);
+            open_logs();
+        });
     }
 
     // The controller sends UpdateMetadata to a broker that serves, and then the start is complete.

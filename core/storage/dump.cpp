@@ -119,7 +119,9 @@ std::optional<DecodeError> text_file_error(std::string_view name, ByteView bytes
         if (!decoded) error = decoded.error();
     };
     if (name == "leader-epoch-checkpoint") note(log::decode_epoch_checkpoint(bytes));
-    if (name.ends_with("-offset-checkpoint")) note(decode_offset_checkpoint(bytes));
+    // Kafka creates these files empty.
+    if (name.ends_with("-offset-checkpoint") && !bytes.empty())
+        note(decode_offset_checkpoint(bytes));
     if (name == "partition.metadata") note(decode_partition_metadata(bytes));
     if (name == "meta.properties") note(decode_meta_properties(bytes));
     if (name == ".kafka_cleanshutdown") note(decode_clean_shutdown(bytes));

@@ -56,18 +56,6 @@ bool may_be_elected(const metadata::Image& image, const PartitionState& partitio
            has_self(partition.last_known_elr);
 }
 
-void report_missing_folders(const std::vector<storage::PartitionName>& names,
-                            runtime::Trace& sink) {
-    const std::string folder = storage::partition_directory_name(names.front());
-    storage::report_damage(
-        sink,
-        folder,
-        fmt::format("no log directory has the folder of {} (replicas without one: {})",
-                    folder,
-                    names.size()),
-        "they start empty, and are copied from other replicas if there are any");
-}
-
 // A replica on a new disk is empty. If a controller that compares no logs elected it as the last
 // known leader, the others would delete their records. So it stays offline until one of them leads.
 bool must_stay_offline(const metadata::Image& image, const PartitionState& partition, NodeId self) {
@@ -91,6 +79,22 @@ void add_assignment(AssignReplicasToDirsRequest& request,
 }
 
 }  // namespace
+
+std::vector<storage::PartitionName> report_missing_folders(const storage::OpenedDirectory& opened,
+                                                           const metadata::Image& image,
+                                                           runtime::Trace& sink) {
+    const std::vector<storage::PartitionName> names = missing_folders(opened, image);
+    if (names.empty()) return names;
+    const std::string folder = storage::partition_directory_name(names.front());
+    storage::report_damage(
+        sink,
+        folder,
+        fmt::format("no log directory has the folder of {} (replicas without one: {})",
+                    folder,
+                    names.size()),
+        "they start empty, and are copied from other replicas if there are any");
+    return names;
+}
 
 BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink) {
     if (!opened.clean_shutdown) return BrokerEpoch(-1);
@@ -126,14 +130,14 @@ DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,
 void DirectoryAssignments::report_missing(const storage::OpenedDirectory& opened,
                                           UniqueFunction<void()> done) {
     const metadata::ImagePtr image = service_.image();
-    const std::vector<storage::PartitionName> missing = missing_folders(opened, *image);
+    const std::vector<storage::PartitionName> missing =
+        report_missing_folders(opened, *image, runtime_.trace);
     for (const storage::PartitionName& name : missing) {
         const metadata::Topic& topic = *image->find_topic(name.topic);
         const PartitionState& state = *topic.find(name.index);
         if (may_be_elected(*image, state, own_.node_id))
             wanted_[{topic.id, name.index}] = missing_directory;
     }
-    if (!missing.empty()) report_missing_folders(missing, runtime_.trace);
     missing_reported_ = std::move(done);
     wanted_.empty() ? report_all() : send();
 }

@@ -24,6 +24,11 @@ namespace glasslog::broker {
 // committed records, and the followers would truncate their copies.
 BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink);
 
+// Reports the replicas whose folders have vanished as damage, and returns them.
+std::vector<storage::PartitionName> report_missing_folders(const storage::OpenedDirectory& opened,
+                                                           const metadata::Image& image,
+                                                           runtime::Trace& sink);
+
 class DirectoryAssignments {
 public:
     // Construct it when the image contains the registration of this process.

@@ -191,7 +191,8 @@ void SmallFiles::read_checkpoint(std::size_t index,
 // An unreadable checkpoint counts as empty: recovery then scans more, and the log starts at the
 // first segment.
 OffsetCheckpoint SmallFiles::offsets_of(CheckpointKind kind, const PairVerdict& verdict) {
-    if (!verdict.content) return {};
+    // Kafka creates its checkpoints empty.
+    if (!verdict.content || verdict.content->empty()) return {};
     const auto spare = kind == CheckpointKind::log_start ? spare_found_ : std::nullopt;
     if (verdict.rival) return safe_offsets(*verdict.content, *verdict.rival, spare);
     auto offsets = decode_offset_checkpoint(verdict.content->view());
