@@ -24,7 +24,6 @@ FaultStep draw_damage(Dice& dice, const std::string& server, bool has_partitions
         if (kind.is_damage()) kinds.push_back(&kind);
     }
     FaultStep step = random_fault(*dice.pick(kinds), server, Duration::milliseconds(1));
-    step.lasting.reset();
     if (has_partitions && dice.percent(35))
         step.values.front() = FileChoice{find_file_kind("segment")}.text();
     return step;

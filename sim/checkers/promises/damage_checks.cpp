@@ -2,6 +2,7 @@
 
 #include "core/config/settings/logs.hpp"
 #include "core/raft/snapshot_file.hpp"
+#include "core/storage/integrity/directory_check.hpp"
 #include "sim/properties/server_files.hpp"
 
 #include <fmt/format.h>
@@ -18,6 +19,20 @@ constexpr std::int64_t scrub_rate_min = 1 << 20;
 // A server may name another file than the damaged one, if the two only contradict each other.
 bool is_about(const std::string& reported, const Wound& wound) {
     return partition_in_path(reported) == partition_in_path(wound.path);
+}
+
+// A power loss can take the last claims of a seal, and recovery then expects a torn log.
+bool may_pass_for_torn(const TrackedReplica* replica, const Wound& wound) {
+    return replica != nullptr && replica->has_lost_claims && replica->wounds.contains(wound.fault);
+}
+
+// The file of the epochs is saved later than the batches, so after a crash it can be old or
+// missing.
+bool may_lag(const DiskImage& disk, const Wound& wound) {
+    const std::string folder = wound.path.substr(0, wound.path.rfind('/'));
+    const std::string root = folder.substr(0, folder.rfind('/') + 1);
+    return wound.former_file && wound.path.ends_with(storage::epoch_file_name) &&
+           !disk.find(root + std::string(storage::clean_file_name));
 }
 
 // Returns the end of the batches that follow each other from the first segment on.
@@ -86,12 +101,14 @@ void DamageChecks::see_wounds(NodeId node) {
     }
     for (const Wound& wound : disk.wounds()) {
         const auto [entry, is_new] = cases_[node].try_emplace(wound.fault);
+        if (!is_new && may_lag(disk, wound)) entry->second.forgiven_effects = UINT64_MAX;
         if (!is_new) continue;
         entry->second.kind = kind_of_file(disk, wound.path);
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->wounds.contains(wound.fault) &&
             model_.partitions().at(*partition_in_path(wound.path)).replicas.size() == 1)
             entry->second.synced_end = replica->synced;
+        if (may_pass_for_torn(replica, wound)) entry->second.forgiven_effects = UINT64_MAX;
     }
 }
 
@@ -134,6 +151,7 @@ void DamageChecks::see_end(NodeId node) {
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->has_lost_claims) known.synced_end.reset();
+        if (may_pass_for_torn(replica, wound)) known.forgiven_effects = UINT64_MAX;
     }
 }
 
@@ -164,6 +182,8 @@ bool DamageChecks::is_scrubbed(NodeId node, const Wound& wound) const {
     if (config == nullptr || replica == nullptr || !replica->log.is_open || kind == nullptr ||
         kind->place != FilePlace::partition || !replica->wounds.contains(wound.fault))
         return false;
+    const bool is_short = wound.sort == Wound::Sort::cut || wound.former_file;
+    if (is_short && cases_.at(node).at(wound.fault).forgiven_effects == UINT64_MAX) return false;
     return config->get(settings::scrub_interval) <= scrub_interval_max &&
            config->get(settings::scrub_bytes_per_second) >= scrub_rate_min &&
            replica->wounds.at(wound.fault).to > replica->log_start;
@@ -175,11 +195,7 @@ bool DamageChecks::is_report_due(NodeId node, const Wound& wound) const {
     const Case& known = cases_.at(node).at(wound.fault);
     if (is_scrubbed(node, wound)) return true;
     if (known.kind == nullptr || effects_of(node, wound) <= known.forgiven_effects) return false;
-    if (known.kind->use == FileUse::evidence || !wound.was_synced) return false;
-    const TrackedReplica* const replica = replica_of(node, wound);
-    const bool may_be_torn =
-        replica != nullptr && replica->shortage && !replica->shortage->claimed_end;
-    return wound.sort == Wound::Sort::changed || !may_be_torn;
+    return known.kind->use != FileUse::evidence && wound.was_synced;
 }
 
 bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {

@@ -100,6 +100,7 @@ Expected<InodeId, IoError> DiskImage::open(const std::string& path, runtime::Ope
     if (exists) return place.inode;
     const InodeId id(++last_inode_);
     files_[id];
+    pass_lost_files(place, true);
     apply({{place.directory, place.name, id}});
     return id;
 }

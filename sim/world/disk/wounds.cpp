@@ -128,21 +128,36 @@ void DiskImage::overwrite_wounds(InodeId id, Wound::Sort sort, std::uint64_t fro
 }
 
 // The files of a log are named by their offsets. The log has gone on without a lost one once it
-// deletes that file or a later one, or appends to an earlier one.
+// deletes that file or a later one, or writes an earlier one. It has accepted the end of a short
+// one once it has looked at it, and then creates its successor. An empty file that it creates
+// under the name of a lost one only keeps its place.
 void DiskImage::pass_lost_files(const Place& changed, bool is_append) {
     constexpr std::size_t digit_count = 20;
+    const bool is_new = is_append && changed.inode == nothing;
     for (Wound& wound : wounds_) {
-        if (wound.sort != Wound::Sort::missing || wound.folder != changed.directory) continue;
         const std::string name = wound.path.substr(wound.path.rfind('/') + 1);
-        const bool is_sibling = name.size() > digit_count && name.front() == '0' &&
-                                changed.name.ends_with(name.substr(digit_count));
-        if (is_sibling && is_append == (changed.name < name)) wound.is_overwritten = true;
+        if (wound.folder != changed.directory || name.size() <= digit_count || name.front() != '0')
+            continue;
+        const std::string ending = name.substr(digit_count);
+        if (wound.is_overwritten || !changed.name.ends_with(ending)) continue;
+        const bool is_last = std::ranges::none_of(
+            directories_.at(wound.folder).cached,
+            [&](const auto& entry) { return entry.first > name && entry.first.ends_with(ending); });
+        if (wound.sort == Wound::Sort::cut)
+            wound.is_overwritten = is_new && wound.is_met && is_last;
+        if (wound.sort != Wound::Sort::missing) continue;
+        wound.is_overwritten = is_append == (changed.name < name);
+        const bool was_needed = (!is_last || wound.was_synced) && size(*wound.former_file) > 0;
+        if (!is_new || changed.name != name || !was_needed) continue;
+        wound.sort = Wound::Sort::changed;
+        wound.file = InodeId(last_inode_);
     }
 }
 
 void DiskImage::see_append(InodeId id, std::uint64_t position) {
     overwrite_wounds(id, Wound::Sort::cut, position);
-    for (const Wound& wound : wounds_) {
+    for (Wound& wound : wounds_) {
+        if (wound.file == id && wound.former_file && position == 0) wound.is_overwritten = true;
         if (wound.sort != Wound::Sort::missing || !is_open(wound)) continue;
         for (const auto& [name, inode] : directories_.at(wound.folder).cached) {
             if (inode == id) pass_lost_files({wound.folder, name, id}, true);
