@@ -95,7 +95,7 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/rolling-restart.scenario", "leader(orders-0) != b"},
         {"lessons/twins/slow-follower.scenario", "p1 did not continue"},
         {"lessons/twins/unclean-election.scenario", "no follower took over"},
-        {"lessons/twins/bit-flip.scenario", "damage-reported violated"},
+        {"lessons/twins/bit-flip.scenario", "cannot read the log"},
         {"lessons/twins/blackout.scenario", "expected lost(p1) == 0"},
         {"lessons/twins/controller-failover.scenario", "no controller took over"},
         {"lessons/twins/cut-off-controller.scenario", "epoch({F}) == EPOCH"},

@@ -4,6 +4,7 @@
 #include "cli/reference/pages.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/faults/file_kinds.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
 #include <fmt/format.h>
@@ -165,6 +166,17 @@ std::string fault_in_chaos(const FaultKind& kind) {
     return out;
 }
 
+std::string file_kinds_text() {
+    std::vector<std::string> names;
+    for (const sim::FileKind& kind : sim::file_kinds())
+        names.push_back(markdown::code(kind.name));
+    return fmt::format(
+        "A FILE is a path or one of these kinds: {}. A kind can name a partition, as in "
+        "`segment(orders-0)`. The seed chooses the file and the numbers that are left out. Damage "
+        "has an effect when the server reads the place, or looks for what is gone.\n\n",
+        fmt::join(names, ", "));
+}
+
 }  // namespace
 
 std::string faults_page() {
@@ -181,6 +193,7 @@ std::string faults_page() {
         }
         page +=
             fmt::format("## {}\n\n{}\n\n{}", section.title, section.text, markdown::table(rows));
+        if (section.part == FaultPart::disk) page += file_kinds_text();
     }
     return page + crash_models_section;
 }

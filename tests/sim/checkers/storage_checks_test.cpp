@@ -51,8 +51,7 @@ TEST(StorageChecksTest, EachExhibitOfAMistakeHoldsWithoutIt) {
         expect_violation_until(exhibit(name), {"\nmistake", "\n#"});
 }
 
-TEST(StorageChecksTest, EachExhibitOfASettingOrAFaultHoldsWithItsCorrection) {
-    expect_violation_until(exhibit("corrupt-last-leader"), {"bit-rot", "#"});
+TEST(StorageChecksTest, EachExhibitOfASettingHoldsWithItsCorrection) {
     expect_violation_until(exhibit("retry-duplicates"), {"acks=all", "idempotent"});
     expect_violation_until(exhibit("retry-reorders"), {"in-flight 5", "in-flight 1"});
     expect_violation_until(exhibit("retry-reorders"), {"in-flight 5", "in-flight 5 idempotent"});
@@ -104,19 +103,45 @@ TEST(StorageChecksTest, FindsMistakesOfCompactionBeforeAClientDoes) {
         {"mistake", "#"});
 }
 
+// The checkers see through the damage of a fault, so here the bit changes as if by a bug.
 TEST(StorageChecksTest, FindsAnIndexOrACheckpointWithAChangedBit) {
-    const std::string text =
-        compacting +
-        "load p1 produce table rate 50/s keyed\nat 1s stop b1 for 200ms\nafter 100ms\n";
+    const auto text_after = [](const std::string& path, std::uint64_t position, std::uint8_t bit) {
+        const auto scenario =
+            parse_scenario(compacting +
+                               "load p1 produce table rate 50/s keyed\nat 1s stop b1 for 200ms\n"
+                               "mistake trusts-disk\n",
+                           "bit");
+        sim::Run run(scenario.value(), 1);
+        run.run_until(Instant() + Duration::milliseconds(1'100));
+        DiskImage& disk = run.world().disk(NodeId(1));
+        EXPECT_TRUE(disk.rot(disk.find(path).value(), position, bit));
+        return report_text(run.finish());
+    };
 
-    expect_violation_until(text +
-                               " bit-rot b1 data/table-0/00000000000000000000.timeindex byte 7 bit "
-                               "0\nalways indexes-agree",
-                           {"bit-rot", "#"});
-    expect_violation_until(text +
-                               " bit-rot b1 data/recovery-point-offset-checkpoint byte 0 bit "
-                               "6\nalways checkpoints-complete",
-                           {"bit-rot", "#"});
+    EXPECT_THAT(text_after("data/table-0/00000000000000000000.timeindex", 7, 0),
+                testing::HasSubstr("indexes-agree violated"));
+    EXPECT_THAT(text_after("data/recovery-point-offset-checkpoint", 0, 6),
+                testing::HasSubstr("checkpoints-complete violated"));
+}
+
+TEST(DamageChecksTest, FindsDamageThatIsNeitherReportedNorRepaired) {
+    const std::string text =
+        "cluster brokers 2 controllers 1 glasslog.scrub.interval.ms=200\n"
+        "topic t replicas 2 segment.ms=100\nload p produce t rate 20/s count 10\n"
+        "at 1s bit-rot follower(t-0) sealed-segment\nend at 2s\nmistake trusts-disk\n";
+
+    expect_violation_until(text + "always damage-reported", {"mistake", "#"});
+    expect_violation_until(text + "always damage-repaired", {"mistake", "#"});
+}
+
+TEST(DamageChecksTest, FindsALoneReplicaThatCutsItsLogAndLeads) {
+    const std::string text =
+        "cluster brokers b1\ntopic t flush.messages=1\nload p produce t count 10\n"
+        "at 1s crash b1 for 100ms\n zero-range b1 segment byte 300 length 50\nend at 2s\n"
+        "mistake trusts-disk\n";
+
+    expect_violation_until(text + "always last-copy-kept", {"mistake", "#"});
+    expect_violation_until("always damaged-replica-waits\n" + text, {"mistake", "#"});
 }
 
 // Retention ignores only jumps of more than a minute.

@@ -290,6 +290,22 @@ TEST_F(DiskFaultTest, AnOutdatedFileHasAContentThatWasDurable) {
     EXPECT_EQ(as_text(disk.contents("log")->view()), "0123456789");
 }
 
+TEST_F(DiskFaultTest, ACheckerCanSeeWhatTheProcessHasWritten) {
+    DiskImage& disk = world_.disk(node_);
+    world_.inject(Crash{node_});
+    const Bytes written = *disk.contents("log");
+    world_.inject(ShortenFile{node_, "log", 8});
+    world_.inject(BitRot{node_, "log", 3, 0});
+    world_.inject(LoseFile{node_, "log"});
+
+    {
+        const WithoutWounds sound(disk);
+        EXPECT_EQ(disk.contents("log"), written);
+    }
+
+    EXPECT_FALSE(disk.find("log"));
+}
+
 TEST_F(DiskFaultTest, APowerLossLosesUnsyncedData) {
     world_.inject(SlowDisk{node_, 1000});  // a sync takes seconds now
     run(Duration::milliseconds(500));

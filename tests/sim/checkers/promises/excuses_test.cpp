@@ -130,12 +130,13 @@ const Excuse excuses[]{
      one_outage + "branch at 4s spread gone replicas 3\n",
      "mistake share-no-delivery-limit\n",
      "queue-drains violated"},
-    {"BitRotOnABrokerWithoutTheTransaction",
+    {"DamageOnABrokerWithoutTheTransaction",
      two_brokers +
          "transaction.state.log.num.partitions=1 transaction.state.log.replication.factor=1 "
          "transaction.state.log.min.isr=1\ntopic t\nload x produce t rate 0/s transaction 1\n"
          "at 500ms send x\nat 1s add broker b3\nat 2s add topic bad replicas 3\n"
-         "at 3s crash b3\n bit-rot b3 data/meta.properties byte 70 bit 3\n restart b3\n send x\n"
+         "at 3s crash b3\n zero-file b3 data/meta.properties\n"
+         " zero-file b3 data/meta.properties.checked\n restart b3\n send x\n"
          "when markers(t-0) == 2 crash b1 for 100ms\n crash b2 for 100ms\nend at 4s\n",
      "mistake markers-not-resumed\n",
      "no-hanging-transaction violated"},
@@ -267,16 +268,19 @@ TEST(RetentionTest, MaySpareOnlyTheLastSegmentOfAFollowerThatNoLeaderHasCompared
 }
 
 TEST(EndOfAServerTest, ADamagedFileExcusesItOnlyIfThatFileCanBeTheCause) {
-    const auto with_rot = [](const std::string& path, const std::string& steps) {
+    const auto with_damage = [](const std::string& faults, const std::string& steps) {
         return run_excused("cluster brokers b1 controllers c1" + quick_sessions +
                            "initial.broker.registration.timeout.ms=3000\n"
-                           "topic t\nload p produce t count 3\nat 1s crash b1\n bit-rot b1 " +
-                           path + " byte 70 bit 3\n restart b1\n" + steps + "end at 9s\n");
+                           "topic t\nload p produce t count 3\nat 1s crash b1\n" +
+                           faults + " restart b1\n" + steps + "end at 9s\n");
     };
 
-    const RunReport without_identity = with_rot("data/meta.properties", "");
-    const RunReport without_controller = with_rot("data/t-0/00000000000000000000.log",
-                                                  "at 4s crash c1 for 4s\n crash b1 for 100ms\n");
+    const RunReport without_identity = with_damage(
+        " zero-file b1 data/meta.properties\n zero-file b1 data/meta.properties.checked\n",
+        "");
+    const RunReport without_controller =
+        with_damage(" bit-rot b1 segment byte 70 bit 3\n",
+                    "at 4s crash c1 for 4s\n crash b1 for 100ms\n");
 
     EXPECT_EQ(without_identity.code, RunCode::holds) << report_text(without_identity);
     EXPECT_THAT(report_text(without_controller), testing::HasSubstr("b1 could not start"));
