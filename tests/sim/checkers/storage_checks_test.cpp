@@ -4,6 +4,7 @@
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -111,7 +112,7 @@ TEST(StorageChecksTest, FindsAnIndexOrACheckpointWithAChangedBit) {
                                "load p1 produce table rate 50/s keyed\nat 1s stop b1 for 200ms\n"
                                "mistake trusts-disk\n",
                            "bit");
-        sim::Run run(scenario.value(), 1);
+        sim::Run run(scenario.value(), 1, {});
         run.run_until(Instant() + Duration::milliseconds(1'100));
         DiskImage& disk = run.world().disk(NodeId(1));
         EXPECT_TRUE(disk.rot(disk.find(path).value(), position, bit));
@@ -141,7 +142,8 @@ TEST(DamageChecksTest, FindsALoneReplicaThatCutsItsLogAndLeads) {
         "mistake trusts-disk\n";
 
     expect_violation_until(text + "always last-copy-kept", {"mistake", "#"});
-    expect_violation_until("always damaged-replica-waits\n" + text, {"mistake", "#"});
+    EXPECT_THAT(report_text(run_scenario(parse_scenario(text, "lone").value(), 1)),
+                testing::HasSubstr("damaged-replica-waits violated"));
 }
 
 // Retention ignores only jumps of more than a minute.
