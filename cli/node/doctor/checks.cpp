@@ -169,9 +169,9 @@ void diagnose_durability(const broker::Config& config, Diagnoses& out) {
             : fmt::format("up to {} records of each partition", unsynced_count - 1);
     out.push_back({Severity::warning,
                    "disk",
-                   fmt::format("records are acknowledged before they are synced, so a power loss of "
-                               "all replicas can lose {}, also offsets and transactions; set {}=true "
-                               "on every broker",
+                   fmt::format("records are acknowledged before they are synced, so a power loss "
+                               "of all replicas can lose {}, also offsets and transactions; set "
+                               "{}=true on every broker",
                                extent,
                                settings::glasslog_durable_acks.key)});
 }
