@@ -64,6 +64,7 @@ void Replica::scrub(Offset from, std::size_t max_bytes, runtime::IoDone<storage:
     const std::uint64_t ticket = ++last_token_;
     scrubs_.emplace(ticket, std::move(done));
     auto scrubbed = [this, ticket](Expected<storage::Scrubbed, IoError> result) {
+        if (!result) note_read_error(result.error());
         auto waiting = scrubs_.extract(ticket);
         if (!waiting.empty()) waiting.mapped()(std::move(result));
     };

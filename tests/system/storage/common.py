@@ -1,5 +1,6 @@
 """What several tests of storage use: Kafka on our directory, its dump tool, and mounts."""
 import ctypes
+import errno
 import re
 import subprocess
 import time
@@ -130,3 +131,14 @@ def mount(*arguments):
                           check=False)
     if done.returncode != 0:
         pytest.skip(f"cannot mount a file system here: {done.stderr.strip()}")
+
+
+def fill(path):
+    """Fills the disk with this file. A large write can fail although smaller ones fit."""
+    with open(path, "wb", buffering=0) as file:
+        for size in (1 << 20, 1 << 10):
+            try:
+                while True:
+                    file.write(bytes(size))
+            except OSError as problem:
+                assert problem.errno == errno.ENOSPC, f"cannot fill {path}: {problem}"

@@ -1,7 +1,6 @@
 """Three nodes with two log directories each. In each round the second one of a node, a small file
 system, fills up under load; then it gets room, the node is restarted, and replicas are moved.
 Nothing acknowledged may be lost. --count: the rounds, 50 by default. Needs root."""
-import errno
 import json
 import random
 import statistics
@@ -10,7 +9,7 @@ import subprocess
 import time
 
 import pytest
-from storage.common import mount, separate_mounts
+from storage.common import fill, mount, separate_mounts
 
 from harness.loads import traffic
 from harness.protocol.questions import compact_array, compact_text
@@ -143,15 +142,6 @@ def move_with_tools(cluster):
              for one in json.loads(text.splitlines()[-1])["brokers"][0]["logDirs"]}
     assert f"{TOPIC}-{index}" in shown[str(node.small)], f"kafka-log-dirs shows {shown}"
     print("  kafka-reassign-partitions moves a replica to another directory")
-
-
-def fill(path):
-    with open(path, "wb", buffering=0) as file:
-        try:
-            while True:
-                file.write(bytes(1 << 20))
-        except OSError as problem:
-            assert problem.errno == errno.ENOSPC, f"cannot fill {path}: {problem}"
 
 
 def fail_directory(cluster, victim, producer):

@@ -7,8 +7,7 @@ import urllib.error
 import urllib.request
 
 import pytest
-from storage.common import mount, separate_mounts
-from storage.test_log_dirs import fill
+from storage.common import fill, mount, separate_mounts
 
 from harness.ports import free_port
 from harness.waiting import eventually
