@@ -122,7 +122,7 @@ Health health_of(Broker& node) {
         if (directory.condition.is_full) serving = Health::disk_full;
     }
     const raft::State* const quorum = open_quorum(node);
-    if (quorum == nullptr) return Health::starting;
+    if (quorum == nullptr && !reactor.config().zookeeper) return Health::starting;
     if (!reactor.config().roles.is_broker) {
         const bool is_following = quorum->role == raft::Role::follower && quorum->has_fetched;
         return is_following || node.metadata()->is_active() ? serving : Health::no_quorum;
