@@ -345,6 +345,11 @@ Judgement judge_redirection(const Exchange& exchange,
     };
     if (mirror.stances().ever(exchange.arrival(), is_founded)) return {};
     if (exchange.server.is_stopping()) return not_judged;
+    // A broker whose metadata log hangs knows only that the controller has taken its partitions.
+    const replication::Replica& replica = mirror.replica();
+    if (error == WireError::not_leader_or_follower && replica.has_peers() &&
+        exchange.server.owner_of(replica.id()).replicas().is_outdated())
+        return not_judged;
     return {fmt::format("the replica has had no reason for {}", protocol::name(error))};
 }
 
