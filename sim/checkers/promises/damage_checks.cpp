@@ -3,6 +3,7 @@
 #include "core/config/settings/logs.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/storage/integrity/directory_check.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "sim/properties/server_files.hpp"
 
 #include <fmt/format.h>
@@ -21,9 +22,12 @@ bool is_about(const std::string& reported, const Wound& wound) {
     return partition_in_path(reported) == partition_in_path(wound.path);
 }
 
-// A power loss can take the last claims of a seal, and recovery then expects a torn log.
+// Recovery expects a torn log after the last sync that the log has completed. A power loss can also
+// take the claims of earlier ones.
 bool may_pass_for_torn(const TrackedReplica* replica, const Wound& wound) {
-    return replica != nullptr && replica->has_lost_claims && replica->wounds.contains(wound.fault);
+    if (replica == nullptr || !replica->wounds.contains(wound.fault)) return false;
+    return replica->has_lost_claims ||
+           (!replica->log.is_open && replica->wounds.at(wound.fault).from >= replica->synced);
 }
 
 // The file of the epochs is saved later than the batches, so after a crash it can be old or
@@ -33,6 +37,15 @@ bool may_lag(const DiskImage& disk, const Wound& wound) {
     const std::string root = folder.substr(0, folder.rfind('/') + 1);
     return wound.former_file && wound.path.ends_with(storage::epoch_file_name) &&
            !disk.find(root + std::string(storage::clean_file_name));
+}
+
+// A directory without any seal looks as if Kafka had written it, so the copies count for nothing.
+bool is_checkpoint_without_logs(const DiskImage& disk, const std::string& path) {
+    const std::string root = path.substr(0, path.rfind('/') + 1);
+    return path.find("-offset-checkpoint") != std::string::npos &&
+           std::ranges::none_of(disk.files(), [&](const std::string& other) {
+               return other.starts_with(root) && other.ends_with(storage::seal_file_name);
+           });
 }
 
 // Returns the end of the batches that follow each other from the first segment on.
@@ -118,6 +131,7 @@ void DamageChecks::see_start(NodeId node) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
         Case& known = cases_[node][wound.fault];
+        if (is_checkpoint_without_logs(disk, wound.path)) known.forgiven_effects = UINT64_MAX;
         const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
         if (is_unmet && wound.sort != Wound::Sort::changed &&
             is_superseded_snapshot(disk, wound.path))
