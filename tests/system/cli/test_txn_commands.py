@@ -176,7 +176,9 @@ def test_a_hanging_transaction_is_found_and_aborted(terminal, cluster):
     assert segments
     for segment in segments:
         segment.write_bytes(b"")
-    (node.data / ".kafka_cleanshutdown").unlink()
+    # Without seals, as under Apache Kafka, the node does not notice this loss.
+    for path in [node.data / ".kafka_cleanshutdown", *node.data.glob("*/seal.deleted")]:
+        path.unlink()
     node.arguments = ["--reactors", "1"]
     node.start()
 

@@ -3,7 +3,7 @@ import json
 import subprocess
 
 import pytest
-from confluent_kafka import TopicPartition
+from confluent_kafka import Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from storage.common import Kafka
 
@@ -38,8 +38,8 @@ def findings(done):
             for one in json.loads(done.stdout)["findings"]]
 
 
-def numbers(node):
-    lines = node.run("consume", "orders", "--from-beginning", "--exit-at-end").stdout.splitlines()
+def numbers(node, *flags):
+    lines = node.run("consume", "orders", "--from-beginning", "--exit-at-end", *flags).stdout.splitlines()
     return [int(line[:2]) for line in lines]
 
 
@@ -132,6 +132,48 @@ def test_accepting_a_loss_gives_up_only_the_damaged_records(stopped, glasslog):
     assert numbers(stopped) == [number for number in range(COUNT + 1) if number not in (3, 29)]
     assert "is damaged" not in stopped.log()
     assert max(batch.base for batch in batches.each(folder)) == COUNT, "an offset was used twice"
+
+
+def test_a_lost_abort_marker_is_made_again(cluster, glasslog):
+    node = cluster()
+    node.run("topic", "create", "orders")
+    producer = Producer({"bootstrap.servers": node.address, "transactional.id": "writer", "log_level": 0})
+    producer.init_transactions(60)
+    for value, end in (("01", producer.abort_transaction), ("02", producer.commit_transaction)):
+        producer.begin_transaction()
+        producer.produce("orders", value)
+        producer.flush(60)
+        end(60)
+    eventually(lambda: numbers(node, "--isolation-level", "read_committed") == [2], "the commit is missing")
+    folder = node.stop().data / "orders-0"
+    flip(folder / f"{FIRST}.log", position_of(folder, 1) + 30)
+
+    glasslog("verify", "--accept-loss", folder, "--yes")
+
+    assert numbers(node.start(), "--isolation-level", "read_committed") == [2]
+
+
+def test_a_lone_node_starts_without_the_metadata_that_was_given_up(stopped, glasslog):
+    stopped.start().run("topic", "create", "later")
+    folder = stopped.stop().data / batches.METADATA
+    creation = next(batch for batch in batches.each(folder) if b"later" in batch.data)
+    flip(folder / f"{FIRST}.log", position_of(folder, creation.base) + 70)
+    stopped.launch().logged(f"glasslog verify --accept-loss {folder}")
+    assert stopped.process.wait(60) == 1
+
+    assert f"from offset {creation.base} on are undone" in glasslog("verify", "--accept-loss", folder, "--yes").stdout
+
+    assert numbers(stopped.start()) == list(range(COUNT))
+    assert "later" not in stopped.run("topic", "list").stdout
+    assert "damaged" not in stopped.log()
+
+
+def test_the_directory_of_a_zookeeper_server_is_checked(cluster, glasslog):
+    server = cluster.ensemble(1).node(1)
+    glasslog("verify", server.data)
+    flip(next(server.stop().data.rglob(f"{FIRST}.log")), 15, bit=2)
+
+    assert "wrong leader epoch" in glasslog("verify", server.data, code=1).stdout
 
 
 def test_the_replica_that_differs_is_named_with_its_offsets(cluster):
