@@ -1,4 +1,6 @@
 """Metadata is never applied without its CRC: one changed bit can turn a Deny into an Allow."""
+import shutil
+
 import pytest
 
 from harness.protocol.requests import Peer
@@ -34,3 +36,19 @@ def test_a_changed_bit_in_the_log_of_zookeeper_stops_every_start(cluster):
     server.stop()
 
     check_that_damage_stops_every_start(server, "glasslog/*/*.log")
+
+
+@pytest.mark.parametrize("is_static", [False, True])
+def test_a_voter_fetches_its_whole_metadata_log_again(cluster, is_static):
+    nodes = cluster(3, is_static=is_static)
+    nodes.run("topic", "create", "t")
+    node = nodes.node(1).stop()
+    shutil.rmtree(node.data / "__cluster_metadata-0")
+
+    node.start()
+
+    node.logged("is damaged: the whole log is missing")
+    node.logged("is repaired: the lost records were fetched again")
+    nodes.node(2).stop()  # The quorum now needs the vote of the repaired node.
+    nodes.wait_until_calm()
+    assert nodes.topic("t")
