@@ -59,13 +59,16 @@ MUTANTS = {
         "    operations.emplace_back(SyncFile{slot});\n",
         "", "storage", "fsync"),
     "the removal of the clean-shutdown marker is not synced": (
-        "core/storage/log_directory.cpp",
-        "IfMissing::fail});\n        operations.emplace_back(SyncDirectory{path_});\n",
-        "IfMissing::fail});\n", "storage", "fsync"),
+        "core/storage/integrity/small_files.cpp",
+        "runner_.run(run_in_order(remove_pair(path)),",
+        "std::vector<DiskOp> unsynced;\n"
+        "        for (DiskOp& one : remove_pair(path))\n"
+        "            if (!std::holds_alternative<SyncDirectory>(one)) unsynced.push_back(std::move(one));\n"
+        "        runner_.run(run_in_order(std::move(unsynced)),", "storage", "fsync"),
     "the directory is unlocked before the clean-shutdown marker is written": (
         "core/storage/log_directory.cpp",
-        "    run(run_in_order(write_atomically(in(clean_file),",
-        "    lock_.reset(), run(run_in_order(write_atomically(in(clean_file),", "storage", "order"),
+        "    run(run_in_order(write_pair(in(clean_file_name),",
+        "    lock_.reset(), run(run_in_order(write_pair(in(clean_file_name),", "storage", "order"),
     "retention deletes the record at the high watermark": (
         "core/storage/retention.cpp",
         "if (segment.end > input.high_watermark ||",

@@ -16,8 +16,8 @@ MUTANTS = {
         "        const Offset base = *at;\n        rename(base, SegmentFile::log);"),
     "an offset index entry has the position of the next batch": (
         "core/storage/segment/segment.cpp",
-        "offsets_.append(facts.last_offset, position);",
-        "offsets_.append(facts.last_offset, position + facts.size_bytes);"),
+        "offsets_.append(facts.last_offset, position);\n        times_",
+        "offsets_.append(facts.last_offset, position + facts.size_bytes);\n        times_"),
     "a sealed time index has no entry for the largest timestamp": (
         "core/storage/segment/segment.cpp",
         "void SegmentIndexes::seal() {\n    times_.maybe_append(largest_);",
@@ -54,6 +54,6 @@ MUTANTS = {
         ""),
     "recovery reads the page cache after a failed sync": (
         "core/storage/recovery/recovery_segment.cpp",
-        "if (is_opening && pass_ == Pass::recover)",
-        "if (is_opening && pass_ == Pass::tail)"),
+        "if (!plan_.cut_at && pass_ == Pass::recover)",
+        "if (!plan_.cut_at && pass_ == Pass::tail)"),
 }
