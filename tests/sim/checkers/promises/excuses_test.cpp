@@ -46,14 +46,16 @@ const std::string quick_store =
     " remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=100 "
     "log.retention.check.interval.ms=100\n";
 
-// The partition gone-0 stays without a leader, because its last guardian has a new disk.
+// The partition gone-0 stays without a leader, because both of its logs are damaged.
 const std::string one_outage = "cluster brokers 3 controllers 1" + quick_sessions + quick_store +
                                "topic gone replicas 2\ntopic t replicas 3\n"
                                "load p0 produce gone rate 20/s count 10\nload c0 consume gone\n"
                                "load m0 consume gone group g\nload p produce t count 3\n"
                                "load w consume t share q poison 1 work 500ms\n"
-                               "at 1s let L = leader(gone-0)\n stop follower(gone-0) for 2s\n"
-                               "at 1500ms wipe {L} for 100ms\n"
+                               "at 1s let L = leader(gone-0)\n let F = follower(gone-0)\n"
+                               " stop {F} for 1s\n stop {L} for 1s\n"
+                               "at 1500ms shorten-file {L} segment(gone-0) to 100\n"
+                               " shorten-file {F} segment(gone-0) to 100\n"
                                "expect leader(gone-0) < 0\nend at 5s\n";
 
 // The leader of t-0 is its only replica in sync, and then ends, while a follower returns.
@@ -117,7 +119,7 @@ const Excuse excuses[]{
      "mistake read-past-lso\n",
      "fetch-matches-log violated"},
     {"AnOutageOutsideOfATransaction",
-     "cluster brokers 3 controllers 1" + quick_sessions +
+     "cluster brokers 3 controllers 1 release 3.9" + quick_sessions +
          "\ntopic gone replicas 2\ntopic t replicas 3\nload p0 produce gone rate 20/s count 10\n"
          "load x0 produce gone rate 0/s transaction 1\nload x produce t rate 0/s transaction 1\n"
          "at 1s let L = leader(gone-0)\n stop follower(gone-0) for 2s\n"
