@@ -224,7 +224,7 @@ private:
     Offset high_watermark_{0};
     std::optional<Offset> cut_;          // the running truncation
     std::deque<runtime::Task> waiting_;  // while is_blocked()
-    std::uint64_t repair_count_ = 0;     // of those that have ended
+    std::uint64_t repair_count_ = 0;     // repairs that have ended
     bool is_rewriting_ = false;          // a repair is changing files
 
     runtime::Gate gate_;
