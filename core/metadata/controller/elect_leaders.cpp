@@ -234,6 +234,9 @@ std::optional<protocol::PartitionChangeRecord> Controller::withdrawal(
         if (was_lost == report.is_withdrawn) return std::nullopt;
         target.directory = {sender, was_lost ? migrating_directory : lost_directory};
         if (report.is_withdrawn) target.doubted = sender;
+    } else if (!has_directory_ids(image_)) {
+        // No directory can be reported as lost, so only this takes the replica out of the ISR.
+        if (!report.is_withdrawn || !contains(before.isr, sender)) return std::nullopt;
     } else if (!was_lost || !contains(before.eligible_leader_replicas, sender)) {
         return std::nullopt;
     }

@@ -82,10 +82,19 @@ const ReportedLog* best_log(const LogComparison& comparison, bool must_be_accept
     return best;
 }
 
+// One replica that never returns must not keep a partition offline for ever. After this time, which
+// is that of KIP-966, the last leader's word is enough, as it is in Kafka from the start.
+constexpr Duration unclean_recovery_timeout = Duration::seconds(300);
+
+// At most one disk is bad, so one of two witnesses has every committed record.
 bool has_heard_enough(const LogComparison& comparison) {
     if (comparison.silent.empty()) return true;
-    return comparison.waited >= straggler_patience && comparison.witnesses.size() >= 2 &&
-           without(comparison.witnesses, comparison.silent) == comparison.witnesses;
+    const bool has_two_witnesses = without(comparison.witnesses, comparison.silent).size() >= 2;
+    const bool has_last_leader = std::ranges::any_of(comparison.logs, [&](const ReportedLog& one) {
+        return one.node == comparison.last_leader && one.log.condition == LogCondition::complete;
+    });
+    return (has_two_witnesses && comparison.waited >= straggler_patience) ||
+           (has_last_leader && comparison.waited >= unclean_recovery_timeout);
 }
 
 // True while a damaged log may have had committed records that `best` lacks. A leader often has
@@ -98,7 +107,8 @@ bool awaits_damaged_log(const LogComparison& comparison, const LogReport& best) 
         if (one.log.condition == LogCondition::complete) continue;
         if (!is_unreadable && !is_longer_log(one.log, best)) continue;
         if (one.log.high_watermark > best.log_end) return true;
-        if (is_unreadable && one.node == comparison.last_leader && comparison.min_isr < 2)
+        if (is_unreadable && one.node == comparison.last_leader && comparison.min_isr < 2 &&
+            comparison.waited < unclean_recovery_timeout)
             return true;
         ++count;
     }

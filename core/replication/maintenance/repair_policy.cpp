@@ -16,6 +16,10 @@ constexpr Duration repair_grace = Duration::seconds(1);
 // After a crash of all brokers, the others need some time to answer.
 constexpr Duration repair_patience = Duration::seconds(5);
 
+// The repair may have failed because the followers are dead. A leader that handed over to one of
+// them could not be elected again, so it waits until the controller would have fenced them.
+constexpr Duration leader_patience = Duration::seconds(10);
+
 bool has_other_leader(const metadata::PartitionState& partition, NodeId self) {
     return partition.leader != no_node && partition.leader != self;
 }
@@ -34,6 +38,7 @@ bool must_withdraw(const RepairProgress& progress,
             return false;
         case DamageExtent::batches:
             return progress.has_failed &&
+                   (partition.leader != self || progress.stalled >= leader_patience) &&
                    std::ranges::any_of(partition.isr, [self](NodeId one) { return one != self; });
         case DamageExtent::rest_of_log:
             return progress.has_failed || progress.stalled >= repair_grace;
