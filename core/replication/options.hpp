@@ -42,7 +42,7 @@ struct ReplicaOptions {
     FetcherOptions fetcher;
     std::shared_ptr<storage::TailBudget> tail_budget;  // set by the manager of each reactor
     DiskGuard* guard = nullptr;                        // set by the manager of each reactor
-    std::uint64_t reserve_bytes_max = 0;               // of each log directory
+    std::uint64_t reserve_bytes_max = 0;               // for each log directory
     std::size_t parked_fetches_max = 10'000;           // above it, a Fetch does not wait
     std::size_t opening_logs_max = 16;                 // at a time, while the broker starts
     std::size_t creating_logs_max = 1'000;    // at a time, later: new logs need no recovery

@@ -41,17 +41,16 @@ void Replica::fail_to_open(const IoError& error) {
     error.code == IoCode::poisoned ? fail(error) : fail_alone(error);
 }
 
-// Errors without a number, such as a corrupt batch, concern only this read. A sole replica goes on
-// serving what it can, because nobody could take over.
+// Errors without a number, such as a corrupt batch, concern only this read. The last in-sync
+// replica goes on serving what it can, because nobody could take over.
 void Replica::note_read_error(const IoError& error) {
     if (error.code != IoCode::failed || error.errno_value == 0 || is_closing_) return;
-    if (has_peers()) return fail_alone(error);
+    if (has_peers() && (!is_leader() || state()->isr.size() > 1)) return fail_alone(error);
     if (std::exchange(has_reported_read_, true)) return;
-    storage::report_damage(
-        runtime_.trace,
-        error.subject,
-        error.reason(),
-        "the partition has no other replica, so such reads fail; check the disk");
+    storage::report_damage(runtime_.trace,
+                           error.subject,
+                           error.reason(),
+                           "no other replica is in sync, so such reads fail; check the disk");
 }
 
 ReplicaSetup Replica::setup_of_successor() const {

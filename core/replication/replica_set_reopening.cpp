@@ -57,7 +57,10 @@ void ReplicaSet::reopen(const PartitionId& id) {
     Replica* const replica = find(id);
     if (replica == nullptr || is_closing_ || has_failed(replica->place().directory)) return;
     const bool leads = image_->find_partition(id.topic, id.index)->leader == options_.node;
-    if (leads && replica->has_peers()) return plan_reopening(id);
+    if (leads && replica->has_peers()) {
+        listener_.on_withdrawn(*replica, true);  // it may have had no peers when it failed
+        return plan_reopening(id);
+    }
     Reopening& reopening = reopenings_.at(id);
     reopening.setup.emplace(replica->setup_of_successor());
     reopening.directory = replica->place().directory;
@@ -95,7 +98,10 @@ void ReplicaSet::note_opened(const Replica& replica) {
                "replication",
                fmt::format("opened partition {} again",
                            storage::partition_directory_name(replica.name())));
-    if (!replica.damage_state().is_withdrawn) listener_.on_withdrawn(replica, false);
+    // Repairs ends the withdrawal of an incomplete log.
+    if (replica.log().is_incomplete())
+        return find(replica.id())->set_damage_state({.is_withdrawn = true});
+    listener_.on_withdrawn(replica, false);
 }
 
 // Without these lines, a crash would bring deleted records back, and hide the loss of the folder.

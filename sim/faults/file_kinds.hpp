@@ -27,7 +27,7 @@ enum class FileUse : std::uint8_t {
 struct FileKind {
     std::string_view name;
     FilePlace place = FilePlace::partition;
-    std::string_view ending;  // of the file's name
+    std::string_view ending;  // the file's name ends in it
     FileUse use = FileUse::state;
     SegmentAge age = SegmentAge::any;
     bool is_group = false;  // it stands for other kinds, which divide its files among them

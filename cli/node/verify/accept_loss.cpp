@@ -20,6 +20,8 @@
 #include <filesystem>
 #include <map>
 #include <set>
+#include <sys/stat.h>
+#include <unistd.h>
 #include <utility>
 
 namespace glasslog::cli {
@@ -236,6 +238,10 @@ Expected<void, IoError> seal_again(const LossPlan& plan) {
 }  // namespace
 
 Expected<LossPlan, IoError> plan_loss(const std::string& folder) {
+    // The node could not open the files that another user, such as root, would create.
+    struct stat status{};
+    if (::stat(folder.c_str(), &status) == 0 && status.st_uid != ::geteuid())
+        return loss_error(folder, "it belongs to another user; run this command as that user");
     const LogContext context = context_of_log(folder);
     LossPlan plan{TRY(read_log_folder(folder, context)), context.log_start};
     if (plan.log.is_changing())

@@ -12,8 +12,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
 #include <set>
-#include <unistd.h>
 #include <utility>
 
 namespace glasslog::cli {
@@ -25,11 +25,11 @@ using storage::CheckpointKind;
 // stays, so a finding counts only if several passes make it.
 VerifyReport lasting_findings(const std::function<VerifyReport()>& pass) {
     constexpr int pass_count = 3;
-    constexpr useconds_t pause_microseconds = 150'000;
+    constexpr timespec pause{.tv_nsec = 150'000'000};
     const auto is_alarm = [](const VerifyFinding& one) { return one.kind != FindingKind::note; };
     VerifyReport report = pass();
     for (int i = 1; i < pass_count && std::ranges::any_of(report.findings, is_alarm); ++i) {
-        ::usleep(pause_microseconds);
+        ::nanosleep(&pause, nullptr);
         VerifyReport again = pass();
         std::erase_if(again.findings, [&](const VerifyFinding& one) {
             return std::ranges::none_of(report.findings, [&](const VerifyFinding& before) {

@@ -5,6 +5,7 @@
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

@@ -51,7 +51,7 @@ private:
     struct Change {
         Kind kind;
         Payload payload;
-        std::uint64_t size;  // of the file: before an append, or after a truncation
+        std::uint64_t size;  // the file's, before an append, or after a truncation
         runtime::IoDone<void> done;
     };
 

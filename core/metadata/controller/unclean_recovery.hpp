@@ -5,8 +5,8 @@
 // docs/explanation/controller.md, "Elections".
 //
 // Safety: an acknowledged record was on two replicas or more, and one of them may have lost it. So
-// the controller waits for the reports of all replicas. It goes on without one only if it knows two
-// others that had every committed record, and both have reported.
+// the controller waits for the reports of all replicas. It goes on without one when two others that
+// had every committed record have reported, or, much later, when the last leader has.
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"

@@ -34,7 +34,7 @@ struct Damage {
     // An incomplete log had synced the records below `end`, the last one in `last_epoch`.
     Offset end = no_offset;
     LeaderEpoch last_epoch = no_leader_epoch;
-    std::string path = {};  // of the damaged file
+    std::string path = {};  // names the damaged file
     std::string reason = {};
 
     friend bool operator==(const Damage&, const Damage&) = default;

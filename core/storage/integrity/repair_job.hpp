@@ -23,7 +23,7 @@
 namespace glasslog::storage {
 
 struct RepairPlan {
-    std::string path;  // of the segment
+    std::string path;  // names the segment
     std::string copy_path;
     Offset base;
     Offset end;  // the batches below it must exist

@@ -92,7 +92,7 @@ struct DecodedSeal {
     Seal seal;
     bool has_broken_end = false;  // an appended line is torn or damaged; it ends the seal
     std::size_t line_count = 0;
-    std::uint32_t crc = 0;  // of the last line
+    std::uint32_t crc = 0;  // the last line has it
 };
 
 // Fails if the head is damaged.

@@ -25,7 +25,7 @@ struct Located {
     std::uint64_t end = 0;       // where the batches in the file end
     Offset next = no_offset;     // see BatchCheck
     std::shared_ptr<const SegmentIndexSnapshot> index =
-        {};  // of a sealed segment, if it was needed
+        {};  // a sealed segment has one, if it was needed
 };
 
 class PartitionLog::Search {
@@ -60,7 +60,7 @@ private:
         std::shared_ptr<std::vector<std::uint8_t>> times =
             std::make_shared<std::vector<std::uint8_t>>();
         std::vector<runtime::IoDone<void>> waiting;
-        std::uint64_t rewrite_count = 0;  // of the log, when the read began
+        std::uint64_t rewrite_count = 0;  // the log's, when the read began
         bool has_read_error = false;
     };
 

@@ -147,7 +147,7 @@ struct RecoveryPlan {
 
     WallTime now = {};
     bool checks_integrity = true;
-    std::optional<DecodedSeal> seal = {};  // of a log that is open already
+    std::optional<DecodedSeal> seal = {};  // set if the log is open already
     Offset written_end{0};                 // that log has written the records below it
     bool sets_aside = false;               // what cut_at or restart_at removes
     bool abandons = false;                 // the cut can be at damage before cut_at

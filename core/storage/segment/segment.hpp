@@ -74,7 +74,7 @@ private:
     TimeIndex times_;
     IndexLimits limits_;
     TimestampOffset largest_;
-    Offset end_;  // of the last batch
+    Offset end_;  // after the last batch
     std::uint64_t bytes_since_entry_ = 0;
     std::size_t offsets_written_ = 0;
     std::size_t times_written_ = 0;

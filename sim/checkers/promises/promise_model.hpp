@@ -161,7 +161,7 @@ private:
     Majorities ensemble_majorities_{ensemble_};
     std::optional<Instant> end_of_promises_;
     ClockErrors clocks_;
-    std::map<NodeId, std::set<FaultId>> open_wounds_;  // of the machines that have ever had one
+    std::map<NodeId, std::set<FaultId>> open_wounds_;  // for each machine that has had one
     std::int64_t partition_count_ = 0;                 // including the deleted ones
     std::int64_t producer_expiration_ms_ = INT64_MAX;  // the lowest of all brokers and all times
 };

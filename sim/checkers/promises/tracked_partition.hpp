@@ -77,7 +77,7 @@ struct TrackedReplica {
     std::optional<Shortage> shortage;
     LeaderEpoch last_alone = no_leader_epoch;  // the last epoch in which it was the only guardian
     bool is_unassigned = false;                // so its broker deletes it
-    std::map<FaultId, WoundedRange> wounds;    // of its segments, until they are repaired
+    std::map<FaultId, WoundedRange> wounds;    // in its segments, until they are repaired
     bool has_lost_claims = false;  // since the log was opened, a fault may have weakened its seal
     MissedDeletes missed;
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on

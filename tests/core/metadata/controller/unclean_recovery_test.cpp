@@ -162,6 +162,23 @@ TEST_F(UncleanRecoveryTest, GoesOnWithoutAReplicaThatWasOutOfSync) {
     EXPECT_EQ(leader(), 2);
 }
 
+TEST(MostComplete, WaitsOnlyAWhileForAReplicaThatNeverReturns) {
+    LogComparison comparison{.silent = {NodeId(3)},
+                             .witnesses = {NodeId(1), NodeId(3)},
+                             .last_leader = NodeId(1),
+                             .waited = straggler_patience};
+    comparison.logs.push_back({.node = NodeId(1), .is_acceptable = true});
+    EXPECT_EQ(most_complete(comparison), no_node);
+
+    comparison.waited = Duration::seconds(300);
+    EXPECT_EQ(most_complete(comparison), NodeId(1));
+
+    comparison.waited = straggler_patience;
+    comparison.witnesses.emplace_back(2);
+    comparison.logs.push_back({.node = NodeId(2), .is_acceptable = true});
+    EXPECT_EQ(most_complete(comparison), NodeId(1));
+}
+
 TEST_F(UncleanRecoveryTest, WaitsForAMemberOfTheLastIsrUntilAnOperatorElects) {
     create();
     crash_all();
