@@ -4,6 +4,7 @@
 #include "cli/node/verify/read_directory.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/disk/directory_work.hpp"
+#include "core/os/os_node.hpp"
 #include "core/raft/quorum_memory.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/storage/atomic_file.hpp"
@@ -12,7 +13,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ctime>
 #include <set>
 #include <utility>
 
@@ -21,15 +21,24 @@ namespace {
 
 using storage::CheckpointKind;
 
+// Returns false if a signal has ended the wait.
+bool wait_for(Duration pause) {
+    os::OsNode node({});
+    const runtime::Runtime runtime = node.runtimes().front();
+    bool is_over = false;
+    const runtime::Timer timer =
+        runtime.executor.at(runtime.clock.now() + pause, [&] { is_over = true; });
+    return node.run_until([&] { return is_over; });
+}
+
 // A running node changes files between our reads, which can look like damage for a moment. Damage
 // stays, so a finding counts only if several passes make it.
 VerifyReport lasting_findings(const std::function<VerifyReport()>& pass) {
     constexpr int pass_count = 3;
-    constexpr timespec pause{.tv_nsec = 150'000'000};
     const auto is_alarm = [](const VerifyFinding& one) { return one.kind != FindingKind::note; };
     VerifyReport report = pass();
     for (int i = 1; i < pass_count && std::ranges::any_of(report.findings, is_alarm); ++i) {
-        ::nanosleep(&pause, nullptr);
+        if (!wait_for(Duration::milliseconds(150))) break;
         VerifyReport again = pass();
         std::erase_if(again.findings, [&](const VerifyFinding& one) {
             return std::ranges::none_of(report.findings, [&](const VerifyFinding& before) {
