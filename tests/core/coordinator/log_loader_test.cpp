@@ -10,6 +10,10 @@
 namespace glasslog::coordinator {
 namespace {
 
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
 class LogLoaderTest : public testing::Test {
 protected:
     // Three segments. After the restart, none of their batches is in memory.
@@ -38,8 +42,11 @@ protected:
     }
 
     static auto reports_offset_one() {
-        return testing::ElementsAre(testing::AllOf(testing::HasSubstr("offset 1 of groups-0"),
-                                                   testing::HasSubstr("another replica")));
+        return AllOf(HasSubstr("offset 1 of groups-0"), HasSubstr("or another one leads"));
+    }
+
+    auto reports_file(const std::string& reason) const {
+        return AllOf(HasSubstr(second_file + " is damaged"), HasSubstr(reason));
     }
 
     const std::string second_file = "data/groups-0/00000000000000000001.log";
@@ -57,7 +64,7 @@ TEST_F(LogLoaderTest, ReportsAFailedReadOnceAndRetries) {
     lab.lab().world().heal(fault);
 
     EXPECT_TRUE(lab.lab().run_until([this] { return is_loaded; }, Duration::seconds(2)));
-    EXPECT_THAT(lines, reports_offset_one());
+    EXPECT_THAT(lines, ElementsAre(reports_file("injected fault"), reports_offset_one()));
 }
 
 // The CRC does not cover the base offset.
@@ -67,7 +74,10 @@ TEST_F(LogLoaderTest, ReportsABatchWithAnOffsetBeyondTheLogEnd) {
     load();
 
     EXPECT_FALSE(is_loaded);
-    EXPECT_THAT(lines, reports_offset_one());
+    EXPECT_THAT(lines,
+                ElementsAre(reports_file("base offset"),
+                            reports_offset_one(),
+                            HasSubstr("no other replica of groups-0 can supply offset 1")));
 }
 
 }  // namespace

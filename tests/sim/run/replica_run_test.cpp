@@ -195,13 +195,17 @@ TEST(ReplicaRunTest, AnEmptyDiskDoesNotLeadWhileAnotherReplicaHasRecords) {
         holds("cluster brokers 2 controllers 1\n"
               "topic t replicas 2\n"
               "load p produce t rate 5/s count 2\n"
+              "always acked-records-kept\n"
               "when acked(p) == 2 let L = leader(t-0)\n"
-              "  stop follower(t-0) for 2s\n"
+              "  let F = follower(t-0)\n"
+              "  stop {F}\n"
               "after 500ms stop {L}\n"
               "after 500ms wipe {L} for 1ms\n"
               "after 3s check leader(t-0) == -1\n"
-              "  recreate t\n"
-              "end at 6s\n"));
+              "  restart {F}\n"
+              "when leader(t-0) == F and isr(t-0) == 2 within 3s\n"
+              "  check high-watermark(t-0) == 2\n"
+              "end at 8s\n"));
 }
 
 TEST(ReplicaRunTest, ConditionsFollowATopicThatIsCreatedAgain) {
@@ -248,20 +252,24 @@ std::string busy_topics(int count, const std::string& load) {
     return text;
 }
 
+// The follower must be out of the ISR, or the leader would hand over to it after the first error.
 TEST(ReplicaRunTest, AFollowerRetriesAfterAnErrorWhileItWritesOtherPartitions) {
-    EXPECT_TRUE(holds("cluster brokers 2 controllers 1\ndisk append 15ms..25ms\n" +
-                      busy_topics(4, "rate 100/s count 400") +
-                      "topic t replicas 2 min.insync.replicas=2\n"
-                      "load p produce t rate 40/s size 100000 acks=1 count 40\n"
-                      "when acked(p) >= 5\n"
-                      "  let F = follower(t-0)\n"
-                      "  cut {F} | leader(t-0) as C\n"
-                      "when acked(p) >= 40\n"
-                      "  fail-read leader(t-0) data/t-0/ for 1s\n"
-                      "  heal C\n"
-                      "  reset b1 | b2\n"
-                      "when high-watermark(t-0) == 40 within 4s\n"
-                      "end at 7s\n"));
+    EXPECT_TRUE(
+        holds("cluster brokers 2 controllers 1 replica.lag.time.max.ms=500\n"
+              "disk append 15ms..25ms\n" +
+              busy_topics(4, "rate 100/s count 400") +
+              "topic t replicas 2\n"
+              "load p produce t rate 40/s size 100000 acks=1 count 40\n"
+              "when acked(p) >= 5\n"
+              "  let F = follower(t-0)\n"
+              "  cut {F} | leader(t-0) as C\n"
+              "when high-watermark(t-0) == 40 and isr(t-0) == 1\n"
+              "  fail-read leader(t-0) data/t-0/ for 1s\n"
+              "  heal C\n"
+              "  reset b1 | b2\n"
+              "when isr(t-0) == 2 within 4s\n"
+              "  check leader(t-0) != F and high-watermark(t-0) == 40\n"
+              "end at 7s\n"));
 }
 
 TEST(ReplicaRunTest, ALargeBatchIsReplicatedBesideBusyPartitions) {

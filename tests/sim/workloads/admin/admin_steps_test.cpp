@@ -94,7 +94,7 @@ TEST(AdminStepsTest, AStepWaitsForABrokerThatReturnsAndGivesUpOnOneThatDoesNot) 
         "cluster brokers 2 controllers 1\ntopic orders\nload p1 produce orders count 30\n"
         "at 2s let L = leader(orders-0)\n crash L for 2s\n delete-records orders-0 before 5\n"
         "when log-start(orders-0) == 5\n"
-        "after 1s stop L\n delete-records orders-0 before 9\n"
+        "after 1s stop L\nwhen running({L}) == 0 delete-records orders-0 before 9\n"
         "expect log-start(orders-0) == 5\nend at 30s");
 
     EXPECT_THAT(run.operator_lines,
