@@ -403,17 +403,18 @@ TEST(ZookeeperModeTest, DoesNotStartWithTheIdOfAnotherBrokerOrTheZnodesOfAnother
 // ----------------------------------------------------------------------------------------- fencing
 
 // While controller 1 is paused, replica 3 leaves the ISR, and leader 2 accepts a record and
-// crashes. Then the old controller wakes up with 3 still in its ISR.
+// crashes. Then the old controller wakes up with 3 still in its ISR. Broker 3 only pauses,
+// because after a crash even that controller would not elect it without a comparison of the logs.
 void wake_outdated_controller(ClusterLab& lab) {
     lab.create("t", {2, 3});
     lab.world.pause(b1);
-    lab.world.crash(b3);
+    lab.world.pause(b3);
     lab.settle(ClusterLab::expiry);
     ASSERT_EQ(lab.produce(2, "t"), 0);
     lab.world.crash(b2);
     lab.settle(ClusterLab::expiry);
-    ASSERT_EQ(lab.start(3), "");
-    lab.settle();
+    lab.world.resume(b3);
+    lab.settle(ClusterLab::expiry);
     ASSERT_EQ(lab.state("t"), "leader -1, epoch 2, isr 2");
     lab.world.resume(b1);
     lab.settle(ClusterLab::expiry);
