@@ -217,11 +217,27 @@ TEST_F(TwoBrokersTest, DeletesAReplicaThatWasMovedAwayWhileItsBrokerWasDown) {
                 testing::Not(testing::Contains(testing::HasSubstr("/t-0/"))));
 }
 
+TEST_F(TwoBrokersTest, KeepsAReplicaWhoseTopicIdIsOnlyInItsSeal) {
+    create({b1, b2});
+    produce(1);
+    world_.crash(b2);
+    ASSERT_TRUE(world_.disk(b2).remove("data/t-0/partition.metadata"));
+
+    world_.restart(b2);
+    pass(2);
+
+    EXPECT_THAT(world_.disk(b2).files(), testing::Contains("data/t-0/partition.metadata"));
+    EXPECT_THAT(world_.disk(b2).files(),
+                testing::Not(testing::Contains(testing::HasSubstr("-stray/"))));
+    EXPECT_EQ(isr_size(), 2U);
+}
+
 TEST_F(TwoBrokersTest, CopiesAReplicaAgainWhoseFolderHasNoTopicId) {
     create({b1, b2});
     produce(1);
     world_.crash(b2);
     ASSERT_TRUE(world_.disk(b2).remove("data/t-0/partition.metadata"));
+    ASSERT_TRUE(world_.disk(b2).remove("data/t-0/seal.deleted"));
 
     world_.restart(b2);
     pass(2);
