@@ -508,16 +508,23 @@ TEST(ServerChecksTest, ObjectsToARecoveryThatTrustsAWrongFile) {
             }
         });
     };
+    const auto violated_after = [](const auto& change, const char* mistake) {
+        WatchedCluster cluster({.further_lines = mistake});
+        cluster.restart_with(change);
+        return cluster.violated;
+    };
+    const auto objection = testing::Contains("recovery-matches-files");
+
+    // The seal reveals these changes, so only the planted mistake trusts them.
     for (const auto& change :
          {replaced("leader-epoch-checkpoint", Bytes::copy_of(as_bytes("0\n1\n0 5\n"))),
-          replaced(".txnindex", Bytes()),
-          replaced(".snapshot", log::encode_snapshot(log::ProducerState()))}) {
-        WatchedCluster cluster;
-
-        cluster.restart_with(change);
-
-        EXPECT_THAT(cluster.violated, testing::Contains("recovery-matches-files"));
+          replaced(".txnindex", Bytes())}) {
+        EXPECT_THAT(violated_after(change, "mistake trusts-disk\n"), objection);
+        EXPECT_THAT(violated_after(change, ""), IsEmpty());
     }
+    // A snapshot has only its own checksum, which is right in this forgery.
+    const Bytes empty_snapshot = log::encode_snapshot(log::ProducerState());
+    EXPECT_THAT(violated_after(replaced(".snapshot", empty_snapshot), ""), objection);
 }
 
 TEST(ModeChoresTest, ListsWhatAPausedBrokerHasMissed) {

@@ -92,7 +92,8 @@ const Excuse excuses[]{
      "cluster brokers 1" + quick_store +
          "topic t remote.storage.enable=true segment.ms=50 local.retention.ms=500\n"
          "load p produce t rate 100/s linger 100ms count 80\n"
-         "at 0s dead-store for 2s\nat 350ms delete-records t-0 before -3\nend at 2s\n",
+         "at 0s dead-store for 2s\nwhen high-watermark(t-0) > 11 delete-records t-0 before -3\n"
+         "end at 2s\n",
      "mistake tier-counts-started\n",
      "neither on the disk nor in the store"},
     {"AnExpiryDuringAPause",

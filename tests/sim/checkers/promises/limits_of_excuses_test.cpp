@@ -80,7 +80,7 @@ TEST(LimitsOfExcusesTest, ARunThatLosesItsMetadataSaysSo) {
 TEST(LimitsOfExcusesTest, AWipeEndsThePromisesOnlyIfTheThirdVoterWasNeverSynced) {
     const auto after_power_loss = [](const std::string& time) {
         return run_with_fault(fmt::format(
-            "cluster brokers 1 controllers 3\ndisk fsync 200ms crash-model lose-unsynced\n"
+            "cluster brokers 1 controllers 3\ndisk fsync 100ms crash-model lose-unsynced\n"
             "topic orders replicas 1\nload p1 produce orders rate 2/s\n"
             "at 5s remove-voter c3\nat 9s add-voter c3\nat {0} power-loss c1\n"
             "at {0} power-loss c2 for 100ms\nat {0} power-loss c3 for 100ms\n"
@@ -88,7 +88,7 @@ TEST(LimitsOfExcusesTest, AWipeEndsThePromisesOnlyIfTheThirdVoterWasNeverSynced)
             time));
     };
 
-    const RunReport unsynced = after_power_loss("9100ms");
+    const RunReport unsynced = after_power_loss("9050ms");
     const RunReport synced = after_power_loss("10s");
 
     EXPECT_TRUE(unsynced.have_promises_ended) << report_text(unsynced);
