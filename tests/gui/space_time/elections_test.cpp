@@ -103,8 +103,12 @@ TEST(TimerTest, AnElectionPlaysForSecondsUnlessASpeedIsChosen) {
     };
 
     EXPECT_GE(frames_in_election(), 20);
+    // The candidate and a voter each save their vote, with four syncs in a row. At a tenth of real
+    // time a frame lasts 10 ms, and the first one is at the very beginning.
+    const Duration length = election.end - election.begin;
+    ASSERT_LT(length, Duration::milliseconds(30));
     session.set_speed(default_speed);
-    EXPECT_LE(frames_in_election(), 2);
+    EXPECT_EQ(frames_in_election(), 2 + length.milliseconds() / 10);
 }
 
 }  // namespace

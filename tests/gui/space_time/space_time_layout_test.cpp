@@ -213,10 +213,16 @@ TEST(SpaceTimeTest, AnElectionFillsTheDiagramWithItsVotes) {
     session.seek(session.run().elections().won().at(1).end - Duration::milliseconds(12));
 
     const Scene scene = diagram_of(session);
-    for (const char* text : {"timer fires", "✓ pre-vote", "vote?", "elected, epoch 2"})
+    for (const char* text : {"timer fires", "pre-vote?", "✓ vote", "elected, epoch 2"})
         EXPECT_THAT(scene.words(), HasSubstr(text));
     save(scene, "election");
     save(layout_quorum(session.view({505, 292})), "election-quorum");
+
+    // Two voters ask for pre-votes at once, so the labels of all the answers need more room.
+    session.zoom_diagram(0.5, 1.0 / 3);
+    const Scene closer = diagram_of(session);
+    for (const char* text : {"timer fires", "✓ pre-vote", "\nvote?", "elected, epoch 2"})
+        EXPECT_THAT(closer.words(), HasSubstr(text));
 }
 
 TEST(SpaceTimeTest, ANodeThatIsCutOffStandsBesideAWall) {
