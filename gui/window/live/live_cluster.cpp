@@ -241,7 +241,7 @@ Phrase LiveCluster::status() const {
     if (notice_left_ > Duration()) return notice_;
     if (switches_.is_busy()) return phrase("Switching…");
     if (switches_.is_found() && is_running_ && running_broker_count(model()) == 0)
-        return phrase("All brokers are off. Switch one on.");
+        return phrase("All brokers are off. Switch them on.");
     if (error_) return cause_and_advice(*error_);
     if (!model().topics.empty()) return {};
     const os::Dialing& dialing = clients_->access.dialing();

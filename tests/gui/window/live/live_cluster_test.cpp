@@ -146,17 +146,19 @@ TEST_F(LocalClusterTest, SendingGoesOnAfterTheLeaderIsSwitchedOff) {
 }
 
 TEST_F(LocalClusterTest, AnAttachedStageOutlivesAllBrokersAndItsOnlyAddress) {
+    // After the crash of all replicas, the controller would wait 30 s to hear about the log of b1.
+    run_client("config set --topic orders unclean.leader.election.enable=true");
     const std::unique_ptr<RealCluster> owner = std::move(cluster);
     cluster = attach_cluster(*read_cluster_access(split(owner->address(), ',').front()));
     ASSERT_TRUE(runs());
 
-    // If b1 were the last one to leave the ISR, the partition would rightly wait for its return.
+    // The stage loses its only address first, and the other brokers afterwards.
     ASSERT_TRUE(perform(gestures::Switch{"b1", false}));
     ASSERT_TRUE(until([this] { return model().brokers[0].is_fenced; }));
     for (const char* const broker : {"b2", "b3"})
         ASSERT_TRUE(perform(gestures::Switch{broker, false}));
     EXPECT_TRUE(until(
-        [this] { return cluster->status().text() == "All brokers are off. Switch one on."; }));
+        [this] { return cluster->status().text() == "All brokers are off. Switch them on."; }));
     ASSERT_TRUE(perform(gestures::Switch{"b2", true}));
     ASSERT_TRUE(perform(gestures::Switch{"b3", true}));
     ASSERT_TRUE(until(
