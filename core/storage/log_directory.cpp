@@ -61,6 +61,8 @@ std::vector<DiskOp> with_shared_syncs(std::vector<DiskOp> writes, const std::str
     return operations;
 }
 
+constexpr const char* no_id_remedy = "the metadata decides whether the log is used";
+
 // Segments, indexes and snapshots begin with an offset of 20 digits.
 bool is_file_of_partition(const runtime::DirectoryEntry& entry) {
     return entry.name.find_first_not_of("0123456789") == 20 ||
@@ -404,10 +406,10 @@ void LogDirectory::State::take_topic_id(const Content& file, const Uuid& sealed)
     const TopicIdVerdict verdict = judge_topic_id(file, sealed);
     found.topic_id = verdict.topic_id;
     ++opening_->next_partition;
-    if (verdict.damage.empty()) return read_next_topic_id();
+    if (verdict.damage.empty() || opening_->how.writers == Writers::unchecked)
+        return read_next_topic_id();
     const std::string path = fmt::format("{}/{}", found.path, partition_metadata_name);
-    const char* const remedy = verdict.topic_id ? "it is restored from the seal"
-                                                : "the metadata decides whether the log is used";
+    const char* const remedy = verdict.topic_id ? "it is restored from the seal" : no_id_remedy;
     report_damage(runtime_.trace, path, verdict.damage, remedy);
     if (!verdict.topic_id) return read_next_topic_id();
     // After an error the seal still has the id, and the next start tries again.
@@ -421,6 +423,14 @@ void LogDirectory::State::take_topic_id(const Content& file, const Uuid& sealed)
 // A folder of the operator, such as backup-2024, can have the name of a partition.
 void LogDirectory::State::check_is_partition(const std::string& folder) {
     auto listed = [this, folder](Expected<std::vector<runtime::DirectoryEntry>, IoError> entries) {
+        // Glasslog makes the file durable before the first segment, but an old Kafka has none.
+        const auto is_segment = [](const runtime::DirectoryEntry& one) {
+            return is_file_of_partition(one) && one.name.ends_with(".log");
+        };
+        if (entries && !opening_->result.is_foreign && std::ranges::any_of(*entries, is_segment)) {
+            const std::string path = fmt::format("{}/{}", folder, partition_metadata_name);
+            report_damage(runtime_.trace, path, "it is missing", no_id_remedy);
+        }
         // If the folder cannot be listed, only its replica fails, when the log is opened.
         if (!entries || entries->empty() || std::ranges::any_of(*entries, is_file_of_partition)) {
             ++opening_->next_partition;

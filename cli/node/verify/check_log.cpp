@@ -119,9 +119,7 @@ private:
         const auto file = TRY(read_if_present(path));
         Uuid sealed = log_.seal ? log_.seal->seal.topic_id : Uuid();
         if (log_.is_metadata_log()) sealed = file && log_.seal ? metadata_topic_id : Uuid();
-        const storage::TopicIdVerdict verdict = storage::judge_topic_id(file, sealed);
-        const bool is_unreadable = file && sealed.is_zero() && !verdict.topic_id;
-        add(path, is_unreadable ? "it has no valid topic id" : verdict.damage);
+        add(path, storage::judge_topic_id(file, sealed).damage);
         return {};
     }
 

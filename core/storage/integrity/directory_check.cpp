@@ -71,7 +71,11 @@ OffsetCheckpoint safe_offsets(const Bytes& copied,
 TopicIdVerdict judge_topic_id(const std::optional<Bytes>& file, const Uuid& sealed) {
     const ByteView text = file ? file->view() : ByteView();
     const auto id = decode_partition_metadata(text);
-    if (sealed.is_zero()) return {id ? std::optional(*id) : std::nullopt};
+    if (sealed.is_zero()) {
+        if (id) return {*id};
+        // The file is written atomically, so no crash leaves it unreadable.
+        return {std::nullopt, file ? "it has no valid topic id" : ""};
+    }
     const std::string expected = encode_partition_metadata(sealed);
     if (as_text(text) == expected) return {sealed};
     if (!file) return {sealed, "it is missing"};
