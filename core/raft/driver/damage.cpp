@@ -30,6 +30,18 @@ constexpr std::size_t repair_bytes_max = 1 << 20;
 void ReplicatedLog::Driver::tend_damage() {
     if (is_repairing_ || has_failed_ || is_stopping_ || (!raft_ && !log_.stall())) return;
     if (!raft_) {
+        // Without the first voters, only a second bootstrap server shows that the node has a peer.
+        const bool knows_no_peer = options_.machine.can_vote &&
+                                   log_.known_voters().voters.size() == 0 &&
+                                   options_.bootstrap_servers.size() < 2;
+        if (knows_no_peer && log_.stall()->tail.end == Offset(0) &&
+            log_.snapshots().damaged().contains(bootstrap_snapshot)) {
+            return fail({.code = IoCode::damaged,
+                         .subject = log_.snapshots().path_of(bootstrap_snapshot),
+                         .detail = "the file with the first voters is damaged; the node has no "
+                                   "data yet, so empty its directory and format it again, or name "
+                                   "the other voters in controller.quorum.bootstrap.servers"});
+        }
         // Other nodes can reach this one only after its start.
         if (!log_.is_alone()) complete_start();
         is_repairing_ = true;

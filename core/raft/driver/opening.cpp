@@ -367,7 +367,11 @@ void MetadataLog::judge_remainder() {
     const bool lacks_voters = found_.voters.back().voters.size() == 0;
     if (lacks_voters && memory.voters.offset == no_offset && memory.voters.voters.size() > 0) {
         found_.voters = {memory.voters};
-    } else if (snapshots_.damaged().contains(bootstrap_snapshot) && !files_.has_state()) {
+    } else if (snapshots_.damaged().contains(bootstrap_snapshot) && !files_.has_state() &&
+               !has_given_up_) {
+        // The node has promised nothing yet, and the first leader writes the voters into the log.
+        if (options_.configured.voters.size() == 0)
+            return lack(tail(), "the file with the first voters is damaged");
         return fail_open({.code = IoCode::damaged,
                           .subject = snapshots_.path_of(bootstrap_snapshot),
                           .detail = "the file with the first voters is damaged; the node has no "
