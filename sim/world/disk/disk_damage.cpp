@@ -107,6 +107,11 @@ std::optional<Wound> DiskDrive::shorten(const std::string& path, std::uint64_t s
     Wound wound = wound_at(path, size, image_.size(*inode) - size);
     wound.sort = Wound::Sort::cut;
     wound.end = UINT64_MAX;
+    {
+        // The cut ends the earlier wounds of this part, so it must keep what they have changed.
+        const WithoutWounds sound(image_);
+        wound.former_bytes = image_.read(*inode, size, SIZE_MAX);
+    }
     if (state != states_.end()) {
         state->second.cut_bytes += image_.size(*inode) - size;
         state->second.issued_bytes = size;

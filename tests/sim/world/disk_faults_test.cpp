@@ -306,6 +306,19 @@ TEST_F(DiskFaultTest, ACheckerCanSeeWhatTheProcessHasWritten) {
     EXPECT_FALSE(disk.find("log"));
 }
 
+TEST_F(DiskFaultTest, ACheckerSeesTheWrittenBytesOfADamagedPartThatIsCutOff) {
+    DiskImage& disk = world_.disk(node_);
+    world_.inject(Crash{node_});
+    const Bytes written = *disk.contents("log");
+    world_.inject(ZeroFile{node_, "log"});
+    world_.inject(ShortenFile{node_, "log", 8});
+    world_.inject(ShortenFile{node_, "log", 4});
+
+    const WithoutWounds sound(disk);
+
+    EXPECT_EQ(disk.contents("log"), written);
+}
+
 TEST_F(DiskFaultTest, APowerLossLosesUnsyncedData) {
     world_.inject(SlowDisk{node_, 1000});  // a sync takes seconds now
     run(Duration::milliseconds(500));
