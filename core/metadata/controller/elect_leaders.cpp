@@ -33,6 +33,15 @@ bool for_each_partition(const Topic& topic, Visit visit) {
     return true;
 }
 
+// Without directory ids, the image does not show that the last member of the ISR has withdrawn.
+// If it were elected, it would only withdraw again, and no other replica would ever get its turn.
+NodeId withdrawn_member(const PartitionState& state, const LogComparison& comparison) {
+    for (const ReportedLog& one : comparison.logs) {
+        if (one.log.is_withdrawn && contains(state.isr, one.node)) return one.node;
+    }
+    return no_node;
+}
+
 }  // namespace
 
 // The controller must use the leaders' minimum. If it had 3 and they had 2, they would commit with
@@ -99,14 +108,19 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     // election, and asserts that.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
     PartitionTarget target;
-    if (!is_preferred) target.most_complete = longest_available(compare_logs(topic, index));
-    auto change = change_partition({topic.id, index}, *before, target, scope_of(topic, kind));
+    const LogComparison comparison = compare_logs(topic, index);
+    if (!is_preferred) target.most_complete = longest_available(comparison);
+    ChangeScope scope = scope_of(topic, kind);
+    scope.presence.leaves = withdrawn_member(*before, comparison);
+    auto change = change_partition({topic.id, index}, *before, target, scope);
     // A change need not be the election: it can also end a reassignment whose added replica has won
-    // an unclean election. The scenario `election-that-only-ends-a-move` checks it.
+    // an unclean election. The scenario `election-that-only-ends-a-move` checks it. It can
+    // also elect another replica than the preferred one, if the leader has withdrawn but stays the
+    // last member of the ISR. The scenario `election-of-a-withdrawn-replica` checks that.
     const auto elects = [&] {
         const NodeId preferred = change->replicas.value_or(before->replicas).front();
         const bool has_new_leader = change->leader > no_node && change->leader != before->leader;
-        return has_new_leader || change->leader == preferred;
+        return (has_new_leader && !is_preferred) || change->leader == preferred;
     };
     if (!change || !elects()) {
         return is_preferred ? Outcome{WireError::preferred_leader_not_available,
@@ -236,7 +250,9 @@ std::optional<protocol::PartitionChangeRecord> Controller::withdrawal(
         if (report.is_withdrawn) target.doubted = sender;
     } else if (!has_directory_ids(image_)) {
         // No directory can be reported as lost, so only this takes the replica out of the ISR.
-        if (!report.is_withdrawn || !contains(before.isr, sender)) return std::nullopt;
+        // The last member stays in it, and only this elects it again after its repair.
+        if (!contains(before.isr, sender)) return std::nullopt;
+        if (!report.is_withdrawn && before.leader != no_node) return std::nullopt;
     } else if (!was_lost || !contains(before.eligible_leader_replicas, sender)) {
         return std::nullopt;
     }
@@ -306,8 +322,9 @@ void Controller::take_report(NodeId sender,
     const bool is_in_doubt = without(state->isr, state->last_known_elr).empty() &&
                              state->eligible_leader_replicas.empty();
     if (winner == no_node || (!is_unclean && !is_in_doubt)) return;
-    const auto kind = is_unclean ? ElectionKind::unclean : ElectionKind::online;
-    auto change = change_partition(which, *state, {.most_complete = winner}, scope_of(topic, kind));
+    ChangeScope scope = scope_of(topic, is_unclean ? ElectionKind::unclean : ElectionKind::online);
+    scope.presence.leaves = withdrawn_member(*state, comparison);
+    auto change = change_partition(which, *state, {.most_complete = winner}, scope);
     if (change) records.emplace_back(std::move(*change));
 }
 
