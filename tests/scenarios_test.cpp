@@ -135,7 +135,7 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/acls.scenario", "expected consumed(laptop) == 0"},
         {"lessons/twins/certificate.scenario", "p1 did not continue"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
-        {"lessons/twins/power-loss.scenario", "the log could not be read within"},
+        {"lessons/twins/power-loss.scenario", "has an incomplete or invalid batch"},
         {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};
     static const std::string unknown = "add the twin to expected_failure()";
     const auto found = reasons.find(file);
