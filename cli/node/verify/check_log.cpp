@@ -218,8 +218,11 @@ private:
                  file ? fmt::format("it lacks their epoch {}", first.epoch) : "it is missing",
                  from,
                  last.end});
-            break;
+            return {};
         }
+        const storage::FileSum sum = storage::sum_of(file ? file->view() : ByteView());
+        if (log_.seal && log_.seal->seal.closed && log_.seal->seal.epoch_file.value_or(sum) != sum)
+            add(path, file ? "its checksum is wrong" : "it is missing");
         return {};
     }
 

@@ -51,18 +51,18 @@ std::optional<std::vector<std::string_view>> take_line(std::string_view& rest, s
     return words;
 }
 
+FileSum sum_at(const std::vector<std::int64_t>& numbers, std::size_t at) {
+    return {static_cast<std::uint64_t>(numbers[at]), static_cast<std::uint32_t>(numbers[at + 1])};
+}
+
 SegmentClaim claim_of(const std::vector<std::int64_t>& numbers) {
-    const auto sum = [&](std::size_t at) {
-        return FileSum{static_cast<std::uint64_t>(numbers[at]),
-                       static_cast<std::uint32_t>(numbers[at + 1])};
-    };
     return {.base = Offset(numbers[0]),
             .end = Offset(numbers[1]),
             .log_bytes = static_cast<std::uint64_t>(numbers[2]),
             .largest = {WallTime::from_milliseconds(numbers[3]), Offset(numbers[4])},
-            .offset_index = sum(7),
-            .time_index = sum(9),
-            .txn_index = sum(11),
+            .offset_index = sum_at(numbers, 7),
+            .time_index = sum_at(numbers, 9),
+            .txn_index = sum_at(numbers, 11),
             .is_compacted = numbers[5] != 0,
             .has_snapshot = numbers[6] != 0};
 }
@@ -87,6 +87,10 @@ bool apply_line(const std::vector<std::string_view>& words, Seal& seal) {
         seal.has_gaps = numbers[2] != 0;
     } else if (is("epoch", 2) && numbers[0] <= INT32_MAX && numbers[1] >= 0) {
         seal.epochs.assign(LeaderEpoch(static_cast<std::int32_t>(numbers[0])), Offset(numbers[1]));
+    } else if (is("snapshot", 1)) {
+        seal.has_first_snapshot = Offset(numbers[0]) == seal.first_base;
+    } else if (is("epoch-file", 2)) {
+        seal.epoch_file = sum_at(numbers, 0);
     } else if (is("synced", 1)) {
         seal.synced_end = std::max(seal.synced_end, Offset(numbers[0]));
     } else if (is("segment", claim_number_count) || is("closed", claim_number_count)) {
@@ -126,6 +130,10 @@ std::string epoch_line(const log::EpochStart& epoch, std::uint32_t& crc) {
     return with_crc(fmt::format("epoch {} {}", epoch.epoch, epoch.start), crc);
 }
 
+std::string epoch_file_line(const FileSum& sum, std::uint32_t& crc) {
+    return with_crc(fmt::format("epoch-file {} {}", sum.size_bytes, sum.crc), crc);
+}
+
 std::string segment_line(const SegmentClaim& claim, std::uint32_t& crc) {
     return claim_line("segment", claim, crc);
 }
@@ -139,13 +147,16 @@ std::string synced_line(Offset end, std::uint32_t& crc) {
 }
 
 std::string encode_seal(const Seal& seal, std::uint32_t& crc) {
-    const std::size_t count =
-        2 + seal.epochs.entries().size() + seal.segments.size() + (seal.closed ? 1 : 0);
+    const std::size_t count = 2 + seal.epochs.entries().size() + seal.segments.size() +
+                              (seal.closed ? 1 : 0) + (seal.has_first_snapshot ? 1 : 0) +
+                              (seal.epoch_file ? 1 : 0);
     crc = 0;
     std::string text = with_crc(fmt::format("seal 1 {} {}", count, seal.topic_id), crc);
     text +=
         with_crc(fmt::format("start {} {} {:d}", seal.first_base, seal.log_start, seal.has_gaps),
                  crc);
+    if (seal.has_first_snapshot) text += with_crc(fmt::format("snapshot {}", seal.first_base), crc);
+    if (seal.epoch_file) text += epoch_file_line(*seal.epoch_file, crc);
     for (const log::EpochStart& epoch : seal.epochs.entries())
         text += epoch_line(epoch, crc);
     for (const auto& [base, claim] : seal.segments)

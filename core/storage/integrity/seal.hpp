@@ -73,11 +73,13 @@ SegmentClaim claim_for(const Segment& segment, const SegmentIndexes& indexes);
 inline constexpr Offset withdrawn_base{INT64_MAX};
 
 struct Seal {
-    Uuid topic_id;          // zero if it is unknown, as for the metadata log
-    Offset first_base{0};   // no segment from this offset on was deleted
-    Offset log_start{0};    // the log start is at least this
-    bool has_gaps = false;  // batches outside of `segments` may leave gaps in the offsets
+    Uuid topic_id;                    // zero if it is unknown, as for the metadata log
+    Offset first_base{0};             // no segment from this offset on was deleted
+    Offset log_start{0};              // the log start is at least this
+    bool has_gaps = false;            // batches outside of `segments` may leave gaps in the offsets
+    bool has_first_snapshot = false;  // there is a producer snapshot at first_base
     log::EpochCache epochs;
+    std::optional<FileSum> epoch_file;        // after a crash, leader-epoch-checkpoint can be newer
     std::map<Offset, SegmentClaim> segments;  // sealed ones, by base offset
     Offset synced_end{0};
     std::optional<SegmentClaim> closed;  // the active segment, if nothing was claimed after a close
@@ -100,6 +102,7 @@ Expected<DecodedSeal, DecodeError> decode_seal(ByteView text);
 
 // These return a line to append. `crc` is that of the previous line, and becomes that of this one.
 std::string epoch_line(const log::EpochStart& epoch, std::uint32_t& crc);
+std::string epoch_file_line(const FileSum& sum, std::uint32_t& crc);
 std::string segment_line(const SegmentClaim& claim, std::uint32_t& crc);
 std::string closed_line(const SegmentClaim& claim, std::uint32_t& crc);
 std::string synced_line(Offset end, std::uint32_t& crc);

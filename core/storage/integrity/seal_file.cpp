@@ -44,6 +44,12 @@ bool SealFile::add_epochs(const log::EpochCache& epochs) {
     return true;
 }
 
+void SealFile::add_epoch_file(const FileSum& sum) {
+    if (file_.seal.epoch_file == sum) return;
+    add_line(epoch_file_line(sum, file_.crc));
+    file_.seal.epoch_file = sum;
+}
+
 void SealFile::add_segment(const SegmentClaim& claim) {
     add_line(segment_line(claim, file_.crc));
     file_.seal.segments[claim.base] = claim;

@@ -31,6 +31,7 @@ public:
     // Claims the entries of `epochs` that are later than those of the seal. Returns true if there
     // are any.
     bool add_epochs(const log::EpochCache& epochs);
+    void add_epoch_file(const FileSum& sum);
     void add_segment(const SegmentClaim& claim);
     void add_closed(const SegmentClaim& claim);
     void add_synced(Offset end);

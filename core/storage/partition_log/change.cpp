@@ -407,8 +407,12 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
         seal.log_start = start;
         seal.epochs.truncate_from_start(std::min(start, first));
         // After a crash, the segments can still be there, without their claims.
-        while (!seal.segments.empty() && seal.segments.begin()->first < first)
-            seal.has_gaps |= seal.segments.extract(seal.segments.begin()).mapped().is_compacted;
+        seal.has_first_snapshot = false;
+        while (!seal.segments.empty() && seal.segments.begin()->first < first) {
+            const SegmentClaim claim = seal.segments.extract(seal.segments.begin()).mapped();
+            seal.has_gaps |= claim.is_compacted;
+            seal.has_first_snapshot = claim.has_snapshot && claim.end == first;
+        }
         seal_.replace(std::move(seal));
         write_seal(SealFile::Durability::synced, std::move(rename));
     };

@@ -82,8 +82,12 @@ void PartitionLog::State::adopt_damage(const RecoveredLog& recovered) {
     damaged_segment_end_ = recovered.damaged_segment_end;
     for (const Finding& finding : recovered.findings) {
         if (finding.path == repaired_path_) continue;
-        report_damage(runtime_.trace, finding.path, finding.reason, "rebuilding it");
-        if (!is_stopped) report_repair(runtime_.trace, finding.path, "it was rebuilt");
+        report_damage(runtime_.trace,
+                      finding.path,
+                      finding.reason,
+                      finding.is_rebuilt ? "rebuilding it" : "the log goes on without it");
+        if (finding.is_rebuilt && !is_stopped)
+            report_repair(runtime_.trace, finding.path, "it was rebuilt");
     }
     for (const auto& [path, bytes] : recovered.set_aside)
         report_set_aside(runtime_.trace, path, bytes);

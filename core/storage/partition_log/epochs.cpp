@@ -58,15 +58,20 @@ void PartitionLog::State::save_epochs() {
     if (failure_ || unsaved_epochs_ == Offset(INT64_MAX)) return;
     const std::string text = log::encode_epoch_checkpoint(stored_epochs_);
     ++epoch_writes_;
-    auto saved = [this, at = epoch_changes_](Expected<void, IoError> outcome) {
-        --epoch_writes_;
-        if (!outcome) fail(outcome.error());
-        if (outcome) saved_epoch_changes_ = std::max(saved_epoch_changes_, at);
-        if (at == epoch_changes_ && !failure_) unsaved_epochs_ = Offset(INT64_MAX);
-        // In an idle log, no later flush would release the recovery point.
-        if (epoch_writes_ == 0 && recovery_point_ > unsaved_epochs_) save_epochs();
-        check_settled();
-    };
+    auto saved =
+        [this, at = epoch_changes_, sum = sum_of(as_bytes(text))](Expected<void, IoError> outcome) {
+            --epoch_writes_;
+            if (!outcome) fail(outcome.error());
+            if (outcome) saved_epoch_changes_ = std::max(saved_epoch_changes_, at);
+            if (at == epoch_changes_ && !failure_) unsaved_epochs_ = Offset(INT64_MAX);
+            if (epoch_writes_ == 0 && !failure_) {
+                seal_.add_epoch_file(sum);
+                write_seal(SealFile::Durability::written, [] {});
+            }
+            // In an idle log, no later flush would release the recovery point.
+            if (epoch_writes_ == 0 && recovery_point_ > unsaved_epochs_) save_epochs();
+            check_settled();
+        };
     epoch_file_.write(Bytes::copy_of(as_bytes(text)), gate_.wrap(std::move(saved)));
 }
 

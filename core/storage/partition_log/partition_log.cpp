@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/log/elapsed.hpp"
 #include "core/runtime/rare_paths.hpp"
+#include "core/storage/integrity/report.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
@@ -175,6 +176,12 @@ void PartitionLog::State::trace_recovery(const OpenLog& how, const RecoveryRepor
                    fmt::format("{}: the seal was {}; the log is verified, and has a new one",
                                directory_,
                                report.has_torn_seal ? "torn" : "missing or outdated"));
+    }
+    if (report.has_other_epoch_file) {
+        ++trace.damage_counters().torn_count;
+        report_repair(trace,
+                      fmt::format("{}/{}", directory_, epoch_file_name),
+                      "it was damaged, or written just before the crash, and was rebuilt");
     }
     if (was_cut) {
         ++trace.damage_counters().torn_count;

@@ -170,8 +170,7 @@ void PartitionLog::Repairer::take_over(Job change) {
         const auto left = log.damages_.find(damage.segment);
         const bool remains =
             rest || (left != log.damages_.end() && left->second.offset == damage.offset);
-        if (outcome && !rest && left == log.damages_.end() &&
-            damage.extent != DamageExtent::perhaps_torn) {
+        if (outcome && !rest && left == log.damages_.end()) {
             report_repair(log.runtime_.trace,
                           damage.path,
                           is_index ? "it was rebuilt from the records"

@@ -1,5 +1,6 @@
 // The scrubber's step for one log. It opens each file by its name, because a handle would still
-// read a file that was removed or replaced.
+// read a file that was removed or replaced. It also reads the deleted records of the first segment,
+// because recovery would stop at their damage.
 
 #include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/partition_log/state.hpp"
@@ -15,14 +16,14 @@ class PartitionLog::Search::Scrub : public std::enable_shared_from_this<Scrub> {
 public:
     Scrub(State& log, Offset from, std::size_t max_bytes, runtime::IoDone<Scrubbed> done)
         : log_(log),
-          from_(std::max(from, log.local_start())),
+          from_(std::max(from, log.segments_[log.segment_holding(log.local_start())].base)),
           base_(log.segments_[log.segment_holding(from_)].base),
           max_bytes_(max_bytes),
           done_(std::move(done)),
           rewrite_count_(log.rewrite_count_) {
         const auto& claims = log.seal_.seal().segments;
         if (const auto found = claims.find(base_); found != claims.end()) claim_ = found->second;
-        is_at_begin_ = from_ == std::max(base_, log.local_start());
+        is_at_begin_ = from_ == base_;
     }
 
     void start() {

@@ -95,6 +95,8 @@ Step RecoveryJob::run_phase(Completion& completion) {
             return load_epochs();
         case Phase::aborted:
             return load_aborted();
+        case Phase::other_snapshots:
+            return verify_snapshots();
         case Phase::snapshot:
             return load_snapshot();
         case Phase::sealed_finished:
@@ -259,6 +261,7 @@ Step RecoveryJob::load_epochs() {
         }
     }
     compare_epochs();
+    check_epoch_file(content_ ? ByteView(*content_) : ByteView());
     return load_aborted();
 }
 
@@ -272,7 +275,26 @@ Step RecoveryJob::load_aborted() {
                          Phase::aborted);
     }
     expect_snapshots();
-    return next_snapshot();
+    expect_active_indexes();
+    return verify_snapshots();
+}
+
+// Reads the snapshots that the replay may not use, but that a later one would rely on. That of the
+// first segment cannot be rebuilt, because the batches that it describes are deleted.
+Step RecoveryJob::verify_snapshots() {
+    std::set<Offset>& left = unverified_snapshots_;
+    if (phase_ == Phase::other_snapshots) {
+        const Offset offset = left.extract(left.begin()).value();
+        if (const auto entries = log::decode_snapshot(*content_); !entries) {
+            find({.path = segment_path(offset, SegmentFile::snapshot),
+                  .reason = is_missing_ ? "it is missing" : entries.error().text(),
+                  .is_rebuilt = offset > found_.front().base});
+            if (snapshots_.erase(offset) > 0) damaged_snapshots_.insert(offset);
+        }
+    }
+    if (left.empty()) return next_snapshot();
+    return read_file(segment_file_name(*left.begin(), SegmentFile::snapshot),
+                     Phase::other_snapshots);
 }
 
 // An invalid or missing file is rebuilt by a scan from its segment on. If it merely counted as
@@ -304,7 +326,15 @@ void RecoveryJob::check_aborted(ByteView content) {
 
 // A missing snapshot is written again by a replay of its segment.
 void RecoveryJob::expect_snapshots() {
-    for (std::size_t i = 0; i < found_.size() && plan_.checks_integrity && !plan_.restart_at; ++i) {
+    if (found_.empty() || !plan_.checks_integrity || plan_.restart_at) return;
+    if (file_.seal.has_first_snapshot && file_.seal.first_base == found_.front().base)
+        unverified_snapshots_.insert(found_.front().base);
+    if (plan_.open.shutdown == Shutdown::unclean && has_seal_ &&
+        (!plan_.cut_at || plan_.abandons)) {
+        const Offset replayed = found_[holding(plan_.open.recovery_point)].base;
+        unverified_snapshots_.insert(snapshots_.upper_bound(replayed), snapshots_.end());
+    }
+    for (std::size_t i = 0; i < found_.size(); ++i) {
         const SegmentClaim* const claim = claim_of(i);
         if (claim == nullptr || !claim->has_snapshot || snapshots_.contains(claim->end)) continue;
         find(segment_file_name(claim->end, SegmentFile::snapshot), "it is missing");
@@ -579,6 +609,7 @@ void RecoveryJob::write_epochs_if_changed() {
     if (!std::exchange(must_write_epochs_, false) && result_->epochs == file_epochs_) return;
     file_epochs_ = result_->epochs;
     const std::string text = log::encode_epoch_checkpoint(result_->epochs);
+    epoch_file_sum_ = sum_of(as_bytes(text));
     enqueue(write_atomically(path(std::string(epoch_file_name)),
                              Bytes::copy_of(as_bytes(text)),
                              scratch_slot));

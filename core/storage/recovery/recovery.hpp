@@ -99,17 +99,19 @@ struct RecoveryReport {
     std::uint64_t cut_bytes = 0;  // removed from the end of the truncated segment
     std::uint32_t dropped_segment_count = 0;
     std::uint32_t rebuilt_index_count = 0;
-    std::string reason;          // why it was truncated; empty when it was not
-    bool was_unsealed = false;   // the log has records, but had no seal
-    bool has_torn_seal = false;  // a power loss explains that
+    std::string reason;                 // why it was truncated; empty when it was not
+    bool was_unsealed = false;          // the log has records, but had no seal
+    bool has_torn_seal = false;         // a power loss explains that
+    bool has_other_epoch_file = false;  // than the seal knows; a crash explains that
 
     friend bool operator==(const RecoveryReport&, const RecoveryReport&) = default;
 };
 
-// A damaged file that recovery has replaced.
+// A damaged file that recovery has replaced or removed.
 struct Finding {
     std::string path;
     std::string reason;
+    bool is_rebuilt = true;  // otherwise the log goes on without it
 };
 
 // The parts of an opened log. The last segment is the active one; its file remains open in

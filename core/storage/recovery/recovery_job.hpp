@@ -34,6 +34,7 @@ private:
         seal,
         epochs,
         aborted,
+        other_snapshots,
         snapshot,
         sealed_finished,
         tail_offset_index,
@@ -90,6 +91,7 @@ private:
     void expect_snapshots();
     Step next_snapshot();
     Step load_snapshot();
+    Step verify_snapshots();
     bool may_lack_markers() const;
     Step make_plan();
     void mark_restart(Offset start);
@@ -134,9 +136,12 @@ private:
     void note_broken_seal(const std::string& reason);
     bool is_seal_outdated() const;
     void expect_records();
+    void expect_active_indexes();
     void expect_segment(Offset base);
     const SegmentClaim* claim_of(std::size_t index) const;
     void find(const std::string& name, const std::string& reason);
+    void find(Finding finding);
+    void check_epoch_file(ByteView content);
     void compare_epochs();
     std::optional<std::string> check_unprotected(const ScannedBatch& batch);
     Step distrust(std::uint64_t position);
@@ -193,13 +198,15 @@ private:
     DecodedSeal file_;  // the seal, as it is to be written
     Seal saved_;        // as it is in its file
     bool has_seal_file_ = false;
-    bool has_seal_ = false;             // the file was valid, and had claims
-    bool is_seal_current_ = false;      // lines can be appended to it
-    log::EpochCache file_epochs_;       // as leader-epoch-checkpoint has them
+    bool has_seal_ = false;         // the file was valid, and had claims
+    bool is_seal_current_ = false;  // lines can be appended to it
+    log::EpochCache file_epochs_;   // as leader-epoch-checkpoint has them
+    FileSum epoch_file_sum_;
     Offset synced_end_{0};              // a bad or missing batch below it is damage
     Offset flushed_end_{0};             // so is one in a segment that ends at or below it
     Offset snapshot_limit_{INT64_MAX};  // the replay begins at or below it, to rewrite a snapshot
     std::set<Offset> damaged_snapshots_;
+    std::set<Offset> unverified_snapshots_;
     std::optional<Finding> doubt_;  // holds unless the batches turn out to be damaged
     bool is_stopped_ = false;       // at damage
 };

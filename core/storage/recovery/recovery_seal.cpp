@@ -155,10 +155,40 @@ const SegmentClaim* RecoveryJob::claim_of(std::size_t index) const {
     return found == seal.segments.end() ? nullptr : &found->second;
 }
 
+// The indexes of the active segment stay in memory, but their empty files are durable with its
+// first synced record.
+void RecoveryJob::expect_active_indexes() {
+    if (found_.empty() || !is_opening() || plan_.open.is_foreign) return;
+    const Found& last = found_.back();
+    if (last.base >= file_.seal.synced_end || last.is_missing) return;
+    if (!last.offset_index_bytes)
+        find(segment_file_name(last.base, SegmentFile::offset_index), "it is missing");
+    if (!last.time_index_bytes)
+        find(segment_file_name(last.base, SegmentFile::time_index), "it is missing");
+}
+
 void RecoveryJob::find(const std::string& name, const std::string& reason) {
-    const auto is_known = [&](const Finding& one) { return one.path == path(name); };
+    find({path(name), reason});
+}
+
+void RecoveryJob::find(Finding finding) {
+    const auto is_known = [&](const Finding& one) { return one.path == finding.path; };
     if (plan_.checks_integrity && std::ranges::none_of(result_->findings, is_known))
-        result_->findings.push_back({path(name), reason});
+        result_->findings.push_back(std::move(finding));
+}
+
+// The seal gets the checksum after the file is written, so a crash can leave a newer file.
+void RecoveryJob::check_epoch_file(ByteView content) {
+    epoch_file_sum_ = sum_of(content);
+    if (!plan_.checks_integrity ||
+        file_.seal.epoch_file.value_or(epoch_file_sum_) == epoch_file_sum_)
+        return;
+    must_write_epochs_ = true;
+    if (plan_.open.shutdown == Shutdown::clean || plan_.seal || content.empty()) {
+        find(std::string(epoch_file_name), has_epochs_ ? "its checksum is wrong" : "it is missing");
+    } else {
+        result_->report.has_other_epoch_file = true;
+    }
 }
 
 // The file may lag behind the log from the segment of the recovery point on.
@@ -279,9 +309,13 @@ Step RecoveryJob::stop_at_damage(DamageExtent extent) {
     const Offset later = extent == DamageExtent::rest_of_log ? found_.back().base : Offset(0);
     seal.synced_end = std::max({seal.synced_end, synced_end_, later});
     seal.log_start = plan_.open.log_start;
+    seal.epoch_file = epoch_file_sum_;
     Damage damage = damage_here(extent);
     damage.end = std::max(seal.synced_end, segment_.end);
     damage.last_epoch = seal.epochs.epoch_at(damage.end - 1).value_or(no_leader_epoch);
+    // A seal that lacks a later epoch may be outdated, and then understates what the log has had.
+    if (file_epochs_.epoch_at(damage.end - 1) > damage.last_epoch)
+        damage.last_epoch = no_leader_epoch;
     log.damages.push_back(std::move(damage));
     log.damaged_segment_end = is_last() ? no_offset : found_[current_ + 1].base;
     segment_.size_bytes = broken_.position;
@@ -314,7 +348,8 @@ void RecoveryJob::withdraw_claims(Offset end) {
 
 void RecoveryJob::withdraw_seal() {
     file_.seal = {.topic_id = file_.seal.topic_id, .first_base = withdrawn_base, .has_gaps = true};
-    if (has_seal_file_) write_seal();
+    // With neither a segment nor a seal, a crash would leave a folder that looks emptied.
+    if (has_seal_file_ || !found_.empty()) write_seal();
 }
 
 // Describes the log as recovery leaves it.
@@ -324,7 +359,9 @@ void RecoveryJob::finish_seal() {
     const Segment& active = log.segments.back();
     seal.first_base = log.segments.front().base;
     seal.log_start = is_opening() ? std::min(seal.log_start, log.log_start) : log.log_start;
+    seal.has_first_snapshot = snapshots_.contains(seal.first_base);
     seal.epochs = log.epochs;
+    seal.epoch_file = epoch_file_sum_;
     seal.synced_end = log.log_end;
     std::erase_if(seal.segments, [&](const auto& entry) {
         return entry.first >= active.base ||

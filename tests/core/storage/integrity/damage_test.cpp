@@ -370,6 +370,67 @@ TEST(LogDamage, InASegmentBelowTheLogStartDoesNotAbortRecovery) {
     EXPECT_GT(copy.counters().found_count, 0);
 }
 
+// Neither batches nor the recovery point show what the file must say about its last epoch.
+TEST(LogDamage, OfAnEpochWithoutRecordsIsReported) {
+    for (const Shutdown how : {Shutdown::clean, Shutdown::unclean}) {
+        Copy copy;
+        copy.log().assign_epoch(LeaderEpoch(6), copy.end);
+        OpenLog open = copy.stop(Shutdown::clean);
+        open.shutdown = how;
+        copy.change(std::string(epoch_file_name), [](Content& text) { *(text.end() - 3) ^= 2; });
+
+        copy.must_open(open);
+
+        EXPECT_EQ(how == Shutdown::clean ? copy.counters().found_count : copy.counters().torn_count,
+                  1);
+        EXPECT_EQ(copy.log().epochs(), copy.epochs);
+    }
+}
+
+TEST(LogDamage, OfTheOnlySegmentsCompanionsIsReportedOnceAfterACrash) {
+    for (const bool is_snapshot : {false, true}) {
+        Copy copy;
+        const Offset first = copy.log().segments().back().base;
+        copy.log().advance_log_start(first);
+        copy.log().apply_retention(WallTime::from_milliseconds(t0), copy.end, [](const auto&) {});
+        copy.lab().run();
+        const OpenLog how = copy.stop(Shutdown::unclean);
+        copy.lose(is_snapshot ? segment_file_name(first, SegmentFile::snapshot)
+                              : std::string(epoch_file_name));
+
+        copy.must_open(how);
+        EXPECT_EQ(copy.counters().found_count, 1) << is_snapshot;
+        copy.must_open(copy.stop(Shutdown::unclean));
+
+        EXPECT_EQ(copy.counters().found_count + copy.counters().torn_count, 0) << is_snapshot;
+        EXPECT_EQ(copy.log().log_end(), copy.end);
+    }
+}
+
+TEST(LogDamage, BelowTheLogStartIsFoundBeforeARecoveryStopsAtIt) {
+    Copy copy;
+    copy.log().advance_log_start(copy.end);
+    copy.rot_batch(6);
+
+    copy.scrub_all();
+
+    EXPECT_TRUE(copy.log().damage());
+}
+
+TEST(LogDamage, OfFilesThatRecoveryDoesNotNeedIsReportedAfterACrash) {
+    Copy copy;
+    const Offset active = copy.log().segments().back().base;
+    copy.must_open(copy.stop(Shutdown::clean));
+    const OpenLog how = copy.stop(Shutdown::unclean);
+    copy.lose(segment_file_name(active, SegmentFile::time_index));
+    copy.change(segment_file_name(copy.end, SegmentFile::snapshot),
+                [](Content& bytes) { bytes.back() ^= 1; });
+
+    copy.must_open(how);
+
+    EXPECT_EQ(copy.counters().found_count, 2);
+}
+
 TEST(Truncation, SetsAsideOnlyWhatWasCommitted) {
     Copy copy;
     const auto truncate = [&](std::size_t number) {
