@@ -111,7 +111,8 @@ void ReplicatedLog::Driver::end_repair_at_start(const RepairFindings& findings) 
     // The planted mistake does not wait for a peer that has the records.
     const bool need_not_wait = !options_.machine.can_vote || log_.is_alone() ||
                                options_.machine.rules.loss == LossRule::forgets;
-    if (need_not_wait || findings.can_replace(*log_.stall())) return log_.give_up();
+    if (need_not_wait || findings.can_replace(*log_.stall(), log_.memory().committed_end))
+        return log_.give_up();
     tend_damage_later();
 }
 
@@ -127,20 +128,22 @@ void ReplicatedLog::Driver::end_repair(const RepairFindings& findings) {
         if (const auto end = log_.outgrow_damage()) want_snapshot(*end);
         return;
     }
-    // The peers have replaced these records by a snapshot. The machine cannot take back what it
-    // believes to be in the log, but after a restart it begins with a Loss.
-    const Loss all{{state().last_epoch(), state().log_end}};
-    const bool is_hopeless = log_.is_alone() || findings.can_replace(all);
+    // The peers have replaced these records by a snapshot, or the partner has never had them. The
+    // machine cannot take back what it believes to be in the log, but after a restart it begins
+    // with a Loss.
+    const Loss all{{state().last_epoch(), state().log_end}, log_.memory().partner};
+    const bool is_hopeless =
+        log_.is_alone() || findings.can_replace(all, log_.memory().committed_end);
     hopeless_count_ = is_hopeless ? hopeless_count_ + 1 : 0;
     if (hopeless_count_ < hopeless_count_max) return;
     fail({.code = IoCode::damaged,
           .subject = log_.path(),
-          .detail =
-              fmt::format("the records from offset {} on are damaged, and no other node has "
-                          "sent them; {}",
-                          log_.damage()->offset,
-                          log_.is_alone() ? "restore the data directory from a backup"
-                                          : "restart this node, which then fetches a snapshot")});
+          .detail = fmt::format(
+              "the records from offset {} on are damaged, and no other node has "
+              "sent them; {}",
+              log_.damage()->offset,
+              log_.is_alone() ? "restore the data directory from a backup"
+                              : "restart this node, which then copies the log of the leader")});
 }
 
 void ReplicatedLog::Driver::want_snapshot(Offset end) {

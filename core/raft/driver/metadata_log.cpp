@@ -299,7 +299,7 @@ void MetadataLog::scrub(Offset from,
                         std::size_t bytes_max,
                         runtime::IoDone<storage::Scrubbed> done) {
     when_complete([this, from, bytes_max, done = std::move(done)]() mutable {
-        log_.scrub(std::max(from, log_.log_start()), bytes_max, std::move(done));
+        log_.scrub(from, bytes_max, std::move(done));
     });
 }
 
@@ -313,11 +313,11 @@ std::optional<Offset> MetadataLog::outgrow_damage() {
         return one.base > damage.segment;
     });
     const Offset end = next == segments.end() ? log_.log_end() : next->base;
+    if (next == segments.end()) log_.roll(or_fail());
     if (start_ >= end) {
         trim();
         return std::nullopt;
     }
-    if (next == segments.end()) log_.roll(or_fail());
     return damage.offset >= start_ ? damage.offset + 1 : end;
 }
 

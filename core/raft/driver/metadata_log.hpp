@@ -62,6 +62,8 @@ public:
 
     bool is_alone() const;
 
+    const QuorumMemory& memory() const { return files_.memory(); }
+
     // `notify` is called when the opening stalls, and when the log or a snapshot is found damaged.
     void on_damage(UniqueFunction<void()> notify) { damaged_ = std::move(notify); }
 
@@ -191,6 +193,7 @@ private:
 
     runtime::IoDone<Opened> opening_;
     Opened found_;
+    std::optional<Offset> first_segment_;
     bool has_seal_ = false;
     bool has_lost_folder_ = false;
     bool has_given_up_ = false;

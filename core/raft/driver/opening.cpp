@@ -54,13 +54,14 @@ void MetadataLog::list_folder() {
 
 // With its seal, the log itself notices what it lacks.
 void MetadataLog::judge_folder(const std::vector<runtime::DirectoryEntry>& entries) {
-    bool has_segment = false;
     for (const runtime::DirectoryEntry& entry : entries) {
         has_seal_ = has_seal_ || entry.name == storage::seal_file_name;
-        has_segment = has_segment || entry.name.ends_with(".log");
+        const auto name = storage::parse_segment_file_name(entry.name);
+        if (name && name->kind == storage::SegmentFile::log && !first_segment_)
+            first_segment_ = name->base;
     }
     options_.is_new = options_.is_new || entries.empty();
-    has_lost_folder_ = files_.has_memory() && !has_seal_ && !has_segment;
+    has_lost_folder_ = files_.has_memory() && !has_seal_ && !first_segment_;
     if (!has_lost_folder_) return create_folder();
     const std::string reason = "the whole log is missing";
     if (is_alone()) return refuse(reason, forget_remedy());
@@ -120,6 +121,9 @@ void MetadataLog::load_state() {
 void MetadataLog::open_log() {
     storage::OpenLog how{.shutdown = options_.shutdown};
     how.is_foreign = options_.is_foreign || has_lost_folder_;
+    // An outdated seal lists segments that a snapshot has replaced. If they counted as missing, the
+    // node would give up its whole log, and take from that seal how little it has lost.
+    if (first_segment_ && *first_segment_ <= base().end) how.log_start = *first_segment_;
     log_.open(how, open_gate_.wrap([this](Expected<storage::Loaded, IoError> loaded) {
         if (!loaded) return fail_open(std::move(loaded).error());
         is_open_ = true;

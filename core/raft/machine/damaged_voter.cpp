@@ -26,6 +26,13 @@ bool Stepper::covers_loss(const VoteRequest& request) const {
     return LogTail{request.last_epoch, request.end} >= state_.loss->tail;
 }
 
+// What is left of the log can still be longer than the partner's, by uncommitted records. This node
+// does not stand, so nobody would be elected if it refused its vote.
+bool Stepper::defers_to(NodeId candidate) const {
+    return state_.loss && candidate == state_.loss->partner && state_.voters().size() == 2 &&
+           state_.is_voter();
+}
+
 // A log that is as up to date as the lost one has the same records, or those of a later leader,
 // which had all that were committed. It must be durable, because the driver forgets the loss.
 void Stepper::end_loss_if_restored() {

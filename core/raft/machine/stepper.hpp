@@ -83,6 +83,7 @@ private:
 
     // --- damaged_voter.cpp
     void on(const Readability& event);
+    bool defers_to(NodeId candidate) const;
     bool covers_loss(const VoteRequest& request) const;
     void end_loss_if_restored();
     void end_loss_if_caught_up(const FetchResponse& response);

@@ -54,7 +54,8 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
         const bool is_behind =
             request.last_epoch < own_last_epoch ||
             (request.last_epoch == own_last_epoch && request.end < state_.log_end);
-        CHECK(!is_behind || state_.voted.id != no_node || options_.rules.judge != nullptr ||
+        CHECK(!is_behind || defers_to(request.candidate.id) || state_.voted.id != no_node ||
+                  options_.rules.judge != nullptr ||
                   options_.rules.vote_log == VoteLogRule::any_log,
               "a vote goes to a log that is at least as new");
         CHECK(state_.voted.id != no_node || covers_loss(request),
@@ -105,6 +106,7 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
 // leader, which had x by this very rule. `handle_request` asserts it.
 bool Stepper::is_up_to_date(const VoteRequest& request) const {
     if (!covers_loss(request)) return false;
+    if (defers_to(request.candidate.id)) return true;
     // This planted mistake votes for any log.
     if (options_.rules.vote_log == VoteLogRule::any_log) return true;
     const bool is_as_new =

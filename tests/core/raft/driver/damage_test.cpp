@@ -198,6 +198,25 @@ TEST(QuorumDamageTest, OneOfTwoVotersGivesUpARecordThatTheOtherNeverHad) {
     lab.expect_everywhere({"alpha"});
 }
 
+TEST(QuorumDamageTest, OneOfTwoVotersElectsTheOtherAlthoughItsOwnRestIsLonger) {
+    DamagedQuorum lab({.voters = 2});
+    lab.write("alpha");
+    const NodeId leader = lab.leader();
+    lab.run_for(Duration::milliseconds(100));
+    lab.world().crash(NodeId(3 - leader.value()));
+    for (const char* const value : {"intact", "damaged"}) {
+        lab.propose(leader, {value});
+        lab.run_for(Duration::milliseconds(100));
+    }
+
+    lab.world().crash(leader);
+    lab.flip_value(leader, "damaged");
+    lab.world().restart(NodeId(1));
+    lab.world().restart(NodeId(2));
+
+    lab.expect_everywhere({"alpha"});
+}
+
 TEST(QuorumDamageTest, NoticesAnOlderSnapshotUnderTheNameOfTheNewest) {
     DamagedQuorum lab({});
     lab.write("alpha");

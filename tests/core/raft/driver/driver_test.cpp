@@ -224,8 +224,10 @@ TEST(DriverTest, AFollowerFarBehindFetchesASnapshot) {
 
 // A node fetches a snapshot in several pieces and loses power at each disk operation in turn.
 TEST(DriverTest, FetchingASnapshotSurvivesAPowerLossAtAnyMoment) {
-    int crash_count = 0;
-    for (std::uint64_t boundary = 0; boundary < 24; ++boundary) {
+    // The loop ends when the node has installed the snapshot before its boundary.
+    std::uint64_t crash_count = 0;
+    for (std::uint64_t boundary = 0; boundary == crash_count; ++boundary) {
+        ASSERT_LT(boundary, 500U);
         QuorumLab lab({.seed = boundary + 1});
         lab.start_all();
         lab.write("a");
@@ -243,12 +245,13 @@ TEST(DriverTest, FetchingASnapshotSurvivesAPowerLossAtAnyMoment) {
             lab.world().restart(away);
         }
         lab.write("c");
+        lab.run_for(Duration::milliseconds(100));
         if (!lab.is_up(away)) lab.world().restart(away);
         ASSERT_TRUE(lab.run_until([&] { return lab.is_received_everywhere("c"); })) << boundary;
 
         EXPECT_THAT(lab.received(away).values, ElementsAre("a", "b", "c")) << boundary;
     }
-    EXPECT_GT(crash_count, 20);
+    EXPECT_GT(crash_count, 20U);
 }
 
 // Returns a follower that is down, and whose log ends in an epoch before that of the leader's
