@@ -1,6 +1,9 @@
 // How a Replica keeps its machine in step with a log that is damaged, repaired or given up.
 
 #include "core/replication/replica.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/partition.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 #include <utility>
 
@@ -23,14 +26,27 @@ void Replica::reload() {
     for (runtime::Timer& timer : timers_)
         timer.cancel();
     machine_gate_.close();
-    due_role_ = role_;
+    const Offset former = state()->high_watermark;
+    due_role_ = {};
     load_machine();
+    // No event of the machine reports the offsets with which it begins.
+    const auto& [topic, index] = setup_.name;
+    if (state()->high_watermark > former)
+        trace::emit(runtime_.trace,
+                    trace::kinds::HighWatermarkMoved{topic, index, state()->high_watermark});
+    trace::emit(
+        runtime_.trace,
+        trace::kinds::LastStableOffsetMoved{topic, index, state()->stable_end, state()->is_held});
+    due_role_ = role_;
+    if (may_change_role()) take_due_role();
     listener_.on_following(*this);
 }
 
 void Replica::set_damage_state(DamageState state) {
     const bool was_withdrawn = std::exchange(damage_state_, state).is_withdrawn;
-    if (was_withdrawn != state.is_withdrawn) listener_.on_withdrawn(*this, state.is_withdrawn);
+    if (was_withdrawn == state.is_withdrawn) return;
+    listener_.on_withdrawn(*this, state.is_withdrawn);
+    listener_.on_following(*this);
 }
 
 void Replica::repair(storage::BatchSource source, runtime::IoDone<void> done) {

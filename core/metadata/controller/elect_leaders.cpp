@@ -303,6 +303,16 @@ void Controller::take_report(NodeId sender,
         records.emplace_back(std::move(*change));
         return;
     }
+    // A withdrawn replica that names the epoch of a leader waits for its end, before it gives up
+    // records that it has confirmed. Naming the leader again raises the epoch.
+    if (report.is_withdrawn && state->leader != no_node &&
+        state->leader_epoch == report.leader_epoch) {
+        protocol::PartitionChangeRecord fence;
+        fence.topic_id = which.topic;
+        fence.partition_id = which.index;
+        fence.leader = state->leader;
+        records.emplace_back(std::move(fence));
+    }
     if (state->leader != no_node || state->leader_epoch != report.leader_epoch ||
         report.epochs.size() > protocol::LogReport::epoch_count_max ||
         options_.rules.recovery != RecoveryRule::most_complete_log)

@@ -136,6 +136,8 @@ std::optional<ReplicaFetcher::Position> ReplicaFetcher::position_of(const Partit
     if (!may_fetch(*state) || state->leader_epoch <= followed.fenced) return std::nullopt;
     // A replica on a stalled disk must not return to the ISR, where commits would wait for it.
     if (replica->disk_refusal(DiskWriter::follower, 0)) return std::nullopt;
+    // Nor must one that may give up the records which it would confirm (may_be_taken_back).
+    if (replica->damage_state().is_withdrawn) return std::nullopt;
     const Instant now = runtime_.clock.now();
     if (services_.throttle.free_at(now) > now && is_slowed(*replica)) {
         wake_at(services_.throttle.free_at(now));

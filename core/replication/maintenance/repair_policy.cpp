@@ -1,5 +1,6 @@
 #include "core/replication/maintenance/repair_policy.hpp"
 
+#include "core/metadata/image/directories.hpp"
 #include "core/replication/partition/isr.hpp"
 
 #include <algorithm>
@@ -19,6 +20,10 @@ constexpr Duration repair_patience = Duration::seconds(5);
 // The repair may have failed because the followers are dead. A leader that handed over to one of
 // them could not be elected again, so it waits until the controller would have fenced them.
 constexpr Duration leader_patience = Duration::seconds(10);
+
+// Kafka's controller ignores the request for a new epoch. A lost directory in the metadata voids
+// the leader's request as well, and after this time no Fetch is under way that could cause another.
+constexpr Duration new_epoch_patience = Duration::seconds(60);
 
 bool has_other_leader(const metadata::PartitionState& partition, NodeId self) {
     return partition.leader != no_node && partition.leader != self;
@@ -57,6 +62,19 @@ bool must_abandon(const RepairProgress& progress,
         return partition.replicas.size() == 1 || progress.has_leader_refused || is_stuck(progress);
     return progress.has_leader_refused && has_other_leader(partition, self) &&
            !is_member(partition.isr, self) && !is_member(partition.eligible_leader_replicas, self);
+}
+
+// Suppose that B has confirmed offset 20, and that its leader has asked to add it to the ISR. B
+// does not see that yet, cuts its log at 10, and is then elected. The others would cut theirs. A
+// new epoch voids both the request and the confirmation.
+bool may_be_taken_back(const RepairProgress& progress,
+                       const metadata::PartitionState& partition,
+                       NodeId self) {
+    if (progress.extent == DamageExtent::perhaps_torn ||
+        partition.leader_epoch > progress.fetched_epoch)
+        return false;
+    return progress.stalled < new_epoch_patience ||
+           metadata::directory_of(partition, self) != metadata::lost_directory;
 }
 
 bool is_stuck(const RepairProgress& progress) {

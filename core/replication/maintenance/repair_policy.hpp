@@ -20,6 +20,7 @@ struct RepairProgress {
     Duration stalled;  // since the damage was found, or a repair has got further
     bool has_failed = false;
     bool has_leader_refused = false;  // it has answered, but not with the lost batch
+    LeaderEpoch fetched_epoch;        // the replica has fetched in no later one
 };
 
 // True if the replica should be out of the ISR and the ELR.
@@ -27,6 +28,12 @@ bool must_withdraw(const RepairProgress& progress, const metadata::PartitionStat
 
 // True if the replica should set aside its log from the damage on.
 bool must_abandon(const RepairProgress& progress, const metadata::PartitionState&, NodeId self);
+
+// True if the leader can still add the replica to the ISR for what it has confirmed earlier. It
+// then gives up nothing, and asks the controller for a new leader epoch.
+bool may_be_taken_back(const RepairProgress& progress,
+                       const metadata::PartitionState&,
+                       NodeId self);
 
 // True if an election should no longer wait for the repair.
 bool is_stuck(const RepairProgress& progress);

@@ -54,6 +54,11 @@ void Repairs::notice(const PartitionId& id) {
     visit_at(runtime_.clock.now());
 }
 
+LeaderEpoch Repairs::epoch_to_end(const PartitionId& id) const {
+    const auto known = cases_.find(id);
+    return known == cases_.end() ? no_leader_epoch : known->second.epoch_to_end;
+}
+
 void Repairs::visit_at(Instant when) {
     if (when >= visit_at_) return;
     visit_at_ = when;
@@ -89,11 +94,14 @@ bool Repairs::visit(Replica& replica, Case& known) {
     const auto& partition =
         *replicas_.image()->find_partition(replica.id().topic, replica.id().index);
     const NodeId self = replicas_.options().node;
+    if (is_new || !replica.damage_state().is_withdrawn)
+        known.fetched_epoch = partition.leader_epoch;
     const RepairProgress progress{.extent = damage->extent,
                                   .stalled = now - known.progressed_at,
                                   .has_failed = known.has_failed,
                                   .has_leader_refused = partition.leader != no_node &&
-                                                        known.refusing_leader == partition.leader};
+                                                        known.refusing_leader == partition.leader,
+                                  .fetched_epoch = known.fetched_epoch};
     // A replica that still has its end stays withdrawn only while another one can lead.
     const bool stays = replica.damage_state().is_withdrawn &&
                        (replica.log().is_incomplete() || partition.leader != no_node);
@@ -101,7 +109,10 @@ bool Repairs::visit(Replica& replica, Case& known) {
         {.is_withdrawn = stays || must_withdraw(progress, partition, self) || !replica.knows_role(),
          .is_stuck = is_stuck(progress)});
     if (is_running || !replica.may_repair()) return true;
-    if (must_abandon(progress, partition, self)) {
+    const bool is_lost = must_abandon(progress, partition, self);
+    if (is_lost && may_be_taken_back(progress, partition, self)) {
+        known.epoch_to_end = known.fetched_epoch;
+    } else if (is_lost) {
         const auto running = std::make_shared<char>();
         known = {.running = running};
         replica.abandon_damage([running] {});

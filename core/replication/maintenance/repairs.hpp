@@ -26,6 +26,10 @@ public:
     // The log of this replica has new damage. It is looked at in a later task.
     void notice(const PartitionId& id);
 
+    // Returns the leader epoch that must end before this replica can give up records, or
+    // no_leader_epoch.
+    LeaderEpoch epoch_to_end(const PartitionId& id) const;
+
     void stop();
 
 private:
@@ -37,6 +41,8 @@ private:
         bool has_failed = false;
         NodeId refusing_leader = no_node;
         bool has_warned = false;
+        LeaderEpoch fetched_epoch = no_leader_epoch;
+        LeaderEpoch epoch_to_end = no_leader_epoch;
         // The callback of a running repair owns it, and is dropped with a replica that is removed.
         std::weak_ptr<char> running = {};
     };
