@@ -165,7 +165,8 @@ private:
     void take_directory(storage::OpenedDirectory opened) {
         if (is_stopping_) return;
         opened_ = std::make_shared<const storage::OpenedDirectory>(std::move(opened));
-        if (auto error = misplaced_replica(config_, *opened_)) return refuse_log(std::move(*error));
+        if (auto error = unusable_directories(config_, *opened_))
+            return refuse_log(std::move(*error));
         replication::DirectorySet::Hooks hooks{
             .placed = [this](const auto& id, const Uuid& in) { assignments_->report(id, in); },
             .failed = [this](const Uuid& directory) { report_failed(directory); }};
@@ -452,6 +453,8 @@ private:
                                  *registrar_,
                                  *service_,
                                  directories_);
+            places_->fail_unopened();
+            if (has_lost_disk_) return;
             assignments_->report_missing(*opened_, [this] { open_logs(); });
         }
         if (stage != LifeStage::running) return;

@@ -139,9 +139,12 @@ void Replica::save_lowered(Offset end, bool lowers_start, UniqueFunction<void()>
     cut_at_ = end;
     auto save_start = [this, lowers_start, done = std::move(done)]() mutable {
         if (!lowers_start) return done();
-        listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(std::move(done)));
+        listener_.save_checkpoint(*this,
+                                  storage::CheckpointKind::log_start,
+                                  gate_.wrap(std::move(done)));
     };
-    listener_.save_checkpoint(storage::CheckpointKind::high_watermark,
+    listener_.save_checkpoint(*this,
+                              storage::CheckpointKind::high_watermark,
                               gate_.wrap(std::move(save_start)));
 }
 
@@ -744,7 +747,9 @@ void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
         const Offset limit = retention_limit(*state());
         delete_expired(now, state()->log_start == start ? limit : std::min(limit, start), [] {});
     };
-    listener_.save_checkpoint(storage::CheckpointKind::log_start, gate_.wrap(std::move(saved)));
+    listener_.save_checkpoint(*this,
+                              storage::CheckpointKind::log_start,
+                              gate_.wrap(std::move(saved)));
     // The pass goes on, so that its replicas share a checkpoint, and the removal of this one cannot
     // stall it. The next pass visits this replica again.
     done();

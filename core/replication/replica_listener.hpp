@@ -55,8 +55,10 @@ public:
     // The replica follows another leader, or can fetch again, or neither leads nor follows.
     virtual void on_following(const Replica& replica) = 0;
 
-    // Writes this offset of all replicas. If that fails, on_failure is called instead of `done`.
-    virtual void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) = 0;
+    // Writes this offset of the replica. If that fails, on_failure is called instead of `done`.
+    virtual void save_checkpoint(const Replica& replica,
+                                 storage::CheckpointKind kind,
+                                 UniqueFunction<void()> done) = 0;
 };
 
 }  // namespace glasslog::replication

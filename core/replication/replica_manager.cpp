@@ -363,8 +363,10 @@ public:
 
     void on_following(const Replica& replica) override { fetchers_.update(replica.id()); }
 
-    void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) override {
-        maintenance_.save(kind, std::move(done));
+    void save_checkpoint(const Replica& replica,
+                         storage::CheckpointKind kind,
+                         UniqueFunction<void()> done) override {
+        maintenance_.save(replica, kind, std::move(done));
     }
 
     void on_alter_isr(const Replica& replica, AlterIsr change) override {

@@ -56,6 +56,21 @@ bool is_folder_of(const Topic& topic, const storage::FoundPartition& folder, Nod
     return is_needed && is_member(partition->replicas, self);
 }
 
+// True if a directory that could not be opened may have the folder of this replica. A second one
+// would be empty, could be elected, and would prevent the start with the repaired disk.
+bool may_be_on_failed_disk(const ReplicaOptions& options,
+                           const metadata::Image& image,
+                           const storage::PartitionName& name,
+                           bool has_started) {
+    if (options.opened == nullptr || options.opened->failures.empty()) return false;
+    constexpr auto kind = static_cast<std::size_t>(storage::CheckpointKind::recovery_point);
+    const bool is_listed = options.opened->checkpoints.at(kind).contains(name);
+    const PartitionState& partition = *image.find_topic(name.topic)->find(name.index);
+    if (has_started) return is_listed && is_member(partition.adding_replicas, options.node);
+    return is_listed || metadata::is_replica_offline(image, partition, options.node) ||
+           is_member(partition.isr, options.node) || partition.leader == no_node;
+}
+
 // True if another process has taken over the node.id of this one.
 bool is_replaced(const metadata::Image& image, const ReplicaOptions& options) {
     const metadata::Broker* const registered = image.find_broker(options.node);
@@ -255,6 +270,9 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.is_foreign = folder->is_foreign;
         setup.high_watermark = folder->high_watermark;
         wishes_[id] = folder->directory;
+    } else if (may_be_on_failed_disk(options_, *image_, name, has_started_) &&
+               find_folder(id, topic.name) == nullptr) {
+        wishes_[id] = options_.opened->failures.begin()->first;
     }
     if (const auto again = reopenings_.find(id); again != reopenings_.end()) {
         setup.how = again->second.setup->how;

@@ -42,7 +42,9 @@ void Replica::move_back(Offset start) {
 // keys would stay for ever. The scenario `cleaner-checkpoint-after-a-cut` checks it.
 void Replica::save_clean_end(Offset before, UniqueFunction<void()> done) {
     if (log_.clean_end() >= before) return done();
-    listener_.save_checkpoint(storage::CheckpointKind::clean_end, gate_.wrap(std::move(done)));
+    listener_.save_checkpoint(*this,
+                              storage::CheckpointKind::clean_end,
+                              gate_.wrap(std::move(done)));
 }
 
 void Replica::truncate_log(const Truncate& how) {

@@ -10,6 +10,16 @@
 
 namespace glasslog::storage {
 
+namespace {
+
+// A crash has interrupted the creation of this folder. If a topic was recreated meanwhile, two
+// directories can have one. The scenario `two-unfinished-folders` checks it.
+bool is_unfinished(const FoundPartition& found) {
+    return !found.topic_id && found.recovery_point == Offset(0);
+}
+
+}  // namespace
+
 FoundPartition OpenedDirectory::partition_in(const PartitionName& name, std::string path) const {
     const auto at = [&](CheckpointKind kind) -> std::optional<Offset> {
         const OffsetCheckpoint& offsets = checkpoints[static_cast<std::size_t>(kind)];
@@ -45,11 +55,21 @@ void LogDirectories::fail(const std::string& subject, std::string detail) {
 
 void LogDirectories::open_next() {
     at(opened_.size()).open(how_, [this](Expected<OpenedDirectory, IoError> opened) {
-        if (!opened && !opened_.empty())
-            opened.error().detail += "; or remove this directory from log.dirs";
-        if (!opened) return std::exchange(done_, {})(std::move(opened));
-        take(std::move(*opened));
+        if (opened) return take(std::move(*opened));
+        if (opened_.empty()) return std::exchange(done_, {})(std::move(opened));
+        IoError& error = opened.error();
+        // A new node has nothing to serve, and its error is more likely one of the configuration.
+        const bool is_of_disk = error.code == IoCode::failed && error.errno_value != 0;
+        if (is_of_disk && !opened_.front().partitions.empty()) return skip(std::move(error));
+        error.detail += "; or remove this directory from log.dirs";
+        std::exchange(done_, {})(std::move(opened));
     });
+}
+
+void LogDirectories::skip(IoError error) {
+    failures_.emplace(opened_.size(), std::move(error));
+    opened_.emplace_back().meta.directory_id = unknown_directory;
+    opened_.size() == size() ? resolve_copies() : open_next();
 }
 
 void LogDirectories::take(OpenedDirectory opened) {
@@ -118,6 +138,8 @@ void LogDirectories::promote(std::size_t index,
             });
         }
         if (!is_needed) return at(index).discard_copy(folder, then_resolve());
+        // The original can be in a failed directory, so a later start decides.
+        if (!failures_.empty()) return then_resolve()({});
         OpenedDirectory& opened = opened_[index];
         const std::string path = at(index).partition_path(name);
         opened.partitions.push_back(opened.partition_in(name, path));
@@ -142,6 +164,7 @@ void LogDirectories::merge() {
     all.meta = opened_.front().meta;
     all.clean_shutdown = opened_.front().clean_shutdown;
     all.is_foreign = opened_.front().is_foreign;
+    all.failures = failures_;
     std::multimap<PartitionName, FoundPartition> sorted;
     for (std::size_t index = 0; index < size(); ++index) {
         const OpenedDirectory& one = opened_[index];
@@ -155,7 +178,8 @@ void LogDirectories::merge() {
         for (const FoundPartition& found : one.partitions) {
             const auto [first, end] = sorted.equal_range(found.name);
             const auto same = std::find_if(first, end, [&](const auto& other) {
-                return other.second.topic_id == found.topic_id;
+                const bool are_unfinished = is_unfinished(other.second) && is_unfinished(found);
+                return other.second.topic_id == found.topic_id && !are_unfinished;
             });
             if (same != end) return fail(found.path, same->second.path + duplicate_text);
             if (index > 0 && found.name.topic == "__cluster_metadata")
@@ -185,12 +209,15 @@ void LogDirectories::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done, 
             if (!closed || from + 1 == size()) return done(std::move(closed));
             close_clean(epoch, std::move(done), from + 1);
         };
+    // If the disk has returned meanwhile, a marker would vouch for logs that nobody has recovered.
+    if (failures_.contains(from)) return next(Unexpected{failures_.at(from)});
     at(from).close_clean(epoch, std::move(next));
 }
 
 void LogDirectories::end_adoption() {
-    for (const auto& directory : directories_)
-        directory->end_adoption();
+    for (std::size_t index = 0; index < size(); ++index) {
+        if (!failures_.contains(index)) at(index).end_adoption();
+    }
 }
 
 void LogDirectories::set_file_delete_delay(Duration delay) {

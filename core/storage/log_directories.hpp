@@ -7,11 +7,15 @@
 #include "core/storage/job.hpp"
 #include "core/storage/log_directory.hpp"
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 namespace glasslog::storage {
+
+// No broker registers a directory with this id, so a replica in it counts as offline.
+inline constexpr Uuid unknown_directory{1, 1};
 
 class LogDirectories {
 public:
@@ -19,9 +23,10 @@ public:
     LogDirectories(const runtime::Runtime& runtime, const std::vector<std::string>& paths);
 
     // Returns the `meta` of the first directory and the partitions and checkpoints of all; the
-    // shutdown was clean if it was so in all. Fails if one cannot be opened, or if two have the
-    // same id or the same partition. With how.format, further directories are only formatted while
-    // the first is new: later an empty one can be the mount point of a missing disk.
+    // shutdown was clean if it was so in all. Fails if one is not formatted for this node, or if
+    // two have the same id or the same partition. An error of a disk fails it only in the first
+    // directory. With how.format, further directories are only formatted while the first is new:
+    // later an empty one can be the mount point of a missing disk.
     void open(OpenDirectory how, runtime::IoDone<OpenedDirectory> done);
 
     void end_adoption();
@@ -38,9 +43,14 @@ public:
     // The content of one directory at the start.
     const OpenedDirectory& opened(std::size_t index) const { return opened_.at(index); }
 
+    // The directories that could not be opened. They count as empty, and have unknown_directory as
+    // their id.
+    const std::map<std::size_t, IoError>& failures() const { return failures_; }
+
 private:
     void open_next();
     void take(OpenedDirectory opened);
+    void skip(IoError error);
     void resolve_copies();
     void promote(std::size_t index, const std::string& folder, const PartitionName& name);
     void merge();
@@ -50,6 +60,7 @@ private:
     runtime::Runtime runtime_;
     std::vector<std::unique_ptr<LogDirectory>> directories_;
     std::vector<OpenedDirectory> opened_;
+    std::map<std::size_t, IoError> failures_;
     OpenDirectory how_;
     runtime::IoDone<OpenedDirectory> done_;
     JobRunner runner_;

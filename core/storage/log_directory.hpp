@@ -72,6 +72,9 @@ struct OpenedDirectory {
     // Apache Kafka or an older Glasslog has written the logs, or nobody has. A missing seal is then
     // no damage.
     bool is_foreign = true;
+    // The disks of these directories have failed, so nobody knows which partitions they have. The
+    // key is the position in log.dirs. Only LogDirectories sets it.
+    std::map<std::size_t, IoError> failures;
 
     // Describes the folder `path` of this directory, with the offsets of its partition in the
     // checkpoints.

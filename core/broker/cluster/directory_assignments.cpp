@@ -6,6 +6,7 @@
 #include "core/trace/log.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <iterator>
 #include <optional>
 #include <utility>
@@ -16,9 +17,6 @@ namespace {
 using metadata::PartitionState;
 using protocol::AssignReplicasToDirsRequest;
 
-// No broker has a directory with this id, so a replica in it counts as one whose disk was replaced.
-constexpr Uuid missing_directory{1, 1};
-
 std::optional<Uuid> listed_directory(const metadata::Image& image,
                                      const replication::PartitionId& id,
                                      NodeId self) {
@@ -26,13 +24,26 @@ std::optional<Uuid> listed_directory(const metadata::Image& image,
     return state == nullptr ? std::nullopt : metadata::directory_of(*state, self);
 }
 
+// Without its seal, such a folder passes for that of a deleted topic, and an empty one replaces it.
+// Two random ids differ in about 60 bits, and one character of an id holds six.
+bool has_damaged_topic_id(const storage::FoundPartition& found, const metadata::Image& image) {
+    constexpr int character_bit_count = 6;
+    const metadata::Topic* const topic = image.find_topic(found.name.topic);
+    if (topic == nullptr || found.topic_id.value_or(topic->id) == topic->id) return false;
+    return std::popcount(found.topic_id->high ^ topic->id.high) +
+               std::popcount(found.topic_id->low ^ topic->id.low) <=
+           character_bit_count;
+}
+
 // The replicas of this broker that a checkpoint lists, but that no directory has.
 std::vector<storage::PartitionName> missing_folders(const storage::OpenedDirectory& opened,
                                                     const metadata::Image& image) {
+    if (!opened.failures.empty()) return {};
     storage::OffsetCheckpoint listed =
         opened.checkpoints.at(static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
-    for (const storage::FoundPartition& found : opened.partitions)
-        listed.erase(found.name);
+    for (const storage::FoundPartition& found : opened.partitions) {
+        if (!has_damaged_topic_id(found, image)) listed.erase(found.name);
+    }
     std::vector<storage::PartitionName> missing;
     for (const auto& [name, offset] : listed) {
         const metadata::Topic* const topic = image.find_topic(name.topic);
@@ -48,7 +59,7 @@ std::vector<storage::PartitionName> missing_folders(const storage::OpenedDirecto
 bool may_be_elected(const metadata::Image& image, const PartitionState& partition, NodeId self) {
     const auto has_self = [self](const auto& nodes) { return std::ranges::count(nodes, self) > 0; };
     const metadata::Broker* const broker = image.find_broker(self);
-    if (broker == nullptr || metadata::is_directory_online(*broker, missing_directory))
+    if (broker == nullptr || metadata::is_directory_online(*broker, storage::unknown_directory))
         return false;
     if (partition.replicas.size() == 1 || metadata::is_replica_offline(image, partition, self))
         return false;
@@ -136,7 +147,7 @@ void DirectoryAssignments::report_missing(const storage::OpenedDirectory& opened
         const metadata::Topic& topic = *image->find_topic(name.topic);
         const PartitionState& state = *topic.find(name.index);
         if (may_be_elected(*image, state, own_.node_id))
-            wanted_[{topic.id, name.index}] = missing_directory;
+            wanted_[{topic.id, name.index}] = storage::unknown_directory;
     }
     missing_reported_ = std::move(done);
     wanted_.empty() ? report_all() : send();
@@ -228,6 +239,13 @@ void DirectoryAssignments::follow_image() {
     }
     std::erase_if(lost_,
                   [&](const auto& id) { return !listed_directory(*image, id, own_.node_id); });
+    // These were lost before an upgrade of metadata.version made such a report possible.
+    for (const replication::PartitionId& id : lost_) {
+        const bool is_reported =
+            wanted_.contains(id) ||
+            listed_directory(*image, id, own_.node_id) == metadata::lost_directory;
+        if (!is_reported) want(id, metadata::lost_directory);
+    }
 }
 
 void DirectoryAssignments::send() {

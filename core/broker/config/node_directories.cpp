@@ -37,9 +37,11 @@ std::string opened_text(const Config& config, const storage::OpenedDirectory& op
                        opened.clean_shutdown ? "clean shutdown" : unclean);
 }
 
-std::optional<IoError> misplaced_replica(const Config& config,
-                                         const storage::OpenedDirectory& opened) {
+std::optional<IoError> unusable_directories(const Config& config,
+                                            const storage::OpenedDirectory& opened) {
     if (!config.is_metadata_apart) return std::nullopt;
+    if (!opened.failures.empty() && opened.failures.size() + 1 == log_directories(config).size())
+        return opened.failures.begin()->second;
     for (const storage::FoundPartition& found : opened.partitions) {
         if (found.directory > 0 || found.name.topic == metadata::metadata_topic) continue;
         return IoError{.subject = found.path,
@@ -54,6 +56,7 @@ std::vector<Uuid> directory_ids(const storage::LogDirectories& directories) {
     std::vector<Uuid> ids;
     for (std::size_t index = 0; index < directories.size(); ++index)
         ids.push_back(directories.opened(index).meta.directory_id);
+    std::erase(ids, storage::unknown_directory);
     return ids;
 }
 

@@ -24,9 +24,9 @@ storage::OpenDirectory how_to_open(const Config& config,
 std::string opened_text(const Config& config, const storage::OpenedDirectory& opened);
 
 // Returns an error if a directory that is only for the metadata log has a replica, which the
-// controller would take for offline.
-std::optional<IoError> misplaced_replica(const Config& config,
-                                         const storage::OpenedDirectory& opened);
+// controller would take for offline, or if all other directories have failed.
+std::optional<IoError> unusable_directories(const Config& config,
+                                            const storage::OpenedDirectory& opened);
 
 // Returns the ids of the directories, which must be open.
 std::vector<Uuid> directory_ids(const storage::LogDirectories& directories);

@@ -178,11 +178,22 @@ void DiskWatch::hand_over() {
     is_asking_ = true;
     // Only the answer of another node shows that the cluster goes on without this one.
     const bool is_remote = service_ != nullptr && !service_->is_active();
-    auto answered = [this, was_behind = is_behind_ && is_remote](const auto& response) {
+    auto answered = [this, was_behind = is_behind_ && is_remote, listed = request.handovers](
+                        const auto& response) {
         is_asking_ = false;
+        if (!response || response->error_code != protocol::WireError::none) ask_again(listed);
         if (response && response->has_read_reports) is_outdated_ = was_behind && is_behind_;
     };
     channel_->ask(std::move(request), gate_.wrap(std::move(answered)));
+}
+
+// A leader on a full disk is named only once, so it would go on leading after a lost request.
+void DiskWatch::ask_again(const std::vector<protocol::Handover>& handovers) {
+    for (const protocol::Handover& one : handovers) {
+        const auto place = parts_.places.places().find({one.topic_id, one.partition_index});
+        if (place != parts_.places.places().end() && health_[place->second].condition.is_full)
+            parts_.places.note_without_room({place->first});
+    }
 }
 
 void DiskWatch::tell_reactors() {

@@ -69,6 +69,7 @@ private:
     void look_at_metadata();
     std::vector<protocol::Handover> handovers();
     void hand_over();
+    void ask_again(const std::vector<protocol::Handover>& handovers);
     void tell_reactors();
     void log(bool is_warning, std::string text);
 

@@ -156,15 +156,15 @@ DirectorySet::Done DirectorySet::unmark_before(Done done) {
         for (const auto& [path, folder] : directories_.at(index).marked_folders())
             marked.emplace_back(index, path);
     }
-    return
-        [this, marked = std::move(marked), done = std::move(done)](DirectoryReply reply) mutable {
-            const auto has_failed = [](const Member& one) { return one.failure.has_value(); };
-            if (reply.outcome && std::ranges::none_of(members_, has_failed)) {
-                for (const auto& [index, path] : marked)
-                    directories_.at(index).unmark(path);
-            }
-            done(std::move(reply));
-        };
+    return [this, marked = std::move(marked), done = std::move(done)](
+               DirectoryReply reply) mutable {
+        const auto has_failed = [](const Member& one) { return one.failure.has_value(); };
+        if (reply.outcome && reply.stalled.empty() && std::ranges::none_of(members_, has_failed)) {
+            for (const auto& [index, path] : marked)
+                directories_.at(index).unmark(path);
+        }
+        done(std::move(reply));
+    };
 }
 
 void DirectorySet::checkpoint(ReactorId reactor,
@@ -181,7 +181,8 @@ void DirectorySet::checkpoint(ReactorId reactor,
     const auto progress =
         std::make_shared<Progress>(Progress{members_.size(), {}, std::move(done)});
     const auto written = [progress](DirectoryReply reply) {
-        if (!reply.outcome) progress->reply = std::move(reply);
+        if (!reply.outcome) progress->reply.outcome = std::move(reply.outcome);
+        progress->reply.stalled.merge(reply.stalled);
         if (--progress->left == 0) progress->done(progress->reply);
     };
     for (std::size_t index = 0; index < members_.size(); ++index) {
@@ -189,10 +190,35 @@ void DirectorySet::checkpoint(ReactorId reactor,
             written({});
             continue;
         }
-        members_[index].host->checkpoint(reactor,
-                                         kind,
-                                         std::move(offsets[index]),
-                                         reply_of(index, written));
+        members_[index].host->report(reactor, kind, std::move(offsets[index]));
+        write_checkpoint(index, kind, written);
+    }
+}
+
+void DirectorySet::write_checkpoint(std::size_t directory,
+                                    storage::CheckpointKind kind,
+                                    Done done) {
+    Member& member = members_[directory];
+    if (directory > 0 && member.condition.is_stalled) {
+        member.postponed.insert(kind);
+        return done({.stalled = {directory}});
+    }
+    member.writing.emplace(++write_count_, std::move(done));
+    auto written = [&member, number = write_count_](DirectoryReply reply) {
+        if (auto waiting = member.writing.extract(number)) waiting.mapped()(std::move(reply));
+    };
+    member.host->write(kind, reply_of(directory, written));
+}
+
+void DirectorySet::set_condition(std::size_t directory, DiskCondition condition) {
+    Member& member = members_.at(directory);
+    member.condition = condition;
+    if (!condition.is_stalled) {
+        for (const storage::CheckpointKind kind : std::exchange(member.postponed, {}))
+            write_checkpoint(directory, kind, [](const DirectoryReply&) {});
+    } else if (directory > 0) {
+        for (auto& [number, done] : std::exchange(member.writing, {}))
+            done({.stalled = {directory}});
     }
 }
 
@@ -233,10 +259,9 @@ void DirectorySet::fail(std::size_t directory, const IoError& error) {
     trace::log(runtime_.trace,
                trace::LogLevel::error,
                "replication",
-               fmt::format("log directory {} has failed, and its {} replicas are offline: {}; "
+               fmt::format("log directory {} has failed, and its replicas are offline: {}; "
                            "repair or replace it, then restart the broker",
                            paths_[directory],
-                           members_[directory].replicas.size(),
                            error.text()));
     for (const auto& [reactor, failed] : subscribers_)
         outbox_.send(reactor, [call = failed, directory, error] { call(directory, error); });
@@ -245,6 +270,16 @@ void DirectorySet::fail(std::size_t directory, const IoError& error) {
     for (const auto& [replica, index] : places_) {
         if (index == directory) hooks_.placed(replica, id);
     }
+}
+
+// The others go on listing their replicas, so that a start without these disks notices what is
+// lost, and the copy of an interrupted move keeps its log start.
+void DirectorySet::fail_unopened() {
+    if (directories_.failures().empty()) return;
+    for (const Member& member : members_)
+        member.host->keep_all_listed();
+    for (const auto& [directory, error] : directories_.failures())
+        fail(directory, error);
 }
 
 void DirectorySet::subscribe(ReactorId reactor, Failed failed) {

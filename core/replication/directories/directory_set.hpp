@@ -35,7 +35,8 @@ struct ReplicaFolder {
 
 struct DirectoryReply {
     Expected<void, IoError> outcome = {};
-    std::size_t directory = 0;  // where create() has put the replica
+    std::size_t directory = 0;           // where create() has put the replica
+    std::set<std::size_t> stalled = {};  // checkpoint() has not waited for these directories
 };
 
 // With has_moved, the replica is in the new directory. `leftover` is the folder to remove, if any.
@@ -71,7 +72,8 @@ public:
     void remove(const ReplicaFolder& folder, Done done);
     void mark_stray(const ReplicaFolder& folder, Done done);
 
-    // `offsets` has one entry for each directory.
+    // `offsets` has one entry for each directory. Except for the first, a stalled directory does
+    // not hold up the reply; it gets its file when it responds.
     void checkpoint(ReactorId reactor,
                     storage::CheckpointKind kind,
                     std::vector<storage::OffsetCheckpoint> offsets,
@@ -86,6 +88,9 @@ public:
 
     void fail(std::size_t directory, const IoError& error);
 
+    // Calls fail() for the directories that could not be opened. It must precede all requests.
+    void fail_unopened();
+
     bool has_failed(std::size_t directory) const {
         return members_.at(directory).failure.has_value();
     }
@@ -94,9 +99,7 @@ public:
     bool have_all_failed() const { return has_failed(directory_for({})); }
 
     // New replicas avoid a directory that is stalled or full.
-    void set_condition(std::size_t directory, DiskCondition condition) {
-        members_.at(directory).condition = condition;
-    }
+    void set_condition(std::size_t directory, DiskCondition condition);
 
     const std::map<PartitionId, std::size_t>& places() const { return places_; }
 
@@ -119,6 +122,8 @@ private:
         std::set<storage::PartitionName> replicas = {};
         std::optional<IoError> failure = {};
         DiskCondition condition = {};
+        std::map<std::uint64_t, Done> writing = {};        // the replies to its running checkpoints
+        std::set<storage::CheckpointKind> postponed = {};  // during a stall
     };
 
     std::size_t directory_for(const storage::PartitionName& name) const;
@@ -128,6 +133,7 @@ private:
                 std::size_t index,
                 runtime::IoDone<void> done);
     runtime::IoDone<void> reply_of(std::size_t directory, Done done);
+    void write_checkpoint(std::size_t directory, storage::CheckpointKind kind, Done done);
     Done unmark_before(Done done);
 
     runtime::Runtime runtime_;
@@ -140,6 +146,7 @@ private:
     std::map<PartitionId, std::size_t> places_;
     std::map<PartitionId, std::size_t> futures_;  // where replicas are moving to
     std::set<PartitionId> without_room_;
+    std::uint64_t write_count_ = 0;
     std::map<ReactorId, Failed> subscribers_;
     std::optional<IoError> first_failure_;  // unlist() has failed in the first directory
     Outbox outbox_;

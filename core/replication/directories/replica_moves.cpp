@@ -61,8 +61,9 @@ void ReplicaMoves::save_offsets(std::size_t kind) {
     Replica* const replica = moving();
     if (replica == nullptr) return end(Unexpected{IoError{IoCode::closed, {}, 0, {}}});
     if (kind == storage::checkpoint_kind_count) return copy(*replica);
-    maintenance_.write(static_cast<storage::CheckpointKind>(kind),
-                       gate_.wrap([this, kind] { save_offsets(kind + 1); }));
+    maintenance_.save(*replica,
+                      static_cast<storage::CheckpointKind>(kind),
+                      gate_.wrap([this, kind] { save_offsets(kind + 1); }));
 }
 
 void ReplicaMoves::copy(Replica& replica) {

@@ -42,6 +42,13 @@ void DirectoryHost::keep_listed(const storage::PartitionName& name) {
     if (const auto line = file.find(name); line != file.end()) of(kind)[at_start].insert(*line);
 }
 
+void DirectoryHost::keep_all_listed() {
+    for (std::size_t kind = 0; kind < storage::checkpoint_kind_count; ++kind) {
+        const storage::OffsetCheckpoint& file = in_files_.at(kind).front();
+        reported_.at(kind)[at_start].insert(file.begin(), file.end());
+    }
+}
+
 DirectoryHost::ByReactor& DirectoryHost::of(storage::CheckpointKind kind) {
     return reported_.at(static_cast<std::size_t>(kind));
 }
@@ -221,12 +228,10 @@ void DirectoryHost::removed(const storage::PartitionName& name,
     std::ranges::move(younger, std::back_inserter(held_));
 }
 
-void DirectoryHost::checkpoint(ReactorId reactor,
-                               storage::CheckpointKind kind,
-                               storage::OffsetCheckpoint offsets,
-                               runtime::IoDone<void> done) {
+void DirectoryHost::report(ReactorId reactor,
+                           storage::CheckpointKind kind,
+                           storage::OffsetCheckpoint offsets) {
     of(kind)[reactor] = std::move(offsets);
-    write(kind, std::move(done));
 }
 
 void DirectoryHost::write(storage::CheckpointKind kind, runtime::IoDone<void> done) {

@@ -35,6 +35,9 @@ public:
     // reports, so that a start notices the loss of that directory. Called before the first write.
     void keep_listed(const storage::PartitionName& name);
 
+    // Keeps all lines of all files in the same way, also those without a folder.
+    void keep_all_listed();
+
     // Creates the directory of a partition, or keeps an existing one. If a deleted topic had the
     // same name, its directory and its lines in the checkpoint files are removed first. Otherwise,
     // after a crash, the old log start would delete records of the new topic. If that directory
@@ -54,12 +57,11 @@ public:
     // other offsets are forgotten, too.
     void unlist(const storage::PartitionName& name, runtime::IoDone<void> done);
 
-    // Replaces the offsets that `reactor` has reported before, and writes the file with the offsets
-    // of all reactors.
-    void checkpoint(ReactorId reactor,
-                    storage::CheckpointKind kind,
-                    storage::OffsetCheckpoint offsets,
-                    runtime::IoDone<void> done);
+    // Replaces the offsets that `reactor` has reported before.
+    void report(ReactorId reactor, storage::CheckpointKind kind, storage::OffsetCheckpoint offsets);
+
+    // Writes the file with the offsets of all reactors.
+    void write(storage::CheckpointKind kind, runtime::IoDone<void> done);
 
     bool has_folder(const storage::PartitionName& name) const { return folders_.contains(name); }
 
@@ -96,7 +98,6 @@ private:
     void forget(const storage::PartitionName& name);
     bool is_in_files(const storage::PartitionName& name) const;
     void clean_files(std::size_t kind);
-    void write(storage::CheckpointKind kind, runtime::IoDone<void> done);
     ByReactor& of(storage::CheckpointKind kind);
 
     storage::LogDirectory& directory_;

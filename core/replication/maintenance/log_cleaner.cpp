@@ -97,6 +97,15 @@ void LogCleaner::reconsider(const metadata::Image& before) {
     if (!is_valid) replica->cancel_compaction();
 }
 
+void LogCleaner::leave_stalled_disk() {
+    Replica* const replica = visited_ && !is_stopped_ ? replicas_.find(*visited_) : nullptr;
+    if (replica == nullptr || !replicas_.options().guard->condition_of(*replica).is_stalled) return;
+    left_.insert(*std::exchange(visited_, std::nullopt));
+    pass_.reset();
+    replica->cancel_compaction();
+    compact_next();
+}
+
 void LogCleaner::stop() {
     is_stopped_ = true;
     timer_.cancel();
@@ -184,11 +193,13 @@ void LogCleaner::compact_next() {
         round_.pop_front();
         Replica* const replica = replicas_.find(id);
         if (replica == nullptr || !replica->may_compact()) continue;
-        if (replica->disk_refusal(DiskWriter::compaction, limits_.slice_bytes)) {
+        if (left_.contains(id) ||
+            replica->disk_refusal(DiskWriter::compaction, limits_.slice_bytes)) {
             resting_.insert(id);
             continue;
         }
         const Offset before = replica->log().clean_end();
+        visited_ = id;
         pass_ = Pass{id, request_for(*replica, hooks_.read_clock())};
         pass_->request.free_bytes_min = replicas_.options().guard->compaction_floor(*replica);
         return replica->compact(
@@ -204,7 +215,7 @@ void LogCleaner::compact_next() {
 void LogCleaner::compacted(const PartitionId& id,
                            Offset before,
                            const Expected<void, IoError>& outcome) {
-    pass_.reset();
+    if (visited_ == id) pass_.reset();
     hooks_.compacted(id);
     Replica* const replica = replicas_.find(id);
     if (replica == nullptr || replica->log().clean_end() <= before) resting_.insert(id);
@@ -231,9 +242,19 @@ void LogCleaner::compacted(const PartitionId& id,
         }
     }
     if (replica == nullptr || !replica->may_compact() || !replica->settings().is_deleting)
-        return compact_next();
+        return end_visit(id);
     // Retention has skipped this log meanwhile, and the next pass may begin before its next check.
-    replica->apply_retention(hooks_.read_clock(), gate_.wrap([this] { compact_next(); }));
+    replica->apply_retention(hooks_.read_clock(), gate_.wrap([this, id] { end_visit(id); }));
+}
+
+void LogCleaner::end_visit(const PartitionId& id) {
+    if (left_.erase(id) > 0) {
+        // The log was not due while its pass was running.
+        if (const Replica* const replica = replicas_.find(id)) notice(*replica);
+        return;
+    }
+    visited_.reset();
+    compact_next();
 }
 
 }  // namespace glasslog::replication

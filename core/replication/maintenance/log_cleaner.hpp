@@ -39,6 +39,9 @@ public:
     // Called for each new image. A pass can take hours, so it must not keep outdated settings.
     void reconsider(const metadata::Image& before);
 
+    // Cancels the work on a log whose disk has stalled, and goes on with the other logs.
+    void leave_stalled_disk();
+
     void stop();
 
     // The content of cleaner-offset-checkpoint for this reactor.
@@ -60,6 +63,7 @@ private:
     storage::CompactionRequest request_for(const Replica& replica, WallTime now);
     WallTime due_time(const Replica& replica, WallTime now);
     void compact_next();
+    void end_visit(const PartitionId& id);
     void compacted(const PartitionId& id, Offset before, const Expected<void, IoError>& outcome);
 
     const runtime::Runtime& runtime_;
@@ -75,7 +79,9 @@ private:
     bool is_running_ = false;        // the timer is armed, or a pass runs
     bool is_stopped_ = false;
     std::optional<Pass> pass_;
-    Duration backoff_;  // with which the timer was armed
+    std::optional<PartitionId> visited_;  // by a pass, or by the retention that follows it
+    std::set<PartitionId> left_;          // their visits end when their disk responds
+    Duration backoff_;                    // with which the timer was armed
     runtime::Timer timer_;
     runtime::Gate gate_;
 };

@@ -28,6 +28,12 @@ WallTime oldest_append(const log::ProducerState& state, WallTime now) {
     return oldest;
 }
 
+bool covers_replica(const DirectoryReply& saved, const Replica& replica) {
+    const Replica::Place place = replica.place();
+    return !saved.stalled.contains(place.directory) &&
+           !saved.stalled.contains(place.future.value_or(place.directory));
+}
+
 }  // namespace
 
 LogMaintenance::LogMaintenance(const runtime::Runtime& runtime,
@@ -44,7 +50,8 @@ LogMaintenance::LogMaintenance(const runtime::Runtime& runtime,
                {.read_clock = [this] { return read_clock(); },
                 .save =
                     [this](UniqueFunction<void()> done) {
-                        write(CheckpointKind::clean_end, std::move(done));
+                        write(CheckpointKind::clean_end,
+                              [done = std::move(done)](const DirectoryReply&) mutable { done(); });
                     },
                 .compacted = [this](const PartitionId& id) { mark_changed(id); }}) {}
 
@@ -97,7 +104,7 @@ void LogMaintenance::arm_checkpoint(CheckpointKind kind) {
     auto write_if_outdated = [this, kind, at] {
         const bool has_flushed = kind == CheckpointKind::recovery_point && has_flush_ended();
         if (!std::exchange(is_outdated_.at(at), false) && !has_flushed) return arm_checkpoint(kind);
-        write(kind, gate_.wrap([this, kind] { arm_checkpoint(kind); }));
+        write(kind, gate_.wrap([this, kind](const DirectoryReply&) { arm_checkpoint(kind); }));
     };
     const Duration period =
         forced_period(runtime_, runtime::RarePath::early_checkpoint, interval_of(kind));
@@ -112,12 +119,13 @@ bool LogMaintenance::has_flush_ended() const {
     });
 }
 
-void LogMaintenance::note_saved(const storage::OffsetCheckpoint& recovery_points) {
+void LogMaintenance::note_saved(const storage::OffsetCheckpoint& recovery_points,
+                                const DirectoryReply& reply) {
     flushing_.clear();
     replicas_.for_each_mutable([&](Replica& replica) {
         const auto at = recovery_points.find(replica.name());
         if (at == recovery_points.end() || replica.state() == nullptr) return;
-        replica.recovery_point_saved(at->second);
+        if (covers_replica(reply, replica)) replica.recovery_point_saved(at->second);
         if (replica.recovery_point() != at->second || replica.is_flushing())
             flushing_[replica.id()] = at->second;
     });
@@ -163,7 +171,7 @@ std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
     return parts;
 }
 
-void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
+void LogMaintenance::write(CheckpointKind kind, Written done) {
     storage::OffsetCheckpoint offsets = collect(kind);
     storage::OffsetCheckpoint recovery_points;
     if (kind == CheckpointKind::recovery_point) recovery_points = offsets;
@@ -175,22 +183,24 @@ void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
         // after a restart. The test `ReportsAFailedWriteOfACheckpoint` checks it.
         if (!saved.outcome) return listener_.on_failure(saved.outcome.error());
         has_warned_of_rewrite_ = has_warned_of_rewrite_ && !rewrites_.empty();
-        if (kind == CheckpointKind::recovery_point) note_saved(points);
-        done();
+        if (kind == CheckpointKind::recovery_point) note_saved(points, saved);
+        if (!saved.stalled.empty()) is_outdated_.at(static_cast<std::size_t>(kind)) = true;
+        done(saved);
     };
     directory_.checkpoint(kind, split(kind, std::move(offsets)), std::move(written));
 }
 
-void LogMaintenance::write_later(CheckpointKind kind,
-                                 const IoError& why,
-                                 UniqueFunction<void()> done) {
+void LogMaintenance::write_later(CheckpointKind kind, const IoError& why, Written done) {
     if (is_stopped_) return;
     if (!std::exchange(has_warned_of_rewrite_, true)) {
         const std::string text = fmt::format("cannot save a checkpoint: {}; retrying", why.text());
         trace::log(runtime_.trace, trace::LogLevel::warning, "storage", text);
     }
-    rewrites_.emplace_back(
-        [this, kind, done = std::move(done)]() mutable { write(kind, std::move(done)); });
+    retry_later([this, kind, done = std::move(done)]() mutable { write(kind, std::move(done)); });
+}
+
+void LogMaintenance::retry_later(runtime::Task task) {
+    rewrites_.push_back(std::move(task));
     if (rewrites_.size() > 1) return;
     rewrite_timer_ = runtime_.executor.at(runtime_.clock.now() + Duration::seconds(1), [this] {
         for (runtime::Task& rewrite : std::exchange(rewrites_, {}))
@@ -198,9 +208,15 @@ void LogMaintenance::write_later(CheckpointKind kind,
     });
 }
 
-void LogMaintenance::save(CheckpointKind kind, UniqueFunction<void()> done) {
+void LogMaintenance::save(const Replica& replica,
+                          CheckpointKind kind,
+                          UniqueFunction<void()> done) {
+    wait_for_save(kind, {replica.id(), std::move(done)});
+}
+
+void LogMaintenance::wait_for_save(CheckpointKind kind, Waiter waiter) {
     Saving& saving = saving_.at(static_cast<std::size_t>(kind));
-    saving.waiting.push_back(std::move(done));
+    saving.waiting.push_back(std::move(waiter));
     if (!saving.is_held) save_waiting(kind);
 }
 
@@ -208,11 +224,21 @@ void LogMaintenance::save_waiting(CheckpointKind kind) {
     Saving& saving = saving_.at(static_cast<std::size_t>(kind));
     saving.is_held = !saving.waiting.empty();
     if (!saving.is_held) return;
-    write(kind, gate_.wrap([this, kind, calls = std::exchange(saving.waiting, {})]() mutable {
-        for (UniqueFunction<void()>& done : calls)
-            done();
+    auto written = [this, kind, waiters = std::exchange(saving.waiting, {})](
+                       const DirectoryReply& saved) mutable {
+        for (Waiter& waiter : waiters) {
+            const Replica* const replica = replicas_.find(waiter.replica);
+            if (replica == nullptr ? saved.stalled.empty() : covers_replica(saved, *replica)) {
+                waiter.done();
+                continue;
+            }
+            retry_later([this, kind, again = std::move(waiter)]() mutable {
+                wait_for_save(kind, std::move(again));
+            });
+        }
         save_waiting(kind);
-    }));
+    };
+    write(kind, gate_.wrap(std::move(written)));
 }
 
 void LogMaintenance::write_all(UniqueFunction<void(bool is_written)> done) {
@@ -228,7 +254,7 @@ void LogMaintenance::write_all(UniqueFunction<void(bool is_written)> done) {
         directory_.checkpoint(kind,
                               split(kind, collect(kind)),
                               [progress](const DirectoryReply& saved) {
-                                  progress->is_written = progress->is_written && saved.outcome;
+                                  progress->is_written &= saved.outcome && saved.stalled.empty();
                                   if (--progress->left == 0) progress->done(progress->is_written);
                               });
     }
@@ -254,6 +280,7 @@ bool LogMaintenance::is_stalled(const Replica& replica) const {
 }
 
 void LogMaintenance::adapt_to_disks() {
+    cleaner_.leave_stalled_disk();
     const Replica* const visited = visited_ ? replicas_.find(*visited_) : nullptr;
     if (visited != nullptr && is_stalled(*visited)) {
         visit_gate_.close();

@@ -31,13 +31,11 @@ public:
     void start();
     void stop();
 
-    // Writes one checkpoint now. On a full disk it is repeated until it succeeds. Any other error
-    // goes to the listener, and `done` is not called.
-    void write(storage::CheckpointKind kind, UniqueFunction<void()> done);
-
-    // Like write(), but calls that arrive before start() or during such a write share the next one.
-    // A write for each replica would take quadratic time. After stop(), `done` is not called.
-    void save(storage::CheckpointKind kind, UniqueFunction<void()> done);
+    // Writes one checkpoint, and calls `done` when the directories of this replica have it. Calls
+    // that arrive before start() or during a write share the next one, because a write for each
+    // replica would take quadratic time. On a full or stalled disk it is repeated until it
+    // succeeds. Any other error goes to the listener. Then, and after stop(), `done` is not called.
+    void save(const Replica& replica, storage::CheckpointKind kind, UniqueFunction<void()> done);
 
     // Writes the three periodic checkpoints now. Called after stop().
     void write_all(UniqueFunction<void(bool is_written)> done);
@@ -46,18 +44,29 @@ public:
     // removed.
     void notice(const Replica& replica);
 
-    // Retention passes over a stalled disk, and does not wait for its interval while one is full.
+    // Retention and compaction pass over a stalled disk. Retention does not wait for its interval
+    // while one is full.
     void adapt_to_disks();
 
     // Called after each new image.
     void reconsider(const metadata::Image& before) { cleaner_.reconsider(before); }
 
 private:
-    struct Saving {
-        std::vector<UniqueFunction<void()>> waiting;  // for the next write
-        bool is_held = true;                          // before start(), and during a write
+    using Written = UniqueFunction<void(const DirectoryReply&)>;
+
+    struct Waiter {
+        PartitionId replica;
+        UniqueFunction<void()> done;
     };
 
+    struct Saving {
+        std::vector<Waiter> waiting;  // for the next write
+        bool is_held = true;          // before start(), and during a write
+    };
+
+    void write(storage::CheckpointKind kind, Written done);
+    void retry_later(runtime::Task task);
+    void wait_for_save(storage::CheckpointKind kind, Waiter waiter);
     void save_waiting(storage::CheckpointKind kind);
     void arm_checkpoint(storage::CheckpointKind kind);
     Duration interval_of(storage::CheckpointKind kind) const;
@@ -65,9 +74,9 @@ private:
     std::vector<storage::OffsetCheckpoint> split(storage::CheckpointKind kind,
                                                  storage::OffsetCheckpoint offsets) const;
     bool has_flush_ended() const;
-    void note_saved(const storage::OffsetCheckpoint& recovery_points);
+    void note_saved(const storage::OffsetCheckpoint& recovery_points, const DirectoryReply& reply);
     void mark_changed(const PartitionId& id);
-    void write_later(storage::CheckpointKind kind, const IoError& why, UniqueFunction<void()> done);
+    void write_later(storage::CheckpointKind kind, const IoError& why, Written done);
     bool is_stalled(const Replica& replica) const;
     void arm_retention();
     void begin_pass();
@@ -90,7 +99,7 @@ private:
     std::optional<PartitionId> visited_;      // retention works on this replica
     runtime::Gate visit_gate_;
     runtime::Timer retention_timer_;       // armed between two passes
-    std::vector<runtime::Task> rewrites_;  // one for each caller of write() that waits for room
+    std::vector<runtime::Task> rewrites_;  // one for each caller that waits for its disk
     runtime::Timer rewrite_timer_;
     bool has_warned_of_rewrite_ = false;
     bool is_stopped_ = false;

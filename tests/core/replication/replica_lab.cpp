@@ -84,6 +84,7 @@ bool ReplicaLab::start() {
         *directory_,
         DirectorySet::Hooks{[this](const PartitionId& id, const Uuid& in) { placed[id] = in; },
                             [this](const Uuid& directory) { failed.push_back(directory); }});
+    places_->fail_unopened();
     options.opened = std::make_shared<const storage::OpenedDirectory>(**opened);
     auto left = std::make_shared<int>(reactor_count_);
     for (const auto& runtime : runtimes_) {

@@ -48,7 +48,9 @@ public:
 
     void on_following(const Replica&) override {}
 
-    void save_checkpoint(storage::CheckpointKind kind, UniqueFunction<void()> done) override {
+    void save_checkpoint(const Replica&,
+                         storage::CheckpointKind kind,
+                         UniqueFunction<void()> done) override {
         on_save(kind);
         done();
     }

@@ -96,6 +96,63 @@ def test_a_directory_that_hangs_is_handed_over_and_the_other_goes_on(cluster, di
     assert "ready" in get(one, "/health")
 
 
+def test_checkpoints_and_compaction_do_not_wait_for_another_directory(cluster, disks):
+    nodes = cluster(1, {**SOON, "replica.high.watermark.checkpoint.interval.ms": 100,
+                        "log.cleaner.backoff.ms": 100, "log.roll.ms": 1}, start=False)
+    one = nodes.node(1)
+    second = disks(one, "second")
+    set_up(one, {"log.dirs": f"{one.data},{second}"})
+    nodes.start()
+    create(nodes, "table", [1], [1])
+    hung = int(eventually(lambda: list(second.glob("table-*")), "no replica")[0].name[-1])
+
+    def write(partition):
+        for _ in range(3):
+            nodes.run("produce", "table", "--partition", partition, "--key-separator", ":",
+                      input="k:v\n")
+
+    def has_line(directory, name, line):
+        return line in (directory / f"{name}-offset-checkpoint").read_text()
+
+    write(hung)
+    with frozen(second):
+        nodes.run("config", "set", "--topic", "table", "cleanup.policy=compact",
+                  "min.cleanable.dirty.ratio=0")
+        eventually(lambda: "disk-stalled" in get(one, "/health"), "no pass meets the frozen disk")
+        for end in (3, 6):
+            write(1 - hung)
+            eventually(lambda n=end: has_line(one.data, "replication", f"table {1 - hung} {n}"),
+                       "no high watermark is saved")
+            eventually(lambda n=end: has_line(one.data, "cleaner", f"table {1 - hung} {n - 1}"),
+                       "nothing is compacted")
+
+    eventually(lambda: has_line(second, "cleaner", f"table {hung} 2"), "compaction does not resume")
+
+
+def test_a_broker_starts_without_a_directory_that_has_become_read_only(cluster, disks):
+    nodes = cluster(3, start=False)
+    one = nodes.node(1)
+    second = disks(one, "second")
+    set_up(one, {"log.dirs": f"{one.data},{second}"})
+    nodes.start()
+    create(nodes, "orders", [1, 2, 3], [1, 2, 3])
+    broken = int(eventually(lambda: list(second.glob("orders-*")), "no replica")[0].name[-1])
+    one.stop()
+    mount("-o", "remount,ro", second.parent)
+
+    one.start()
+
+    for partition in (0, 1):
+        produce(nodes, "orders", partition)
+    eventually(lambda: isr(one, "orders", 1 - broken) == [1, 2, 3], "the good directory is idle")
+    assert isr(one, "orders", broken) == [2, 3]
+    assert f"log directory {second} has failed" in one.log()
+    one.stop()
+    mount("-o", "remount,rw", second.parent)
+    one.start()
+    nodes.wait_until_in_sync("orders")
+
+
 def test_a_metadata_log_on_a_disk_of_its_own_outlives_the_disk_of_the_data(cluster, disks):
     nodes = cluster(3, SOON, start=False)
     one = nodes.node(1)

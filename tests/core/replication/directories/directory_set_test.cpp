@@ -120,6 +120,36 @@ TEST(DirectorySetTest, AnErrorTakesOnlyTheReplicasOfItsDirectoryOffline) {
     EXPECT_EQ(lab.close_logs(), false);
 }
 
+TEST(DirectorySetTest, StartsWithoutABrokenDirectoryAndDoesNotReplaceItsReplicas) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders", 2);
+    lab.append(lab.id("orders", 0), {.count = 2});
+    lab.append(lab.id("orders", 1), {.count = 3});
+    lab.append(lab.id("orders", 1), {.count = 2});
+    lab.delete_records(lab.id("orders", 1), 3);
+    ASSERT_TRUE(lab.stop());
+    const sim::FaultId fault = lab.break_second();
+
+    ASSERT_TRUE(lab.start()) << lab.open_error;
+    lab.create("later");
+    lab.pass();
+
+    EXPECT_EQ(lab.read_all(lab.id("orders", 0)), 2);
+    EXPECT_EQ(lab.placed.at(lab.id("orders", 1)), storage::unknown_directory);
+    EXPECT_THAT(lab.folders("data"), ElementsAre("later-0", "orders-0"));
+    EXPECT_EQ(lab.close_logs(), false);
+    const Bytes listed = *lab.lab().image().contents("data/recovery-point-offset-checkpoint");
+    EXPECT_THAT(std::string(as_text(listed.view())), HasSubstr("orders 1 5"));
+    const Bytes starts = *lab.lab().image().contents("data/log-start-offset-checkpoint");
+    EXPECT_THAT(std::string(as_text(starts.view())), HasSubstr("orders 1 3"));
+
+    lab.lab().world().heal(fault);
+    lab.crash(std::nullopt);
+    ASSERT_TRUE(lab.start()) << lab.open_error;
+    EXPECT_EQ(lab.read_all(lab.id("orders", 1), 3), 5);
+}
+
 TEST(DirectorySetTest, ATopicThatIsCreatedAgainDoesNotGetTheFolderInAFailedDirectory) {
     TwoDirectories lab;
     ASSERT_TRUE(lab.start());
