@@ -46,7 +46,10 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
         batch.end = facts->last_offset + 1;
         batch.epoch = facts->leader_epoch;
         batch.digest = digest_of(rest.first(facts->size_bytes));
-        const auto* const below = batches_.empty() ? committed.ending_at(batch.base) : nullptr;
+        // A lost segment is still shown to the checkers when a snapshot has replaced the log.
+        const bool is_first =
+            batches_.empty() || (batches_.back().end < batch.base && !disk.wounds().empty());
+        const auto* const below = is_first ? committed.ending_at(batch.base) : nullptr;
         const std::uint64_t before = below != nullptr   ? below->batch.chain
                                      : batches_.empty() ? 0
                                                         : batches_.back().chain;
@@ -68,18 +71,21 @@ std::size_t LogOnDisk::read(const DiskImage& disk, const CommittedPrefix& commit
         }
     }
     std::ranges::sort(names);
-    // A log with another first file was replaced by a snapshot.
-    const auto first =
-        names.empty() ? std::nullopt : disk.find(fmt::format("{}/{}", folder_, names.front()));
-    if (!places_.empty() && first != places_.front().file) {
+    std::vector<InodeId> files;
+    for (const std::string& name : names)
+        files.push_back(*disk.find(fmt::format("{}/{}", folder_, name)));
+    // A snapshot replaces the first file, and a repair any. A segment that was set aside keeps its
+    // bytes under another name.
+    auto listed = files.begin();
+    for (const Place& place : places_)
+        listed = std::find(listed, files.end(), place.file);
+    if (!places_.empty() && (listed == files.end() || files.front() != places_.front().file)) {
         places_.clear();
         batches_.clear();
     }
     const std::size_t known = batches_.size();
-    for (const std::string& name : names) {
-        const auto file = disk.find(fmt::format("{}/{}", folder_, name));
-        if (file) read_file(disk, *file, committed);
-    }
+    for (const InodeId file : files)
+        read_file(disk, file, committed);
     return known;
 }
 

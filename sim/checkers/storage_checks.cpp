@@ -142,6 +142,7 @@ void StorageChecks::see_opened(Found found) {
     }
     // A log that has stopped at a bad batch keeps what follows, and asks the other replicas. It is
     // opened again when that is decided.
+    if (found.replica->awaits_repair && found.replica->wounds.empty()) return;
     std::vector<FileSegment> segments = segments_below(found, Offset(INT64_MAX));
     const bool may_be_incomplete =
         found.partition->state.replicas.size() > 1 || !found.replica->wounds.empty();

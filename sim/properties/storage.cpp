@@ -131,7 +131,9 @@ bool has_unseen_offsets(const UncompactedLog& log, Offset end) {
 
 std::optional<std::string> checkpoints_complete(const DiskImage& disk) {
     for (const std::string& path : disk.files()) {
-        if (!is_complete_file(disk, path) && !is_in_unfinished_copy(disk, path))
+        if (is_complete_file(disk, path) || is_in_unfinished_copy(disk, path)) continue;
+        // A damaged file can have moved with its folder, where nothing hides its wound.
+        if (std::ranges::count(disk.wounds(), *disk.find(path), &Wound::file) == 0)
             return path + " cannot be decoded";
     }
     return std::nullopt;

@@ -1,7 +1,9 @@
 #include "sim/run/damage_aim.hpp"
 
 #include "core/base/random.hpp"
+#include "core/metadata/driver/bootstrap.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/storage/integrity/directory_check.hpp"
 #include "sim/properties/server_files.hpp"
 
 #include <algorithm>
@@ -98,9 +100,16 @@ private:
         const auto partition = partition_in_path(path);
         if (!choice.partition.empty() && (!partition || partition->text() != choice.partition))
             return false;
+        // Simulated disks are formatted as by Kafka's tool, so these two files have nothing to be
+        // restored from until the first start has copied them.
+        const bool is_formatted = path.ends_with(storage::meta_file_name) ||
+                                  path.ends_with(metadata::bootstrap_file_name);
+        if (is_formatted && !disk_.find(path + std::string(storage::copy_suffix))) return false;
         if (is<OutdateFile>()) return !disk_.former_contents(path).empty();
         const auto file = disk_.find(path);
-        return file && (is<LoseFile>() || disk_.size(*file) > 0);
+        if (!file || disk_.size(*file) > 0) return file.has_value();
+        // Damage has emptied this one, or it stands in for a file that is lost already.
+        return is<LoseFile>() && std::ranges::count(disk_.wounds(), *file, &Wound::file) == 0;
     }
 
     const FaultKind& fault_;

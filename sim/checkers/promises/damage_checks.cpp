@@ -1,7 +1,9 @@
 #include "sim/checkers/promises/damage_checks.hpp"
 
 #include "core/config/settings/logs.hpp"
+#include "core/metadata/driver/bootstrap.hpp"
 #include "core/raft/snapshot_file.hpp"
+#include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/seal.hpp"
 #include "sim/properties/server_files.hpp"
@@ -39,13 +41,54 @@ bool may_lag(const DiskImage& disk, const Wound& wound) {
            !disk.find(root + std::string(storage::clean_file_name));
 }
 
+// Only a clean stop fills the indexes of the active segment, and writes a snapshot within it. So
+// after a crash, these can be short or missing.
+bool may_await_close(const DiskImage& disk, const Wound& wound) {
+    using storage::SegmentFile;
+    const std::size_t slash = wound.path.rfind('/');
+    const auto name = storage::parse_segment_file_name(wound.path.substr(slash + 1));
+    const auto bases = bases_in(disk, wound.path.substr(0, slash), SegmentFile::log);
+    if (!name || name->kind == SegmentFile::log || bases.empty()) return false;
+    const bool is_lost_index = wound.sort == Wound::Sort::missing && wound.was_synced &&
+                               name->kind != SegmentFile::txn_index;
+    if (name->kind != SegmentFile::snapshot) return name->base == bases.back() && !is_lost_index;
+    return wound.sort == Wound::Sort::missing && std::ranges::count(bases, name->base) == 0;
+}
+
 // A directory without any seal looks as if Kafka had written it, so the copies count for nothing.
-bool is_checkpoint_without_logs(const DiskImage& disk, const std::string& path) {
-    const std::string root = path.substr(0, path.rfind('/') + 1);
-    return path.find("-offset-checkpoint") != std::string::npos &&
-           std::ranges::none_of(disk.files(), [&](const std::string& other) {
-               return other.starts_with(root) && other.ends_with(storage::seal_file_name);
-           });
+// A log has its first seal, and with it a second topic id, only with its first record.
+bool lacks_seal_for(const DiskImage& disk, const std::string& path) {
+    const bool is_topic_id = path.ends_with(storage::partition_metadata_name);
+    if (!is_topic_id && !path.ends_with("-offset-checkpoint") &&
+        !path.ends_with(metadata::bootstrap_file_name) && !path.ends_with(storage::copy_suffix))
+        return false;
+    const std::string root = path.substr(0, (is_topic_id ? path.rfind('/') : path.find('/')) + 1);
+    return std::ranges::none_of(disk.files(), [&](const std::string& other) {
+        return other.starts_with(root) && other.ends_with(storage::seal_file_name) &&
+               storage::decode_seal(disk.contents(other)->view()).has_value();
+    });
+}
+
+// A crash has interrupted the replacement of this file or copy, which the start completes.
+bool awaits_rename(const DiskImage& disk, const std::string& path) {
+    const bool is_of_pair =
+        path.ends_with(storage::copy_suffix) || disk.find(path + std::string(storage::copy_suffix));
+    return is_of_pair && disk.find(path + std::string(storage::temporary_suffix));
+}
+
+// A running server lists files that it does not need, and reads ahead in segments. So it meets
+// damage there without using it; the usual properties would show a use.
+bool may_be_met_unused(const Wound& wound) {
+    return wound.sort != Wound::Sort::changed ||
+           wound.path.ends_with(storage::suffix(storage::SegmentFile::log));
+}
+
+// After a clean stop, a log reads this header once without its batch, only to time the next roll.
+bool is_in_first_header(const DiskImage& disk, const Wound& wound) {
+    const std::string root = storage::parent_of(storage::parent_of(wound.path));
+    return wound.sort == Wound::Sort::changed && wound.begin < protocol::batch_header_size &&
+           wound.path.ends_with(storage::suffix(storage::SegmentFile::log)) &&
+           disk.find(fmt::format("{}/{}", root, storage::clean_file_name));
 }
 
 // Returns the end of the batches that follow each other from the first segment on.
@@ -88,13 +131,20 @@ void DamageChecks::note(const Property& property,
 
 void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
-    kind.match([&](const kinds::DiskState&) { see_wounds(node); },
-               [&](const kinds::NodeStarted&) { see_start(node); },
-               [&](const kinds::LogOpened&) { report_.compared(property::no_false_damage); },
-               [&](const kinds::DamageFound& e) { see_found(node, e); },
-               [&](const kinds::BytesSetAside& e) { see_set_aside(node, e.path); },
-               [&](const kinds::NodeCrashed&) { see_end(node); },
-               [&](const kinds::LeaderChanged& e) { see_leader(node, e); });
+    kind.match(
+        [&](const kinds::DiskState&) { see_wounds(node); },
+        [&](const kinds::NodeStarted&) { see_start(node); },
+        [&](const kinds::LogOpened& e) { see_opened(node, {e.topic, e.partition}); },
+        [&](const kinds::DamageFound& e) { see_found(node, e); },
+        [&](const kinds::BytesSetAside& e) { see_set_aside(node, e.path); },
+        [&](const kinds::DamageRepaired& e) { see_repaired(node, e.path); },
+        [&](const kinds::RecoveryStarted& e) { see_recovery(node, {e.topic, e.partition}); },
+        [&](const kinds::LogTruncated& e) { see_discarded(node, {e.topic, e.partition}, e.to); },
+        [&](const kinds::PartitionDeleted& e) {
+            see_discarded(node, {e.topic, e.partition}, Offset(INT64_MAX));
+        },
+        [&](const kinds::NodeCrashed&) { see_end(node); },
+        [&](const kinds::LeaderChanged& e) { see_leader(node, e); });
 }
 
 const TrackedReplica* DamageChecks::replica_of(NodeId node, const Wound& wound) const {
@@ -117,11 +167,14 @@ void DamageChecks::see_wounds(NodeId node) {
         if (!is_new && may_lag(disk, wound)) entry->second.forgiven_effects = UINT64_MAX;
         if (!is_new) continue;
         entry->second.kind = kind_of_file(disk, wound.path);
+        entry->second.topic_id = topic_id_in(disk, storage::parent_of(wound.path));
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->wounds.contains(wound.fault) &&
+            !replica->has_lost_claims &&
             model_.partitions().at(*partition_in_path(wound.path)).replicas.size() == 1)
             entry->second.synced_end = replica->synced;
-        if (may_pass_for_torn(replica, wound)) entry->second.forgiven_effects = UINT64_MAX;
+        if (may_pass_for_torn(replica, wound) || lacks_seal_for(disk, wound.path))
+            entry->second.forgiven_effects = UINT64_MAX;
     }
 }
 
@@ -131,7 +184,15 @@ void DamageChecks::see_start(NodeId node) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
         Case& known = cases_[node][wound.fault];
-        if (is_checkpoint_without_logs(disk, wound.path)) known.forgiven_effects = UINT64_MAX;
+        known.is_opening = disk.is_open(wound) && partition_in_path(wound.path);
+        if (disk.is_open(wound) && !std::exchange(known.precedes_start, true) &&
+            may_be_met_unused(wound))
+            known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
+        if (is_in_first_header(disk, wound))
+            known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound) + 1);
+        if (may_pass_for_torn(replica_of(node, wound), wound)) known.forgiven_effects = UINT64_MAX;
+        if (lacks_seal_for(disk, wound.path) || awaits_rename(disk, wound.path))
+            known.forgiven_effects = UINT64_MAX;
         const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
         if (is_unmet && wound.sort != Wound::Sort::changed &&
             is_superseded_snapshot(disk, wound.path))
@@ -157,11 +218,53 @@ void DamageChecks::see_set_aside(NodeId node, const std::string& path) {
     }
 }
 
+// Where a crash could explain the state of a file, a server reports only its repair.
+void DamageChecks::see_repaired(NodeId node, const std::string& path) {
+    for (const Wound& wound : world_.disk(node).wounds()) {
+        if (path == wound.path) cases_[node][wound.fault].is_reported = true;
+    }
+}
+
+void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition) {
+    const DiskImage& disk = world_.disk(node);
+    for (const Wound& wound : disk.wounds()) {
+        if (partition_in_path(wound.path) != partition) continue;
+        Case& known = cases_[node][wound.fault];
+        known.is_opening = disk.is_open(wound);
+        if (may_await_close(disk, wound)) known.forgiven_effects = UINT64_MAX;
+    }
+}
+
+void DamageChecks::see_opened(NodeId node, const TopicPartition& partition) {
+    report_.compared(property::no_false_damage);
+    for (const Wound& wound : world_.disk(node).wounds()) {
+        if (partition_in_path(wound.path) == partition)
+            cases_[node][wound.fault].is_opening = false;
+    }
+}
+
+// The records of a removed file are no longer owed if the log goes on behind them, as after a
+// snapshot.
+void DamageChecks::see_discarded(NodeId node, const TopicPartition& partition, Offset next) {
+    const DiskImage& disk = world_.disk(node);
+    for (const Wound& wound : disk.wounds()) {
+        if (partition_in_path(wound.path) != partition || disk.find(wound.path)) continue;
+        Case& known = cases_[node][wound.fault];
+        if (known.synced_end <= next) known.synced_end.reset();
+        const auto bases =
+            bases_in(disk, storage::parent_of(wound.path), storage::SegmentFile::log);
+        const bool is_segment = wound.path.ends_with(storage::suffix(storage::SegmentFile::log));
+        if (is_segment && !known.precedes_start && bases == std::vector{next})
+            known.forgiven_effects = UINT64_MAX;
+    }
+}
+
+// A log reports what it has rebuilt when it is open, so a crash can come in between.
 void DamageChecks::see_end(NodeId node) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
         Case& known = cases_[node][wound.fault];
-        if (disk.is_open(wound))
+        if (disk.is_open(wound) || known.is_opening)
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->has_lost_claims) known.synced_end.reset();
@@ -194,7 +297,11 @@ bool DamageChecks::is_scrubbed(NodeId node, const Wound& wound) const {
     const TrackedReplica* const replica = replica_of(node, wound);
     const FileKind* const kind = cases_.at(node).at(wound.fault).kind;
     if (config == nullptr || replica == nullptr || !replica->log.is_open || kind == nullptr ||
-        kind->place != FilePlace::partition || !replica->wounds.contains(wound.fault))
+        !wound.path.ends_with(storage::suffix(storage::SegmentFile::log)) ||
+        !replica->wounds.contains(wound.fault))
+        return false;
+    // The scrubber passes over an empty segment, and over a log that has stopped at other damage.
+    if (replica->awaits_repair || replica->wounds.at(wound.fault).from >= replica->log.end)
         return false;
     const bool is_short = wound.sort == Wound::Sort::cut || wound.former_file;
     if (is_short && cases_.at(node).at(wound.fault).forgiven_effects == UINT64_MAX) return false;
@@ -209,11 +316,28 @@ bool DamageChecks::is_report_due(NodeId node, const Wound& wound) const {
     const Case& known = cases_.at(node).at(wound.fault);
     if (is_scrubbed(node, wound)) return true;
     if (known.kind == nullptr || effects_of(node, wound) <= known.forgiven_effects) return false;
+    const bool may_be_unused =
+        may_be_met_unused(wound) || may_await_close(world_.disk(node), wound);
+    if (!known.precedes_start && !known.is_reported && may_be_unused) return false;
+    // The epochs of deleted records are forgotten, and no client can read them.
+    const TrackedReplica* const replica = replica_of(node, wound);
+    if (replica != nullptr && replica->wounds.contains(wound.fault) &&
+        replica->wounds.at(wound.fault).to <= replica->log_start)
+        return false;
     return known.kind->use != FileUse::evidence && wound.was_synced;
 }
 
 bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {
     if (!world_.disk(node).is_open(wound) || !world_.is_running(node)) return false;
+    // No other server has this file, so only its copy could restore it.
+    const std::string copy = wound.path + std::string(storage::copy_suffix);
+    if (wound.path.ends_with(metadata::bootstrap_file_name) &&
+        std::ranges::count(world_.disk(node).wounds(), copy, &Wound::path) > 0)
+        return false;
+    // A running server has no marker of a clean stop.
+    if (wound.sort == Wound::Sort::missing &&
+        wound.path.find(storage::clean_file_name) != std::string::npos)
+        return false;
     return is_report_due(node, wound) && !model_.is_last_copy(node, wound.path) &&
            !cluster_.has_disk_error(node);
 }
@@ -234,7 +358,8 @@ void DamageChecks::check_last_copy(NodeId node, const Wound& wound) {
     DiskImage& disk = world_.disk(node);
     const std::string folder = wound.path.substr(0, wound.path.rfind('/'));
     const WithoutWounds sound(disk);
-    if (!disk.list(folder)) return;
+    if (!disk.list(folder) || cases_.at(node).at(wound.fault).topic_id != topic_id_in(disk, folder))
+        return;
     const bool is_cut = replica->recovery.damage == LossReason::bit_rot &&
                         replica->opened_end < *owed && replica->wounds.empty();
     note(property::last_copy_kept,

@@ -35,16 +35,23 @@ private:
     struct Case {
         const FileKind* kind = nullptr;  // when it was damaged; null for a folder
         bool is_reported = false;
+        bool precedes_start = false;         // a process has started with it
+        bool is_opening = false;             // the running one has not opened its log yet
         std::uint64_t forgiven_effects = 0;  // processes that met it have ended before a report
 
         // The only copy of a log had synced the records below this; empty if there are others.
         std::optional<Offset> synced_end = {};
+        std::optional<Uuid> topic_id = {};
     };
 
     void see_wounds(NodeId node);
     void see_start(NodeId node);
     void see_found(NodeId node, const trace::kinds::DamageFound& found);
     void see_set_aside(NodeId node, const std::string& path);
+    void see_repaired(NodeId node, const std::string& path);
+    void see_opened(NodeId node, const TopicPartition& partition);
+    void see_recovery(NodeId node, const TopicPartition& partition);
+    void see_discarded(NodeId node, const TopicPartition& partition, Offset next);
     void see_end(NodeId node);
     void see_leader(NodeId node, const trace::kinds::LeaderChanged& change);
     const TrackedReplica* replica_of(NodeId node, const Wound& wound) const;

@@ -1,11 +1,16 @@
 // Follows the damage of files until it is repaired; a part of PromiseModel.
 //
 // Damage excuses little. A replica may lack the records of a damaged segment until it has them
-// again, and a log may stay unavailable if no other copy has them. No other file excuses anything.
+// again, and a log may stay unavailable if no other copy has them. A damaged seal excuses only what
+// nothing else could have shown.
 
 #include "core/storage/integrity/checked_copy.hpp"
+#include "core/storage/integrity/directory_check.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 #include "sim/properties/server_files.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
@@ -19,17 +24,38 @@ WoundedRange range_of(DiskImage& disk, const Wound& wound) {
     const auto name = storage::parse_segment_file_name(wound.path.substr(slash + 1));
     if (!name) return {};
     const WithoutWounds sound(disk);
-    FileSegment segment{wound.path.substr(0, slash), name->base, ""};
+    const std::string folder = wound.path.substr(0, slash);
+    FileSegment segment{folder, name->base, ""};
     read_batches(disk, segment);
     WoundedRange range{name->base};
     for (const FileBatch& batch : segment.batches) {
         if (batch.position <= wound.begin) range.from = batch.facts.base_offset;
         if (batch.position < wound.end) range.to = batch.facts.last_offset + 1;
     }
-    if (wound.sort != Wound::Sort::changed &&
-        kind_of_file(disk, wound.path)->age != SegmentAge::sealed)
+    const auto bases = bases_in(disk, folder, storage::SegmentFile::log);
+    if (wound.sort != Wound::Sort::changed && (bases.empty() || bases.back() <= name->base))
         range.to = Offset(INT64_MAX);
     return range;
+}
+
+bool has_unsynced_epoch(const TrackedReplica& replica) {
+    const auto& batches = replica.log.batches;
+    return !batches.empty() &&
+           std::ranges::find(batches, batches.back().epoch, &StoredBatch::epoch)->base >=
+               replica.synced;
+}
+
+bool is_segment_path(const std::string& path) {
+    return path.ends_with(storage::suffix(storage::SegmentFile::log));
+}
+
+bool has_damaged_file(const DiskImage& disk,
+                      const TopicPartition& partition,
+                      std::string_view name) {
+    const std::string ending = fmt::format("/{}/{}", partition.text(), name);
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return wound.path.ends_with(ending) && disk.is_open(wound);
+    });
 }
 
 }  // namespace
@@ -71,6 +97,12 @@ void PromiseModel::see_wounds(NodeId node) {
         is_quorum_damaged |= holds_records(disk, wound.path) &&
                              partition_in_path(wound.path)->topic == metadata::metadata_topic;
     }
+    // If a voter loses records and their seal at once, it cannot tell that from a torn write.
+    const TopicPartition quorum_log{std::string(metadata::metadata_topic), PartitionIndex(0)};
+    if (is_quorum_damaged && has_damaged_file(disk, quorum_log, storage::seal_file_name)) {
+        quorum_of(node).see_rollback(node);
+        check_majorities();
+    }
     quorum_of(node).set_damaged(node, is_quorum_damaged);
     promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
     for (auto& [name, partition] : partitions_) {
@@ -90,9 +122,27 @@ void PromiseModel::see_wound(NodeId node, const Wound& wound) {
     TrackedReplica& replica = partition->replicas.at(node);
     const FileKind* const kind = kind_of_file(disk, wound.path);
     if (kind == nullptr || kind->use == FileUse::evidence) TrackedPartition::lose_claims(replica);
+    // Without the line of its epoch, a last unsynced batch looks torn, as after a power loss.
+    if (wound.path.ends_with(storage::seal_file_name) && has_unsynced_epoch(replica))
+        partition->damage(replica, LossReason::power_loss);
+    // With both copies of its topic id, the replica has lost its folder.
+    if (has_damaged_file(disk, *name, storage::seal_file_name) &&
+        has_damaged_file(disk, *name, storage::partition_metadata_name))
+        partition->damage(replica, LossReason::disk_replaced);
     if (!holds_records(disk, wound.path)) return;
     replica.wounds[wound.fault] = kind == nullptr ? WoundedRange() : range_of(disk, wound);
     partition->damage(replica, LossReason::bit_rot);
+}
+
+// A report counts only for a file that a fault has damaged.
+void PromiseModel::see_damage(NodeId node, const std::string& path) {
+    const auto name = partition_in_path(path);
+    TrackedPartition* const partition = name ? partition_of(name->topic, name->partition) : nullptr;
+    if (partition == nullptr || !partition->replicas.contains(node) || !is_segment_path(path))
+        return;
+    if (std::ranges::count(cluster_.world().disk(node).wounds(), path, &Wound::path) == 0) return;
+    partition->replicas.at(node).awaits_repair = true;
+    update_outage(*partition);
 }
 
 // From now on, a power loss is all that the replica can blame a loss on.
@@ -100,6 +150,8 @@ void PromiseModel::see_repair(NodeId node, const std::string& path) {
     const auto name = partition_in_path(path);
     if (!name || !find(node, name->topic, name->partition)) return;
     TrackedReplica& replica = partitions_.at(*name).replicas.at(node);
+    if (is_segment_path(path)) replica.awaits_repair = false;
+    update_outage(partitions_.at(*name));
     if (replica.damage == LossReason::bit_rot && replica.wounds.empty() && !replica.shortage &&
         !replica.has_lost_claims)
         replica.damage.reset();

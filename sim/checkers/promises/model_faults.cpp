@@ -104,6 +104,8 @@ std::optional<LossReason> PromiseModel::excuse(const Property& property) const {
         (&property == &property::ensemble_vote_once &&
          ensemble_majorities_.is_last_vote_in_doubt()))
         return LossReason::vote_forgotten;
+    if (&property == &property::copies_current && ensemble_.is_blocked_by_damage())
+        return LossReason::bit_rot;
     return promises_.why_not_promised(property);
 }
 
@@ -143,7 +145,8 @@ void PromiseModel::see_end(NodeId node, const trace::kinds::NodeCrashed* crash) 
     if (crash != nullptr) machine.is_unclean = true;
     for (auto& [name, partition] : partitions_) {
         const auto replica = partition.replicas.find(node);
-        if (replica != partition.replicas.end()) replica->second.log.is_open = false;
+        if (replica == partition.replicas.end()) continue;
+        replica->second.log.is_open = replica->second.awaits_repair = false;
     }
     if (crash != nullptr && crash->how == trace::CrashSort::power)
         damage_all(node, LossReason::power_loss);

@@ -136,7 +136,10 @@ void PromiseModel::change_topic(const metadata::Image& before,
 
 void PromiseModel::change_partition(TrackedPartition& partition, const PartitionChange& change) {
     const metadata::PartitionState& state = change.after;
-    const bool has_elr = image_->features.contains(std::string(metadata::elr_version));
+    // A partition that has lost its leader before the upgrade to the ELR keeps its last member.
+    const bool keeps_member = change.before.leader == no_node && !change.before.isr.empty();
+    const bool has_elr =
+        image_->features.contains(std::string(metadata::elr_version)) && !keeps_member;
     partition.compares_logs = state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
     partition.was_elected_uncleanly =
         history_.operations().may_have_elected_uncleanly(partition.name);

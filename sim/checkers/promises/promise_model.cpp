@@ -224,6 +224,7 @@ PromiseModel::Found PromiseModel::find(NodeId machine,
 void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
     if (open_wounds_.contains(node) || kind.is<kinds::DiskState>() || kind.is<kinds::NodeStarted>())
         see_wounds(node);
+    if (const auto* const e = kind.as<kinds::DamageFound>()) see_damage(node, e->path);
     if (const auto* const e = kind.as<kinds::DamageRepaired>()) see_repair(node, e->path);
     if (kind.is<kinds::QuorumVoteAnswered>() || kind.is<kinds::QuorumRoleChanged>() ||
         kind.is<kinds::QuorumCommitted>())
@@ -284,6 +285,7 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::LogTruncated& e) {
             if (!is_open(e)) return;
+            replica->awaits_repair = false;
             replica->log.cut_to(e.to);
             replica->log.start = std::min(replica->log.start, e.to);
             if (e.to < replica->log_start)
@@ -297,6 +299,9 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             if (!is_open(e)) return;
             replica->log.start_at(e.to);
             move_or_repeat_log_start(*partition, *replica, e.to);
+        },
+        [&](const kinds::SegmentDeleted& e) {
+            if (is_open(e)) replica->awaits_repair = false;
         },
         [&](const kinds::StartedFromStore& e) {
             if (!is_open(e)) return;
@@ -332,6 +337,7 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     partition->previous_log_start = partition->fate.log_start;
     partition->reopen(replica, log_in_files(disk, folder, opened), opened.log_start);
     if (!is_metadata) read_limits(*partition, replica);
+    if (!open_wounds_.empty()) update_outage(*partition);
     note_uncommitted_aborts(*partition, replica, cluster_.world());
 }
 

@@ -129,6 +129,7 @@ private:
     // These are in model_damage.cpp.
     void see_wounds(NodeId node);
     void see_wound(NodeId node, const Wound& wound);
+    void see_damage(NodeId node, const std::string& path);
     void see_repair(NodeId node, const std::string& path);
 
     // These are in model_faults.cpp.

@@ -85,6 +85,16 @@ bool TrackedPartition::must_wait_for_repair(const TrackedReplica& replica) const
 // Replicas repair each other if their damage is in different places. Compaction can leave them
 // with different batches.
 bool TrackedPartition::is_beyond_repair(const TrackedReplica& replica) const {
+    // The others have lost committed records, too, or the controller can elect none of them.
+    const auto can_take_over = [&](const auto& entry) {
+        const TrackedReplica& other = entry.second;
+        return &other != &replica &&
+               committed.agreed_end(other.log, fate.compacted_end) >= committed.end() &&
+               (is_candidate(other) || (compares_logs && state.leader == no_node));
+    };
+    const bool has_other_leader = state.leader != no_node && state.leader != replica.broker;
+    if (replica.awaits_repair && !has_other_leader && std::ranges::none_of(replicas, can_take_over))
+        return true;
     const auto helps = [&](const auto& entry) {
         const TrackedReplica& other = entry.second;
         if (&other == &replica || !is_candidate(other)) return false;
@@ -100,7 +110,7 @@ bool TrackedPartition::is_beyond_repair(const TrackedReplica& replica) const {
 }
 
 std::optional<LossReason> TrackedPartition::why_astray(const TrackedReplica& replica) const {
-    if (!replica.wounds.empty()) return LossReason::bit_rot;
+    if (!replica.wounds.empty() || replica.awaits_repair) return LossReason::bit_rot;
     const Loss* const loss = pending_loss(replica);
     return loss == nullptr ? fate.corruption : loss->reason;
 }

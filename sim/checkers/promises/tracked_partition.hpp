@@ -79,6 +79,9 @@ struct TrackedReplica {
     bool is_unassigned = false;                // so its broker deletes it
     std::map<FaultId, WoundedRange> wounds;    // in its segments, until they are repaired
     bool has_lost_claims = false;  // since the log was opened, a fault may have weakened its seal
+    // Its process has reported a damaged segment, and has neither repaired nor removed one since. A
+    // repair in part replaces the file, so `wounds` can be empty.
+    bool awaits_repair = false;
     MissedDeletes missed;
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 

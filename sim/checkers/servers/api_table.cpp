@@ -375,12 +375,12 @@ void add_cluster_apis(Table& t) {
                                api<protocol::UnregisterControllerRequest>})
         t.add(named, of_controllers, of_nodes);
     t.add(api<protocol::VoteRequest>, of_quorum).echoes(Echo::partitions)
-        .waits(never_waits).checks(check_vote);
+        .waits(waits_for_room).checks(check_vote);
     for (const Named& named : {api<protocol::BeginQuorumEpochRequest>,
                                api<protocol::EndQuorumEpochRequest>,
                                api<protocol::FetchSnapshotRequest>})
         t.add(named, of_quorum, {snapshot_not_found, position_out_of_range, unknown_server_error})
-            .echoes(Echo::partitions).waits(never_waits);
+            .echoes(Echo::partitions).waits(waits_for_room);
     for (const Named& named : {api<protocol::DescribeQuorumRequest>,
                                api<protocol::AddRaftVoterRequest>,
                                api<protocol::RemoveRaftVoterRequest>,

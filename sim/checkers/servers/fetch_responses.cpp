@@ -87,6 +87,8 @@ private:
 
     // Since version 11, a follower serves consumers, too (KIP-392).
     bool may_serve(const Stance& stance) const {
+        // A log that has stopped at damage has no role, but supplies batches for repairs.
+        if (!is_follower() && !is_consumer() && stance.role == replication::Role::none) return true;
         const bool may_follow = !is_follower() && (!is_consumer() || exchange_.version() >= 11);
         return (stance.leads() || (may_follow && stance.role == replication::Role::follower)) &&
                stance.has_epoch(asked_.current_leader_epoch);

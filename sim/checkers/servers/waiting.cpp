@@ -93,6 +93,14 @@ bool never_waits(const Unanswered& /*request*/) {
     return false;
 }
 
+bool waits_for_room(const Unanswered& request) {
+    return std::ranges::any_of(request.server.world.faults(), [&](const FaultReport& report) {
+        const auto* const full = std::get_if<FullDisk>(&report.fault);
+        return full != nullptr && full->node == request.server.node && !report.is_healed &&
+               report.effects > 0;
+    });
+}
+
 bool waits_for_coordinator_log(const Unanswered& request) {
     return std::ranges::any_of(request.server.coordinators, [&](const auto& entry) {
         return leads_uncommitted_records(&request.server.replicas.at(entry.first));

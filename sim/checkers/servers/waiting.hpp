@@ -19,6 +19,9 @@ struct Unanswered {
 // The server responds from its memory or its disk.
 bool never_waits(const Unanswered& request);
 
+// A voter saves its epoch and vote before it responds, which a full disk delays.
+bool waits_for_room(const Unanswered& request);
+
 // A coordinator waits until its records are committed.
 bool waits_for_coordinator_log(const Unanswered& request);
 

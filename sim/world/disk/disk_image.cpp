@@ -259,6 +259,8 @@ std::uint64_t DiskImage::changes(InodeId id) const {
 void DiskImage::sync_upto(InodeId id, std::uint64_t change) {
     File& f = file(id);
     const std::uint64_t first = f.changes - f.unsynced.size();
+    // A log that syncs the empty stand-in for a lost file has gone on without that file.
+    if (f.bytes.empty()) overwrite_wounds(id, Wound::Sort::changed, 0);
     if (change <= first) return;
     const auto count = static_cast<std::ptrdiff_t>(std::min(change, f.changes) - first);
     f.unsynced.erase(f.unsynced.begin(), f.unsynced.begin() + count);
@@ -355,7 +357,7 @@ Expected<void, IoError> DiskImage::sync_tree(const std::string& path) {
     for (const auto& [inode, name] : below) {
         if (is_directory(inode)) {
             TRY(sync_directory(name));
-        } else {
+        } else if (!file(inode).unsynced.empty()) {
             sync_upto(inode, changes(inode));
         }
     }

@@ -134,12 +134,18 @@ void DiskImage::overwrite_wounds(InodeId id, Wound::Sort sort, std::uint64_t fro
 void DiskImage::pass_lost_files(const Place& changed, bool is_append) {
     constexpr std::size_t digit_count = 20;
     const bool is_new = is_append && changed.inode == nothing;
+    const bool is_stand_in =
+        is_new && std::ranges::any_of(wounds_, [&](const Wound& wound) {
+            return wound.sort == Wound::Sort::missing && !wound.is_overwritten &&
+                   wound.folder == changed.directory && wound.path.ends_with(changed.name);
+        });
     for (Wound& wound : wounds_) {
         const std::string name = wound.path.substr(wound.path.rfind('/') + 1);
         if (wound.folder != changed.directory || name.size() <= digit_count || name.front() != '0')
             continue;
         const std::string ending = name.substr(digit_count);
         if (wound.is_overwritten || !changed.name.ends_with(ending)) continue;
+        if (is_stand_in && changed.name != name) continue;
         const bool is_last = std::ranges::none_of(
             directories_.at(wound.folder).cached,
             [&](const auto& entry) { return entry.first > name && entry.first.ends_with(ending); });
