@@ -75,14 +75,14 @@ bool keeps_up(const LoadSpec& load) {
            member->work * (2 * member->poll_records_max) <= member->poll_interval_max;
 }
 
-// A member that writes gets its producer id, and then waits for a Fetch and works on a record. If
-// its transactional id expires meanwhile, it begins again for ever.
+// A member that writes gets its producer id, and then waits for the running Fetch and the next one,
+// and works on a record. If its transactional id expires meanwhile, it begins again for ever.
 std::int64_t transactional_id_lifetime_ms_min(const Scenario& setup) {
     Duration longest;
     for (const LoadSpec& load : setup.loads) {
         const auto* const member = std::get_if<MemberLoad>(&load.work);
         if (member != nullptr && !member->output.empty())
-            longest = std::max(longest, member->fetch_wait_max + member->work);
+            longest = std::max(longest, member->fetch_wait_max * 2 + member->work);
     }
     return longest.milliseconds() * 3 / 2;
 }

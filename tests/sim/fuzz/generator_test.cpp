@@ -328,8 +328,8 @@ TEST(WorkableTest, ATransactionalIdMustOutliveTheFetchOfAMemberThatWrites) {
         "\ntopic t\ntopic out\nload m consume t group g fetch-wait 1s writes out\n";
     const std::string cluster = "cluster brokers 1 transactional.id.expiration.ms=";
 
-    EXPECT_TRUE(stays_workable(parsed(cluster + "2000" + loads)));
-    EXPECT_FALSE(stays_workable(parsed(cluster + "900" + loads)));
+    EXPECT_TRUE(stays_workable(parsed(cluster + "3500" + loads)));
+    EXPECT_FALSE(stays_workable(parsed(cluster + "2000" + loads)));
 }
 
 // The runs are made up. The failure needs a short session, a compression and a `grow`.
