@@ -269,9 +269,14 @@ void explain_replica(Answer& a, const PartitionName& name, const NodeFacts& brok
     if (partition == nullptr || partition->log_on(broker.node.id) == nullptr) return;
     if (partition->leader == broker.node.id) return explain_leader(a, *partition, broker);
     if (partition->leader != no_node) return explain_follower(a, *partition, broker);
-    a.result.summary = a.tr("The partition has no leader, because no replica in sync is running.");
-    if (partition->former_leader != no_node) a.add_obstacle(partition->former_leader, no_node);
+    a.result.summary =
+        a.tr("The partition has no leader, because no running replica is known to be complete.");
+    for (const auto& [node, log] : partition->logs)
+        a.add_obstacle(node, no_node);
     a.rule(a.tr("A replica that is out of sync may lack confirmed records, so it is not chosen."));
+    a.rule(
+        a.tr("After all replicas in sync have crashed, the controller waits for their brokers, and "
+             "chooses the most complete log."));
 }
 
 void explain_bookmark(Answer& a, const PartitionName& name, const std::string& group) {

@@ -124,6 +124,18 @@ TEST(SimulatedPace, ShowsAFailOverAndTheReturnOfTheLeader) {
         EXPECT_TRUE(log.is_in_sync && log.role == ReplicaRole::follower);
 }
 
+TEST(SimulatedPace, ExplainsWhichBrokersAPartitionWaitsFor) {
+    Simulation s(shop_scenario(three_brokers,
+                               "at 3s crash b1\nat 3s crash b2\nat 3s crash b3\nat 5s restart b1"));
+    Subject replica{.kind = Subject::Kind::replica, .name = "b1"};
+    replica.record.partition = {"orders", PartitionIndex(0)};
+
+    s.play_to(16);
+
+    for (const char* const part : {"Broker 2 went off", "Broker 3 went off", "most complete log"})
+        EXPECT_THAT(s.why(replica), testing::HasSubstr(part));
+}
+
 TEST(SimulatedPace, SkipsTheSessionOfADeadControllerInZookeeperMode) {
     using enum MomentKind;
     Simulation s(
