@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/image.hpp"
 #include "sim/properties/quorum.hpp"
+#include "sim/properties/server_files.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -218,7 +219,7 @@ void RaftChecks::conclude() {
     for (const std::string& name : quorum_.voters) {
         const NodeId node = *world_.find_node(name);
         look(node);
-        if (quorum_.state_of(node) == nullptr)
+        if (quorum_.state_of(node) == nullptr && !has_damaged_pair(world_.disk(node)))
             note(fmt::format("{} is not running although all faults are healed", name));
     }
     note(eventual_leader(views()));

@@ -1,6 +1,7 @@
 #include "sim/checkers/storage_checks.hpp"
 
 #include "core/storage/compaction/swap.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "sim/properties/storage.hpp"
 
 #include <fmt/format.h>
@@ -197,9 +198,16 @@ void StorageChecks::see_swap(Found found, const kinds::SegmentsCompacted& swap) 
 std::vector<FileSegment> StorageChecks::segments_below(Found found, Offset end) {
     const DiskImage& disk = world_.disk(found.replica->machine);
     const std::string directory = folder(found);
+    // Empty files stand in for the deleted segments that an outdated seal lists.
+    const bool has_had_old_seal = std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return wound.former_file &&
+               wound.path == fmt::format("{}/{}", directory, storage::seal_file_name);
+    });
     std::vector<FileSegment> segments;
     for (const Offset base : bases_in(disk, directory, SegmentFile::log)) {
         if (base >= end) break;
+        if (has_had_old_seal && segments.size() == 1 && segments.front().batches.empty())
+            segments.clear();
         segments.push_back({directory, base, ""});
         read_batches(disk, segments.back());
     }

@@ -1,6 +1,7 @@
 #include "sim/properties/server_files.hpp"
 
 #include "core/metadata/image/image.hpp"
+#include "core/storage/integrity/checked_copy.hpp"
 #include "core/storage/names.hpp"
 #include "sim/properties/log_files.hpp"
 
@@ -47,6 +48,17 @@ const FileKind* kind_of_file(const DiskImage& disk, const std::string& path) {
         if (!kind.is_group && is_of_kind(disk, path, kind)) return &kind;
     }
     return nullptr;
+}
+
+bool has_damaged_pair(const DiskImage& disk) {
+    const auto is_damaged = [&disk](const std::string& path) {
+        return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+            return wound.path == path && disk.is_open(wound);
+        });
+    };
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return disk.is_open(wound) && is_damaged(wound.path + std::string(storage::copy_suffix));
+    });
 }
 
 bool holds_records(const DiskImage& disk, const std::string& path) {

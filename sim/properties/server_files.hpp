@@ -21,6 +21,9 @@ bool is_of_kind(const DiskImage& disk, const std::string& path, const FileKind& 
 // Returns the kind that is no group, or null.
 const FileKind* kind_of_file(const DiskImage& disk, const std::string& path);
 
+// True if both a file and its checked copy are damaged, so that the server may refuse to start.
+bool has_damaged_pair(const DiskImage& disk);
+
 // True for a segment, a snapshot of the metadata, and the whole folder of a log.
 bool holds_records(const DiskImage& disk, const std::string& path);
 

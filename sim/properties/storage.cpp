@@ -453,6 +453,11 @@ std::optional<Evidence> sequences_contiguous(const UncompactedLog& log) {
         unseen_count += facts.base_offset.value() - end.value();
         end = facts.last_offset + 1;
         if (facts.base_sequence == no_sequence) continue;
+        // A leader that has forgotten a producer also accepts an earlier epoch (KIP-360). The later
+        // ones then begin at 0 again.
+        if (batch.is_unrecognized)
+            next.erase(next.upper_bound({facts.producer_id, facts.producer_epoch}),
+                       next.upper_bound({facts.producer_id, ProducerEpoch(INT16_MAX)}));
         // A producer may have given up its first batch, and a leader accepts any number from a
         // producer that it does not know (KIP-360). Each later epoch must begin at 0.
         const auto [last, is_new] = known.try_emplace(facts.producer_id, unseen_count);

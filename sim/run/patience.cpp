@@ -1,8 +1,10 @@
 #include "sim/run/patience.hpp"
 
 #include "core/config/settings/replication.hpp"
+#include "core/config/settings/tiered_storage.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/world/sim_store.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -28,6 +30,17 @@ Duration server_time_max(const broker::Config& config) {
     return election + discovery + session * 2 + config.life.heartbeat_interval + fetch +
            std::max(config.get(settings::replica_lag_time_max),
                     config.get(settings::replica_socket_timeout));
+}
+
+// One broker may have to read the whole store, within its quota.
+Duration store_time_max(const broker::Config& config, const SimStore& store) {
+    std::int64_t bytes = 0;
+    for (const auto& [key, object] : store.objects())
+        bytes += static_cast<std::int64_t>(object.size());
+    return Duration::seconds(
+        bytes /
+        std::max<std::int64_t>(config.get(settings::remote_log_manager_fetch_max_bytes_per_second),
+                               1));
 }
 
 Duration ensemble_time_max(const Scenario& scenario) {
@@ -118,8 +131,10 @@ void add_times(const Scenario& setup, World& world, BrokerFacts& brokers, Client
 Patience patience_for(const Scenario& declared, ScenarioCluster& cluster, BrokerFacts& brokers) {
     Duration server;
     Duration coordinator;
+    Duration store;
     const auto add = [&](const broker::Config& config) {
         raise_to(server, server_time_max(config));
+        raise_to(store, store_time_max(config, cluster.world().store()));
         raise_to(coordinator, coordinator_time_max(config.groups));
     };
     for (const auto& [name, config] : cluster.configs())
@@ -132,7 +147,7 @@ Patience patience_for(const Scenario& declared, ScenarioCluster& cluster, Broker
 
     Patience patience;
     patience.servers = server + ensemble_time_max(declared) + settling_margin;
-    patience.readers = patience.servers + clients.request;
+    patience.readers = patience.servers + clients.request + store;
     patience.transactions = patience.servers + clients.transaction + clients.pause;
     patience.requests = patience.readers + clients.pause +
                         std::max(clients.delivery, clients.transaction) + clients.request;

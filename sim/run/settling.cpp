@@ -578,6 +578,14 @@ void Settling::audit() {
     if (!wait([&] { return is_done; }, patience_.readers) && promises_.any_outage())
         wait([&] { return is_done || has_obstacle(); }, patience_.readers, Scope::unaffected);
     if (!is_done) {
+        // Uploads may have added to what the brokers must read within their quota.
+        const Duration before = patience_.readers;
+        patience_ = patience_for(context_.scenario,
+                                 cluster_,
+                                 context_.conditions.group_history().brokers());
+        if (patience_.readers > before) wait([&] { return is_done; }, patience_.readers - before);
+    }
+    if (!is_done) {
         problem = fmt::format("the log could not be read within {}: {}",
                               patience_.readers,
                               cluster_.audit_progress());

@@ -21,6 +21,10 @@ constexpr std::int64_t scrub_rate_min = 1 << 20;
 
 // A server may name another file than the damaged one, if the two only contradict each other.
 bool is_about(const std::string& reported, const Wound& wound) {
+    const bool lists_old_folders =
+        wound.former_file &&
+        wound.path.ends_with(checkpoint_file_name(storage::CheckpointKind::recovery_point));
+    if (lists_old_folders && storage::parse_partition_directory_name(reported)) return true;
     return partition_in_path(reported) == partition_in_path(wound.path);
 }
 
@@ -56,15 +60,21 @@ bool may_await_close(const DiskImage& disk, const Wound& wound) {
 }
 
 // A directory without any seal looks as if Kafka had written it, so the copies count for nothing.
-// A log has its first seal, and with it a second topic id, only with its first record.
+// A log has its first seal, and with it a second topic id and the checksum of its epochs, only with
+// its first record.
 bool lacks_seal_for(const DiskImage& disk, const std::string& path) {
-    const bool is_topic_id = path.ends_with(storage::partition_metadata_name);
-    if (!is_topic_id && !path.ends_with("-offset-checkpoint") &&
+    const bool has_lost_voters =
+        path.ends_with(raft::snapshot_file_name({raft::bootstrap_snapshot, {}})) &&
+        !disk.find(path);
+    const bool is_of_log = has_lost_voters || path.ends_with(storage::partition_metadata_name) ||
+                           path.ends_with(storage::epoch_file_name);
+    if (!is_of_log && !path.ends_with("-offset-checkpoint") &&
         !path.ends_with(metadata::bootstrap_file_name) && !path.ends_with(storage::copy_suffix))
         return false;
-    const std::string root = path.substr(0, (is_topic_id ? path.rfind('/') : path.find('/')) + 1);
+    const std::string root = path.substr(0, (is_of_log ? path.rfind('/') : path.find('/')) + 1);
     return std::ranges::none_of(disk.files(), [&](const std::string& other) {
         return other.starts_with(root) && other.ends_with(storage::seal_file_name) &&
+               kind_of_file(disk, other) != nullptr &&
                storage::decode_seal(disk.contents(other)->view()).has_value();
     });
 }
@@ -103,6 +113,11 @@ Offset contiguous_end(const DiskImage& disk, const std::string& folder) {
     return end;
 }
 
+// The model knows a replica only when its log has been opened.
+bool has_one_replica(const TrackedPartition& partition) {
+    return partition.replicas.size() == 1 && partition.state.replicas.size() <= 1;
+}
+
 // True for a snapshot of the quorum if its folder has a newer one.
 bool is_superseded_snapshot(const DiskImage& disk, const std::string& path) {
     const std::size_t slash = path.rfind('/');
@@ -134,7 +149,7 @@ void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
     kind.match(
         [&](const kinds::DiskState&) { see_wounds(node); },
         [&](const kinds::NodeStarted&) { see_start(node); },
-        [&](const kinds::LogOpened& e) { see_opened(node, {e.topic, e.partition}); },
+        [&](const kinds::LogOpened& e) { see_opened(node, {e.topic, e.partition}, e.log_start); },
         [&](const kinds::DamageFound& e) { see_found(node, e); },
         [&](const kinds::BytesSetAside& e) { see_set_aside(node, e.path); },
         [&](const kinds::DamageRepaired& e) { see_repaired(node, e.path); },
@@ -171,7 +186,7 @@ void DamageChecks::see_wounds(NodeId node) {
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->wounds.contains(wound.fault) &&
             !replica->has_lost_claims &&
-            model_.partitions().at(*partition_in_path(wound.path)).replicas.size() == 1)
+            has_one_replica(model_.partitions().at(*partition_in_path(wound.path))))
             entry->second.synced_end = replica->synced;
         if (may_pass_for_torn(replica, wound) || lacks_seal_for(disk, wound.path))
             entry->second.forgiven_effects = UINT64_MAX;
@@ -235,11 +250,18 @@ void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition) {
     }
 }
 
-void DamageChecks::see_opened(NodeId node, const TopicPartition& partition) {
+// A segment that a snapshot of the quorum has replaced is not missed.
+void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offset start) {
     report_.compared(property::no_false_damage);
     for (const Wound& wound : world_.disk(node).wounds()) {
-        if (partition_in_path(wound.path) == partition)
-            cases_[node][wound.fault].is_opening = false;
+        if (partition_in_path(wound.path) != partition) continue;
+        Case& known = cases_[node][wound.fault];
+        known.is_opening = false;
+        const auto name =
+            storage::parse_segment_file_name(wound.path.substr(wound.path.rfind('/') + 1));
+        if (partition.topic == metadata::metadata_topic && wound.sort == Wound::Sort::missing &&
+            name && name->base < start)
+            known.forgiven_effects = UINT64_MAX;
     }
 }
 
@@ -337,6 +359,8 @@ bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {
     // A running server has no marker of a clean stop.
     if (wound.sort == Wound::Sort::missing &&
         wound.path.find(storage::clean_file_name) != std::string::npos)
+        return false;
+    if (wound.sort == Wound::Sort::missing && may_await_close(world_.disk(node), wound))
         return false;
     return is_report_due(node, wound) && !model_.is_last_copy(node, wound.path) &&
            !cluster_.has_disk_error(node);

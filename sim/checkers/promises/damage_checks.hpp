@@ -49,7 +49,7 @@ private:
     void see_found(NodeId node, const trace::kinds::DamageFound& found);
     void see_set_aside(NodeId node, const std::string& path);
     void see_repaired(NodeId node, const std::string& path);
-    void see_opened(NodeId node, const TopicPartition& partition);
+    void see_opened(NodeId node, const TopicPartition& partition, Offset start);
     void see_recovery(NodeId node, const TopicPartition& partition);
     void see_discarded(NodeId node, const TopicPartition& partition, Offset next);
     void see_end(NodeId node);

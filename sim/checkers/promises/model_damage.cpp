@@ -4,7 +4,6 @@
 // again, and a log may stay unavailable if no other copy has them. A damaged seal excuses only what
 // nothing else could have shown.
 
-#include "core/storage/integrity/checked_copy.hpp"
 #include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/seal.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
@@ -61,15 +60,7 @@ bool has_damaged_file(const DiskImage& disk,
 }  // namespace
 
 bool PromiseModel::is_rotten(NodeId machine) const {
-    const DiskImage& disk = cluster_.world().disk(machine);
-    const auto is_damaged = [&disk](const std::string& path) {
-        return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-            return wound.path == path && disk.is_open(wound);
-        });
-    };
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        return disk.is_open(wound) && is_damaged(wound.path + std::string(storage::copy_suffix));
-    });
+    return has_damaged_pair(cluster_.world().disk(machine));
 }
 
 bool PromiseModel::is_last_copy(NodeId machine, const std::string& path) const {
@@ -150,7 +141,8 @@ void PromiseModel::see_repair(NodeId node, const std::string& path) {
     const auto name = partition_in_path(path);
     if (!name || !find(node, name->topic, name->partition)) return;
     TrackedReplica& replica = partitions_.at(*name).replicas.at(node);
-    if (is_segment_path(path)) replica.awaits_repair = false;
+    const bool has_stopped_again = replica.shortage && !replica.wounds.empty();
+    if (is_segment_path(path) && !has_stopped_again) replica.awaits_repair = false;
     update_outage(partitions_.at(*name));
     if (replica.damage == LossReason::bit_rot && replica.wounds.empty() && !replica.shortage &&
         !replica.has_lost_claims)

@@ -88,7 +88,7 @@ bool TrackedPartition::is_beyond_repair(const TrackedReplica& replica) const {
     // The others have lost committed records, too, or the controller can elect none of them.
     const auto can_take_over = [&](const auto& entry) {
         const TrackedReplica& other = entry.second;
-        return &other != &replica &&
+        return other.broker != replica.broker &&
                committed.agreed_end(other.log, fate.compacted_end) >= committed.end() &&
                (is_candidate(other) || (compares_logs && state.leader == no_node));
     };
@@ -97,7 +97,7 @@ bool TrackedPartition::is_beyond_repair(const TrackedReplica& replica) const {
         return true;
     const auto helps = [&](const auto& entry) {
         const TrackedReplica& other = entry.second;
-        if (&other == &replica || !is_candidate(other)) return false;
+        if (other.broker == replica.broker || !is_candidate(other)) return false;
         if (other.wounds.empty()) return true;
         if (other.has_lost_claims || replica.has_lost_claims || loosest.is_compacting) return false;
         return std::ranges::none_of(other.wounds, [&](const auto& theirs) {

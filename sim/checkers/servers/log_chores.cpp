@@ -169,6 +169,13 @@ void list_difference_from_files(const KeptReplica& kept, std::vector<Chore>& int
     const DiskImage& disk = kept.server.world.disk(kept.server.node);
     const std::vector<FileSegment> segments = intact_segments(disk, kept.log().directory());
     if (segments.empty()) return;
+    // The files are shown without their damage, which recovery may have taken for a torn tail.
+    const auto is_beyond = [&](const FileBatch& one) {
+        return one.facts.base_offset >= kept.log().log_end();
+    };
+    if (has_damaged_records(disk, kept.mirror.name()) &&
+        std::ranges::any_of(segments.back().batches, is_beyond))
+        return;
     Ticks ticks;
     ReplicaMirror files(replica, ticks);
     files.look();

@@ -2,6 +2,7 @@
 
 #include "core/coordinator/record_bytes.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "sim/properties/server_files.hpp"
 #include "sim/properties/storage.hpp"
 
 #include <fmt/format.h>
@@ -163,6 +164,7 @@ Complaint judge_summaries(const storage::PartitionLog& log, std::span<const File
                 largest = std::max(largest, batch.facts.max_timestamp);
             }
         }
+        if (log.damage() && size_bytes == 0) continue;  // an empty file stands in for a missing one
         if (summary.size_bytes != size_bytes)
             return fmt::format("segment {} has another size than its file", summary.base);
         if (largest > WallTime() && summary.largest_timestamp != largest)
@@ -210,6 +212,14 @@ std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::strin
         if (!segments.back().fault.empty()) return {};
     }
     return segments;
+}
+
+bool has_damaged_records(const DiskImage& disk, const std::string& partition) {
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        const auto name = partition_in_path(wound.path);
+        return name && name->text() == partition && disk.is_open(wound) &&
+               holds_records(disk, wound.path);
+    });
 }
 
 Complaint judge_recovery(const ReplicaMirror& mirror,

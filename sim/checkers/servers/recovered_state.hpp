@@ -27,6 +27,9 @@ struct PartitionPast {
 // Returns nothing if a file is damaged, which the property log-intact reports.
 std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder);
 
+// True while a fault has left its damage in a file with records of this partition.
+bool has_damaged_records(const DiskImage& disk, const std::string& partition);
+
 // The mirror must have loaded these segments, and must not be trimmed yet.
 Complaint judge_recovery(const ReplicaMirror& mirror,
                          std::span<const FileSegment> segments,

@@ -42,14 +42,6 @@ Expected<protocol::AnyMessage, DecodeError> decode_any(const protocol::MessageFa
     return message;
 }
 
-bool has_damaged_records(const DiskImage& disk, const std::string& partition) {
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        const auto name = partition_in_path(wound.path);
-        return name && name->text() == partition && disk.is_open(wound) &&
-               holds_records(disk, wound.path);
-    });
-}
-
 // Recovery stops at damage, so the replica does not have what was written after it.
 void cut_segments(std::vector<FileSegment>& segments, Offset end) {
     std::erase_if(segments, [end](const FileSegment& one) { return one.base > end; });

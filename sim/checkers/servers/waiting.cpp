@@ -95,9 +95,10 @@ bool never_waits(const Unanswered& /*request*/) {
 
 bool waits_for_room(const Unanswered& request) {
     return std::ranges::any_of(request.server.world.faults(), [&](const FaultReport& report) {
-        const auto* const full = std::get_if<FullDisk>(&report.fault);
-        return full != nullptr && full->node == request.server.node && !report.is_healed &&
-               report.effects > 0;
+        const bool is_shortage = std::holds_alternative<FullDisk>(report.fault) ||
+                                 std::holds_alternative<NoDescriptors>(report.fault);
+        return is_shortage && nodes_of(report.fault).front() == request.server.node &&
+               !report.is_healed && report.effects > 0;
     });
 }
 

@@ -118,6 +118,7 @@ Expected<void, IoError> DiskImage::rename(const std::string& from, const std::st
         }
     }
     remember(to, target.inode);
+    if (from.ends_with("-future") && is_directory(source.inode)) follow_copy(source.inode, to);
     apply(
         {{source.directory, source.name, nothing}, {target.directory, target.name, source.inode}});
     return {};

@@ -236,6 +236,7 @@ private:
     static void note_synced_size(File& file, std::uint64_t size);
     void overwrite_wounds(InodeId id, Wound::Sort sort, std::uint64_t from);
     void pass_lost_files(const Place& changed, bool is_append);
+    void follow_copy(InodeId copy, const std::string& path);
     void see_append(InodeId id, std::uint64_t position);
     void toggle(Wound& wound, bool is_hidden);
     static void clear_missing(File& file);

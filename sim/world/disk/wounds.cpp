@@ -160,6 +160,32 @@ void DiskImage::pass_lost_files(const Place& changed, bool is_append) {
     }
 }
 
+// The folder `copy` is about to replace that of a replica in another directory, under the name
+// `path`. It takes over the wounds of the files that it has copied as they were.
+void DiskImage::follow_copy(InodeId copy, const std::string& path) {
+    for (Wound& wound : wounds_) {
+        const std::size_t slash = wound.path.rfind('/');
+        const std::string name = wound.path.substr(slash + 1);
+        if (wound.is_overwritten || !is_directory(wound.folder) ||
+            !wound.path.substr(0, slash).ends_with(path.substr(path.rfind('/'))))
+            continue;
+        const auto file_in = [&](InodeId folder) {
+            const Entries& entries = directories_.at(folder).cached;
+            return entries.contains(name) ? entries.at(name) : nothing;
+        };
+        const InodeId original = file_in(wound.folder);
+        const InodeId copied = file_in(copy);
+        const bool is_copied = wound.sort == Wound::Sort::missing
+                                   ? original == nothing && copied == nothing
+                                   : original == wound.file && copied != nothing &&
+                                         file(copied).bytes == file(original).bytes;
+        if (!is_copied) continue;
+        wound.path = path + "/" + name;
+        wound.folder = copy;
+        wound.file = copied;
+    }
+}
+
 void DiskImage::see_append(InodeId id, std::uint64_t position) {
     overwrite_wounds(id, Wound::Sort::cut, position);
     for (Wound& wound : wounds_) {
