@@ -632,7 +632,7 @@ private:
     Config config_;
     BrokerRules rules_;
     std::vector<runtime::Runtime> runtimes_;
-    PatientDisk metadata_disk_{runtimes_.front()};
+    storage::PatientDisk metadata_disk_{runtimes_.front()};
     runtime::Runtime control_;  // reactor 0's runtime, for the metadata log and the controllers
     ReactorTable table_;
     storage::LogDirectories directories_;

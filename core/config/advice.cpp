@@ -103,10 +103,11 @@ std::optional<std::string> dynamic_setting_warning(Resource resource, std::strin
     }
     if (is_applied_when_altered(resource, key)) return std::nullopt;
     const bool is_static = resource == Resource::broker && has_effect(key);
-    return fmt::format("{:.200} is stored, but has no effect in Glasslog; {}",
+    return fmt::format("{:.200} is stored, but has no effect {}",
                        key,
-                       is_static ? "set it in server.properties, and restart the node"
-                                 : "see docs/reference/settings.md");
+                       is_static
+                           ? "on a running node; set it in server.properties, and restart the node"
+                           : "in Glasslog; see docs/reference/settings.md");
 }
 
 }  // namespace glasslog::config

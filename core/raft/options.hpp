@@ -54,6 +54,8 @@ struct Loss {
     LogTail tail;  // the log was at most this up to date
     // The other voter, if the quorum has had exactly two since a committed record.
     NodeId partner = no_node;
+    // The records below it were committed, so a partner without them has lost records, too.
+    Offset committed_end{0};
 
     friend bool operator==(const Loss&, const Loss&) = default;
 };

@@ -29,12 +29,14 @@ struct QuorumMemory {
     std::int64_t write_count = 0;
     Uuid directory;
     QuorumState state;
-    Offset committed_end{0};              // the records below were committed, and durable here
+    Offset committed_end{0};              // the records below were committed, and once durable here
     std::optional<SnapshotSum> snapshot;  // the newest
     bool has_bootstrap_snapshot = false;  // Kafka removes it when it has a newer one
     VotersAt voters;                      // the newest; empty with kraft.version 0
     NodeId partner = no_node;             // see Loss
     std::optional<LogTail> lost;
+
+    Loss loss_of(LogTail tail) const { return {tail, partner, committed_end}; }
 
     friend bool operator==(const QuorumMemory&, const QuorumMemory&) = default;
 };

@@ -24,6 +24,9 @@ namespace {
 // Kafka's default of request.timeout.ms. The coordinator sends the marker again afterwards.
 constexpr Duration marker_timeout = Duration::seconds(30);
 
+// Even a DeleteRecords without a timeout has this time to save the log start.
+constexpr Duration save_grace = Duration::milliseconds(500);
+
 AppendResult refused(WireError error, Offset log_start = no_offset) {
     AppendResult result;
     result.error = error;
@@ -37,6 +40,18 @@ AppendResult refused(protocol::BatchRefusal refusal, Offset log_start) {
     for (protocol::RecordRefusal& record : refusal.records)
         result.record_errors.push_back({record.index, std::move(record.message)});
     return result;
+}
+
+void report_lost_end(runtime::Trace& sink, const storage::PartitionLog& log, Offset committed_end) {
+    ++sink.damage_counters().torn_count;
+    trace::log(sink,
+               trace::LogLevel::warning,
+               "replication",
+               fmt::format("{} ends at offset {}, but was committed up to {}: the machine has lost "
+                           "power, or the files are outdated",
+                           log.directory(),
+                           log.log_end(),
+                           committed_end));
 }
 
 }  // namespace
@@ -89,6 +104,8 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
     } else {
         log_.on_failure([this](const IoError& error) { fail(error); });
         log_.on_damage([this] { log_damaged(); });
+        if (setup_.high_watermark > log_.log_end() && !log_.is_incomplete())
+            report_lost_end(runtime_.trace, log_, *setup_.high_watermark);
         load_machine();
         if (log_.damage()) listener_.on_damage(*this);
     }
@@ -224,7 +241,8 @@ bool Replica::may_change_role() const {
 void Replica::configure_log() {
     storage::LogConfig config = log_config(setup_.settings, setup_.options);
     config.syncs_seal = is_sole_ && setup_.settings.flush_messages != INT64_MAX;
-    config.saves_epochs_at_once = config.syncs_seal;
+    config.saves_epochs_at_once =
+        config.syncs_seal || (is_sole_ && setup_.settings.flush_ms != INT64_MAX);
     log_.set_config(config);
 }
 
@@ -370,6 +388,8 @@ void Replica::execute(const Effects& effects, Input& input) {
     if (effects.append_replicated) append_replicated(input);
     if (effects.sync && !is_closing_) sync_log();  // close() syncs the log itself
     if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
+    if (effects.advance_log_start && setup_.settings.flush_messages == 1 && !is_leader())
+        listener_.save_checkpoint(*this, storage::CheckpointKind::log_start, [] {});
     trace_step(effects);
     trace_transactions(effects, input);
     trace_stable_end(effects);
@@ -417,8 +437,12 @@ void Replica::wake_at(const WakeAt& alarm) {
 void Replica::answer(const Reply& reply, const Input& input) {
     const auto* deleted = std::get_if<DeleteRecordsReply>(&reply.reply);
     if (deleted == nullptr) return answer_produce(reply, input);
-    auto waiting = deletes_.extract(reply.token);
-    if (!waiting.empty()) waiting.mapped()(*deleted);
+    auto respond = [this, token = reply.token, result = *deleted] {
+        if (auto waiting = deletes_.extract(token)) waiting.mapped()(result);
+    };
+    // Where every record is synced, a crash must not undo an acknowledged deletion either.
+    if (setup_.settings.flush_messages != 1 || deleted->error != WireError::none) return respond();
+    listener_.save_checkpoint(*this, storage::CheckpointKind::log_start, gate_.wrap(respond));
 }
 
 // ----------------------------------------------------------------------------- appends of a leader
@@ -705,6 +729,18 @@ log::AbortedSearch Replica::find_aborted(const storage::ReadRequest& request) co
 void Replica::delete_records(Offset offset, Duration timeout, Answer<DeleteRecordsReply> done) {
     if (!partition_) return done({.error = WireError::kafka_storage_error});
     const RequestToken token(++last_token_);
+    if (setup_.settings.flush_messages == 1) {
+        // The machine's timeout does not cover the checkpoint for which answer() waits.
+        auto expire = [this, token] {
+            if (auto waiting = deletes_.extract(token))
+                waiting.mapped()({.error = WireError::request_timed_out});
+        };
+        const Instant deadline = runtime_.clock.now() + std::max(timeout, Duration()) + save_grace;
+        done = [timer = runtime_.executor.at(deadline, gate_.wrap(expire)),
+                respond = std::move(done)](const DeleteRecordsReply& reply) mutable {
+            respond(reply);
+        };
+    }
     deletes_.emplace(token, std::move(done));
     run({DeleteRecords{token, offset, timeout}});
 }

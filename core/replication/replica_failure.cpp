@@ -22,6 +22,10 @@ bool Replica::enter_failure() {
 void Replica::fail(const IoError& error) {
     // An incomplete log refuses changes, and calls log_damaged().
     if (error.code == IoCode::damaged) return;
+    if (error.code == IoCode::not_found && partition_) {  // somebody has removed its folder
+        setup_.how.former_end = state()->log_end;
+        return fail_alone(error);
+    }
     if (error.code == IoCode::full || error.errno_value == EACCES || error.errno_value == EPERM)
         return fail_alone(error);
     if (!enter_failure()) return;

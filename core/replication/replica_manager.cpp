@@ -332,9 +332,7 @@ public:
         const auto* const partition = replicas_.image()->find_partition(id.topic, id.index);
         if (replica != nullptr && replica->is_open() && partition->leader == no_node)
             describe_for_election(*replica, partition->leader_epoch, report);
-        if (replica != nullptr && partition->leader != no_node &&
-            partition->leader_epoch == repairs_.epoch_to_end(id))
-            report.leader_epoch = partition->leader_epoch;
+        report.epoch_to_end = repairs_.epoch_to_end(id);
         return report;
     }
 

@@ -71,6 +71,37 @@ bool may_be_on_failed_disk(const ReplicaOptions& options,
            is_member(partition.isr, options.node) || partition.leader == no_node;
 }
 
+// The only replica of a partition must not start empty when its folder is lost, because it would
+// give its offsets to other records. An operator who has replaced its disk has accepted that.
+void expect_lost_records(const metadata::Image& image, ReplicaSetup& setup) {
+    const storage::OpenedDirectory* const opened = setup.options.opened.get();
+    constexpr auto kind = static_cast<std::size_t>(storage::CheckpointKind::recovery_point);
+    if (opened == nullptr || setup.how.has_replicas || !opened->failures.empty() ||
+        setup.options.storage_rules.integrity != storage::IntegrityRule::checks ||
+        !opened->checkpoints.at(kind).contains(setup.name) ||
+        metadata::is_replica_offline(image,
+                                     *image.find_partition(setup.id.topic, setup.id.index),
+                                     setup.options.node))
+        return;
+    for (const storage::FoundPartition& found :
+         std::ranges::equal_range(opened->partitions,
+                                  setup.name,
+                                  std::less(),
+                                  &storage::FoundPartition::name)) {
+        if (!found.topic_id) continue;
+        // Without syncs, a power loss can take all other files of a new folder.
+        if (found.topic_id == setup.id.topic && setup.settings.flush_messages == 1)
+            setup.how.former_end = found.high_watermark;
+        return;
+    }
+    const storage::FoundPartition saved = opened->partition_in(setup.name, {});
+    // After a crash, it can have had records that no checkpoint knows.
+    const Offset least = opened->clean_shutdown ? saved.log_start : saved.log_start + 1;
+    setup.how.log_start = saved.log_start;
+    setup.how.former_end =
+        std::max({least, saved.recovery_point, saved.high_watermark.value_or(least)});
+}
+
 // True if another process has taken over the node.id of this one.
 bool is_replaced(const metadata::Image& image, const ReplicaOptions& options) {
     const metadata::Broker* const registered = image.find_broker(options.node);
@@ -274,6 +305,7 @@ void ReplicaSet::add(const Topic& topic,
                find_folder(id, topic.name) == nullptr) {
         wishes_[id] = options_.opened->failures.begin()->first;
     }
+    if (!has_started_) expect_lost_records(*image_, setup);
     if (const auto again = reopenings_.find(id); again != reopenings_.end()) {
         setup.how = again->second.setup->how;
         setup.high_watermark = again->second.setup->high_watermark;
@@ -328,6 +360,9 @@ void ReplicaSet::open_log(Replica& replica) {
     replica.open([this, &replica] {
         placed(replica);
         note_opened(replica);
+        // Only its line in this checkpoint shows a later start that the folder is lost.
+        if (replica.state() != nullptr && !is_closing_)
+            listener_.save_checkpoint(replica, storage::CheckpointKind::recovery_point, [] {});
         opened_one();
     });
 }

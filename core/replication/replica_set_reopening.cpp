@@ -116,7 +116,8 @@ void ReplicaSet::add_reopening(storage::CheckpointKind kind,
         if (kind == storage::CheckpointKind::clean_end) offset = setup.how.clean_end;
         if (!offset || (kind == storage::CheckpointKind::clean_end && *offset == Offset(0)))
             continue;
-        by_directory.front().emplace(setup.name, *offset);
+        if (kind != storage::CheckpointKind::high_watermark)
+            by_directory.front().emplace(setup.name, *offset);
         by_directory.at(reopening.directory).emplace(setup.name, *offset);
     }
 }

@@ -46,7 +46,28 @@ LogDirectories::LogDirectories(const runtime::Runtime& runtime,
 void LogDirectories::open(OpenDirectory how, runtime::IoDone<OpenedDirectory> done) {
     how_ = std::move(how);
     done_ = std::move(done);
+    if (how_.format && size() > 1) return find_formatted(0);
     open_next();
+}
+
+// The first directory is formatted first. If only a later one is formatted, its disk is missing,
+// and formatting its mount point would found another cluster.
+void LogDirectories::find_formatted(std::size_t index) {
+    if (index == size()) return open_next();
+    const auto is_meta = [](const runtime::DirectoryEntry& one) {
+        return one.name.starts_with(meta_file_name);
+    };
+    auto listed = [this, index, is_meta](
+                      const Expected<std::vector<runtime::DirectoryEntry>, IoError>& entries) {
+        if (!entries || std::ranges::none_of(*entries, is_meta)) return find_formatted(index + 1);
+        if (index == 0) return open_next();
+        fail(at(0).path(),
+             fmt::format(
+                 "it should have the metadata log of the node that has used {}, but it is not "
+                 "formatted; mount its disk, or correct metadata.log.dir or the order of log.dirs",
+                 at(index).path()));
+    };
+    runtime_.disk.list(at(index).path(), gate_.wrap(std::move(listed)));
 }
 
 void LogDirectories::fail(const std::string& subject, std::string detail) {

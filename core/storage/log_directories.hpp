@@ -48,6 +48,7 @@ public:
     const std::map<std::size_t, IoError>& failures() const { return failures_; }
 
 private:
+    void find_formatted(std::size_t index);
     void open_next();
     void take(OpenedDirectory opened);
     void skip(IoError error);

@@ -300,6 +300,10 @@ void LogDirectory::State::read_meta() {
         if (content->has_value()) return check_meta(**content);
         if (const auto& format = opening_->how.format)
             return check_meta(bytes_of(encode_meta_properties(*format)));
+        if (has_entry_named(opening_->entries, fmt::format("{}{}", meta_file_name, copy_suffix)))
+            return fail_open(unusable(meta_file_name,
+                                      "it is missing, and its checked copy cannot replace it; "
+                                      "restore it from a backup, or replace the node"));
         fail_open(unusable(meta_file_name,
                            "the directory is not formatted; run glasslog storage format "
                            "--config FILE --cluster-id ID"));
@@ -389,9 +393,8 @@ void LogDirectory::State::read_next_topic_id() {
 void LogDirectory::State::check_topic_id(const Content& file) {
     if (opening_->how.writers == Writers::unchecked) return take_topic_id(file, {});
     const FoundPartition& found = opening_->result.partitions[opening_->next_partition];
-    // The metadata log need not have this file.
-    if (found.name.topic == "__cluster_metadata")
-        return take_topic_id(file, file && !found.is_foreign ? metadata_topic_id : Uuid());
+    if (file && found.name.topic == "__cluster_metadata")
+        return take_topic_id(file, found.is_foreign ? Uuid() : metadata_topic_id);
     read_file(fmt::format("{}/{}", found.path, seal_file_name),
               [this, file](const Expected<Content, IoError>& text) {
                   const auto seal = decode_seal(text && *text ? (*text)->view() : ByteView());

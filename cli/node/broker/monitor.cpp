@@ -18,9 +18,10 @@ os::HttpResponse status_response(unsigned code, std::string_view word) {
     return {code, fmt::format("{{\"status\":\"{}\"}}\n", word), "application/json"};
 }
 
-// The other reactors only have to respond.
 void read_health(broker::Broker& node, ReactorId reactor, broker::Health& health) {
     if (reactor == ReactorId(0)) health = broker::health_of(node);
+    if (health == broker::Health::ready && broker::has_damaged_replica(node, reactor))
+        health = broker::Health::damaged;
 }
 
 }  // namespace

@@ -118,7 +118,7 @@ private:
         const std::string path = in(storage::partition_metadata_name);
         const auto file = TRY(read_if_present(path));
         Uuid sealed = log_.seal ? log_.seal->seal.topic_id : Uuid();
-        if (log_.is_metadata_log()) sealed = file && log_.seal ? metadata_topic_id : Uuid();
+        if (log_.is_metadata_log() && file && log_.seal) sealed = metadata_topic_id;
         add(path, storage::judge_topic_id(file, sealed).damage);
         return {};
     }

@@ -79,7 +79,7 @@ public:
             });
             for (const auto& [index, view] : topic.partitions) {
                 partition_ = {topic.name, index};
-                compare(view.replicas);
+                compare(view.replicas, view.isr);
             }
         }
         return std::move(report_);
@@ -152,7 +152,7 @@ private:
         return window;
     }
 
-    void compare(std::vector<NodeId> replicas) {
+    void compare(std::vector<NodeId> replicas, const std::vector<NodeId>& isr) {
         ++report_.log_count;
         Offset from{0};
         std::erase_if(replicas, [&](NodeId node) {
@@ -170,13 +170,30 @@ private:
             if (from != asked) continue;
             Offset upto = end;
             for (const auto& [node, window] : windows) {
-                end = std::min(end, window.high_watermark);
-                upto = std::min(upto, end);
+                const bool is_behind = std::ranges::count(isr, node) == 0 &&
+                                       std::ranges::find_first_of(replicas, isr) != replicas.end();
+                if (!is_behind) end = std::min(end, window.high_watermark);
+                upto = std::min(upto, window.high_watermark);
                 if (!window.batches.empty())
                     upto = std::min(upto, window.batches.rbegin()->second.end);
             }
             compare_windows(windows, upto);
-            from = upto;
+            from = std::max(from, upto);
+            if (from < end) drop_exhausted(replicas, windows, from);
+        }
+    }
+
+    // A replica that is out of sync must not end the comparison of the others.
+    void drop_exhausted(std::vector<NodeId>& replicas, const ReplicaWindows& windows, Offset from) {
+        for (const auto& [node, window] : windows) {
+            if (window.high_watermark > from) continue;
+            report_.findings.push_back({FindingKind::unchecked,
+                                        partition_.text(),
+                                        "the replica is out of sync, and lacks them",
+                                        from,
+                                        no_offset,
+                                        node});
+            std::erase(replicas, node);
         }
     }
 
@@ -198,7 +215,8 @@ private:
     }
 
     void give_up(NodeId node, Offset from, const ClientError& error) {
-        report_.findings.push_back({FindingKind::unchecked,
+        const bool is_of_disk = error.code == WireError::kafka_storage_error;
+        report_.findings.push_back({is_of_disk ? FindingKind::damage : FindingKind::unchecked,
                                     partition_.text(),
                                     "cannot be read: " + error.text(),
                                     from,

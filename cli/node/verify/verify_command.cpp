@@ -99,6 +99,9 @@ ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flag
         fmt::print(
             "A node repairs small files by itself, and records from other replicas. If no "
             "replica\nhas them, restore a backup, or see --accept-loss.\n");
+    } else if (damaged > 0) {
+        fmt::print(
+            "A node repairs what it cannot read. Run this again, and see the log of that node.\n");
     }
     return code;
 }
@@ -111,7 +114,10 @@ void explain_loss(const LossPlan& plan, std::FILE* out) {
     for (const std::string& path : plan.damaged_snapshots)
         fmt::print(out, "lost  {}: a snapshot, whose records the log still has\n", path);
     if (plan.cut)
-        fmt::print(out, "All changes of the metadata from offset {} on are undone.\n", *plan.cut);
+        fmt::print(out,
+                   "All changes of the metadata from offset {} on are undone. Topics that were "
+                   "created since\nthen vanish, and their folders are renamed to NAME-stray.\n",
+                   *plan.cut);
     if (!plan.doubtful_producers.empty()) {
         fmt::print(out,
                    "The end of a transaction of producer {} may be among the lost records. It then "

@@ -2,11 +2,11 @@
 
 #include "core/metadata/image/directories.hpp"
 #include "core/protocol/messages/cluster/assign_replicas_to_dirs.hpp"
+#include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/report.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <iterator>
 #include <optional>
 #include <utility>
@@ -25,14 +25,10 @@ std::optional<Uuid> listed_directory(const metadata::Image& image,
 }
 
 // Without its seal, such a folder passes for that of a deleted topic, and an empty one replaces it.
-// Two random ids differ in about 60 bits, and one character of an id holds six.
 bool has_damaged_topic_id(const storage::FoundPartition& found, const metadata::Image& image) {
-    constexpr int character_bit_count = 6;
     const metadata::Topic* const topic = image.find_topic(found.name.topic);
     if (topic == nullptr || found.topic_id.value_or(topic->id) == topic->id) return false;
-    return std::popcount(found.topic_id->high ^ topic->id.high) +
-               std::popcount(found.topic_id->low ^ topic->id.low) <=
-           character_bit_count;
+    return storage::resembles(*found.topic_id, topic->id);
 }
 
 // The replicas of this broker that a checkpoint lists, but that no directory has.
@@ -103,7 +99,7 @@ std::vector<storage::PartitionName> report_missing_folders(const storage::Opened
         fmt::format("no log directory has the folder of {} (replicas without one: {})",
                     folder,
                     names.size()),
-        "they start empty, and are copied from other replicas if there are any");
+        "they are copied from other replicas, if there are any");
     return names;
 }
 

@@ -10,13 +10,13 @@
 
 #include "core/broker/config/config.hpp"
 #include "core/broker/disks/directory_health.hpp"
-#include "core/broker/disks/patient_disk.hpp"
 #include "core/broker/disks/stall_detector.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/protocol/messages/cluster/log_report.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/storage/job.hpp"
+#include "core/storage/patient_disk.hpp"
 
 #include <memory>
 #include <vector>
@@ -37,7 +37,7 @@ public:
         ReactorTable& table;
         storage::LogDirectories& directories;
         replication::DirectorySet& places;
-        const PatientDisk& metadata_disk;
+        const storage::PatientDisk& metadata_disk;
     };
 
     // The directories must be open. Begins to watch.

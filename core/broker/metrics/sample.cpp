@@ -134,12 +134,20 @@ Health health_of(Broker& node) {
     return self == nullptr || self->is_fenced ? Health::fenced : serving;
 }
 
+bool has_damaged_replica(Broker& node, ReactorId reactor) {
+    Reactor& here = node.reactor(static_cast<std::size_t>(reactor.value()));
+    return here.is_ready() && !here.is_stopping() &&
+           std::ranges::any_of(here.replicas().log_sizes(), &replication::LogSize::is_damaged);
+}
+
 std::string_view health_name(Health health) {
     switch (health) {
         case Health::starting:
             return "starting";
         case Health::ready:
             return "ready";
+        case Health::damaged:
+            return "damaged";
         case Health::disk_full:
             return "disk-full";
         case Health::disk_stalled:

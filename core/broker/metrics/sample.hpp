@@ -92,6 +92,7 @@ void add_sample(Broker& node, ReactorId reactor, NodeSample& sample);
 enum class Health : std::uint8_t {
     starting,
     ready,
+    damaged,
     disk_full,
     disk_stalled,
     fenced,
@@ -99,13 +100,17 @@ enum class Health : std::uint8_t {
     stopping
 };
 
-// A node with a full disk counts as ready, because it is needed to delete a topic.
+// A node with a full disk counts as ready, because it is needed to delete a topic, and one with a
+// damaged replica, because it serves the others.
 inline bool is_ready(Health health) {
-    return health == Health::ready || health == Health::disk_full;
+    return health == Health::ready || health == Health::damaged || health == Health::disk_full;
 }
 
 // Called on reactor 0.
 Health health_of(Broker& node);
+
+// Runs on that reactor. It turns Health::ready into Health::damaged.
+bool has_damaged_replica(Broker& node, ReactorId reactor);
 
 std::string_view health_name(Health health);
 

@@ -61,7 +61,8 @@ struct Batch {
     Instant opened_at;
     Instant deadline;
     std::int32_t attempt_count = 0;
-    bool may_be_stored = false;  // sent at least once without a definite answer
+    bool may_be_stored = false;          // sent at least once without a definite answer
+    std::optional<ClientError> refusal;  // the answer to its last attempt, if that blamed the disk
 };
 
 struct AccumulatorConfig {

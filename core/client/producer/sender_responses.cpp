@@ -152,6 +152,8 @@ void Producer::Sender::retry(const Sent& sent, const ClientError& error, Stored 
     PartitionQueue& queue = queues_.at(sent.partition);
     std::unique_ptr<Batch> batch = queue.remove_in_flight(*sent.batch);
     if (stored == Stored::maybe) batch->may_be_stored = true;
+    batch->refusal.reset();
+    if (error.code == protocol::WireError::kafka_storage_error) batch->refusal = error;
     if (batch->deadline <= now) return fail_records(sent.partition, *batch, error);
     queue.give_back(std::move(batch), now + cluster_.config().retry_backoff);
     want_metadata();
@@ -192,8 +194,10 @@ void Producer::Sender::fail_records(const TopicPartition& partition,
     // Even a batch that was never sent has taken sequence numbers, and the leader would refuse all
     // that follow the gap. The scenario `aborted-before-it-is-sent` checks it.
     if (!batch.may_be_stored) queues_.at(partition).require_new_epoch();
+    if (batch.refusal && error.cause == Cause::timed_out) error = *batch.refusal;
     if (batch.may_be_stored)
-        error.detail += "; a response was lost, so the records may be in the log";
+        error.detail += batch.refusal ? "; the records may be in the log"
+                                      : "; a response was lost, so the records may be in the log";
     if (transaction_.has_value()) transaction_->fail(error);
     // The transaction passes its error on to other records, to which this claim does not apply.
     error.may_be_stored = batch.may_be_stored;

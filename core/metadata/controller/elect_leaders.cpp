@@ -303,10 +303,9 @@ void Controller::take_report(NodeId sender,
         records.emplace_back(std::move(*change));
         return;
     }
-    // A withdrawn replica that names the epoch of a leader waits for its end, before it gives up
-    // records that it has confirmed. Naming the leader again raises the epoch.
+    // Naming the leader again raises the epoch.
     if (report.is_withdrawn && state->leader != no_node &&
-        state->leader_epoch == report.leader_epoch) {
+        state->leader_epoch == report.epoch_to_end) {
         protocol::PartitionChangeRecord fence;
         fence.topic_id = which.topic;
         fence.partition_id = which.index;

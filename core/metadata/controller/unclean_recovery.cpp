@@ -82,19 +82,22 @@ const ReportedLog* best_log(const LogComparison& comparison, bool must_be_accept
     return best;
 }
 
-// One replica that never returns must not keep a partition offline for ever. After this time, which
-// is that of KIP-966, the last leader's word is enough, as it is in Kafka from the start.
+// This is the default of KIP-966.
 constexpr Duration unclean_recovery_timeout = Duration::seconds(300);
 
-// At most one disk is bad, so one of two witnesses has every committed record.
+// At most one disk is bad, so one of two witnesses has every committed record. The last leader's
+// word is never enough, because it may have lost its files. A new controller knows no witnesses,
+// and in the end settles for all logs but one.
 bool has_heard_enough(const LogComparison& comparison) {
     if (comparison.silent.empty()) return true;
     const bool has_two_witnesses = without(comparison.witnesses, comparison.silent).size() >= 2;
     const bool has_last_leader = std::ranges::any_of(comparison.logs, [&](const ReportedLog& one) {
         return one.node == comparison.last_leader && one.log.condition == LogCondition::complete;
     });
+    const bool has_all_but_one = comparison.witnesses.empty() && has_last_leader &&
+                                 comparison.silent.size() == 1 && comparison.logs.size() >= 2;
     return (has_two_witnesses && comparison.waited >= straggler_patience) ||
-           (has_last_leader && comparison.waited >= unclean_recovery_timeout);
+           (has_all_but_one && comparison.waited >= unclean_recovery_timeout);
 }
 
 // True while a damaged log may have had committed records that `best` lacks. A leader often has

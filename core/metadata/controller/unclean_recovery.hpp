@@ -6,7 +6,7 @@
 //
 // Safety: an acknowledged record was on two replicas or more, and one of them may have lost it. So
 // the controller waits for the reports of all replicas. It goes on without one when two others that
-// had every committed record have reported, or, much later, when the last leader has.
+// had every committed record have reported (has_heard_enough).
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"

@@ -111,8 +111,7 @@ void ReplicatedLog::Driver::end_repair_at_start(const RepairFindings& findings) 
     // The planted mistake does not wait for a peer that has the records.
     const bool need_not_wait = !options_.machine.can_vote || log_.is_alone() ||
                                options_.machine.rules.loss == LossRule::forgets;
-    if (need_not_wait || findings.can_replace(*log_.stall(), log_.memory().committed_end))
-        return log_.give_up();
+    if (need_not_wait || findings.can_replace(*log_.stall())) return log_.give_up();
     tend_damage_later();
 }
 
@@ -131,9 +130,8 @@ void ReplicatedLog::Driver::end_repair(const RepairFindings& findings) {
     // The peers have replaced these records by a snapshot, or the partner has never had them. The
     // machine cannot take back what it believes to be in the log, but after a restart it begins
     // with a Loss.
-    const Loss all{{state().last_epoch(), state().log_end}, log_.memory().partner};
-    const bool is_hopeless =
-        log_.is_alone() || findings.can_replace(all, log_.memory().committed_end);
+    const Loss all = log_.memory().loss_of({state().last_epoch(), state().log_end});
+    const bool is_hopeless = log_.is_alone() || findings.can_replace(all);
     hopeless_count_ = is_hopeless ? hopeless_count_ + 1 : 0;
     if (hopeless_count_ < hopeless_count_max) return;
     fail({.code = IoCode::damaged,

@@ -131,6 +131,8 @@ void MetadataLog::remember(const State& state, bool will_save) {
     has_changed |= std::exchange(memory.has_bootstrap_snapshot, has_bootstrap) != has_bootstrap;
     bool has_other_voters = false;
     if (!state.loss) {
+        // The next start would report the loss again, if the leader has lost these records, too.
+        if (memory.lost) memory.committed_end = std::min(memory.committed_end, durable_end_);
         const VotersAt& voters = state.voter_history.back();
         const bool is_dynamic = voters.kraft_version >= dynamic_voters;
         has_other_voters = is_dynamic ? memory.voters != voters : memory.voters != VotersAt();

@@ -61,6 +61,8 @@ void MetadataLog::judge_folder(const std::vector<runtime::DirectoryEntry>& entri
             first_segment_ = name->base;
     }
     options_.is_new = options_.is_new || entries.empty();
+    has_topic_id_ =
+        options_.is_new || storage::has_entry_named(entries, storage::partition_metadata_name);
     has_lost_folder_ = files_.has_memory() && !has_seal_ && !first_segment_;
     if (!has_lost_folder_) return create_folder();
     const std::string reason = "the whole log is missing";
@@ -121,6 +123,7 @@ void MetadataLog::load_state() {
 void MetadataLog::open_log() {
     storage::OpenLog how{.shutdown = options_.shutdown};
     how.is_foreign = options_.is_foreign || has_lost_folder_;
+    if (has_topic_id_) how.topic_id = metadata_topic_id;
     // An outdated seal lists segments that a snapshot has replaced. If they counted as missing, the
     // node would give up its whole log, and take from that seal how little it has lost.
     if (first_segment_ && *first_segment_ <= base().end) how.log_start = *first_segment_;
@@ -134,8 +137,8 @@ void MetadataLog::open_log() {
 // Without a seal, recovery takes all damage for a torn write. A clean stop tears nothing, and if
 // the seal itself is lost, nothing shows that the records were unsynced.
 void MetadataLog::judge_recovery(const storage::RecoveryReport& report) {
-    const bool has_lost_seal =
-        !has_seal_ && !options_.is_foreign && files_.memory().committed_end > Offset(0);
+    const bool has_lost_seal = !has_seal_ && !options_.is_foreign && !files_.memory().lost &&
+                               files_.memory().committed_end > Offset(0);
     if (has_lost_seal) {
         const std::string seal = fmt::format("{}/{}", path_, storage::seal_file_name);
         storage::report_damage(runtime_.trace, seal, "it is missing", "the log is verified");
@@ -211,7 +214,7 @@ void MetadataLog::judge_damage(const storage::Damage& damage) {
     if (log_.is_incomplete() && had.end <= base().end && !std::exchange(has_given_up_, true))
         return log_.abandon_damage(then(&MetadataLog::judge_log));
     if (damage.extent != storage::DamageExtent::index) return lack(had, reason);
-    stall_ = Loss{had, files_.memory().partner};
+    stall_ = files_.memory().loss_of(had);
     damaged_();
 }
 
@@ -222,7 +225,7 @@ void MetadataLog::lack(LogTail had, const std::string& reason) {
             fmt::format(", or give them up with glasslog verify --accept-loss {}", path_);
         return refuse(reason, log_.damage() || implausible_ ? remedy : "");
     }
-    stall_ = Loss{had, files_.memory().partner};
+    stall_ = files_.memory().loss_of(had);
     if (has_given_up_) return give_up();
     trace::log(runtime_.trace,
                trace::LogLevel::warning,
@@ -250,7 +253,6 @@ void MetadataLog::give_up() {
 void MetadataLog::note_loss(LogTail had) {
     QuorumMemory& memory = files_.memory();
     memory.lost = std::max(had, memory.lost.value_or(had));
-    memory.committed_end = Offset(0);
 }
 
 void MetadataLog::drop_lacking() {
@@ -360,7 +362,8 @@ void MetadataLog::end_scan() {
 // The log is consistent, but may be outdated together with its seal, or lack its first voters.
 void MetadataLog::judge_remainder() {
     const QuorumMemory& memory = files_.memory();
-    if (log_.log_end() < memory.committed_end) {
+    const bool is_known_loss = memory.lost && memory.lost->end >= memory.committed_end;
+    if (log_.log_end() < memory.committed_end && !is_known_loss) {
         const std::string reason = fmt::format("it ends at offset {}, but has reached offset {}",
                                                log_.log_end(),
                                                memory.committed_end);
@@ -434,7 +437,7 @@ void MetadataLog::finish_open() {
     found_.log_end = log_.log_end();
     found_.epochs = log_.epochs();
     found_.epochs.truncate_from_start(start_);
-    if (memory.lost) found_.loss = Loss{*memory.lost, memory.partner};
+    if (memory.lost) found_.loss = memory.loss_of(*memory.lost);
     log_.on_failure([this](IoError error) { fail(std::move(error)); });
     log_.on_damage([this] { damaged_(); });
     snapshots_.on_damage([this] { damaged_(); });

@@ -30,10 +30,9 @@ struct RepairFindings {
 
     // True if a leader can be elected, or is in office, from which the records can be fetched in
     // the ordinary way. Waiting for Kafka is useless, because it repairs nothing.
-    // A partner whose log ends below `committed_end` has lost records, too.
-    bool can_replace(const Loss& loss, Offset committed_end) const {
+    bool can_replace(const Loss& loss) const {
         if (has_met_kafka || !best) return has_met_kafka;
-        return *best >= loss.tail || (loss.partner != no_node && best->end >= committed_end);
+        return *best >= loss.tail || (loss.partner != no_node && best->end >= loss.committed_end);
     }
 };
 

@@ -19,10 +19,13 @@ void Stepper::on(const Readability& event) {
 // Suppose that A and B have committed x, and A loses x. If A compared candidates with what it has
 // left, it would vote for C, which lacks x, and C would make B truncate it. So A grants only the
 // votes that it would have granted with its whole log. The property `leader-completeness` checks
-// it. Of two voters, each has every committed record, so the partner needs no such comparison; with
-// it, an uncommitted record that only this node had would prevent all elections.
+// it. Of two voters, each has every committed record, so the partner must only reach the end
+// that is known to be committed. Otherwise an uncommitted record that only this node had would
+// prevent all elections.
 bool Stepper::covers_loss(const VoteRequest& request) const {
-    if (!state_.loss || request.candidate.id == state_.loss->partner) return true;
+    if (!state_.loss) return true;
+    if (request.candidate.id == state_.loss->partner)
+        return request.end >= state_.loss->committed_end;
     return LogTail{request.last_epoch, request.end} >= state_.loss->tail;
 }
 

@@ -191,7 +191,11 @@ void Stepper::maybe_transition(const View& view) {
         case Role::follower:
             // An observer that was looking for a new leader has found one: it fetches again.
             if (!state_.may_stand() && state_.is_leader_gone) {
-                if (view.leader == state_.leader) return become_follower(view);
+                // That is the leader which has just refused it, and would do so again at once.
+                if (view.leader == state_.leader) {
+                    become_follower(view);
+                    return back_off(view.leader);
+                }
                 // An epoch has a second leader if the voters have lost their disks. Its records
                 // would seem to continue those of the first, so only a log without any starts over.
                 if (state_.last_epoch() < state_.epoch) become_unattached(state_.epoch);

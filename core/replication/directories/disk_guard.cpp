@@ -1,5 +1,6 @@
 #include "core/replication/directories/disk_guard.hpp"
 
+#include "core/metadata/configs/configs.hpp"
 #include "core/replication/replica.hpp"
 
 #include <fmt/format.h>
@@ -53,7 +54,8 @@ std::optional<std::string> DiskGuard::refusal(const Replica& replica,
     const auto space = bytes == 0 ? std::nullopt : disk_.estimate_space(path);
     if (!space || reserve_bytes_max_ == 0) return std::nullopt;
     const std::uint64_t reserve = reserve_of(*space, reserve_bytes_max_);
-    const bool is_internal = replica.name().topic.starts_with("__");
+    const bool is_internal = metadata::is_internal_topic(replica.name().topic) ||
+                             replica.name().topic == metadata::remote_log_metadata_topic;
     const bool is_producer = writer == DiskWriter::leader && !is_internal;
     const std::uint64_t needed =
         std::max(floor_of(reserve, writer, is_internal) + bytes, is_producer ? reserve : 0);

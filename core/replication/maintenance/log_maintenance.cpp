@@ -159,6 +159,8 @@ std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
     storage::CheckpointKind kind, storage::OffsetCheckpoint offsets) const {
     std::vector<storage::OffsetCheckpoint> parts(directory_.paths().size());
     // The first directory lists all replicas, so that a start notices those of a lost disk.
+    // It has only its own high watermarks, from which `glasslog verify` learns what it must
+    // contain.
     parts.front() = std::move(offsets);
     replicas_.add_reopening(kind, parts);
     if (parts.size() == 1) return parts;
@@ -167,6 +169,9 @@ std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
         if (at == parts.front().end() || replica.state() == nullptr) return;
         parts[replica.place().directory].insert(*at);
         if (replica.place().future) parts[*replica.place().future].insert(*at);
+        if (kind == CheckpointKind::high_watermark && replica.place().directory != 0 &&
+            replica.place().future != 0U)
+            parts.front().erase(at);
     });
     return parts;
 }

@@ -19,6 +19,10 @@ constexpr Duration repair_request_timeout = Duration::seconds(3);
 constexpr std::size_t running_repair_count_max = 8;  // each copies a segment
 constexpr NodeId repairing_reader{-2};
 
+// The advice to give up records waits for a handover or an election, which usually make it
+// needless.
+constexpr Duration advice_delay = Duration::seconds(15);
+
 protocol::FetchRequest request_for_batches(const PartitionId& id, Offset from) {
     constexpr auto bytes_max = static_cast<std::int32_t>(storage::chunk_bytes_max);
     protocol::FetchRequest request;
@@ -31,6 +35,15 @@ protocol::FetchRequest request_for_batches(const PartitionId& id, Offset from) {
     wanted.fetch_offset = from;
     wanted.partition_max_bytes = bytes_max;
     return request;
+}
+
+// What is given up stays on the disk, and a full one would refuse the records of all its replicas.
+bool lacks_room_to_abandon(const Replica& replica, const storage::Damage& damage) {
+    std::uint64_t bytes = 0;
+    for (const storage::SegmentSummary& one : replica.log().segments())
+        bytes += one.base >= damage.segment ? one.size_bytes : 0;
+    return damage.extent == storage::DamageExtent::batches &&
+           replica.disk_refusal(DiskWriter::compaction, bytes);
 }
 
 }  // namespace
@@ -112,14 +125,18 @@ bool Repairs::visit(Replica& replica, Case& known) {
     const bool is_lost = must_abandon(progress, partition, self);
     if (is_lost && may_be_taken_back(progress, partition, self)) {
         known.epoch_to_end = known.fetched_epoch;
+    } else if (is_lost && lacks_room_to_abandon(replica, *damage)) {
+        warn_of_obstacle(
+            known,
+            "there is no room for the leader's copy beside the damaged one; free space");
     } else if (is_lost) {
         const auto running = std::make_shared<char>();
         known = {.running = running};
         replica.abandon_damage([running] {});
         return true;
     }
-    const bool is_alone = partition.replicas.size() == 1 && known.has_failed;
-    if ((is_alone || is_stuck(progress)) && !std::exchange(known.has_warned, true))
+    const bool has_waited = partition.replicas.size() == 1 || progress.stalled >= advice_delay;
+    if (known.has_failed && has_waited && !is_lost && !std::exchange(known.has_warned, true))
         warn(replica, *damage);
     if (now >= known.not_before) attempt(replica, known);
     return true;
@@ -138,6 +155,14 @@ void Repairs::warn(const Replica& replica, const storage::Damage& damage) {
                                                          : "reads of it fail",
                            damage.path,
                            replica.log().directory()));
+}
+
+void Repairs::warn_of_obstacle(Case& known, const std::string& obstacle) {
+    if (std::exchange(known.has_warned, true)) return;
+    trace::log(runtime_.trace,
+               trace::LogLevel::error,
+               "replication",
+               fmt::format("cannot repair {}: {}", known.damage.path, obstacle));
 }
 
 void Repairs::attempt(Replica& replica, Case& known) {
@@ -166,9 +191,14 @@ void Repairs::attempted(const PartitionId& id, const Expected<void, IoError>& ou
     if (outcome) {
         known = {};
     } else {
-        // Other errors, such as that of a busy log, say nothing about the other replicas.
-        if (outcome.error().code == IoCode::damaged) known.has_failed = true;
-        if (outcome.error().code != IoCode::damaged) known.refusing_leader = no_node;
+        const IoError& error = outcome.error();
+        const bool is_interrupted = error.code == IoCode::timed_out || error.code == IoCode::closed;
+        known.has_failed |= !is_interrupted;
+        // An error of this node is no reason to give up records. The leader may have damage in
+        // another place, of which this log has the only good copy.
+        if (error.code != IoCode::damaged) known.refusing_leader = no_node;
+        if (error.code != IoCode::damaged && !is_interrupted)
+            warn_of_obstacle(known, error.reason());
         known.backoff = std::clamp(known.backoff * 2, repair_interval, repair_backoff_max);
         known.not_before = now + known.backoff;
     }
@@ -184,10 +214,11 @@ void Repairs::ask(const PartitionId& id,
     std::vector<NodeId> others = partition == nullptr ? std::vector<NodeId>() : partition->replicas;
     std::erase(others, replicas_.options().node);
     std::ranges::stable_partition(others, [&](NodeId one) { return one == partition->leader; });
+    if (attempt == others.size()) return ask_itself(id, from, std::move(done));
     rpc::Client* const client = attempt < others.size() ? client_to(others[attempt]) : nullptr;
     if (client == nullptr) {
         Expected<Bytes, IoError> nothing = Bytes();
-        if (attempt >= others.size())
+        if (attempt > others.size())
             nothing = Unexpected{IoError{IoCode::damaged, {}, 0, "no other replica has the batch"}};
         return runtime_.executor.post(gate_.wrap(
             [nothing = std::move(nothing), done = std::move(done)]() mutable { done(nothing); }));
@@ -211,6 +242,22 @@ void Repairs::ask(const PartitionId& id,
         request_for_batches(id, from),
         {.timeout = repair_request_timeout, .version_min = protocol::Version(13)},
         gate_.wrap(std::move(answered)));
+}
+
+// The log can still have the batches in its cache, or in an open file that has lost its name. That
+// is tried once, because a source of some batches makes each attempt copy the segment.
+void Repairs::ask_itself(const PartitionId& id, Offset from, runtime::IoDone<Bytes> done) {
+    auto answer = gate_.wrap(
+        [done = std::move(done)](const Expected<storage::ReadResult, IoError>& read) mutable {
+            done(read ? read->batches.flatten() : Bytes());
+        });
+    Replica* const replica = replicas_.find(id);
+    if (replica == nullptr || replica->state() == nullptr || !cases_.contains(id) ||
+        cases_.at(id).has_failed)
+        return runtime_.executor.post(
+            [answer = std::move(answer)]() mutable { answer(storage::ReadResult()); });
+    replica->read({from, replica->log().log_end(), storage::chunk_bytes_max, true},
+                  std::move(answer));
 }
 
 // Returns null if the broker has no known endpoint.

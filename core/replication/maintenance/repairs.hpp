@@ -58,10 +58,12 @@ private:
     void attempt(Replica& replica, Case& known);
     void attempted(const PartitionId& id, const Expected<void, IoError>& outcome);
     void warn(const Replica& replica, const storage::Damage& damage);
+    void warn_of_obstacle(Case& known, const std::string& obstacle);
     void ask(const PartitionId& id,
              Offset from,
              std::uint32_t attempt,
              runtime::IoDone<Bytes> done);
+    void ask_itself(const PartitionId& id, Offset from, runtime::IoDone<Bytes> done);
     rpc::Client* client_to(NodeId node);
 
     const runtime::Runtime& runtime_;

@@ -191,6 +191,7 @@ void RemoteReads::finish(std::uint64_t ticket, Expected<RemoteResult, IoError> r
     const Instant now = runtime_.clock.now();
     if (!result && now >= quiet_until_) {
         quiet_until_ = now + warning_interval;
+        if (result.error().code == IoCode::damaged) ++runtime_.trace.damage_counters().found_count;
         trace::log(
             runtime_.trace,
             trace::LogLevel::warning,

@@ -255,8 +255,10 @@ void RemoteScan::finish() {
 
 void RemoteScan::fail(std::string_view why) {
     cache_.evict(object_);
-    std::exchange(done_, {})(Unexpected{
-        IoError{.subject = object_, .detail = fmt::format("the object is damaged: {}", why)}});
+    std::exchange(done_,
+                  {})(Unexpected{IoError{.code = IoCode::damaged,
+                                         .subject = object_,
+                                         .detail = fmt::format("the object is damaged: {}", why)}});
 }
 
 }  // namespace glasslog::replication

@@ -10,19 +10,6 @@
 
 namespace glasslog::storage {
 
-namespace {
-
-// Texts of different lengths count as far apart.
-int differing_bit_count(ByteView a, ByteView b) {
-    if (a.size() != b.size()) return INT32_MAX;
-    int count = 0;
-    for (std::size_t i = 0; i < a.size(); ++i)
-        count += std::popcount(static_cast<unsigned>(a[i] ^ b[i]));
-    return count;
-}
-
-}  // namespace
-
 std::string_view checkpoint_file_name(CheckpointKind kind) {
     constexpr std::array<std::string_view, checkpoint_kind_count> names{
         "recovery-point-offset-checkpoint",
@@ -61,11 +48,18 @@ OffsetCheckpoint safe_offsets(const Bytes& copied,
     };
     if (!others || is_spare(copied)) return std::move(*offsets);
     if (is_spare(rival)) return *others;
-    for (auto& [name, offset] : *offsets) {
-        const auto other = others->find(name);
-        offset = other == others->end() ? Offset(0) : std::min(offset, other->second);
-    }
+    // The line of a deleted topic would make a start miss its folder.
+    std::erase_if(*offsets, [&](const auto& line) { return !others->contains(line.first); });
+    for (auto& [name, offset] : *offsets)
+        offset = std::min(offset, others->at(name));
     return std::move(*offsets);
+}
+
+// Two random ids differ in about 60 bits, and one character of an id holds six.
+bool resembles(const Uuid& one, const Uuid& other) {
+    constexpr int character_bit_count = 6;
+    return std::popcount(one.high ^ other.high) + std::popcount(one.low ^ other.low) <=
+           character_bit_count;
 }
 
 TopicIdVerdict judge_topic_id(const std::optional<Bytes>& file, const Uuid& sealed) {
@@ -79,12 +73,8 @@ TopicIdVerdict judge_topic_id(const std::optional<Bytes>& file, const Uuid& seal
     const std::string expected = encode_partition_metadata(sealed);
     if (as_text(text) == expected) return {sealed};
     if (!file) return {sealed, "it is missing"};
-    // Two random ids differ in about 60 bits. Then one of the two files is that of an earlier topic
-    // with this name, and it can be the seal.
-    constexpr int flipped_bits_max = 16;
-    const bool is_other_topic =
-        id && *id != sealed && differing_bit_count(text, as_bytes(expected)) > flipped_bits_max;
-    if (is_other_topic)
+    // One of the two files is that of an earlier topic with this name, and it can be the seal.
+    if (id && !resembles(*id, sealed))
         return {std::nullopt, fmt::format("it has the topic id {}, but the seal {}", *id, sealed)};
     return {sealed, fmt::format("it does not match the topic id {} in the seal", sealed)};
 }

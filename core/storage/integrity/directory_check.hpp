@@ -63,6 +63,9 @@ OffsetCheckpoint safe_offsets(const Bytes& copied,
                               const Bytes& rival,
                               const std::optional<Bytes>& spare);
 
+// True if the topic ids are equal, or differ no more than one damaged character can explain.
+bool resembles(const Uuid& one, const Uuid& other);
+
 struct TopicIdVerdict {
     std::optional<Uuid> topic_id;  // no value: only the cluster's metadata can tell
     std::string damage = {};       // what is wrong with partition.metadata, if anything

@@ -89,6 +89,8 @@ bool apply_line(const std::vector<std::string_view>& words, Seal& seal) {
         seal.epochs.assign(LeaderEpoch(static_cast<std::int32_t>(numbers[0])), Offset(numbers[1]));
     } else if (is("snapshot", 1)) {
         seal.has_first_snapshot = Offset(numbers[0]) == seal.first_base;
+    } else if (is("transaction", 2) && numbers[1] >= 0) {
+        seal.open_transactions[ProducerId(numbers[0])] = Offset(numbers[1]);
     } else if (is("epoch-file", 2)) {
         seal.epoch_file = sum_at(numbers, 0);
     } else if (is("synced", 1)) {
@@ -149,13 +151,15 @@ std::string synced_line(Offset end, std::uint32_t& crc) {
 std::string encode_seal(const Seal& seal, std::uint32_t& crc) {
     const std::size_t count = 2 + seal.epochs.entries().size() + seal.segments.size() +
                               (seal.closed ? 1 : 0) + (seal.has_first_snapshot ? 1 : 0) +
-                              (seal.epoch_file ? 1 : 0);
+                              (seal.epoch_file ? 1 : 0) + seal.open_transactions.size();
     crc = 0;
     std::string text = with_crc(fmt::format("seal 1 {} {}", count, seal.topic_id), crc);
     text +=
         with_crc(fmt::format("start {} {} {:d}", seal.first_base, seal.log_start, seal.has_gaps),
                  crc);
     if (seal.has_first_snapshot) text += with_crc(fmt::format("snapshot {}", seal.first_base), crc);
+    for (const auto& [producer, start] : seal.open_transactions)
+        text += with_crc(fmt::format("transaction {} {}", producer, start), crc);
     if (seal.epoch_file) text += epoch_file_line(*seal.epoch_file, crc);
     for (const log::EpochStart& epoch : seal.epochs.entries())
         text += epoch_line(epoch, crc);

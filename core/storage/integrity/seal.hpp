@@ -25,6 +25,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"
 #include "core/log/epoch_cache.hpp"
+#include "core/log/producer_state.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/segment/segment.hpp"
 
@@ -72,12 +73,16 @@ SegmentClaim claim_for(const Segment& segment, const SegmentIndexes& indexes);
 // A seal with this first_base claims nothing. It stands while all files of a log are replaced.
 inline constexpr Offset withdrawn_base{INT64_MAX};
 
+// The first offsets of the transactions that began before the first segment, and did not end there.
+using OpenTransactions = std::map<ProducerId, Offset>;
+
 struct Seal {
-    Uuid topic_id;                    // zero if it is unknown, as for the metadata log
+    Uuid topic_id;                    // zero if it is unknown
     Offset first_base{0};             // no segment from this offset on was deleted
     Offset log_start{0};              // the log start is at least this
     bool has_gaps = false;            // batches outside of `segments` may leave gaps in the offsets
     bool has_first_snapshot = false;  // there is a producer snapshot at first_base
+    OpenTransactions open_transactions = {};  // only a tiered log has them
     log::EpochCache epochs;
     std::optional<FileSum> epoch_file;        // after a crash, leader-epoch-checkpoint can be newer
     std::map<Offset, SegmentClaim> segments;  // sealed ones, by base offset
@@ -86,6 +91,23 @@ struct Seal {
 
     friend bool operator==(const Seal&, const Seal&) = default;
 };
+
+// The seal repeats this part of the first snapshot. If that file were damaged, a replay would
+// otherwise not connect an abort with its records in the store, and consumers would receive them.
+// `state` is that at the log end. Committed transactions are left out.
+OpenTransactions open_transactions_of(const auto& segments, const log::ProducerState& state) {
+    OpenTransactions open;
+    const auto claim = [&](ProducerId id, Offset start) {
+        if (start != no_offset && start < segments.front().base) open[id] = start;
+    };
+    for (const auto& [id, producer] : state.producers())
+        claim(id, producer.transaction_start);
+    for (const Segment& segment : segments) {
+        for (const log::AbortedTransaction& aborted : segment.aborted)
+            claim(aborted.producer_id, aborted.first_offset);
+    }
+    return open;
+}
 
 // Returns a whole file, which consists of a head. `crc` becomes that of its last line.
 std::string encode_seal(const Seal& seal, std::uint32_t& crc);

@@ -401,6 +401,8 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
     auto withdraw = [this,
                      first = segments_.front().base,
                      start = log_start_,
+                     open = config_.is_tiered ? open_transactions_of(segments_, producers_)
+                                              : OpenTransactions(),
                      rename = std::move(rename)]() mutable {
         Seal seal = seal_.seal();
         seal.first_base = first;
@@ -413,6 +415,7 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
             seal.has_gaps |= claim.is_compacted;
             seal.has_first_snapshot = claim.has_snapshot && claim.end == first;
         }
+        seal.open_transactions = std::move(open);
         seal_.replace(std::move(seal));
         write_seal(SealFile::Durability::synced, std::move(rename));
     };

@@ -19,6 +19,14 @@ IoError PartitionLog::State::error_of(const Damage& damage) {
     return {.code = IoCode::damaged, .subject = damage.path, .detail = damage.reason};
 }
 
+// A full disk would refuse the records of all other replicas on it.
+bool PartitionLog::State::has_room_for(std::uint64_t bytes) const {
+    constexpr std::uint64_t spare_bytes_max = 1 << 30;
+    const auto space = runtime_.disk.estimate_space(parent_of(directory_));
+    return !space ||
+           space->free_bytes >= bytes + std::min({space->total_bytes / 8, spare_bytes_max, bytes});
+}
+
 // A segment is reported once, unless its damage turns out to be graver.
 void PartitionLog::State::note_damage(const Damage& damage) {
     if (!checks_integrity()) return;

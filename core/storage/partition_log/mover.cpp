@@ -81,9 +81,27 @@ void PartitionLog::Mover::begin_pass() {
             if (parse_segment_file_name(file.name) || is_replaced_file(file.name))
                 to_copy_[file.name] = {0, file.size};
         }
+        if (const auto damage = is_last_pass_ ? damage_of_active_file() : std::nullopt) {
+            log_.note_damage(*damage);
+            return finish(Unexpected{State::error_of(*damage)});
+        }
         list(plan_.future,
              [this, is_outdated](const Entries& copies) { compare(copies, is_outdated); });
     });
+}
+
+// The log continues at the end of the copy, so that must have all that the open file has.
+std::optional<Damage> PartitionLog::Mover::damage_of_active_file() const {
+    const std::string& path = log_.active_file_->path();
+    const std::string name = path.substr(path.rfind('/') + 1);
+    const auto listed = to_copy_.find(name);
+    if (listed != to_copy_.end() && listed->second.end >= log_.active_file_->size())
+        return std::nullopt;
+    const Offset base = parse_segment_file_name(name)->base;
+    return Damage{.segment = base,
+                  .offset = base,
+                  .path = log_.path_of(base, SegmentFile::log),
+                  .reason = "it is missing, or too short"};
 }
 
 void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {

@@ -15,6 +15,7 @@
 #include "core/storage/partition_log/partition_log.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ private:
     void run(Job job, UniqueFunction<void()> then);
     void list(const std::string& folder, UniqueFunction<void(const Entries&)> then);
     void begin_pass();
+    std::optional<Damage> damage_of_active_file() const;
     void compare(const Entries& copies, bool are_outdated);
     void copy_next();
     void copy_file();

@@ -330,6 +330,8 @@ bool PartitionLog::State::must_roll(const AppendRequest& request) const {
     if (segment.size_bytes == 0) return false;
     if (segment.size_bytes + request.batches.size() > config_.segment_bytes) return true;
     if (active_->is_full()) return true;
+    // The file may have lost its name, and would take new records with it when it is closed.
+    if (damages_.contains(segment.base)) return true;
     if (is_forced(runtime_, runtime::RarePath::early_segment_roll)) return true;
 
     WallTime newest;

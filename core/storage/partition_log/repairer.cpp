@@ -22,6 +22,10 @@ std::string repair_path_of(const std::string& path) {
     return path + ".repair" + std::string(temporary_suffix);
 }
 
+Job remove_copy(const std::string& path) {
+    return run_in_order({RemovePath{repair_path_of(path), IfMissing::go_on}});
+}
+
 // Completes the copy with the rest of the original, from `position` on, and gives it its name.
 Job replace_by_copy(const std::string& path, std::optional<std::uint64_t> position) {
     std::deque<Job> jobs;
@@ -106,6 +110,12 @@ void PartitionLog::Repairer::ask(Offset from, std::uint32_t attempt) {
 
 // Only the index says where a compacted segment has its gaps.
 void PartitionLog::Repairer::read_index(Bytes first_batches) {
+    if (!log_.has_room_for(
+            plan().size_bytes.value_or(log_.find_segment(damage_.segment)->size_bytes)))
+        return finish(Unexpected{IoError{IoCode::full,
+                                         damage_.path,
+                                         0,
+                                         "there is no room for a repaired copy; free space"}});
     first_batches_ = std::move(first_batches);
     const auto content = std::make_shared<std::vector<std::uint8_t>>();
     const std::string path = log_.path_of(damage_.segment, SegmentFile::offset_index);
@@ -132,7 +142,7 @@ void PartitionLog::Repairer::run_job() {
     }
     runner_.run([this](const Completion& completion) { return job_->step(completion); },
                 [this](Expected<void, IoError> outcome) {
-                    if (!outcome) return finish(std::move(outcome));
+                    if (!outcome) return discard_copy(outcome.error());
                     for (std::size_t i = 0; i < files_.size(); ++i)
                         files_[i] = runner_.keep(repair_slots[i]);
                     job_paused();
@@ -147,13 +157,23 @@ void PartitionLog::Repairer::job_paused() {
         const auto rest = job_->has_rest() ? std::optional(job_->position()) : std::nullopt;
         return take_over(replace_by_copy(damage_.path, rest));
     }
-    Job discard = run_in_order({RemovePath{repair_path_of(damage_.path), IfMissing::go_on}});
     // The disk has returned the right bytes this time, or somebody has restored the file.
-    if (job_->is_intact()) return take_over(std::move(discard));
-    runner_.run(std::move(discard), [this](const Expected<void, IoError>&) {
-        finish(Unexpected{source_error_.value_or(
-            IoError{IoCode::damaged, damage_.path, 0, "the replicas are compacted differently"})});
-    });
+    if (job_->is_intact()) return take_over(remove_copy(damage_.path));
+    discard_copy(source_error_.value_or(
+        IoError{IoCode::damaged, damage_.path, 0, "the replicas are compacted differently"}));
+}
+
+// Without its folder, the log must fail, so that it is opened again in a new one.
+void PartitionLog::Repairer::discard_copy(IoError why) {
+    runner_.run(remove_copy(damage_.path),
+                [this, why = std::move(why)](const Expected<void, IoError>&) {
+                    State& log = log_;
+                    const bool lacks_folder = why.code == IoCode::not_found && !source_error_;
+                    IoError error = why;
+                    error.subject = damage_.path;
+                    finish(Unexpected{error});
+                    if (lacks_folder) log.fail(error);
+                });
 }
 
 // Destroys this object.
@@ -174,7 +194,7 @@ void PartitionLog::Repairer::take_over(Job change) {
             report_repair(log.runtime_.trace,
                           damage.path,
                           is_index ? "it was rebuilt from the records"
-                                   : "its batches were compared with those of another replica");
+                                   : "it has intact copies of its batches now");
         }
         if (outcome && remains)
             outcome = Unexpected{IoError{IoCode::damaged, damage.path, 0, "a part is left"}};

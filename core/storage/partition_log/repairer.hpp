@@ -34,6 +34,7 @@ private:
     void read_index(Bytes first_batches);
     void run_job();
     void job_paused();
+    void discard_copy(IoError why);
     void take_over(Job change);
     void finish(Expected<void, IoError> outcome);
 

@@ -153,6 +153,7 @@ private:
     void seal_before_writing();
     Seal current_seal() const;
     void write_seal(SealFile::Durability durability, Action then);
+    bool has_room_for(std::uint64_t bytes) const;
     void notify_damage();
     void select_damage(Offset from);
     void adopt_damage(const RecoveredLog& recovered);

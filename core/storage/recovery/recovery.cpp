@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/compaction/swap.hpp"
+#include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
@@ -51,6 +52,20 @@ bool has_history_below(Offset base,
     return snapshots.contains(base) || epochs.epoch_at(base - 1).has_value();
 }
 
+// The first operation fails if the whole disk is gone, so that nothing is made in its mount point.
+std::vector<DiskOp> restore_folder(const std::string& folder, const Uuid& topic_id) {
+    const std::string root = parent_of(folder);
+    std::vector<DiskOp> operations =
+        write_atomically(fmt::format("{}/{}", folder, partition_metadata_name),
+                         Bytes::copy_of(as_bytes(encode_partition_metadata(topic_id))),
+                         scratch_slot);
+    operations.insert(operations.begin(),
+                      {ModifiedAt{fmt::format("{}/{}", root, meta_file_name)},
+                       MakeDirectory{folder},
+                       SyncDirectory{root}});
+    return operations;
+}
+
 }  // namespace
 
 Job recover_log(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result) {
@@ -73,6 +88,12 @@ Step RecoveryJob::step(Completion completion) {
         is_missing_ = error && error->code == IoCode::not_found;
         if (error && !is_missing_) return Finished{error};
         completion = {};
+    }
+    const bool lacks_folder =
+        phase_ == Phase::sort && completion.error && completion.error->code == IoCode::not_found;
+    if (lacks_folder && plan_.open.former_end && !std::exchange(has_made_folder_, true)) {
+        enqueue(restore_folder(plan_.directory, plan_.open.topic_id));
+        return go(Phase::list);
     }
     if (completion.error) return Finished{completion.error};
     if (!queue_.empty()) {
@@ -334,6 +355,11 @@ void RecoveryJob::expect_snapshots() {
         const Offset replayed = found_[holding(plan_.open.recovery_point)].base;
         unverified_snapshots_.insert(snapshots_.upper_bound(replayed), snapshots_.end());
     }
+    // These are from earlier clean stops, and are about to be removed.
+    for (const Offset offset : snapshots_) {
+        if (has_seal_ && offset < *snapshots_.rbegin() && offset > found_[holding(offset)].base)
+            unverified_snapshots_.insert(offset);
+    }
     for (std::size_t i = 0; i < found_.size(); ++i) {
         const SegmentClaim* const claim = claim_of(i);
         if (claim == nullptr || !claim->has_snapshot || snapshots_.contains(claim->end)) continue;
@@ -421,7 +447,7 @@ Step RecoveryJob::make_plan() {
     first_recovered_ = is_clean ? found_.size() : holding(plan_.open.recovery_point);
     first_replayed_ = candidate_ ? holding(*candidate_) : 0;
     first_replayed_ = std::min({first_replayed_, first_recovered_, found_.size() - 1});
-    if (!candidate_) producers_end_ = Offset(0);
+    if (!candidate_) begin_without_snapshot();
     current_ = 0;
     return next_segment();
 }
@@ -510,6 +536,7 @@ Step RecoveryJob::next_segment() {
         claim != nullptr ? claim->is_compacted : !has_seal_ && found.base < plan_.open.clean_end;
     is_at_cut_ = false;
     after_gap_.reset();
+    after_rise_.reset();
     unconfirmed_.reset();
     result_->report.was_unsealed |= !has_seal_ && found.log_bytes > 0;
     if (current_ >= first_recovered_) return begin_pass(Pass::recover);

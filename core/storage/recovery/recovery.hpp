@@ -82,6 +82,9 @@ struct OpenLog {
     bool has_replicas = false;
     // No log of this data directory has a seal, so a missing one is no damage.
     bool is_foreign = true;
+    // Set if the whole folder may be lost. It is then made again, and the log is incomplete until
+    // it has the records below this offset.
+    std::optional<Offset> former_end = {};
 };
 
 // Holds what a log needs from the records of [log_start, end), which are only in the store.

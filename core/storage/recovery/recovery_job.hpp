@@ -144,6 +144,7 @@ private:
     void check_epoch_file(ByteView content);
     void compare_epochs();
     std::optional<std::string> check_unprotected(const ScannedBatch& batch);
+    void begin_without_snapshot();
     Step distrust(std::uint64_t position);
     Step judge_break(BrokenBatch broken);
     Step probed(const Completion& completion);
@@ -175,6 +176,7 @@ private:
     std::vector<runtime::DirectoryEntry> entries_;
     std::vector<Found> found_;  // by base offset
     std::set<Offset> snapshots_;
+    bool has_made_folder_ = false;
     bool has_epochs_ = false;
     bool must_write_epochs_ = false;
     bool is_restart_marked_ = false;
@@ -191,8 +193,8 @@ private:
     Segment segment_;
     BrokenBatch broken_;  // where its scan has stopped
     bool is_at_cut_ = false;
-    std::optional<std::uint64_t>
-        after_gap_;  // the position of its last batch, if that follows a gap
+    std::optional<std::uint64_t> after_gap_;  // where its last batch is, if that follows a gap
+    std::optional<Unconfirmed> after_rise_;   // its last batch, if that begins an unsealed epoch
     std::optional<Unconfirmed> unconfirmed_;
 
     DecodedSeal file_;  // the seal, as it is to be written

@@ -110,6 +110,8 @@ void RecoveryJob::expect_records() {
     const bool is_emptied = found_.empty() && !has_seal_file_ && !plan_.open.is_foreign;
     synced_end_ = plan_.cut_at.value_or(std::max(seal.synced_end, plan_.written_end));
     if (was_clean || is_emptied) synced_end_ = std::max(synced_end_, plan_.open.recovery_point);
+    if (plan_.open.former_end && found_.empty() && !has_seal_)
+        synced_end_ = std::max(synced_end_, *plan_.open.former_end);
     flushed_end_ = plan_.open.recovery_point;
     if (was_clean && has_seal_ && !seal.closed) {
         plan_.open.shutdown = Shutdown::unclean;
@@ -225,6 +227,11 @@ std::optional<std::string> RecoveryJob::check_unprotected(const ScannedBatch& ba
     segment_.is_compacted |= follows_gap;
 
     const LeaderEpoch epoch = facts.leader_epoch;
+    // The seal is damaged, too, so only a next batch with a lower epoch can show a flipped bit.
+    const bool is_unwitnessed =
+        !has_seal_ && !plan_.open.is_foreign && result_->epochs.epoch_at(facts.last_offset) < epoch;
+    after_rise_.reset();
+    if (is_unwitnessed) after_rise_ = {epoch, batch.position, facts.base_offset};
     if (!has_seal_ || epoch == no_leader_epoch || facts.last_offset < plan_.open.log_start)
         return std::nullopt;
     const LeaderEpoch sealed =
@@ -239,6 +246,17 @@ std::optional<std::string> RecoveryJob::check_unprotected(const ScannedBatch& ba
     file_.seal.epochs.assign(epoch, unconfirmed_ ? unconfirmed_->offset : facts.base_offset);
     unconfirmed_.reset();
     return std::nullopt;
+}
+
+// No snapshot is usable, so the replay begins at the first segment.
+void RecoveryJob::begin_without_snapshot() {
+    producers_end_ = Offset(0);
+    if (file_.seal.first_base != found_.front().base) return;
+    for (const auto& [id, start] : file_.seal.open_transactions) {
+        log::ProducerState::Producer producer;
+        producer.transaction_start = start;
+        result_->producers.insert(id, producer);
+    }
 }
 
 // The batch at `position` has been applied to the producers, so recovery begins again.
@@ -360,6 +378,9 @@ void RecoveryJob::finish_seal() {
     seal.first_base = log.segments.front().base;
     seal.log_start = is_opening() ? std::min(seal.log_start, log.log_start) : log.log_start;
     seal.has_first_snapshot = snapshots_.contains(seal.first_base);
+    seal.open_transactions = plan_.open.is_tiered
+                                 ? open_transactions_of(log.segments, log.producers)
+                                 : OpenTransactions();
     seal.epochs = log.epochs;
     seal.epoch_file = epoch_file_sum_;
     seal.synced_end = log.log_end;

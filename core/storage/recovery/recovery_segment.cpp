@@ -2,6 +2,7 @@
 // later segments, and rewrites the offset index and the time index.
 
 #include "core/base/check.hpp"
+#include "core/base/uuid.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/set_aside.hpp"
@@ -140,6 +141,8 @@ Step RecoveryJob::scan_on() {
         // Either batch can be the damaged one, but only the earlier one is out of the ordinary.
         if (after_gap_ && batch.facts.base_offset < segment_.end && !plan_.distrusted)
             return distrust(*after_gap_);
+        if (after_rise_ && batch.facts.leader_epoch < after_rise_->epoch && !plan_.distrusted)
+            return distrust(after_rise_->position);
         if (const auto refusal = accept(batch)) return scan_broke({batch.position, *refusal});
     }
 }
@@ -280,6 +283,13 @@ std::optional<std::string> RecoveryJob::missing_end() const {
 
 Step RecoveryJob::scan_reached_end() {
     if (unconfirmed_ && !plan_.distrusted) return distrust(unconfirmed_->position);
+    // Nothing can confirm the epoch of this last batch, so it counts as torn. A sole replica saves
+    // the epochs of what it syncs, and the metadata log has a check of its own.
+    const bool is_of_topic =
+        !plan_.open.topic_id.is_zero() && plan_.open.topic_id != metadata_topic_id;
+    const bool may_be_torn = is_of_topic && is_last() && flushed_end_ == Offset(0);
+    if (may_be_torn && after_rise_ && after_rise_->epoch > LeaderEpoch(0) && !plan_.distrusted)
+        return distrust(after_rise_->position);
     const std::optional<std::string> missing = missing_end();
     // The last batch may have moved down into the gap before it.
     const bool may_have_moved = after_gap_ && segment_.end < synced_end_ && pass_ != Pass::tail;

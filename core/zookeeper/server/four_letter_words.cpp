@@ -113,6 +113,9 @@ public:
         metric("approximate_data_size", tree_.znodes.bytes());
         metric("global_sessions", std::ssize(tree_.sessions));
         metric("uptime", (facts_.now - Instant()).milliseconds());
+        metric("glasslog_damage_found", facts_.damage.found_count);
+        metric("glasslog_damage_repaired", facts_.damage.repaired_count);
+        metric("glasslog_torn_tails", facts_.damage.torn_count);
         if (state_.role != Role::leader || config_.servers.empty()) return;
         metric("learners", facts_.learner_count);
         metric("synced_followers", facts_.synced_follower_count);

@@ -3,6 +3,7 @@
 // The commands that a client can send in place of the length of its first frame: `echo srvr | nc
 // zoo 2181`. The texts have ZooKeeper's form, because scripts and monitors parse them.
 
+#include "core/runtime/trace.hpp"
 #include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper/server/config.hpp"
 
@@ -16,6 +17,7 @@ struct ServerFacts {
     std::int64_t learner_count = 0;  // followers and observers that fetch
     std::int64_t synced_follower_count = 0;
     std::int64_t log_bytes = 0;  // since the last snapshot
+    runtime::DamageCounters damage = {};
 };
 
 bool is_four_letter_word(std::string_view text);

@@ -18,6 +18,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/raft/driver/snapshot_schedule.hpp"
+#include "core/storage/patient_disk.hpp"
 #include "core/trace/log.hpp"
 #include "core/trace/marks.hpp"
 #include "core/zookeeper/server/client_links.hpp"
@@ -136,6 +137,7 @@ public:
         resubmit_timer_.cancel();
         forwarder_.reset();
         links_.stop();
+        log_disk_.give_up();
         if (!log_) return runtime_.executor.post(std::move(done));
         log_->stop(gate_.wrap([this, done = std::move(done)](bool is_clean) mutable {
             // The marker tells the next start that the whole log is on the disk, so that it needs
@@ -167,7 +169,7 @@ private:
         raft::QuorumOptions options = quorum_options(config_, opened);
         options.machine.rules = rules_.quorum;
         options.on_step = rules_.on_quorum_step;
-        log_ = std::make_unique<raft::ReplicatedLog>(runtime_, directory_, std::move(options));
+        log_ = std::make_unique<raft::ReplicatedLog>(log_runtime_, directory_, std::move(options));
         snapshots_.emplace(runtime_, *log_);
         raft::LogListener listener;
         listener.on_snapshot = [this](raft::LoadedSnapshot snapshot) { load(snapshot); };
@@ -478,6 +480,7 @@ private:
 
     void on_timer() {
         arm_timer();
+        if (log_disk_.is_waiting()) log_->resign();
         leaderless_count_ =
             has_leader() ? 0 : std::min(leaderless_count_ + 1, leaderless_count_max);
         const Role without_quorum = config_.has_read_only_mode ? Role::read_only : Role::looking;
@@ -556,6 +559,7 @@ private:
     ServerFacts facts() const {
         const raft::State& quorum = log_->state();
         ServerFacts result{now(), runtime_.clock.wall(), !quorum.is_voter()};
+        result.damage = runtime_.trace.damage_counters();
         result.log_bytes = snapshots_->bytes_since_snapshot();
         const auto is_live = [this](const raft::Progress& one) {
             return liveness().is_live(one.key.id);
@@ -567,6 +571,8 @@ private:
     }
 
     runtime::Runtime runtime_;
+    storage::PatientDisk log_disk_{runtime_};
+    runtime::Runtime log_runtime_ = runtime_.with(runtime_.transport, log_disk_);
     Config config_;
     ServerRules rules_;
     runtime::Transport* secure_;

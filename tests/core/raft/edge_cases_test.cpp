@@ -187,7 +187,8 @@ TEST_F(EdgeCasesTest, AnObserverFetchesAgainWhenItsLeaderIsFound) {
 
     const Effects again = step(raft, Answered{looks.send.at(0).id, response});
 
-    EXPECT_TRUE(sends_to(again, NodeId(2)));
+    EXPECT_FALSE(sends_to(again, NodeId(2))) << "a leader that refuses would be asked in a loop";
+    EXPECT_TRUE(sends_to(tick(raft), NodeId(2)));
     EXPECT_FALSE(raft.state().is_leader_gone);
 }
 

@@ -78,6 +78,14 @@ TEST_F(VoteTest, AVoterWithALossTrustsTheOtherOneOfTwoVoters) {
     EXPECT_TRUE(ask(raft, request(4)).is_granted);
 }
 
+TEST_F(VoteTest, AVoterWithALossRefusesAPartnerThatLacksCommittedRecords) {
+    opened_.voters = {{no_offset, VoterSet({voter(1), voter(2)}), 1}};
+    opened_.loss = Loss{{LeaderEpoch(2), Offset(5)}, NodeId(2), request(4).end + 1};
+    Raft raft = booted();
+
+    EXPECT_FALSE(ask(raft, request(4)).is_granted);
+}
+
 // The record that has added the other voters can be among the lost ones.
 TEST_F(VoteTest, AVoterWithALossNeverStandsForElection) {
     opened_.voters = {{no_offset, VoterSet({voter(1)}), 1}};

@@ -161,7 +161,7 @@ TEST(SmallFilesTest, TakesTheLowerOffsetsIfNothingShowsWhichAreRight) {
     const Bytes rival = Bytes::copy_of(as_bytes("0\n3\na 0 7\nb 0 2\nd 0 4\n"));
 
     EXPECT_EQ(encode_offset_checkpoint(safe_offsets(copied, rival, std::nullopt)),
-              "0\n3\na 0 5\nb 0 2\nc 0 0\n");
+              "0\n2\na 0 5\nb 0 2\n");
 }
 
 TEST(SmallFilesTest, DoesNotBelieveTheMarkerOfAnEarlierCleanShutdown) {

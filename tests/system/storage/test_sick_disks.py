@@ -2,15 +2,22 @@
 the metadata log. Needs root."""
 import contextlib
 import os
+import shutil
 import subprocess
+import time
 import urllib.error
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from confluent_kafka import KafkaException, TopicPartition
+from confluent_kafka.admin import AdminClient
 from storage.common import fill, mount, separate_mounts
 
 from harness.ports import free_port
 from harness.waiting import eventually
+from harness.zookeeper.ensemble import four_letters
+from harness.zookeeper.zookeeper_server import Server
 
 SOON = {"glasslog.disk.stall.timeout.ms": 2000}
 
@@ -189,7 +196,7 @@ def test_a_topic_can_be_deleted_when_another_program_has_filled_all_disks(cluste
         fill(node.data.parent / "foreign")
     for node in nodes.nodes:
         eventually(lambda node=node: "disk-full" in get(node, "/health"), "not shown as full")
-    assert produce(nodes, "small", milliseconds=2000, code=None).returncode != 0
+    assert "is full" in produce(nodes, "small", milliseconds=2000, code=1).stderr
 
     for node in nodes.nodes:
         node.kill()
@@ -201,6 +208,67 @@ def test_a_topic_can_be_deleted_when_another_program_has_filled_all_disks(cluste
 
     produce(nodes, "small")
     nodes.wait_until_in_sync("small")
+
+
+def test_a_replica_without_room_for_a_repair_hands_over_and_waits_for_it(cluster, disks):
+    nodes = cluster(3, {"glasslog.scrub.interval.ms": 500}, start=False)
+    one = nodes.node(1)
+    one.data = disks(one, "small")
+    nodes.start()
+    create(nodes, "big", [1, 2, 3])
+    create(nodes, "small", [1])
+    nodes.run("produce", "big", input=("x" * 100_000 + "\n") * 70)
+    foreign = one.data.parent / "foreign"
+    foreign.write_bytes(bytes(shutil.disk_usage(one.data).free - 6_000_000))
+    time.sleep(1.5)  # The node measures its free space once a second.
+    segment, = one.data.glob("big-0/*.log")
+    intact = segment.read_bytes()
+
+    with open(segment, "r+b") as file:
+        file.seek(150_000)
+        file.write(b"y")
+
+    eventually(lambda: isr(one, "big") == [2, 3], "the damaged replica goes on leading", 40)
+    produce(nodes, "small")
+    time.sleep(3)  # The replica must not use this time to give up its records.
+    assert isr(one, "big") == [2, 3] and segment.stat().st_size == len(intact)
+    foreign.unlink()
+    nodes.wait_until_in_sync("big")
+    assert segment.read_bytes() == intact
+    assert "cannot repair" in one.log() and "--accept-loss" not in one.log()
+
+
+def test_a_zookeeper_server_counts_damage_and_waits_for_room(cluster, disks):
+    server = cluster(kind=Server, config="4lw.commands.whitelist=mntr\n", start=False)
+    small = disks(server, "small", 8).parent
+    server.config_path.write_text(server.config_path.read_text().replace(str(server.data), str(small)))
+    server.start().zk("create", "/first", "1")
+    server.stop()
+    (small / "glasslog/__cluster_metadata-0/partition.metadata").unlink()
+    server.start().zk("get", "/first")
+    assert "zk_glasslog_damage_found\t1" in four_letters(server.address, "mntr")
+    fill(small / "foreign")
+
+    with ThreadPoolExecutor() as pool:
+        created = pool.submit(server.zk, "create", "/second", "x" * 100_000)
+        server.logged("the metadata log waits")
+        (small / "foreign").unlink()
+        created.result()
+
+
+def test_a_durable_deletion_times_out_while_its_checkpoint_hangs(cluster, disks):
+    nodes = cluster(1, {"glasslog.durable.acks": "true"}, start=False)
+    one = nodes.node(1)
+    apart = disks(one, "metadata")
+    set_up(one, {"metadata.log.dir": apart})
+    nodes.start()
+    create(nodes, "orders", [1])
+    produce(nodes, "orders")
+    admin = AdminClient({"bootstrap.servers": nodes.bootstrap(), "log_level": 0})
+
+    with frozen(apart), pytest.raises(KafkaException, match="REQUEST_TIMED_OUT"):
+        for deleted in admin.delete_records([TopicPartition("orders", 0, 1)], operation_timeout=1).values():
+            deleted.result(8)
 
 
 def test_an_unreadable_partition_does_not_keep_a_broker_from_starting(cluster):

@@ -34,6 +34,8 @@ struct LogReport {
     Uuid topic_id;
     PartitionIndex partition_index;
     bool is_withdrawn = false;  // the replica can neither lead nor be in sync
+    // A withdrawn replica gives up records only after this leader epoch, and asks to end it.
+    LeaderEpoch epoch_to_end = no_leader_epoch;
     // The log is as described while the partition has no leader in this epoch. With -1, the
     // following fields have no meaning.
     LeaderEpoch leader_epoch = no_leader_epoch;
@@ -46,6 +48,7 @@ struct LogReport {
         w.field("topic_id", self.topic_id);
         w.field("partition_index", self.partition_index);
         w.field("is_withdrawn", self.is_withdrawn);
+        w.field("epoch_to_end", self.epoch_to_end);
         w.field("leader_epoch", self.leader_epoch);
         w.field("condition", self.condition);
         w.field("log_end", self.log_end);

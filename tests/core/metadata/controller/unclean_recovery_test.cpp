@@ -162,7 +162,7 @@ TEST_F(UncleanRecoveryTest, GoesOnWithoutAReplicaThatWasOutOfSync) {
     EXPECT_EQ(leader(), 2);
 }
 
-TEST(MostComplete, WaitsOnlyAWhileForAReplicaThatNeverReturns) {
+TEST(MostComplete, GoesOnWithoutASilentReplicaButNeverOnOneLogAlone) {
     LogComparison comparison{.silent = {NodeId(3)},
                              .witnesses = {NodeId(1), NodeId(3)},
                              .last_leader = NodeId(1),
@@ -171,11 +171,16 @@ TEST(MostComplete, WaitsOnlyAWhileForAReplicaThatNeverReturns) {
     EXPECT_EQ(most_complete(comparison), no_node);
 
     comparison.waited = Duration::seconds(300);
-    EXPECT_EQ(most_complete(comparison), NodeId(1));
+    EXPECT_EQ(most_complete(comparison), no_node);
 
     comparison.waited = straggler_patience;
     comparison.witnesses.emplace_back(2);
     comparison.logs.push_back({.node = NodeId(2), .is_acceptable = true});
+    EXPECT_EQ(most_complete(comparison), NodeId(1));
+
+    comparison.witnesses.clear();
+    EXPECT_EQ(most_complete(comparison), no_node);
+    comparison.waited = Duration::seconds(300);
     EXPECT_EQ(most_complete(comparison), NodeId(1));
 }
 
@@ -238,6 +243,23 @@ TEST_F(UncleanRecoveryTest, AnAllowedUncleanElectionTakesTheLongestRunningLog) {
     report(3, 7);
 
     EXPECT_EQ(leader(), 3);
+}
+
+TEST_F(UncleanRecoveryTest, EndsALeaderEpochOnceForAWithdrawnReplica) {
+    create();
+    assign(3, lost_directory);
+    const LeaderEpoch epoch = state().leader_epoch;
+    LogReport log;
+    log.topic_id = lab.image().find_topic("orders")->id;
+    log.is_withdrawn = true;
+    log.epoch_to_end = epoch;
+
+    for (int repetition = 0; repetition < 3; ++repetition)
+        lab.ask<protocol::AlterPartitionResponse>(
+            protocol::AlterPartitionRequest{NodeId(3), epoch_of(3), {}, {log}});
+
+    EXPECT_EQ(leader(), 1);
+    EXPECT_EQ(state().leader_epoch.value(), epoch.value() + 1);
 }
 
 TEST_F(UncleanRecoveryTest, ElectsAgainAfterAllReplicasHaveWithdrawn) {

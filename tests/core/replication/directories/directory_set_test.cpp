@@ -264,7 +264,10 @@ std::uint64_t count_changes_after_failed_writes(int topic_count) {
 }
 
 TEST(DirectorySetTest, OneWriteMakesUpForAllFailedWritesOfACheckpoint) {
-    EXPECT_EQ(count_changes_after_failed_writes(5), count_changes_after_failed_writes(1));
+    constexpr std::uint64_t changes_to_unmark_a_folder = 2;  // a rename and a sync
+
+    EXPECT_EQ(count_changes_after_failed_writes(5),
+              count_changes_after_failed_writes(1) + 4 * changes_to_unmark_a_folder);
 }
 
 TEST(DirectorySetTest, AnEarlyDeletionLeavesTheOtherDirectoriesListedInTheFirst) {

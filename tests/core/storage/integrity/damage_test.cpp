@@ -371,6 +371,18 @@ TEST(LogDamage, InASegmentBelowTheLogStartDoesNotAbortRecovery) {
 }
 
 // Neither batches nor the recovery point show what the file must say about its last epoch.
+TEST(LogDamage, OfAnEpochIsRepairedAlthoughTheSealIsLost) {
+    constexpr std::size_t lowest_byte_of_epoch = 15;
+    Copy healthy;
+    Copy copy;
+    const OpenLog how = copy.stop(Shutdown::clean);
+    copy.lose(std::string(seal_file_name));
+    copy.change("00000000000000000000.log",
+                [](Content& bytes) { bytes[lowest_byte_of_epoch] ^= 128; });
+
+    expect_rule(copy, healthy, how, true);
+}
+
 TEST(LogDamage, OfAnEpochWithoutRecordsIsReported) {
     for (const Shutdown how : {Shutdown::clean, Shutdown::unclean}) {
         Copy copy;

@@ -129,6 +129,27 @@ TEST(TieredLogTest, KeepsItsRemotePartIfTheEpochsAreDamaged) {
     EXPECT_EQ(lab.must_open().log_start, Offset(0));
 }
 
+TEST(TieredLogTest, KnowsAnAbortOfRemoteRecordsIfItsOnlySnapshotIsDamaged) {
+    TieredLab lab;
+    lab.append({.base = 40, .count = 10, .epoch = 3, .producer = 7, .is_transactional = true});
+    lab.retain(0);
+    lab.sync();
+    lab.retain(50);
+    lab.append({.base = 50, .epoch = 3, .producer = 7, .is_abort = true});
+    lab.sync();
+    ASSERT_EQ(lab.log().local_start(), Offset(50));
+    lab.put_file(std::string(log_folder) + "/00000000000000000050.snapshot", as_bytes("damaged"));
+
+    for (int start = 0; start < 2; ++start) {
+        lab.crash(std::nullopt);
+        lab.must_open();
+
+        const auto aborted = lab.log().find_aborted({Offset(40), Offset(51)}).found;
+        ASSERT_EQ(aborted.size(), 1U);
+        EXPECT_EQ(aborted.front().first_offset, Offset(40));
+    }
+}
+
 TEST(TieredLogTest, AnEmptyLogWithoutARemotePartIgnoresEarlierEpochs) {
     StorageLab lab;
     lab.must_open();

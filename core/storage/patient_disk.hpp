@@ -1,6 +1,6 @@
 #pragma once
 
-// PatientDisk is the disk of the metadata log. It repeats an operation that has found no space or
+// PatientDisk is the disk of a quorum's log. It repeats an operation that has found no space or
 // no file descriptor, where an error would end the node. Such a disk then acts like one that hangs.
 // A failed sync is never repeated.
 
@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-namespace glasslog::broker {
+namespace glasslog::storage {
 
 class PatientDisk final : public runtime::Disk {
 public:
@@ -59,4 +59,4 @@ private:
     runtime::Gate gate_;
 };
 
-}  // namespace glasslog::broker
+}  // namespace glasslog::storage

@@ -1,4 +1,4 @@
-#include "core/broker/disks/patient_disk.hpp"
+#include "core/storage/patient_disk.hpp"
 
 #include "core/trace/log.hpp"
 
@@ -8,7 +8,7 @@
 #include <deque>
 #include <utility>
 
-namespace glasslog::broker {
+namespace glasslog::storage {
 
 namespace {
 
@@ -192,4 +192,4 @@ void PatientDisk::space(const std::string& path, runtime::IoDone<Space> done) {
     runtime_.disk.space(path, std::move(done));
 }
 
-}  // namespace glasslog::broker
+}  // namespace glasslog::storage
