@@ -195,6 +195,7 @@ private:
     Opened found_;
     std::optional<Offset> first_segment_;
     bool has_seal_ = false;
+    bool has_records_ = false;
     bool has_topic_id_ = false;  // the folder need not have a partition.metadata
     bool has_lost_folder_ = false;
     bool has_given_up_ = false;

@@ -57,8 +57,9 @@ void MetadataLog::judge_folder(const std::vector<runtime::DirectoryEntry>& entri
     for (const runtime::DirectoryEntry& entry : entries) {
         has_seal_ = has_seal_ || entry.name == storage::seal_file_name;
         const auto name = storage::parse_segment_file_name(entry.name);
-        if (name && name->kind == storage::SegmentFile::log && !first_segment_)
-            first_segment_ = name->base;
+        if (!name || name->kind != storage::SegmentFile::log) continue;
+        if (!first_segment_) first_segment_ = name->base;
+        has_records_ = has_records_ || entry.size > 0 || name->base > Offset(0);
     }
     options_.is_new = options_.is_new || entries.empty();
     has_topic_id_ =
@@ -116,8 +117,13 @@ void MetadataLog::take_snapshot(SnapshotId id, Snapshot snapshot) {
                       snapshot.kraft_version}};
 }
 
+// A log gets its seal with its first record, but a node can vote before that.
 void MetadataLog::load_state() {
-    files_.load_state(options_.is_foreign && !has_seal_, then(&MetadataLog::open_log));
+    using Writer = QuorumFiles::Writer;
+    Writer writer = Writer::glasslog;
+    if (options_.is_foreign && !has_seal_)
+        writer = has_records_ || !files_.has_memory() ? Writer::kafka : Writer::probably_glasslog;
+    files_.load_state(writer, then(&MetadataLog::open_log));
 }
 
 void MetadataLog::open_log() {

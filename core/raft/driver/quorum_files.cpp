@@ -46,23 +46,23 @@ void QuorumFiles::take_memory(const storage::PairVerdict& verdict) {
     if (has_memory_) memory_ = std::move(*found);
 }
 
-void QuorumFiles::load_state(bool is_foreign, runtime::IoDone<void> done) {
-    auto loaded = [this, is_foreign, done = std::move(done)](
+void QuorumFiles::load_state(Writer writer, runtime::IoDone<void> done) {
+    auto loaded = [this, writer, done = std::move(done)](
                       Expected<storage::PairVerdict, IoError> verdict) mutable {
         if (!verdict) return done(Unexpected{std::move(verdict).error()});
-        done(take_state(*verdict, is_foreign));
+        done(take_state(*verdict, writer));
     };
-    state_file_.load(is_foreign, gate_.wrap(std::move(loaded)));
+    state_file_.load(writer == Writer::kafka, gate_.wrap(std::move(loaded)));
 }
 
 // If all files are missing, no save has ever completed, and so no vote was sent. An unreadable
 // quorum-state is an error unless quorum-memory has the vote, which it lacks if Kafka has voted
 // since: the node could vote a second time in that epoch.
 Expected<void, IoError> QuorumFiles::take_state(const storage::PairVerdict& verdict,
-                                                bool is_foreign) {
+                                                Writer writer) {
     const std::string_view text = verdict.content ? as_text(verdict.content->view()) : "";
     const auto read = decode_quorum_state(text);
-    if (verdict.content && !read && (!has_memory_ || is_foreign)) {
+    if (verdict.content && !read && (!has_memory_ || writer == Writer::kafka)) {
         return Unexpected{IoError{
             .subject = state_file_.path(),
             .detail = fmt::format("{}; without this file the node could vote twice: restore it "
@@ -82,9 +82,10 @@ Expected<void, IoError> QuorumFiles::take_state(const storage::PairVerdict& verd
     memory_.state = later_of(filed, memory_.state);
     // Without quorum-memory, nothing shows whether the file or its copy is the outdated one. The
     // epoch and vote of the file are safe to take even if they are garbage, but not its leader.
-    if (verdict.rival && !has_memory_) {
+    // They also count if Kafka may have voted.
+    if (verdict.rival && (!has_memory_ || writer == Writer::probably_glasslog)) {
         if (const auto rival = decode_quorum_state(as_text(verdict.rival->view())))
-            memory_.state = later_of(filed, {rival->epoch, no_node, rival->voted});
+            memory_.state = later_of(memory_.state, {rival->epoch, no_node, rival->voted});
     }
     needs_save_ = needs_save_ || !read || verdict.rival || memory_.state != filed;
     named_ = voters_in_quorum_state(text);

@@ -23,9 +23,12 @@ public:
                 const std::string& folder,
                 Uuid directory);
 
+    // Says who has run last in this directory.
+    enum class Writer : std::uint8_t { glasslog, probably_glasslog, kafka };
+
     // Both are called once, in this order. The second fails if the vote of the node is unknown.
     void load_memory(runtime::IoDone<void> done);
-    void load_state(bool is_foreign, runtime::IoDone<void> done);
+    void load_state(Writer writer, runtime::IoDone<void> done);
 
     // True if quorum-memory exists. It is first written when quorum-state is durable.
     bool has_memory() const { return has_memory_; }
@@ -53,7 +56,7 @@ public:
 
 private:
     void take_memory(const storage::PairVerdict& verdict);
-    Expected<void, IoError> take_state(const storage::PairVerdict& verdict, bool is_foreign);
+    Expected<void, IoError> take_state(const storage::PairVerdict& verdict, Writer writer);
 
     const runtime::Runtime& runtime_;
     storage::CheckedFile state_file_;

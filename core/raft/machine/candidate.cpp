@@ -19,6 +19,9 @@ void Stepper::handle_role_timeout() {
         if (state_.role == Role::follower) state_.is_leader_gone = true;
         // A leader that removed itself: the next leader has a higher epoch.
         if (state_.role == Role::resigned) become_unattached(state_.epoch + 1);
+        // A removed voter stands again only when it is asked again.
+        if (state_.role == Role::prospective) abandon_pre_vote();
+        if (state_.role == Role::candidate) become_unattached(state_.epoch);
         return;
     }
     switch (state_.role) {
@@ -54,7 +57,8 @@ void Stepper::on(const Refused& event) {
 // node that is cut off would raise its epoch at every timeout, and on its return that epoch would
 // depose a working leader. The property `no-disruption` checks it.
 void Stepper::become_prospective() {
-    CHECK(state_.may_stand(), "only an undamaged voter starts a pre-vote");
+    CHECK(state_.may_stand() || may_finish_removal(),
+          "no observer or damaged voter starts a pre-vote");
     CHECK(!is_leader(), "a leader starts no election");
     // This planted mistake skips the pre-vote.
     if (options_.rules.pre_vote == PreVoteRule::none) return become_candidate();
@@ -66,7 +70,8 @@ void Stepper::become_prospective() {
 }
 
 void Stepper::become_candidate() {
-    CHECK(state_.may_stand(), "only an undamaged voter becomes a candidate");
+    CHECK(state_.may_stand() || may_finish_removal(),
+          "no observer or damaged voter becomes a candidate");
     CHECK(!is_leader(), "a leader starts no election");
     leave_role(WireError::not_leader_or_follower);
     state_.role = Role::candidate;

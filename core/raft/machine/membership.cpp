@@ -136,8 +136,8 @@ void Stepper::handle_request(RequestToken token, const RemoveVoterRequest& reque
     if (state_.voters().size() == 1) return reply_to_change(token, WireError::invalid_request);
     if (state_.voters().size() == 2 && is_self(request.voter)) {
         // With two voters, the other one could be unable to win afterwards: if only this node has
-        // the record and then loses the leadership, it starts no election itself, and it rejects
-        // the other node, whose log is shorter. So the other node must lead, and remove this one.
+        // the record and then loses the leadership, it rejects the other node, whose log is
+        // shorter. It is quicker if the other node leads, and removes this one.
         become_resigned();
         return reply_to_change(token, WireError::not_leader_or_follower);
     }
@@ -244,7 +244,30 @@ void Stepper::fail_change(WireError error) {
     if (change->step == ChangeStep::probing) change.reset();
 }
 
+// True for an undamaged node whose log ends its membership, by a record that may be uncommitted.
+bool Stepper::may_finish_removal() const {
+    const std::vector<VotersAt>& history = state_.voter_history;
+    if (history.size() < 2 || !state_.can_vote || state_.loss || state_.is_unreadable) return false;
+    return history[history.size() - 2].voters.contains(state_.self) &&
+           state_.voters().find(state_.self.id) == nullptr &&
+           state_.high_watermark <= history.back().offset;
+}
+
+// Suppose that A and B have the removal of A from {A, B, C}, C is behind, and B's disk is damaged.
+// Both refuse C, and B cannot stand, so only A can lead. It stands when a pre-vote shows that it is
+// still taken for a voter, and its own vote does not count (Ongaro's thesis, 4.2.2). The property
+// `quorum-available` checks it.
+void Stepper::stand_if_still_needed(const VoteRequest& refused) {
+    const bool has_no_leader =
+        state_.role == Role::unattached ||
+        (state_.role == Role::follower && (state_.is_leader_gone || !state_.has_fetched));
+    if (refused.is_pre_vote && has_no_leader && may_finish_removal()) become_prospective();
+}
+
 void Stepper::complete_change() {
+    // A node that was elected after its removal has committed that with its own first record.
+    const bool is_inherited = state_.voter_history.back().offset < state_.leading.epoch_start;
+    if (is_leader() && is_inherited && !state_.is_voter()) return become_resigned();
     if (!is_leader() || !state_.leading.change) return;
     VoterChange& change = *state_.leading.change;
     // The client hears of success only after the commit. An operator who switched off a removed

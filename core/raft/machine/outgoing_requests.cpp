@@ -36,7 +36,7 @@ void Stepper::send_due_requests() {
 }
 
 void Stepper::send_vote_requests() {
-    CHECK(state_.is_voter(), "only a voter asks for votes");
+    CHECK(state_.is_voter() || may_finish_removal(), "an observer asks for no votes");
     const auto has = [](const std::vector<NodeId>& nodes, NodeId id) {
         return std::find(nodes.begin(), nodes.end(), id) != nodes.end();
     };

@@ -76,7 +76,7 @@ void Stepper::become_unattached(LeaderEpoch epoch) {
 }
 
 void Stepper::become_leader() {
-    CHECK(state_.is_voter(), "only a voter is elected");
+    CHECK(state_.is_voter() || may_finish_removal(), "an observer is not elected");
     CHECK(!is_leader(), "a leader is elected once in an epoch");
     CHECK(state_.voted.id == state_.self.id, "a leader has voted for itself");
     CHECK(state_.role == Role::candidate || options_.rules.restart == RestartRule::leader_again,
@@ -176,7 +176,11 @@ void Stepper::maybe_transition(const View& view) {
     }
     if (!is_other) return;
     if (view.epoch < state_.epoch) {
-        if (can_return_to(view.epoch)) become_follower(view);
+        if (can_return_to(view.epoch)) return become_follower(view);
+        // A removed voter whose vote requests were lost is ahead of a leader that no longer writes
+        // to it. Only an election brings them into one epoch again.
+        const bool has_stood = state_.role == Role::unattached && state_.voted == state_.self;
+        if (has_stood && may_finish_removal()) become_candidate();
         return;
     }
     switch (state_.role) {

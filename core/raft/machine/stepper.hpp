@@ -143,6 +143,8 @@ private:
     void append_voters(VoterChange change);
     void fail_change(WireError error);
     void complete_change();
+    bool may_finish_removal() const;
+    void stand_if_still_needed(const VoteRequest& refused);
     void reply_to_change(RequestToken token, WireError error);
     void reply_to_waiting_client(VoterChange& change, WireError error);
 

@@ -72,6 +72,7 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
         }
     }
     reply(token, VoteResponse{WireError::none, view(), is_granted});
+    if (!is_granted) stand_if_still_needed(request);
 }
 
 WireError Stepper::vote_error(const VoteRequest& request) const {

@@ -218,6 +218,26 @@ TEST(RaftTest, ALeaderThatRemovesItselfResignsWhenTheRemovalIsCommitted) {
     EXPECT_EQ(role_name(lab.state(first)), "observer");
 }
 
+TEST(RaftTest, ARemovedVoterWithTheOnlyUsableLogLeadsUntilItsRemovalIsCommitted) {
+    RaftLab lab(3);
+    lab.run(long_enough);
+    const std::int32_t damaged = lab.leader();
+    const std::int32_t removed = damaged % 3 + 1;
+    const std::int32_t behind = removed % 3 + 1;
+    lab.node(behind).is_cut = true;
+    lab.send_request(damaged, RemoveVoterRequest{key_of(voter(removed))});
+    lab.run(Duration::milliseconds(100));
+    ASSERT_FALSE(lab.state(removed).is_voter());
+
+    lab.step(NodeId(damaged), Readability{.is_readable = false});
+    lab.node(behind).is_cut = false;
+    lab.run(long_enough * 3);
+
+    EXPECT_EQ(lab.leader(), behind);
+    EXPECT_EQ(lab.state(behind).voters().size(), 2U);
+    EXPECT_EQ(role_name(lab.state(removed)), "observer");
+}
+
 TEST(RaftTest, InvalidVoterChangesReturnTheReason) {
     RaftLab lab(3, 4);
     lab.run(long_enough);

@@ -118,6 +118,28 @@ TEST(PropertiesTest, AVoterByAnInstalledSnapshotHasATimeout) {
     EXPECT_FALSE(result.finding) << result.finding->text;
 }
 
+// Node 4 stands although it is being removed. Its vote requests are lost, and the old leader
+// commits the removal in its lower epoch.
+TEST(PropertiesTest, ARemovedVoterThatHasStoodInVainCatchesUp) {
+    const auto script = direct::parse_script<Model>(
+        "nodes 4 0 0\nseed 47\nfast 50\nlatency 1000000\nsync-time 1000000\ntick 1\nrun 300\n"
+        "cut 1>2\ncut 1>3\nremove-voter 1 4\nrun 50\ncrash 3\ncrash 4\nrestart 3\nrestart 4\n"
+        "tick 2\ndeliver 2>4 vote\ndeliver 4>2 vote\ndeliver 4>3 vote\n"
+        "deliver 2>4 vote-answer\ndeliver 3>4 vote-answer\nsync 4\ncut 4>1\ncut 4>2\ncut 4>3\n"
+        "cut 2>3\ncut 3>2\nheal 1>2\nheal 1>3\nreset 3 1\nreset 2 1\nreset 1 2\nreset 1 3\n"
+        "run 5000\nheal\npropose 1 3\nrun 60000\nsettle 30000\n",
+        "x");
+    ASSERT_TRUE(script);
+    PacedWorld paced(script->world);
+    World& world = paced.machines();
+
+    for (const auto& command : script->commands)
+        paced.apply(command);
+
+    ASSERT_NE(world.leader(), 0U);
+    EXPECT_EQ(world.node(4).state().log_end, world.node(world.leader()).state().log_end);
+}
+
 // A voter was removed while it was down. It starts an election while a snapshot is being installed;
 // by the snapshot it is not a voter, so it returns to its leader or looks for one.
 TEST(PropertiesTest, AFormerVoterByAnInstalledSnapshotStartsNoElection) {
