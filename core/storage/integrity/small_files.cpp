@@ -19,6 +19,13 @@ bool is_folder_of_log(const runtime::DirectoryEntry& entry) {
     return entry.is_directory && folder && folder->kind == DirectoryKind::partition;
 }
 
+// Java's Properties.store adds a second comment with the date, so a file without it is not Kafka's
+// work. That matters when a power loss has taken the first seals of all logs.
+bool may_be_rewritten_by_kafka(const CheckedPair& meta) {
+    return !meta.copy || !meta.file ||
+           as_text(meta.file->view()).find("\n#") != std::string_view::npos;
+}
+
 // An error that leaves the old files in place need not stop a start.
 Expected<void, IoError> unless_full(Expected<void, IoError> outcome) {
     if (!outcome && outcome.error().code == IoCode::full) return {};
@@ -43,11 +50,14 @@ void SmallFiles::read_meta(Entries entries,
     authorship_ = {};
     is_adopting_ = has_entry_named(entries_, adoption_file_name);
     const auto pair = std::make_shared<CheckedPair>();
-    auto judge = [this, pair, done = std::move(done)](Expected<void, IoError> read) mutable {
-        if (!read) return done(Unexpected{std::move(read).error()});
-        meta_ = judge_pair(*pair, is_meta_foreign_);
-        done(meta_.content);
-    };
+    auto judge =
+        [this, pair, writers, done = std::move(done)](Expected<void, IoError> read) mutable {
+            if (!read) return done(Unexpected{std::move(read).error()});
+            if (writers != Writers::unchecked && authorship_.has_unsealed_records)
+                is_meta_foreign_ &= may_be_rewritten_by_kafka(*pair);
+            meta_ = judge_pair(*pair, is_meta_foreign_);
+            done(meta_.content);
+        };
     list_folder(0, writers, [this, pair, judge = std::move(judge)](auto) mutable {
         runner_.run(read_pair(in(meta_file_name), pair), std::move(judge));
     });

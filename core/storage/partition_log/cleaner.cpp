@@ -296,8 +296,12 @@ void PartitionLog::Cleaner::swap() {
     // After a crash, either the old segments or the new one can be there.
     Seal seal = log_.seal_.seal();
     pass_->has_snapshot = seal.segments[cleaned.bases.back()].has_snapshot;
-    for (const Offset base : cleaned.bases)
+    for (const Offset base : cleaned.bases) {
+        // Only its claim shows that a segment of Kafka's rightly ends in a gap; see has_hole().
+        const Offset next = log_.segments_.at(log_.segment_after(base)).base;
+        if (seal.segments[base].end < next) seal.first_base = withdrawn_base;
         seal.segments.erase(base);
+    }
     seal.has_gaps = true;
     log_.seal_.replace(std::move(seal));
     log_.write_seal(SealFile::Durability::synced, [this] { swap_files(); });
@@ -332,7 +336,9 @@ void PartitionLog::Cleaner::replace_segments(const CleanedSegment& cleaned) {
     SegmentClaim claim = cleaned.claim;
     claim.has_snapshot = pass_->has_snapshot && claim.end == cleaned.end;
     log_.seal_.add_segment(claim);
-    log_.seal_.replace(log_.current_seal());
+    Seal seal = log_.current_seal();
+    if (seal.first_base == withdrawn_base) seal.first_base = log_.segments_.front().base;
+    log_.seal_.replace(std::move(seal));
     log_.write_seal(SealFile::Durability::synced, [] {});
     log_.damages_.erase(log_.damages_.lower_bound(claim.base),
                         log_.damages_.lower_bound(cleaned.end));

@@ -159,7 +159,10 @@ void PartitionLog::State::abandon_damage(runtime::IoDone<void> done) {
     const Offset clean_end = is_incomplete() ? opened_as_.clean_end : cleaner_.clean_end();
     RecoveryPlan plan;
     plan.abandons = plan.sets_aside = true;
-    if (opened_as_.has_replicas && end < clean_end) {
+    // Synced batches are given up only for a leader's, even if the log was opened as the only one.
+    const bool has_source =
+        opened_as_.has_replicas || first->second.extent != DamageExtent::perhaps_torn;
+    if (has_source && end < clean_end) {
         plan.restart_at = log_start_;
     } else {
         plan.cut_at = end;

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace glasslog::storage {
@@ -52,6 +53,15 @@ WallTime largest_timestamp(const ScannedBatch& batch, ByteView bytes, Offset fro
         return false;
     });
     return largest;
+}
+
+// True if a reader that has reached the end of the file at `next` has missed records. If the seal
+// is damaged, too, only recovery has noticed that the file is short. The missing records would pass
+// for a gap, and a consumer would skip them.
+bool has_lost_end(const Segment* segment, const std::map<Offset, Damage>& damages, Offset next) {
+    const auto damage = segment == nullptr ? damages.end() : damages.find(segment->base);
+    return damage != damages.end() && damage->second.extent == DamageExtent::batches &&
+           next < segment->end && (!segment->is_compacted || damage->second.offset >= next);
 }
 
 }  // namespace
@@ -183,6 +193,8 @@ private:
         const bool is_over =
             next >= log_.segments_.size() || log_.segments_[next].base >= request_.upto;
         if (is_over) return finish({}, 0, 0, {.batches = {}, .next = request_.from});
+        if (has_lost_end(log_.find_segment(located_.segment), log_.damages_, check_.next()))
+            return damaged(0, "the file ends early");
         needed_ = 0;
         start(next);
     }
@@ -255,7 +267,7 @@ public:
             if (const auto* wants = std::get_if<WantsBytes>(&result)) return read(*wants);
             if (const auto* broken = std::get_if<BrokenBatch>(&result)) return refuse(*broken);
             const auto* batch = std::get_if<ScannedBatch>(&result);
-            if (batch == nullptr && scanner_.position() < located_.end)
+            if (batch == nullptr && is_cut_short())
                 return refuse({scanner_.position(), "the file ends early"});
             if (batch == nullptr) return log_.answer<Found>(std::move(done_), Found{});
             const auto fault = check_.accept(*BatchView::read(scanner_.batch()),
@@ -268,6 +280,11 @@ public:
     }
 
 private:
+    bool is_cut_short() const {
+        return scanner_.position() < located_.end ||
+               has_lost_end(log_.find_segment(located_.segment), log_.damages_, check_.next());
+    }
+
     // This is an error and not an empty result, because the remaining records were not read. Only
     // batches that are still being written may be absent.
     void refuse(const BrokenBatch& broken) {

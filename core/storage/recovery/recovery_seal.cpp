@@ -93,6 +93,10 @@ bool RecoveryJob::is_seal_outdated() const {
                std::pair(last.base, last.log_bytes) >
                    std::pair(seal.closed->base, seal.closed->log_bytes);
     }
+    // Retention may have deleted all segments that it knows.
+    const Offset first = found_.front().base;
+    if (first > seal.synced_end && first <= plan_.open.recovery_point && !file_.has_broken_end)
+        return true;
     const auto is_unknown = [&](const Found& one, const Found& next) {
         return one.base >= seal.synced_end && next.base <= plan_.open.recovery_point;
     };
@@ -204,7 +208,10 @@ void RecoveryJob::compare_epochs() {
     const Offset end = plan_.open.shutdown == Shutdown::clean
                            ? seal.synced_end
                            : std::min(seal.synced_end, found_[holding(flushed_end_)].base);
-    const Offset from = plan_.open.is_tiered ? begin : std::max(begin, found_.front().base);
+    Offset from = plan_.open.is_tiered ? begin : std::max(begin, found_.front().base);
+    // The file can have dropped the epochs below a log start that a crash has undone.
+    if (plan_.open.shutdown == Shutdown::unclean && !file_epochs_.entries().empty())
+        from = std::max(from, file_epochs_.entries().front().start);
     if (epochs_between(file_epochs_, from, end) != epochs_between(seal.epochs, from, end))
         find(std::string(epoch_file_name), "it does not have the leader epochs of the records");
 }

@@ -260,7 +260,11 @@ bool RecoveryJob::has_hole() const {
     // without compaction counts as damage.
     const bool is_synced = snapshots_.lower_bound(next) != snapshots_.end();
     const bool is_wide = next - segment_.end > INT32_MAX / 2;
-    const bool is_compacted = plan_.open.is_compacted || segment_.is_compacted;
+    // A crash during a swap leaves synced segments without a claim. Our compaction keeps the last
+    // batch of a segment, so a gap at its end is a lost batch.
+    const bool is_of_swap = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr &&
+                            next <= file_.seal.synced_end;
+    const bool is_compacted = (plan_.open.is_compacted || segment_.is_compacted) && !is_of_swap;
     const bool is_gap = next > segment_.end && (is_far || (is_synced && (is_wide || is_compacted)));
     return next != segment_.end && !is_gap;
 }
@@ -290,6 +294,14 @@ Step RecoveryJob::scan_reached_end() {
     const bool may_be_torn = is_of_topic && is_last() && flushed_end_ == Offset(0);
     if (may_be_torn && after_rise_ && after_rise_->epoch > LeaderEpoch(0) && !plan_.distrusted)
         return distrust(after_rise_->position);
+    // Its offset is unconfirmed, too. With a flipped bit there, this log would look longest, and
+    // serve the records at other offsets. A follower of a compacted log can end after a real gap,
+    // so it cuts only what it can fetch again, and nothing that Kafka has written.
+    const bool may_cut =
+        !plan_.open.is_compacted || (plan_.open.has_replicas && !plan_.open.is_foreign);
+    const bool is_unwitnessed = !has_seal_ && plan_.open.shutdown == Shutdown::unclean &&
+                                is_of_topic && is_last() && segment_.end > flushed_end_;
+    if (is_unwitnessed && may_cut && after_gap_ && !plan_.distrusted) return distrust(*after_gap_);
     const std::optional<std::string> missing = missing_end();
     // The last batch may have moved down into the gap before it.
     const bool may_have_moved = after_gap_ && segment_.end < synced_end_ && pass_ != Pass::tail;

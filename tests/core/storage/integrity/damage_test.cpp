@@ -259,6 +259,37 @@ TEST(LogDamage, BelowTheSyncedEndLeavesAllFilesAsTheyAre) {
     EXPECT_EQ(copy.content_of(last), before);
 }
 
+TEST(LogDamage, AtTheEndOfASegmentWithoutASealIsNoGap) {
+    Copy copy;
+    const OpenLog how = copy.stop(Shutdown::clean);
+    const std::size_t last_bytes = make_batch(copy.specs[5]).size();
+    copy.lose("seal.deleted");
+    copy.change(segment_file_name(Offset(copy.specs[3].base), SegmentFile::log),
+                [&](Content& content) { content.resize(content.size() - last_bytes); });
+    copy.must_open(how);
+
+    const auto read = copy.await<ReadResult>([&](auto done) {
+        copy.log().read({Offset(copy.specs[5].base), copy.end, 1 << 20, true}, std::move(done));
+    });
+
+    ASSERT_FALSE(read->has_value());
+    EXPECT_EQ(read->error().code, IoCode::damaged);
+}
+
+TEST(LogDamage, OfTheLastBaseOffsetWithoutASealIsNoGap) {
+    Copy copy;
+    OpenLog how = copy.stop(Shutdown::unclean);
+    how.topic_id = Uuid::version_4(1, 2);
+    const std::size_t last_bytes = make_batch(copy.specs[8]).size();
+    copy.lose("seal.deleted");
+    copy.change(segment_file_name(Offset(copy.specs[6].base), SegmentFile::log),
+                [&](Content& content) { content[content.size() - last_bytes + 7] ^= 64; });
+
+    copy.must_open(how);
+
+    EXPECT_EQ(copy.log().log_end(), Offset(copy.specs[8].base));
+}
+
 TEST(LogDamage, AboveTheSyncedEndIsATornTailThatIsSetAside) {
     Copy copy;
     copy.config().segment_bytes = 1 << 20;
@@ -329,6 +360,20 @@ TEST(LogDamage, ThatIsAbandonedIsSetAsideWithAllThatFollows) {
         copy.text.size());
     copy.must_open(copy.stop(Shutdown::unclean));
     EXPECT_FALSE(copy.log().damage());
+}
+
+TEST(LogDamage, BelowTheCleanEndCostsTheWholeLogAlsoIfItWasOpenedAsTheOnlyReplica) {
+    Copy copy;
+    OpenLog how = copy.stop(Shutdown::clean);
+    how.clean_end = Offset(copy.specs[6].base);
+    copy.must_open(how);
+    copy.rot_batch(4);
+    copy.scrub_all();
+
+    ASSERT_TRUE(copy.await<void>([&](auto done) { copy.log().abandon_damage(std::move(done)); })
+                    ->has_value());
+
+    EXPECT_EQ(copy.log().log_end(), Offset(0));
 }
 
 TEST(LogDamage, BeforeTheEndOfATruncationDoesNotShortenTheLogSilently) {
