@@ -1,7 +1,7 @@
 #include "sim/checkers/storage_checks.hpp"
 
 #include "core/storage/compaction/swap.hpp"
-#include "core/storage/integrity/seal.hpp"
+#include "sim/properties/server_files.hpp"
 #include "sim/properties/storage.hpp"
 
 #include <fmt/format.h>
@@ -32,6 +32,21 @@ bool has_bytes_after(std::span<const FileSegment> segments, Offset end) {
             segment.batches.empty() ? segment.base : segment.batches.back().facts.last_offset + 1;
         return next > end || (next == end && !segment.fault.empty());
     });
+}
+
+// Lost batches can be committed again from a compacted copy. The model then lacks records that
+// other replicas still have, so only the headers of these batches can be compared.
+ReplicaFiles without_lost_records(ReplicaFiles files, const PartitionFate& fate) {
+    for (FileSegment& segment : files.segments) {
+        for (FileBatch& batch : segment.batches) {
+            const auto has_taken = [&, base = batch.facts.base_offset](const Loss& loss) {
+                return loss.from <= base && base < std::min(loss.to, fate.compacted_end) &&
+                       batch.facts.leader_epoch < loss.epoch;
+            };
+            if (std::ranges::any_of(fate.losses, has_taken)) batch.records.clear();
+        }
+    }
+    return files;
 }
 
 }  // namespace
@@ -198,16 +213,9 @@ void StorageChecks::see_swap(Found found, const kinds::SegmentsCompacted& swap) 
 std::vector<FileSegment> StorageChecks::segments_below(Found found, Offset end) {
     const DiskImage& disk = world_.disk(found.replica->machine);
     const std::string directory = folder(found);
-    // Empty files stand in for the deleted segments that an outdated seal lists.
-    const bool has_had_old_seal = std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        return wound.former_file &&
-               wound.path == fmt::format("{}/{}", directory, storage::seal_file_name);
-    });
     std::vector<FileSegment> segments;
-    for (const Offset base : bases_in(disk, directory, SegmentFile::log)) {
+    for (const Offset base : bases_without_stand_ins(disk, directory)) {
         if (base >= end) break;
-        if (has_had_old_seal && segments.size() == 1 && segments.front().batches.empty())
-            segments.clear();
         segments.push_back({directory, base, ""});
         read_batches(disk, segments.back());
     }
@@ -229,7 +237,10 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
                        world_.now(),
                        partition->loosest.delete_retention_ms,
                        replica->missed.tombstone};
-    note(property::log_intact, found, log_intact(files));
+    note(property::log_intact,
+         found,
+         partition->compaction_loss ? log_intact(without_lost_records(files, partition->fate))
+                                    : log_intact(files));
     inspect_compaction(found, std::move(files));
     return agreed;
 }

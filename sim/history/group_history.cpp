@@ -26,6 +26,17 @@ void mix_topics(GroupRecord& group, const std::string& topic) {
     }
 }
 
+// A log that has failed is opened again in the same epoch, and its coordinator reloads it. As
+// after a fail-over, the generations that it could not store are gone.
+void forget_generations(auto& groups, const trace::kinds::LeaderChanged& change) {
+    for (auto& [id, group] : groups) {
+        const auto view = group.coordinators.find(change.leader_epoch);
+        if (group.offsets_partition.partition == change.partition &&
+            view != group.coordinators.end())
+            view->second.generation = 0;
+    }
+}
+
 }  // namespace
 
 // --- steps --------------------------------------------------------------------------------------
@@ -121,6 +132,7 @@ bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
             Epochs& epochs = epochs_[{node, e.partition}];
             if (std::exchange(epochs.seen, e.leader_epoch) != e.leader_epoch)
                 epochs.markers.clear();
+            if (e.leader == node && epochs.led == e.leader_epoch) forget_generations(groups_, e);
             if (e.leader == node) epochs.led = e.leader_epoch;
         },
         [&](const kinds::LogOpened& e) {

@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/image.hpp"
 #include "core/storage/integrity/checked_copy.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/names.hpp"
 #include "sim/properties/log_files.hpp"
 
@@ -64,6 +65,21 @@ bool has_damaged_pair(const DiskImage& disk) {
 bool holds_records(const DiskImage& disk, const std::string& path) {
     if (const FileKind* const kind = kind_of_file(disk, path)) return kind->use == FileUse::records;
     return place_of_folder(path).value_or(FilePlace::log_directory) != FilePlace::log_directory;
+}
+
+std::vector<Offset> bases_without_stand_ins(const DiskImage& disk, const std::string& folder) {
+    std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
+    const auto is_old_seal = [&](const Wound& wound) {
+        return wound.former_file &&
+               wound.path == folder + "/" + std::string(storage::seal_file_name);
+    };
+    const auto has_bytes = [&](Offset base) {
+        return !disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log))
+                    ->empty();
+    };
+    if (!bases.empty() && std::ranges::any_of(disk.wounds(), is_old_seal))
+        bases.erase(bases.begin(), std::find_if(bases.begin(), bases.end() - 1, has_bytes));
+    return bases;
 }
 
 }  // namespace glasslog::sim

@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -26,5 +27,9 @@ bool has_damaged_pair(const DiskImage& disk);
 
 // True for a segment, a snapshot of the metadata, and the whole folder of a log.
 bool holds_records(const DiskImage& disk, const std::string& path);
+
+// The base offsets of the segments, ascending. The empty files are left out that stand in for
+// deleted segments which an outdated seal lists.
+std::vector<Offset> bases_without_stand_ins(const DiskImage& disk, const std::string& folder);
 
 }  // namespace glasslog::sim

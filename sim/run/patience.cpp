@@ -32,13 +32,13 @@ Duration server_time_max(const broker::Config& config) {
                     config.get(settings::replica_socket_timeout));
 }
 
-// One broker may have to read the whole store, within its quota.
+// One broker may have to read the whole store within its quota, once for each isolation level.
 Duration store_time_max(const broker::Config& config, const SimStore& store) {
     std::int64_t bytes = 0;
     for (const auto& [key, object] : store.objects())
         bytes += static_cast<std::int64_t>(object.size());
     return Duration::seconds(
-        bytes /
+        2 * bytes /
         std::max<std::int64_t>(config.get(settings::remote_log_manager_fetch_max_bytes_per_second),
                                1));
 }

@@ -557,9 +557,9 @@ void Settling::wait_for_queues() {
 void Settling::audit() {
     const auto holds_up = [this, start = world_.now()](const auto& entry) {
         const std::vector<Loss>& losses = promises_.of(entry.first).losses;
-        return promises_.why_unavailable(entry.first) &&
-               find_topic(context_.scenario, entry.first.topic) != nullptr &&
-               (losses.empty() || losses.back().at < start);
+        const auto reason = promises_.why_unavailable(entry.first);
+        return reason && find_topic(context_.scenario, entry.first.topic) != nullptr &&
+               (reason == LossReason::bit_rot || losses.empty() || losses.back().at < start);
     };
     const auto may_be_missing = [this](const TopicSpec& topic) {
         return why_unchanged(topic.name).has_value();

@@ -86,6 +86,17 @@ bool awaits_rename(const DiskImage& disk, const std::string& path) {
     return is_of_pair && disk.find(path + std::string(storage::temporary_suffix));
 }
 
+// A file and its copy that are both outdated can agree with each other.
+bool is_outdated_pair(const DiskImage& disk, const Wound& wound) {
+    std::string path = wound.path;
+    if (path.ends_with(storage::copy_suffix))
+        path.resize(path.size() - storage::copy_suffix.size());
+    const auto file = disk.contents(path);
+    const auto copy = disk.contents(path + std::string(storage::copy_suffix));
+    return wound.former_file && disk.is_open(wound) && file && copy &&
+           as_text(storage::encode_checked_copy(file->view()).view()) == as_text(copy->view());
+}
+
 // A running server lists files that it does not need, and reads ahead in segments. So it meets
 // damage there without using it; the usual properties would show a use.
 bool may_be_met_unused(const Wound& wound) {
@@ -206,7 +217,8 @@ void DamageChecks::see_start(NodeId node) {
         if (is_in_first_header(disk, wound))
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound) + 1);
         if (may_pass_for_torn(replica_of(node, wound), wound)) known.forgiven_effects = UINT64_MAX;
-        if (lacks_seal_for(disk, wound.path) || awaits_rename(disk, wound.path))
+        if (lacks_seal_for(disk, wound.path) || awaits_rename(disk, wound.path) ||
+            is_outdated_pair(disk, wound))
             known.forgiven_effects = UINT64_MAX;
         const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
         if (is_unmet && wound.sort != Wound::Sort::changed &&
@@ -250,7 +262,7 @@ void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition) {
     }
 }
 
-// A segment that a snapshot of the quorum has replaced is not missed.
+// A segment that a snapshot of the quorum has replaced is not missed, nor one of deleted records.
 void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offset start) {
     report_.compared(property::no_false_damage);
     for (const Wound& wound : world_.disk(node).wounds()) {
@@ -261,6 +273,10 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
             storage::parse_segment_file_name(wound.path.substr(wound.path.rfind('/') + 1));
         if (partition.topic == metadata::metadata_topic && wound.sort == Wound::Sort::missing &&
             name && name->base < start)
+            known.forgiven_effects = UINT64_MAX;
+        const auto bases =
+            bases_in(world_.disk(node), storage::parent_of(wound.path), storage::SegmentFile::log);
+        if (name && !bases.empty() && name->base < bases.front() && bases.front() <= start)
             known.forgiven_effects = UINT64_MAX;
     }
 }

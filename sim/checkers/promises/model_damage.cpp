@@ -44,6 +44,17 @@ bool has_unsynced_epoch(const TrackedReplica& replica) {
                replica.synced;
 }
 
+// True if nothing but the seal in `folder` confirms the epoch of the last batch.
+bool has_unconfirmed_epoch(const TrackedReplica& replica,
+                           const DiskImage& disk,
+                           const std::string& folder) {
+    const auto& batches = replica.log.batches;
+    const LeaderEpoch epoch = batches.empty() ? LeaderEpoch(0) : batches.back().epoch;
+    const auto file = disk.contents(fmt::format("{}/{}", folder, storage::epoch_file_name));
+    return epoch > LeaderEpoch(0) && std::ranges::count(batches, epoch, &StoredBatch::epoch) == 1 &&
+           (!file || as_text(file->view()).find(fmt::format("\n{} ", epoch)) == std::string::npos);
+}
+
 bool is_segment_path(const std::string& path) {
     return path.ends_with(storage::suffix(storage::SegmentFile::log));
 }
@@ -116,6 +127,11 @@ void PromiseModel::see_wound(NodeId node, const Wound& wound) {
     // Without the line of its epoch, a last unsynced batch looks torn, as after a power loss.
     if (wound.path.ends_with(storage::seal_file_name) && has_unsynced_epoch(replica))
         partition->damage(replica, LossReason::power_loss);
+    // Only a sole replica saves the epochs of what it syncs; others fetch such a batch again.
+    if (wound.path.ends_with(storage::seal_file_name) && !has_unsynced_epoch(replica) &&
+        has_unconfirmed_epoch(replica, disk, wound.path.substr(0, wound.path.rfind('/'))) &&
+        partition->state.replicas.size() > 1)
+        partition->damage(replica, LossReason::bit_rot);
     // With both copies of its topic id, the replica has lost its folder.
     if (has_damaged_file(disk, *name, storage::seal_file_name) &&
         has_damaged_file(disk, *name, storage::partition_metadata_name))

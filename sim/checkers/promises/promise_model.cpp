@@ -9,6 +9,7 @@
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "sim/properties/server_files.hpp"
 
 #include <algorithm>
 #include <map>
@@ -44,7 +45,7 @@ ReplicaLog log_in_files(const DiskImage& disk,
                         const std::string& folder,
                         const kinds::LogOpened& opened) {
     ReplicaLog log;
-    const std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
+    const std::vector<Offset> bases = bases_without_stand_ins(disk, folder);
     for (const Offset base : bases) {
         const Bytes bytes =
             *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));

@@ -65,7 +65,13 @@ Complaint judge_stored(const Production& one) {
     // As in Kafka, a duplicate gets the time that the producer state has, even with CreateTime.
     const std::int64_t time = one.result.log_append_time_ms;
     const bool has_log_time = stored.timestamp_type() == protocol::TimestampType::log_append_time;
-    const bool may_be_duplicate = !one.exchange.server.arrived.is_only_copy(one.sent.crc());
+    // A follower can copy the original while the retry waits, and answer as the next leader.
+    const auto has_written_it = [&](const Stance& stance) {
+        return stance.leads() && stance.epoch == stored.leader_epoch();
+    };
+    const bool may_be_duplicate =
+        !one.exchange.server.arrived.is_only_copy(one.sent.crc()) ||
+        !one.mirror.stances().ever(one.exchange.arrival(), has_written_it);
     if (!is_new || time == (has_log_time ? stored.max_timestamp() : -1) ||
         (may_be_duplicate && one.sent.has_producer_id()))
         return std::nullopt;

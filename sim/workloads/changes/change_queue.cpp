@@ -295,8 +295,15 @@ ChangeQueue::Turn ChangeQueue::take_turn(const changes::Grow& change) {
     if (topic == nullptr || topic->partitions.empty()) return Turn::waits;
     const auto old_count = std::ssize(topic->partitions);
     if (old_count >= change.partitions) return Turn::is_done;
-    const auto goal = goal_for(topic->partitions.begin()->second.replicas.size());
+    const std::vector<NodeId>& first = topic->partitions.begin()->second.replicas;
+    auto goal = goal_for(first.size());
     if (!goal) return Turn::waits;
+    // A broker that is being removed may be needed for that number.
+    for (const NodeId broker : first) {
+        if (std::ranges::count(goal->usable, broker) + std::ranges::count(goal->resting, broker) ==
+            0)
+            goal->resting.push_back(broker);
+    }
     Placement all = placement_of(*topic);
     all.resize(std::size_t(change.partitions));
     all = place_replicas(all, *goal);
