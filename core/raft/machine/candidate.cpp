@@ -136,8 +136,13 @@ void Stepper::count_votes() {
     state_.role_deadline = std::min(state_.role_deadline, now_ + election_backoff());
 }
 
+// The candidate and then its voters save their votes. If their disks need longer than the timeout
+// for that, every election fails. So the timeout grows after many epochs without a record.
 Duration Stepper::election_timeout() {
-    const std::int64_t base = options_.timing.election_timeout.nanoseconds();
+    const std::int64_t failed_count =
+        std::int64_t{state_.epoch.value()} - state_.last_epoch().value();
+    const std::int64_t factor = std::clamp<std::int64_t>(failed_count / 4, 1, 3);
+    const std::int64_t base = options_.timing.election_timeout.nanoseconds() * factor;
     const std::uint64_t drawn = draw();
     return Duration::nanoseconds(base + between(drawn, 0, base));
 }
