@@ -51,6 +51,8 @@ ReplicaLog log_in_files(const DiskImage& disk,
             *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));
         ByteView rest = bytes.view();
         while (const auto batch = protocol::BatchView::read(rest)) {
+            // What follows the end of an incomplete log may have any offset.
+            if (!log.batches.empty() && log.batches.back().last + 1 >= opened.log_end) break;
             rest = rest.subspan(batch->size());
             log.batches.push_back(
                 {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
