@@ -90,7 +90,10 @@ def test_the_history_of_a_replay_shows_the_lost_write(terminal, tmp_path):
 
 
 @pytest.mark.usefixtures("scenarios")
-def test_the_history_of_the_corrected_run_is_valid(terminal):
+def test_the_history_of_the_corrected_run_is_valid(terminal, tmp_path):
+    """A retry without idempotence stores records twice, which Jepsen counts as an anomaly."""
+    mended = tmp_path / "mended.scenario"
+    mended.write_text(mended.read_text().replace("100 acks=all", "100 acks=all idempotent"))
     terminal("sim run mended.scenario --trace run.trace")
     history = terminal.stdout("sim trace export --jepsen run.trace")
 

@@ -1,7 +1,6 @@
 """An operator adds, loses and retires disks, as docs/how-to/manage-disks.md describes it."""
 import shutil
 import struct
-import time
 
 import pytest
 
@@ -79,9 +78,9 @@ def test_a_replica_whose_unreported_move_ended_on_a_lost_disk_does_not_lead(node
     serve(leader)
     serve(follower)
     leader.logged("no log directory has the folder of orders-0")
-    time.sleep(1)  # A wrong election needs time to become visible.
 
-    assert ask(follower, Connection.metadata).topics["orders"].partitions[0][1] == -1
+    eventually(lambda: ask(follower, Connection.metadata).topics["orders"].partitions[0][1] == 2,
+               "the replica with the records is not elected")
     assert (follower.scratch / "a/orders-0/00000000000000000000.log").stat().st_size > 0
 
 
