@@ -41,6 +41,29 @@ metadata::PartitionState without_followers(metadata::PartitionState state) {
     return state;
 }
 
+// Returns null unless the broker is ready.
+const replication::ReplicaManager* manager_of(World& world,
+                                              NodeId node,
+                                              const replication::PartitionId& id) {
+    auto* const program =
+        node == no_node ? nullptr : dynamic_cast<BrokerProgram*>(world.program(node));
+    if (program == nullptr || !program->is_ready()) return nullptr;
+    const auto owner = replication::reactor_of(id, program->reactor(0).runtime().reactor_count);
+    return &program->reactor(static_cast<std::size_t>(owner.value())).replicas();
+}
+
+// No event shows the high watermark that a replica has from its checkpoint.
+std::int64_t committed_end_on(World& world,
+                              NodeId leader,
+                              const replication::PartitionId& id,
+                              const PartitionValues& traced) {
+    const auto* const manager = manager_of(world, leader, id);
+    const replication::State* const state = manager == nullptr ? nullptr : manager->find(id);
+    return std::max({traced.high_watermark,
+                     traced.log_start,
+                     state == nullptr ? 0 : state->high_watermark.value()});
+}
+
 // True if this broker throttles the partition in this role, and has exceeded its rate.
 bool is_throttling(World& world,
                    NodeId node,
@@ -51,11 +74,9 @@ bool is_throttling(World& world,
     const auto& listed =
         leads ? topic.leader_throttled_replicas : topic.follower_throttled_replicas;
     if (!replication::is_throttled(listed, id.index, node)) return false;
-    auto* const program = dynamic_cast<BrokerProgram*>(world.program(node));
-    if (program == nullptr || !program->is_ready()) return false;
-    const auto owner = replication::reactor_of(id, program->reactor(0).runtime().reactor_count);
-    const auto& replicas = program->reactor(static_cast<std::size_t>(owner.value())).replicas();
-    return leads ? replicas.is_throttling_as_leader() : replicas.is_throttling_as_follower();
+    const auto* const manager = manager_of(world, node, id);
+    if (manager == nullptr) return false;
+    return leads ? manager->is_throttling_as_leader() : manager->is_throttling_as_follower();
 }
 
 // A throttled replica that is out of sync gets nothing while its broker or its leader has exceeded
@@ -189,7 +210,8 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
             const std::string partition = fmt::format("{}-{}", name, index);
             const PartitionValues log = conditions_.partition(partition);
             const LeaderProgress leader{
-                .high_watermark = std::max(log.high_watermark, log.log_start),
+                .high_watermark =
+                    committed_end_on(cluster_.world(), state.leader, {topic->id, own}, log),
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
             auto text = partition_available(topology_, controller, state, leader);

@@ -279,6 +279,9 @@ std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files, Of
                 kept[record.key_hash] = record;
                 continue;
             }
+            // The last stable offset is at least the log start, in Kafka's UnifiedLog as well, so a
+            // pass can remove the deleted records of an open transaction.
+            if (batch.is_open() && record.offset < log_start) continue;
             if (batch.is_open())
                 return fmt::format("offset {} of an open transaction is missing", record.offset);
             if (record.key_hash == 0 || latest.at(record.key_hash).offset > record.offset) continue;

@@ -59,6 +59,39 @@ bool may_await_close(const DiskImage& disk, const Wound& wound) {
     return wound.sort == Wound::Sort::missing && std::ranges::count(bases, name->base) == 0;
 }
 
+auto segment_file_of(const Wound& wound) {
+    return storage::parse_segment_file_name(wound.path.substr(wound.path.rfind('/') + 1));
+}
+
+auto seal_in(const DiskImage& disk, const std::string& folder) {
+    const auto text = disk.contents(fmt::format("{}/{}", folder, storage::seal_file_name));
+    return storage::decode_seal(text ? text->view() : ByteView());
+}
+
+// The end of a process can tear the line that would have claimed the last sync.
+bool has_torn_claim(const DiskImage& disk, const TrackedReplica* replica, const Wound& wound) {
+    if (replica == nullptr || !replica->wounds.contains(wound.fault)) return false;
+    const auto decoded = seal_in(disk, storage::parent_of(wound.path));
+    return decoded && decoded->has_broken_end &&
+           replica->wounds.at(wound.fault).from >= decoded->seal.synced_end;
+}
+
+// A crash during the flush of a segment can leave any part of its indexes. The flush has ended if
+// the seal claims the segment, or if the recovery point lies behind it.
+bool may_await_flush(const DiskImage& disk, const Wound& wound, Offset recovery_point) {
+    const auto name = segment_file_of(wound);
+    if (!name || !wound.path.ends_with("index")) return false;
+    const std::string folder = storage::parent_of(wound.path);
+    const auto is_flushed = [&](Offset base) {
+        return name->base < base && base <= recovery_point;
+    };
+    const auto bases = bases_in(disk, folder, storage::SegmentFile::log);
+    if (bases.empty() || name->base == bases.back() || std::ranges::any_of(bases, is_flushed))
+        return false;
+    const auto decoded = seal_in(disk, folder);
+    return decoded && !decoded->seal.segments.contains(name->base);
+}
+
 // A directory without any seal looks as if Kafka had written it, so the copies count for nothing.
 // A log has its first seal, and with it a second topic id and the checksum of its epochs, only with
 // its first record.
@@ -164,7 +197,10 @@ void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::DamageFound& e) { see_found(node, e); },
         [&](const kinds::BytesSetAside& e) { see_set_aside(node, e.path); },
         [&](const kinds::DamageRepaired& e) { see_repaired(node, e.path); },
-        [&](const kinds::RecoveryStarted& e) { see_recovery(node, {e.topic, e.partition}); },
+        [&](const kinds::RecoveryStarted& e) {
+            see_recovery(node, {e.topic, e.partition}, e.from);
+        },
+        [&](const kinds::SegmentsCompacted& e) { see_merged(node, e); },
         [&](const kinds::LogTruncated& e) { see_discarded(node, {e.topic, e.partition}, e.to); },
         [&](const kinds::PartitionDeleted& e) {
             see_discarded(node, {e.topic, e.partition}, Offset(INT64_MAX));
@@ -218,7 +254,7 @@ void DamageChecks::see_start(NodeId node) {
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound) + 1);
         if (may_pass_for_torn(replica_of(node, wound), wound)) known.forgiven_effects = UINT64_MAX;
         if (lacks_seal_for(disk, wound.path) || awaits_rename(disk, wound.path) ||
-            is_outdated_pair(disk, wound))
+            is_outdated_pair(disk, wound) || has_torn_claim(disk, replica_of(node, wound), wound))
             known.forgiven_effects = UINT64_MAX;
         const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
         if (is_unmet && wound.sort != Wound::Sort::changed &&
@@ -252,13 +288,27 @@ void DamageChecks::see_repaired(NodeId node, const std::string& path) {
     }
 }
 
-void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition) {
+// A start only lists the snapshots of old segments, and compaction can delete one before the
+// scrubber reads it.
+void DamageChecks::see_merged(NodeId node, const trace::kinds::SegmentsCompacted& swap) {
+    for (const Wound& wound : world_.disk(node).wounds()) {
+        const auto name = segment_file_of(wound);
+        if (partition_in_path(wound.path) == TopicPartition{swap.topic, swap.partition} &&
+            wound.sort == Wound::Sort::cut && name &&
+            name->kind == storage::SegmentFile::snapshot && swap.base < name->base &&
+            name->base < swap.upto)
+            cases_[node][wound.fault].forgiven_effects = UINT64_MAX;
+    }
+}
+
+void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition, Offset from) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
         if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
         known.is_opening = disk.is_open(wound);
-        if (may_await_close(disk, wound)) known.forgiven_effects = UINT64_MAX;
+        if (may_await_close(disk, wound) || may_await_flush(disk, wound, from))
+            known.forgiven_effects = UINT64_MAX;
     }
 }
 
@@ -269,13 +319,21 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
         if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
         known.is_opening = false;
-        const auto name =
-            storage::parse_segment_file_name(wound.path.substr(wound.path.rfind('/') + 1));
+        known.is_unread_by_start = effects_of(node, wound) <= known.forgiven_effects;
+        const auto name = segment_file_of(wound);
         if (partition.topic == metadata::metadata_topic && wound.sort == Wound::Sort::missing &&
             name && name->base < start)
             known.forgiven_effects = UINT64_MAX;
         const auto bases =
             bases_in(world_.disk(node), storage::parent_of(wound.path), storage::SegmentFile::log);
+        // The snapshot of a clean stop is not missed after the next one.
+        const auto snapshots = bases_in(world_.disk(node),
+                                        storage::parent_of(wound.path),
+                                        storage::SegmentFile::snapshot);
+        if (name && name->kind == storage::SegmentFile::snapshot &&
+            may_await_close(world_.disk(node), wound) && !snapshots.empty() &&
+            snapshots.back() > name->base)
+            known.forgiven_effects = UINT64_MAX;
         if (name && !bases.empty() && name->base < bases.front() && bases.front() <= start)
             known.forgiven_effects = UINT64_MAX;
     }
@@ -286,8 +344,18 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
 void DamageChecks::see_discarded(NodeId node, const TopicPartition& partition, Offset next) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
-        if (partition_in_path(wound.path) != partition || disk.find(wound.path)) continue;
+        if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
+        const bool is_deleted = next == Offset(INT64_MAX);
+        // A truncation reads ahead into the batches that it removes.
+        const bool is_cut_off = !is_deleted && known.is_unread_by_start && wound.is_overwritten &&
+                                holds_records(disk, wound.path);
+        // The close before a deletion makes a lost index again, without reading it.
+        const bool is_made_again = is_deleted && !known.precedes_start && wound.former_file &&
+                                   wound.path.ends_with("index");
+        if (is_cut_off || is_made_again)
+            known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
+        if (disk.find(wound.path)) continue;
         if (known.synced_end <= next) known.synced_end.reset();
         const auto bases =
             bases_in(disk, storage::parent_of(wound.path), storage::SegmentFile::log);
@@ -338,6 +406,9 @@ bool DamageChecks::is_scrubbed(NodeId node, const Wound& wound) const {
         !wound.path.ends_with(storage::suffix(storage::SegmentFile::log)) ||
         !replica->wounds.contains(wound.fault))
         return false;
+    // A deleted segment that comes back is no part of the open log; the next start finds it.
+    if (wound.former_file == InodeId(0) && !cases_.at(node).at(wound.fault).precedes_start)
+        return false;
     // The scrubber passes over an empty segment, and over a log that has stopped at other damage.
     if (replica->awaits_repair || replica->wounds.at(wound.fault).from >= replica->log.end)
         return false;
@@ -372,6 +443,10 @@ bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {
     if (wound.path.ends_with(metadata::bootstrap_file_name) &&
         std::ranges::count(world_.disk(node).wounds(), copy, &Wound::path) > 0)
         return false;
+    // Only a start reads the topic id.
+    if (wound.path.ends_with(storage::partition_metadata_name) &&
+        !cases_.at(node).at(wound.fault).precedes_start)
+        return false;
     // A running server has no marker of a clean stop.
     if (wound.sort == Wound::Sort::missing &&
         wound.path.find(storage::clean_file_name) != std::string::npos)
@@ -395,6 +470,9 @@ void DamageChecks::check_last_copy(NodeId node, const Wound& wound) {
     const std::optional<Offset> owed = cases_.at(node).at(wound.fault).synced_end;
     const TrackedReplica* const replica = replica_of(node, wound);
     if (!owed || replica == nullptr || replica->has_lost_claims || replica->is_unassigned) return;
+    // After a reassignment, an unclean election can prefer the added replica.
+    const auto losses = model_.partitions().at(*partition_in_path(wound.path)).losses();
+    if (std::ranges::count(losses, LossReason::unclean_election, &Loss::reason) > 0) return;
     DiskImage& disk = world_.disk(node);
     const std::string folder = wound.path.substr(0, wound.path.rfind('/'));
     const WithoutWounds sound(disk);

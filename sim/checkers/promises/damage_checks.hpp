@@ -37,6 +37,7 @@ private:
         bool is_reported = false;
         bool precedes_start = false;         // a process has started with it
         bool is_opening = false;             // the running one has not opened its log yet
+        bool is_unread_by_start = false;     // that log was opened without meeting it
         std::uint64_t forgiven_effects = 0;  // processes that met it have ended before a report
 
         // The only copy of a log had synced the records below this; empty if there are others.
@@ -50,7 +51,8 @@ private:
     void see_set_aside(NodeId node, const std::string& path);
     void see_repaired(NodeId node, const std::string& path);
     void see_opened(NodeId node, const TopicPartition& partition, Offset start);
-    void see_recovery(NodeId node, const TopicPartition& partition);
+    void see_recovery(NodeId node, const TopicPartition& partition, Offset from);
+    void see_merged(NodeId node, const trace::kinds::SegmentsCompacted& swap);
     void see_discarded(NodeId node, const TopicPartition& partition, Offset next);
     void see_end(NodeId node);
     void see_leader(NodeId node, const trace::kinds::LeaderChanged& change);

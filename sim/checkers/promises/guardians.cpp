@@ -22,6 +22,13 @@ bool keeps_leavers_eligible(const PartitionChange& change) {
            !has_new_settings(change.image_before, change.image_after);
 }
 
+// An eligible broker that runs without the directory of its replica can report a new log instead.
+bool runs_without_directory(const PartitionChange& change, NodeId node) {
+    return change.before.isr.empty() && change.after.isr.empty() &&
+           metadata::is_active(change.image_before, node) &&
+           metadata::is_replica_offline(change.image_before, change.before, node);
+}
+
 }  // namespace
 
 // Older metadata does not show a failed directory. Without transactions, it can also show an
@@ -59,6 +66,7 @@ std::vector<NodeId> next_guardians(const std::vector<NodeId>& guardians,
         const bool has_withdrawn =
             metadata::directory_of(change.before, node) == metadata::lost_directory;
         if (metadata::contains(change.after.replicas, node) && !has_withdrawn &&
+            !runs_without_directory(change, node) &&
             !has_new_registration(change.image_before, change.image_after, node))
             next.push_back(node);
     }

@@ -54,7 +54,7 @@ std::optional<LossReason> TrackedPartition::why_incomplete(const TrackedReplica&
 bool TrackedPartition::has_more(const TrackedReplica& one, const TrackedReplica& other) const {
     if (one.damage || one.is_unassigned || one.machine != one.broker) return false;
     // A partial repair replaces the damaged file, but the log still cannot lead.
-    if (one.shortage && must_wait_for_repair(one)) return false;
+    if (one.shortage && (one.awaits_repair || must_wait_for_repair(one))) return false;
     return committed.agreed_end(one.log, fate.compacted_end) >
            committed.agreed_end(other.log, fate.compacted_end);
 }

@@ -167,7 +167,14 @@ void list_saving(const KeptReplica& kept, std::vector<Chore>& into) {
 void list_difference_from_files(const KeptReplica& kept, std::vector<Chore>& into) {
     const replication::Replica& replica = kept.mirror.replica();
     const DiskImage& disk = kept.server.world.disk(kept.server.node);
-    const std::vector<FileSegment> segments = intact_segments(disk, kept.log().directory());
+    std::vector<FileSegment> segments = intact_segments(disk, kept.log().directory());
+    // A log that has lost its only segment, of deleted or unsynced records, goes on at its start.
+    std::erase_if(segments, [&](const FileSegment& one) {
+        return one.base < kept.log().segments().front().base &&
+               std::ranges::count(disk.wounds(),
+                                  one.path(storage::SegmentFile::log),
+                                  &Wound::path) > 0;
+    });
     if (segments.empty()) return;
     // The files are shown without their damage, which recovery may have taken for a torn tail.
     const auto is_beyond = [&](const FileBatch& one) {

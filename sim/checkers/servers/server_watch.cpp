@@ -310,7 +310,11 @@ void ServerWatch::judge_files(ReplicaMirror& mirror, bool is_opened) {
     if (is_incomplete || has_damaged_records(disk, mirror.name()))
         cut_segments(segments, replica.log().log_end());
     mirror.load(segments);
-    if (is_incomplete) return;
+    // A repair in part has replaced the file, which can then no longer be shown without its damage.
+    const std::optional<storage::Damage>& damage = replica.log().damage();
+    const bool is_partly_repaired = damage && damage->extent == storage::DamageExtent::batches &&
+                                    !has_damaged_records(disk, mirror.name());
+    if (is_incomplete || is_partly_repaired) return;
     Complaint complaint =
         is_opened ? judge_checkpoints(replica, past, restart_markers_, disk) : Complaint();
     if (!complaint && !segments.empty()) complaint = judge_recovery(mirror, segments, past, disk);

@@ -22,6 +22,24 @@ std::string_view take_path_name(std::string_view& path) {
     return {};
 }
 
+// A repair that finds only the first damaged batches copies the others as they are. The rest of the
+// wound then belongs to the file `id`, whose content is `copy`.
+void follow_repair(Wound& wound, ByteView damaged, ByteView copy, InodeId id) {
+    if (wound.sort != Wound::Sort::changed || wound.is_overwritten || wound.former_file ||
+        damaged.size() != copy.size() || wound.end > copy.size() || wound.end <= wound.begin)
+        return;
+    const auto begin = static_cast<std::size_t>(wound.begin);
+    const ByteView present = copy.subspan(begin, static_cast<std::size_t>(wound.end) - begin);
+    const auto repaired = static_cast<std::size_t>(
+        std::ranges::mismatch(present, wound.former_bytes.view()).in1 - present.begin());
+    const ByteView rest = present.subspan(repaired);
+    if (rest.empty() || !std::ranges::equal(rest, damaged.subspan(begin + repaired, rest.size())))
+        return;
+    wound.file = id;
+    wound.begin += repaired;
+    wound.former_bytes = wound.former_bytes.slice(repaired, wound.former_bytes.size() - repaired);
+}
+
 std::size_t inode_index(InodeId id) {
     return static_cast<std::size_t>(id.value());
 }
@@ -118,6 +136,10 @@ Expected<void, IoError> DiskImage::rename(const std::string& from, const std::st
         }
     }
     remember(to, target.inode);
+    for (Wound& wound : wounds_) {
+        if (from.ends_with(".repair.tmp") && wound.file == target.inode && target.inode != nothing)
+            follow_repair(wound, file(target.inode).bytes, file(source.inode).bytes, source.inode);
+    }
     if (from.ends_with("-future") && is_directory(source.inode)) follow_copy(source.inode, to);
     apply(
         {{source.directory, source.name, nothing}, {target.directory, target.name, source.inode}});

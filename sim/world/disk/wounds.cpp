@@ -2,6 +2,8 @@
 
 #include "sim/world/disk/disk_image.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -18,6 +20,15 @@ void add_version(std::vector<T>& versions, T version) {
     if (!versions.empty() && versions.back() == version) return;
     if (versions.size() == version_count_max) versions.erase(versions.begin() + 1);
     versions.push_back(std::move(version));
+}
+
+// True if the segment `name` takes the offset of the first batch that `cut` has removed. A process
+// that rolls at a later offset still claims these batches.
+bool takes_place_of(const Wound& cut, const std::string& name) {
+    if (!name.ends_with(".log")) return true;
+    const ByteView lost = cut.former_bytes.view();
+    return lost.size() >= sizeof(std::int64_t) &&
+           name == fmt::format("{:020}.log", load_be<std::int64_t>(lost.data()));
 }
 
 }  // namespace
@@ -150,7 +161,8 @@ void DiskImage::pass_lost_files(const Place& changed, bool is_append) {
             directories_.at(wound.folder).cached,
             [&](const auto& entry) { return entry.first > name && entry.first.ends_with(ending); });
         if (wound.sort == Wound::Sort::cut)
-            wound.is_overwritten = is_new && wound.is_met && is_last;
+            wound.is_overwritten =
+                is_new && wound.is_met && is_last && takes_place_of(wound, changed.name);
         if (wound.sort != Wound::Sort::missing) continue;
         wound.is_overwritten = is_append == (changed.name < name);
         const bool was_needed = (!is_last || wound.was_synced) && size(*wound.former_file) > 0;
