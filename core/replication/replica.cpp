@@ -204,6 +204,11 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
     }
     log_.close(gate_.wrap([this, done = std::move(done)](Expected<void, IoError> closed) mutable {
         if (closed) recovery_point_ = log_.log_end();
+        // If the seal is damaged next, only the checkpoint shows that records are missing.
+        if (closed && log_.is_incomplete()) {
+            const Offset expected = std::min(setup_.how.recovery_point, log_.damage()->end);
+            recovery_point_ = std::max(log_.log_end(), expected);
+        }
         done(closed && !has_failed_);
     }));
 }

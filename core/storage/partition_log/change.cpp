@@ -1,6 +1,7 @@
 #include "core/base/check.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/storage/partition_log/state.hpp"
+#include "core/storage/recovery/kept_epochs.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
 
@@ -407,7 +408,8 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
         Seal seal = seal_.seal();
         seal.first_base = first;
         seal.log_start = start;
-        seal.epochs.truncate_from_start(std::min(start, first));
+        seal.epochs.truncate_from_start(
+            start_of_kept_epochs(seal.topic_id, std::min(start, first), seal.synced_end));
         // After a crash, the segments can still be there, without their claims.
         seal.has_first_snapshot = false;
         while (!seal.segments.empty() && seal.segments.begin()->first < first) {
@@ -447,14 +449,16 @@ void PartitionLog::State::rename_deleted(std::vector<Offset> bases) {
                                        SegmentFile::snapshot})
             rename(base, kind);
     }
-    run_exclusive(
-        run_in_order(std::move(operations)),
-        [this, bases = std::move(bases)](const Expected<void, IoError>& outcome) {
-            if (!outcome) return;
-            if (stored_epochs_.truncate_from_start(std::min(log_start_, segments_.front().base)))
-                epochs_changed(log_end_);  // none of the records has another epoch
-            remover_.remove_after(config_.file_delete_delay, bases);
-        });
+    run_exclusive(run_in_order(std::move(operations)),
+                  [this, bases = std::move(bases)](const Expected<void, IoError>& outcome) {
+                      if (!outcome) return;
+                      const Offset first = std::min(log_start_, segments_.front().base);
+                      const Seal& seal = seal_.seal();
+                      if (stored_epochs_.truncate_from_start(
+                              start_of_kept_epochs(seal.topic_id, first, seal.synced_end)))
+                          epochs_changed(log_end_);  // none of the records has another epoch
+                      remover_.remove_after(config_.file_delete_delay, bases);
+                  });
 }
 
 void PartitionLog::State::close(runtime::IoDone<void> done) {

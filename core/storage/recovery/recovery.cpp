@@ -5,6 +5,7 @@
 #include "core/storage/compaction/swap.hpp"
 #include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/set_aside.hpp"
+#include "core/storage/recovery/kept_epochs.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
 #include <fmt/format.h>
@@ -589,8 +590,11 @@ Step RecoveryJob::finish_log() {
     // would claim a record of that epoch in elections, and could win against logs with committed
     // records that it lacks. `PartitionLog::State::adopt` asserts that none begins beyond the end.
     // The start is cut first, because that can move an epoch to the end of an empty log.
+    const Uuid& topic_id =
+        plan_.open.topic_id.is_zero() ? file_.seal.topic_id : plan_.open.topic_id;
+    const Offset first = std::min(log.log_start, log.segments.front().base);
     must_write_epochs_ |=
-        log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));
+        log.epochs.truncate_from_start(start_of_kept_epochs(topic_id, first, log.log_end));
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
     write_epochs_if_changed();
     remove_snapshots();

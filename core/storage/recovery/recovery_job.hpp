@@ -137,6 +137,8 @@ private:
     bool is_seal_outdated() const;
     void expect_records();
     void expect_active_indexes();
+    void set_merged_segments_aside();
+    bool lacks_successor(const SegmentClaim& claim) const;
     void expect_segment(Offset base);
     const SegmentClaim* claim_of(std::size_t index) const;
     void find(const std::string& name, const std::string& reason);

@@ -2,6 +2,8 @@
 // from a torn tail, and keeps the seal true while files change.
 
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/integrity/directory_check.hpp"
+#include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
 #include <fmt/format.h>
@@ -35,6 +37,13 @@ bool has_later_header(ByteView bytes, Offset end) {
     return false;
 }
 
+bool has_index_before(const std::vector<runtime::DirectoryEntry>& entries, Offset base) {
+    return std::ranges::any_of(entries, [base](const runtime::DirectoryEntry& entry) {
+        const auto name = parse_segment_file_name(entry.name);
+        return name && name->kind == SegmentFile::offset_index && name->base < base;
+    });
+}
+
 }  // namespace
 
 Step RecoveryJob::load_seal() {
@@ -54,11 +63,14 @@ Step RecoveryJob::load_seal() {
     content_.reset();
     if (has_seal_ && is_seal_outdated()) {
         has_seal_ = false;
+        if (found_.front().base > file_.seal.first_base)
+            find(std::string(seal_file_name), "it is outdated, or its first segments are missing");
         if (plan_.open.shutdown == Shutdown::clean) note_broken_seal("it is outdated");
         plan_.open.shutdown = Shutdown::unclean;
     }
     saved_ = file_.seal;
     if (!has_seal_) file_.seal = {.has_gaps = true};
+    if (is_opening() && plan_.checks_integrity) set_merged_segments_aside();
     expect_records();
     return sort_entries();
 }
@@ -97,10 +109,36 @@ bool RecoveryJob::is_seal_outdated() const {
     const Offset first = found_.front().base;
     if (first > seal.synced_end && first <= plan_.open.recovery_point && !file_.has_broken_end)
         return true;
+    // The recovery point can be older than that. Retention leaves no index behind, as a lost file
+    // would. That is no proof, so a log must not give its followers this start.
+    if (!plan_.open.has_replicas &&
+        first > std::max({seal.synced_end, seal.first_base, plan_.open.log_start}) &&
+        snapshots_.contains(first) && !has_index_before(entries_, first) && !file_.has_broken_end)
+        return true;
     const auto is_unknown = [&](const Found& one, const Found& next) {
         return one.base >= seal.synced_end && next.base <= plan_.open.recovery_point;
     };
     return std::ranges::adjacent_find(found_, is_unknown) != found_.end();
+}
+
+// A segment that compaction has merged into its predecessor can come back, as from a backup. It
+// would hide the end of the merged one, and serve values that were replaced or deleted.
+void RecoveryJob::set_merged_segments_aside() {
+    for (std::size_t i = 1; i + 1 < found_.size();) {
+        const SegmentClaim* const merged = claim_of(i - 1);
+        const Found& found = found_[i];
+        if (merged == nullptr || !merged->is_compacted || found.base >= merged->end ||
+            merged->log_bytes != found_[i - 1].log_bytes) {
+            ++i;
+            continue;
+        }
+        const std::string name = segment_file_name(found.base, SegmentFile::log);
+        const std::string aside = path(aside_file_name(found.base, plan_.now));
+        find(name, "compaction has replaced it");
+        queue_.emplace_back(RenamePath{path(name), aside});
+        result_->set_aside.emplace_back(aside, found.log_bytes);
+        found_.erase(found_.begin() + static_cast<std::ptrdiff_t>(i));
+    }
 }
 
 // Sets the offset below which every record must be there, and adds the segments that are missing.
@@ -125,9 +163,9 @@ void RecoveryJob::expect_records() {
         const bool is_inside = !found_.empty() && base > found_.front().base;
         if (claim.end > plan_.open.log_start || is_inside) expect_segment(base);
     }
-    // A segment is claimed only when the name of its successor is durable.
-    if (!found_.empty() && seal.segments.contains(found_.back().base))
-        expect_segment(seal.segments.at(found_.back().base).end);
+    for (const auto& [base, claim] : seal.segments) {
+        if (lacks_successor(claim)) expect_segment(claim.end);
+    }
     if (was_clean && seal.closed) expect_segment(seal.closed->base);
     if (found_.empty()) {
         const Offset first = has_seal_ ? seal.first_base : plan_.open.log_start;
@@ -136,6 +174,19 @@ void RecoveryJob::expect_records() {
         // This would look like retention, and the followers of this log would delete their copies.
         expect_segment(seal.first_base);
     }
+}
+
+// A segment is claimed only when the name of its successor is durable. A power loss can take the
+// claim of the successor, whose loss would then pass for a gap, and consumers would skip it. Where
+// compaction could explain the gap, the index that is left shows that it has not.
+bool RecoveryJob::lacks_successor(const SegmentClaim& claim) const {
+    const auto own = std::ranges::lower_bound(found_, claim.base, {}, &Found::base);
+    if (own == found_.end() || own->base != claim.base) return false;
+    const auto next = std::next(own);
+    if (next == found_.end()) return true;
+    if (next->base <= std::max(claim.end, plan_.open.log_start)) return false;
+    return (!claim.is_compacted && !plan_.open.is_compacted) ||
+           has_entry_named(entries_, segment_file_name(claim.end, SegmentFile::offset_index));
 }
 
 // An empty file stands in for a missing one, and is then found to be too short.
@@ -332,11 +383,13 @@ Step RecoveryJob::stop_at_damage(DamageExtent extent) {
         seal.first_base = found_.front().base;
     }
     const Offset later = extent == DamageExtent::rest_of_log ? found_.back().base : Offset(0);
-    seal.synced_end = std::max({seal.synced_end, synced_end_, later});
+    // The log counts the batches before the damage as durable, so the next start must miss them.
+    if (pass_ == Pass::recover && broken_.position > 0) queue_.emplace_back(SyncFile{active_slot});
+    seal.synced_end = std::max({seal.synced_end, synced_end_, later, segment_.end});
     seal.log_start = plan_.open.log_start;
     seal.epoch_file = epoch_file_sum_;
     Damage damage = damage_here(extent);
-    damage.end = std::max(seal.synced_end, segment_.end);
+    damage.end = seal.synced_end;
     damage.last_epoch = seal.epochs.epoch_at(damage.end - 1).value_or(no_leader_epoch);
     // A seal that lacks a later epoch may be outdated, and then understates what the log has had.
     if (file_epochs_.epoch_at(damage.end - 1) > damage.last_epoch)

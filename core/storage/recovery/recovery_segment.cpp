@@ -19,6 +19,14 @@ namespace {
 
 constexpr std::size_t max_timestamp_at = 35;  // in the header of a batch
 
+log::EpochCache preceded_by(const log::EpochCache& epochs, const log::BatchFacts& first) {
+    log::EpochCache all;
+    all.assign(first.leader_epoch, first.base_offset);
+    for (const log::EpochStart& later : epochs.entries())
+        all.assign(later.epoch, later.start);
+    return all;
+}
+
 }  // namespace
 
 // A sealed segment is not read. Retention goes by its largest timestamp, so that comes from the
@@ -183,6 +191,14 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
         const auto aborted = result_->producers.apply(facts);
         if (aborted && pass_ == Pass::recover) segment_.aborted.push_back(*aborted);
     }
+    // Nothing has verified the epoch of a deleted batch, and it would pass for that of later ones.
+    if (has_seal_ && plan_.checks_integrity && facts.last_offset < plan_.open.log_start)
+        return std::nullopt;
+    // Without a seal, only the batches show that a flipped bit has moved the first epoch.
+    const bool lacks_epoch = facts.leader_epoch >= LeaderEpoch(0) &&
+                             !result_->epochs.epoch_at(facts.base_offset).has_value();
+    if (!has_seal_ && !plan_.open.is_foreign && lacks_epoch)
+        result_->epochs = preceded_by(result_->epochs, facts);
     const auto latest = result_->epochs.latest();
     // The epoch file can be older than the records. Suppose that it has epoch 5 at offset 10, but
     // the replica has since replaced those records by some of epoch 4. If the entry stayed, they
@@ -260,11 +276,10 @@ bool RecoveryJob::has_hole() const {
     // without compaction counts as damage.
     const bool is_synced = snapshots_.lower_bound(next) != snapshots_.end();
     const bool is_wide = next - segment_.end > INT32_MAX / 2;
-    // A crash during a swap leaves synced segments without a claim. Our compaction keeps the last
-    // batch of a segment, so a gap at its end is a lost batch.
-    const bool is_of_swap = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr &&
-                            next <= file_.seal.synced_end;
-    const bool is_compacted = (plan_.open.is_compacted || segment_.is_compacted) && !is_of_swap;
+    // A power loss, or a crash during a swap, leaves synced segments without a claim. Our
+    // compaction keeps the last batch of a segment, so a gap at its end is a lost batch.
+    const bool is_ours = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr;
+    const bool is_compacted = (plan_.open.is_compacted || segment_.is_compacted) && !is_ours;
     const bool is_gap = next > segment_.end && (is_far || (is_synced && (is_wide || is_compacted)));
     return next != segment_.end && !is_gap;
 }
@@ -278,7 +293,9 @@ std::optional<std::string> RecoveryJob::missing_end() const {
     if (is_last() && segment_.end < synced_end_ && plan_.open.log_start < synced_end_)
         return fmt::format("the records from {} to {} are missing", segment_.end, synced_end_ - 1);
     // Kafka's compaction can leave a gap at the end of a segment, under any later cleanup.policy.
-    const bool is_known = claim == nullptr && plan_.checks_integrity && !plan_.open.is_foreign;
+    // An open log has claimed those, so a gap without a claim is what a repair has left to do.
+    const bool is_known =
+        claim == nullptr && plan_.checks_integrity && (!plan_.open.is_foreign || plan_.seal);
     if ((pass_ != Pass::recover && !is_known) || !has_hole()) return std::nullopt;
     return fmt::format("the next segment is {}, but it should begin at offset {}",
                        segment_file_name(found_[current_ + 1].base, {}),

@@ -488,6 +488,50 @@ TEST(LogDamage, OfFilesThatRecoveryDoesNotNeedIsReportedAfterACrash) {
     EXPECT_EQ(copy.counters().found_count, 2);
 }
 
+TEST(LogDamage, ByASegmentThatComesBackInsideACompactedOneIsSetAside) {
+    Copy copy(4);
+    const OpenLog how = copy.stop(Shutdown::clean);
+    const std::string name = segment_file_name(Offset(copy.specs[1].base), SegmentFile::log);
+    const Bytes batch = make_batch(copy.specs[1]);
+    copy.put_file(std::string(log_folder) + "/" + name,
+                  Content(batch.view().begin(), batch.view().end()));
+
+    copy.must_open(how);
+
+    EXPECT_THAT(copy.files(), Not(Contains(name)));
+    EXPECT_EQ(copy.counters().found_count, 1);
+    EXPECT_EQ(copy.read_all(Offset(0)), copy.text);
+}
+
+TEST(LogDamage, OfTheEpochOfADeletedBatchDoesNotReachLaterOnes) {
+    constexpr std::size_t highest_byte_of_epoch = 12;
+    Copy copy;
+    OpenLog how = copy.stop(Shutdown::unclean);
+    how.log_start = Offset(copy.specs[7].base);
+    copy.change(segment_file_name(Offset(copy.specs[6].base), SegmentFile::log),
+                [](Content& bytes) { bytes[highest_byte_of_epoch] ^= 16; });
+
+    copy.must_open(how);
+
+    EXPECT_EQ(copy.log().epochs().latest(), LeaderEpoch(4));
+}
+
+TEST(LogDamage, ThatTakesAllFilesOfTheFirstSegmentsOfATieredLogIsNoRetention) {
+    Copy copy;
+    copy.await<void>([&](auto done) { copy.log().roll(std::move(done)); });
+    copy.lab().run();
+    copy.crash(std::nullopt);
+    for (const std::string& name : copy.files()) {
+        const auto file = parse_segment_file_name(name);
+        if (file && file->base < copy.end) copy.lose(name);
+    }
+    copy.config().is_tiered = true;
+
+    copy.must_open({.is_foreign = false});
+
+    EXPECT_TRUE(copy.log().damage());
+}
+
 TEST(Truncation, SetsAsideOnlyWhatWasCommitted) {
     Copy copy;
     const auto truncate = [&](std::size_t number) {
