@@ -14,12 +14,13 @@ namespace glasslog::raft {
 void Stepper::handle_role_timeout() {
     CHECK(!is_leader(), "a leader has no election timeout");
     state_.role_deadline = Instant::never();
+    if (state_.role == Role::unattached && may_finish_removal()) return become_prospective();
     if (!state_.may_stand()) {
         // The leader does not respond: discover_leader() asks the other nodes.
         if (state_.role == Role::follower) state_.is_leader_gone = true;
         // A leader that removed itself: the next leader has a higher epoch.
         if (state_.role == Role::resigned) become_unattached(state_.epoch + 1);
-        // A removed voter stands again only when it is asked again.
+        // A removed voter looks for a leader before it stands again.
         if (state_.role == Role::prospective) abandon_pre_vote();
         if (state_.role == Role::candidate) become_unattached(state_.epoch);
         return;

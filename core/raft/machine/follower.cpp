@@ -13,6 +13,7 @@ namespace glasslog::raft {
 void Stepper::handle_response(const Outstanding& sent, const FetchResponse& response) {
     const bool was_following = state_.role == Role::follower && sent.to == state_.leader;
     maybe_transition(response.view);
+    await_leader_after_removal();
     // Records are taken only from the leader of the current epoch, in response to a fetch of that
     // epoch. The late response of a deposed leader could make this node truncate records that the
     // new leader has counted; leave_role() already discards such responses, so this is the second

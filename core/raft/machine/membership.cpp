@@ -264,6 +264,14 @@ void Stepper::stand_if_still_needed(const VoteRequest& refused) {
     if (refused.is_pre_vote && has_no_leader && may_finish_removal()) become_prospective();
 }
 
+// If C has the removal too, but less than B has lost, nobody asks A for its vote. So A also stands
+// when the voters have had the time for an election, and still know no leader.
+void Stepper::await_leader_after_removal() {
+    if (state_.role == Role::unattached && state_.role_deadline == Instant::never() &&
+        may_finish_removal())
+        state_.role_deadline = now_ + options_.timing.fetch_timeout + election_timeout() * 2;
+}
+
 void Stepper::complete_change() {
     // A node that was elected after its removal has committed that with its own first record.
     const bool is_inherited = state_.voter_history.back().offset < state_.leading.epoch_start;

@@ -145,6 +145,7 @@ private:
     void complete_change();
     bool may_finish_removal() const;
     void stand_if_still_needed(const VoteRequest& refused);
+    void await_leader_after_removal();
     void reply_to_change(RequestToken token, WireError error);
     void reply_to_waiting_client(VoterChange& change, WireError error);
 
