@@ -1,6 +1,7 @@
 // Sessions: opening and resuming them, their timeouts, and what a change of the role does to them.
 
 #include "core/base/check.hpp"
+#include "core/base/security/secret.hpp"
 #include "core/zookeeper/member/member.hpp"
 
 #include <fmt/format.h>
@@ -19,6 +20,17 @@ constexpr std::int64_t local_session_mark = 0x00ff'ff00'0000'0000;
 
 bool is_local_session(SessionId session) {
     return (session.value() & local_session_mark) == local_session_mark;
+}
+
+// True for a greeting with the password of its session. Without a majority, the resumption waits in
+// the log. If it did not renew the session meanwhile, the leader would append the expiry behind it.
+// The property `sessions-kept` checks it. `blinding` is random.
+bool is_sign_of_life(const ConnectRequest& request, const Tree& tree, std::string_view blinding) {
+    const auto known = tree.state().sessions.find(request.session);
+    return known != tree.state().sessions.end() &&
+           is_same_secret(blinding,
+                          as_bytes(known->second.password),
+                          as_bytes(request.password.value_or("")));
 }
 
 }  // namespace
@@ -87,6 +99,8 @@ MemberEffects Member::greet(Instant now,
         {.kind = is_new ? CommandKind::open_session : CommandKind::resume_session,
          .timeout_ms = static_cast<std::int32_t>(connection.timeout.milliseconds()),
          .payload = Bytes::copy_of(as_bytes(is_new ? password : *connection.greeting.password))});
+    if (is_sign_of_life(*request, tree_, password))
+        state_.active_sessions.push_back(request->session);
     // With either planted mistake, the server answers from its own tree at once.
     const bool waits_for_log = checks_zxid && options_.rules.resume == ResumeRule::the_log;
     if (!waits_for_log && tree_.state().sessions.contains(request->session)) {
