@@ -426,6 +426,9 @@ void ReplicaSet::remove(const PartitionId& id) {
     removing_.insert(id);
     Replica& replica = *closing_.insert(replicas_.extract(id)).position->second;
     replica.resign();
+    // If the partition returns, nothing else would end the withdrawal for its new log.
+    if (replica.damage_state().is_withdrawn || replica.has_failed())
+        listener_.on_withdrawn(replica, false);
     // A log that is being opened is closed when it is open.
     auto close = gate_.wrap([this, &replica] {
         replica.close(gate_.wrap([this, &replica](bool) { closed(replica); }));

@@ -44,7 +44,10 @@ void LogReports::follow_image(metadata::ImagePtr image) {
 void LogReports::note_partition(const PartitionId& id, bool is_first_image) {
     const metadata::PartitionState* const state = image_->find_partition(id.topic, id.index);
     const bool is_here = state != nullptr && metadata::contains(state->replicas, broker_);
-    if (!is_here) withdrawn_.erase(id);
+    if (state == nullptr) withdrawn_.erase(id);
+    // A report that is under way can arrive after the replica has been assigned here again. Its new
+    // log would stay out of the ISR for ever, unless a further report ends the withdrawal.
+    if (!is_here && withdrawn_.contains(id)) withdrawn_[id] = false;
     if (!is_here || state->leader != no_node || state->replicas.size() == 1) {
         leaderless_.erase(id);
         never_led_.erase(id);
@@ -57,6 +60,8 @@ void LogReports::note_partition(const PartitionId& id, bool is_first_image) {
 void LogReports::set_withdrawn(const PartitionId& partition, bool is_withdrawn) {
     withdrawn_[partition] = is_withdrawn;
     if (image_ == nullptr) return;
+    // The reactor of the replica can lag behind the image that has removed it.
+    note_partition(partition, false);
     timer_.cancel();
     send_at(runtime_.clock.now());
 }
@@ -78,7 +83,9 @@ std::vector<PartitionId> LogReports::next_due() {
     }
     for (const auto& [id, is_withdrawn] : withdrawn_) {
         const metadata::PartitionState* const state = image_->find_partition(id.topic, id.index);
-        if (state == nullptr || state->replicas.size() == 1) continue;
+        if (state == nullptr || state->replicas.size() == 1 ||
+            !metadata::contains(state->replicas, broker_))
+            continue;
         if (is_withdrawn || !metadata::contains(state->isr, broker_)) due.insert(id);
     }
     std::vector<PartitionId> ids(due.begin(), due.end());
@@ -150,11 +157,15 @@ void LogReports::warn_of_waiting() {
                "broker",
                fmt::format("partition {}-{} has no leader ({} such partitions), because a replica "
                            "that may have more records is down or damaged; start or repair the "
-                           "brokers {}, or accept a loss with glasslog elect --unclean",
+                           "brokers {}, and follow the advice in their logs; as a last resort, "
+                           "glasslog elect --unclean {}-{} gives up all records that the "
+                           "elected replica lacks",
                            topic.name,
                            first->index,
                            count,
-                           fmt::join(topic.find(first->index)->replicas, ", ")));
+                           fmt::join(topic.find(first->index)->replicas, ", "),
+                           topic.name,
+                           first->index));
 }
 
 }  // namespace glasslog::broker

@@ -42,6 +42,19 @@ NodeId withdrawn_member(const PartitionState& state, const LogComparison& compar
     return no_node;
 }
 
+// A sole replica has acknowledged all that it had, whatever its checkpoint says. If it is damaged,
+// the logs that a reassignment has just added must not replace it. A new controller cannot know
+// that one of them has been in sync, and leaves that decision to the operator.
+// The scenarios `added-replica-does-not-replace` and `added-replica-in-sync-leads` check it.
+void count_sole_replica_as_committed(const PartitionState& state, LogComparison& comparison) {
+    const std::vector<NodeId> original = without(state.replicas, state.adding_replicas);
+    if (original.size() != 1 || !comparison.witnesses.empty()) return;
+    for (ReportedLog& one : comparison.logs) {
+        if (one.node == original.front() && one.log.condition == protocol::LogCondition::incomplete)
+            one.log.high_watermark = std::max(one.log.high_watermark, one.log.log_end);
+    }
+}
+
 }  // namespace
 
 // The controller must use the leaders' minimum. If it had 3 and they had 2, they would commit with
@@ -242,6 +255,11 @@ std::optional<protocol::PartitionChangeRecord> Controller::withdrawal(
     const Topic& topic, NodeId sender, const protocol::LogReport& report) const {
     const PartitionState& before = *topic.find(report.partition_index);
     const bool was_lost = directory_of(before, sender) == lost_directory;
+    // A broker whose disk was replaced before the upgrade to the ELR can become eligible by a clean
+    // stop. Its directory is gone, so the partition would wait for it for ever.
+    const bool has_other_log = !report.is_withdrawn && report.leader_epoch == before.leader_epoch &&
+                               report.condition == protocol::LogCondition::complete && !was_lost &&
+                               is_replica_offline(image_, before, sender);
     ChangeScope scope = scope_of(topic, ElectionKind::online);
     PartitionTarget target;
     if (options_.is_zookeeper_mode) {
@@ -253,14 +271,22 @@ std::optional<protocol::PartitionChangeRecord> Controller::withdrawal(
         // The last member stays in it, and only this elects it again after its repair.
         if (!contains(before.isr, sender)) return std::nullopt;
         if (!report.is_withdrawn && before.leader != no_node) return std::nullopt;
-    } else if (!was_lost || !contains(before.eligible_leader_replicas, sender)) {
+    } else if ((!was_lost && !has_other_log) ||
+               !contains(before.eligible_leader_replicas, sender)) {
         return std::nullopt;
     }
-    if (report.is_withdrawn) {
+    if (report.is_withdrawn || has_other_log) {
         scope.presence.unclean = sender;
         target.isr = without(before.isr, {sender});
     }
-    return change_partition({topic.id, report.partition_index}, before, target, scope);
+    auto change = change_partition({topic.id, report.partition_index}, before, target, scope);
+    // Without a lost directory, the leader would take the replica back at once, because its last
+    // Fetch was up to date. Naming the leader again raises the epoch, which voids that Fetch.
+    const bool keeps_leader = before.leader != no_node && before.leader != sender;
+    if (change && keeps_leader && !options_.is_zookeeper_mode && !has_directory_ids(image_) &&
+        change->leader == protocol::PartitionChangeRecord().leader)
+        change->leader = before.leader;
+    return change;
 }
 
 LogComparison Controller::compare_logs(const Topic& topic, PartitionIndex index) const {
@@ -281,11 +307,17 @@ LogComparison Controller::compare_logs(const Topic& topic, PartitionIndex index)
         const protocol::LogReport& log = entry->second.log;
         const bool is_online = !log.is_withdrawn && !is_replica_offline(image_, state, node);
         comparison.logs.push_back({node, log, is_online && is_active(image_, node)});
+        // A replica with bad batches stays withdrawn while another one is in the ISR. If it counted
+        // as the most complete log, nobody would ever be elected.
+        if (log.is_withdrawn && log.condition == protocol::LogCondition::complete &&
+            !without(state.isr, {node}).empty())
+            comparison.logs.back().log.condition = protocol::LogCondition::incomplete;
     }
     const auto witnesses = soft_.witnesses.find({topic.id, index});
     if (witnesses != soft_.witnesses.end()) comparison.witnesses = witnesses->second;
     if (state.last_known_elr.size() == 1) comparison.last_leader = state.last_known_elr.front();
     comparison.min_isr = min_isr(topic);
+    count_sole_replica_as_committed(state, comparison);
     return comparison;
 }
 
