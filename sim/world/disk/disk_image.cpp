@@ -136,9 +136,13 @@ Expected<void, IoError> DiskImage::rename(const std::string& from, const std::st
         }
     }
     remember(to, target.inode);
-    for (Wound& wound : wounds_) {
-        if (from.ends_with(".repair.tmp") && wound.file == target.inode && target.inode != nothing)
-            follow_repair(wound, file(target.inode).bytes, file(source.inode).bytes, source.inode);
+    // With several wounds, the former bytes of one may be the damage of another.
+    if (from.ends_with(".repair.tmp") && target.inode != nothing &&
+        std::ranges::count(wounds_, target.inode, &Wound::file) == 1) {
+        follow_repair(*std::ranges::find(wounds_, target.inode, &Wound::file),
+                      file(target.inode).bytes,
+                      file(source.inode).bytes,
+                      source.inode);
     }
     if (from.ends_with("-future") && is_directory(source.inode)) follow_copy(source.inode, to);
     apply(
