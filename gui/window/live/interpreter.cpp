@@ -42,6 +42,15 @@ void Interpreter::add(std::vector<trace::Event> events) {
     std::ranges::move(events, std::back_inserter(incoming_));
 }
 
+std::int32_t Interpreter::partition_count(const std::string& topic) const {
+    const auto created = created_partition_counts_.find(topic);
+    std::int32_t count = created == created_partition_counts_.end() ? 0 : created->second;
+    for (const auto& [text, log] : logs_) {
+        if (log.name.topic == topic) count = std::max(count, log.name.partition.value() + 1);
+    }
+    return count;
+}
+
 Interpreter::Output Interpreter::take() {
     for (std::size_t i = 0; i < events_per_take && !incoming_.empty(); ++i) {
         trace::Event& event = incoming_.front();
@@ -132,7 +141,10 @@ bool Interpreter::see_log(const trace::Event& event, const trace::AnyKind& kind)
         log->moved_by = event.cause;
     } else if (const auto* const start = kind.as<kinds::LogStartMoved>()) {
         if (Log* const log = find_log(start->topic, start->partition)) log->start = start->to;
+    } else if (const auto* const created = kind.as<kinds::TopicCreated>()) {
+        created_partition_counts_[created->topic] = created->partitions;
     } else if (const auto* const deleted = kind.as<kinds::TopicDeleted>()) {
+        created_partition_counts_.erase(deleted->topic);
         std::erase_if(logs_, [&](const auto& entry) {
             const Log& log = entry.second;
             if (log.name.topic != deleted->topic) return false;

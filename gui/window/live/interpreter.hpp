@@ -55,6 +55,10 @@ public:
 
     std::size_t unsettled_count() const { return sent_.size(); }
 
+    // Returns 0 for an unknown topic. The stage may show fewer partitions, because brokers open the
+    // logs of a new topic one by one. A key that is hashed over those would go to the wrong one.
+    std::int32_t partition_count(const std::string& topic) const;
+
     Output take();
 
 private:
@@ -179,6 +183,7 @@ private:
 
     std::map<NodeId, Server> servers_;
     std::map<std::string, Log> logs_;  // by the text of their names, as groups list them
+    std::map<std::string, std::int32_t> created_partition_counts_;  // by topic
     std::map<std::int64_t, Connection> connections_;
     std::map<trace::EventId, Request> requests_;
     std::map<std::int64_t, Sent> sent_;

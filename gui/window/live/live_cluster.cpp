@@ -277,7 +277,8 @@ void LiveCluster::perform(const gestures::Switch& gesture) {
 // Records without a key go to the partitions in turns.
 void LiveCluster::perform(const gestures::Send& gesture) {
     const OwnProducer& producer = producers_.at(gesture.producer);
-    const auto count = std::int32_t(live_topic(model(), producer.topic)->partitions.size());
+    // The stage can still show a topic that has just been deleted.
+    const std::int32_t count = std::max(1, interpreter_.partition_count(producer.topic));
     const PartitionIndex index = gesture.key.empty()
                                      ? PartitionIndex(std::int32_t(sent_count_ % count))
                                      : client::partition_of_key(as_bytes(gesture.key), count);

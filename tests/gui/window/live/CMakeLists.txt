@@ -1,5 +1,5 @@
 glasslog_test(live_test LABEL gui
-    SOURCES debug_layout_test.cpp live_cluster_test.cpp ../sources/client_roster_test.cpp
+    SOURCES debug_layout_test.cpp interpreter_test.cpp live_cluster_test.cpp ../sources/client_roster_test.cpp
     DEPENDS gui_window_live Qt6::Test)
 add_executable(cluster_holder cluster_holder.cpp)
 target_include_directories(cluster_holder PRIVATE ${PROJECT_SOURCE_DIR})
