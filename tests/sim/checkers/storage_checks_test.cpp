@@ -135,6 +135,25 @@ TEST(DamageChecksTest, FindsDamageThatIsNeitherReportedNorRepaired) {
     expect_violation_until(text + "always damage-repaired", {"mistake", "#"});
 }
 
+// Each case lies next to an exemption: an unfinished flush, a topic id that no start has read, and
+// a snapshot that is merged or superseded.
+TEST(DamageChecksTest, ACrashDoesNotExcuseSilenceAboutSyncedFiles) {
+    for (const std::string damage : {"shorten-file b1 data/t-0/00000000000000000000.timeindex",
+                                     "bit-rot b1 data/t-0/partition.metadata",
+                                     "shorten-file b1 producer-snapshot",
+                                     "lose-file b1 producer-snapshot"}) {
+        SCOPED_TRACE(damage);
+        const std::string crash =
+            "cluster brokers b1 b2 controllers 1\n"
+            "topic t replicas 2 segment.ms=100 flush.messages=1\n"
+            "load p produce t rate 20/s count 10\nat 1s crash b1 for 100ms\n ";
+
+        expect_violation_until(
+            crash + damage + "\nend at 2s\nmistake trusts-disk\nalways damage-reported",
+            {"mistake", "#"});
+    }
+}
+
 TEST(DamageChecksTest, FindsALoneReplicaThatCutsItsLogAndLeads) {
     const std::string text =
         "cluster brokers b1\ntopic t flush.messages=1\nload p produce t count 10\n"
