@@ -3,7 +3,7 @@
 // At the start there is no machine until the log is complete. The node fetches the damaged batches
 // from any peer. If none has them, it waits until an undamaged peer has a log that is as up to date
 // as its own was, gives up the rest, and catches up as a follower with a Loss. Giving up earlier
-// could destroy the only copy of later records.
+// could destroy the only copy of later records. has_lost_unsent_voters() is the one exception.
 //
 // While the node runs, it also asks its peers first. What it has applied, it can instead replace by
 // a snapshot from memory, even as the only voter.
@@ -104,6 +104,28 @@ std::vector<runtime::Endpoint> ReplicatedLog::Driver::repair_peers() const {
     return peers;
 }
 
+// Suppose that the leader A of the voters A and B adds C, and loses that record before anybody has
+// fetched it. B still needs A's vote, and A would wait for ever for a log as long as its own was.
+//
+// The newest voters are at least three, so the former were at least two, and each committed record
+// is on one of the others. If all of them have reported, what none of them has was not committed.
+// Nor can it be later: this node has stood in that epoch, and knows no other leader that could
+// count its copy.
+bool ReplicatedLog::Driver::has_lost_unsent_voters(const RepairFindings& findings) const {
+    const NodeId self = options_.machine.self.id;
+    const Loss& loss = *log_.stall();
+    const QuorumState& last = log_.memory().state;
+    const VotersAt& newest = log_.known_voters();
+    const bool has_stood = last.epoch == loss.tail.epoch && last.voted.id == self &&
+                           (last.leader == self || last.leader == no_node);
+    if (!has_stood || newest.voters.size() < 3 || !findings.best ||
+        findings.best->end > newest.offset || findings.best->end < loss.committed_end)
+        return false;
+    return std::ranges::all_of(newest.voters.all(), [&](const Voter& voter) {
+        return voter.voter_id == self || findings.undamaged.contains(voter.voter_directory_id);
+    });
+}
+
 void ReplicatedLog::Driver::end_repair_at_start(const RepairFindings& findings) {
     is_repairing_ = false;
     if (is_stopping_) return;
@@ -112,6 +134,7 @@ void ReplicatedLog::Driver::end_repair_at_start(const RepairFindings& findings) 
     const bool need_not_wait = !options_.machine.can_vote || log_.is_alone() ||
                                options_.machine.rules.loss == LossRule::forgets;
     if (need_not_wait || findings.can_replace(*log_.stall())) return log_.give_up();
+    if (has_lost_unsent_voters(findings)) return log_.give_up_behind(*findings.best);
     tend_damage_later();
 }
 
@@ -149,10 +172,15 @@ void ReplicatedLog::Driver::want_snapshot(Offset end) {
     applier_.ask_for_snapshot();
 }
 
-void ReplicatedLog::Driver::serve_repair(Offset from, Answer<protocol::FetchResponse> done) {
+void ReplicatedLog::Driver::serve_repair(const FetchRequest& request,
+                                         Answer<protocol::FetchResponse> done) {
+    const Offset from = request.offset;
     FetchResponse head;
     const State& now = state();
-    if (is_alive() && !now.loss && !now.is_unreadable) {
+    const Uuid& meant = request.replica.directory;
+    const bool may_speak =
+        meant.is_zero() || meant == now.self.directory || now.role == Role::leader;
+    if (is_alive() && may_speak && !now.loss && !now.is_unreadable) {
         head.diverging = log::EpochEnd{now.last_epoch(), now.log_end};
         if (now.role == Role::leader) head.view = {now.epoch, now.leader, {}};
     }

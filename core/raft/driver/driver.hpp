@@ -129,10 +129,11 @@ private:
     void tend_damage_later();
     void update_readability();
     std::vector<runtime::Endpoint> repair_peers() const;
+    bool has_lost_unsent_voters(const RepairFindings& findings) const;
     void end_repair_at_start(const RepairFindings& findings);
     void end_repair(const RepairFindings& findings);
     void want_snapshot(Offset end);
-    void serve_repair(Offset from, Answer<protocol::FetchResponse> done);
+    void serve_repair(const FetchRequest& request, Answer<protocol::FetchResponse> done);
 
     // --- requests to other nodes, and responses to theirs
     void send(Send what);

@@ -256,6 +256,11 @@ void MetadataLog::give_up() {
     files_.save_memory(then(&MetadataLog::drop_lacking));
 }
 
+void MetadataLog::give_up_behind(LogTail tail) {
+    stall_->tail = tail;
+    give_up();
+}
+
 void MetadataLog::note_loss(LogTail had) {
     QuorumMemory& memory = files_.memory();
     memory.lost = std::max(had, memory.lost.value_or(had));

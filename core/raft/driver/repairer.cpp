@@ -53,14 +53,15 @@ void Repairer::ask(Offset from, runtime::IoDone<Bytes> done) {
         }));
     }
     current_ %= peers_.size();
+    const Uuid directory = directory_at(peers_[current_]);
     const FetchRequest request{.epoch = LeaderEpoch(0),
-                               .replica = {repairing_replica, {}},
+                               .replica = {repairing_replica, directory},
                                .offset = from,
                                .last_fetched_epoch = LeaderEpoch(0)};
     auto answered =
-        [this, from, done = std::move(done)](
+        [this, from, directory, done = std::move(done)](
             Expected<rpc::Answered<protocol::FetchResponse>, rpc::RpcError> got) mutable {
-            Bytes batches = got ? take(got->response) : Bytes();
+            Bytes batches = got ? take(got->response, directory) : Bytes();
             if (!batches.empty()) return done(std::move(batches));
             ++tried_count_;
             ++current_;
@@ -72,7 +73,18 @@ void Repairer::ask(Offset from, runtime::IoDone<Bytes> done) {
                                        gate_.wrap(std::move(answered)));
 }
 
-Bytes Repairer::take(const protocol::FetchResponse& response) {
+// Returns zero unless the log is being opened, and one of its voters has this address.
+Uuid Repairer::directory_at(const runtime::Endpoint& peer) const {
+    if (!log_.stall()) return {};
+    for (const Voter& voter : log_.known_voters().voters.all()) {
+        const Endpoint* const at = choose_endpoint(voter.endpoints, context_.listener);
+        if (at != nullptr && runtime::Endpoint{at->host, at->port} == peer)
+            return voter.voter_directory_id;
+    }
+    return {};
+}
+
+Bytes Repairer::take(const protocol::FetchResponse& response, const Uuid& directory) {
     auto received = from_wire(response, context_);
     if (!received) return {};
     const auto& head = std::get<FetchResponse>(received->response);
@@ -82,6 +94,7 @@ Bytes Repairer::take(const protocol::FetchResponse& response) {
         const bool leads = head.view.leader != no_node;
         const LogTail tail{head.diverging->epoch, leads ? unknown_end : head.diverging->end};
         findings_.best = std::max(tail, findings_.best.value_or(tail));
+        if (!directory.is_zero()) findings_.undamaged.insert(directory);
     }
     Payload batches;
     for (Bytes& batch : received->bytes)

@@ -7,6 +7,10 @@
 // The request is a Fetch with replica id -2 and epoch 0. Any node answers it with the batches that
 // it can read. An undamaged node also names the tail of its log, in the field of the diverging
 // epoch, and the leader names itself. Apache Kafka answers FENCED_LEADER_EPOCH.
+//
+// The directory id of the request, if it has one, is that of the voter which is meant. Any other
+// node names its tail only if it leads. Otherwise a wrong DNS entry would let a lagging voter speak
+// for one with committed records. The scenario `wrong-host-names-its-tail` checks it.
 
 #include "core/raft/driver/metadata_log.hpp"
 #include "core/raft/driver/peers.hpp"
@@ -14,6 +18,7 @@
 #include "core/runtime/gate.hpp"
 
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace glasslog::raft {
@@ -26,6 +31,7 @@ struct RepairFindings {
     // The best log of an undamaged node. That of a leader has unknown_end, because it has all that
     // was written in its epoch.
     std::optional<LogTail> best;
+    std::set<Uuid> undamaged;  // the directory ids of the voters that have named their tails
     bool has_met_kafka = false;
 
     // True if a leader can be elected, or is in office, from which the records can be fetched in
@@ -52,7 +58,8 @@ public:
 
 private:
     void ask(Offset from, runtime::IoDone<Bytes> done);
-    Bytes take(const protocol::FetchResponse& response);
+    Uuid directory_at(const runtime::Endpoint& peer) const;
+    Bytes take(const protocol::FetchResponse& response, const Uuid& directory);
 
     const runtime::Runtime& runtime_;
     MetadataLog& log_;

@@ -131,8 +131,7 @@ void ReplicatedLog::Driver::handle(const WireRequest& request, Answer<WireRespon
     auto parsed = from_wire(request, context_);
     auto* typed = std::get_if<0>(&parsed);
     if constexpr (std::is_same_v<WireRequest, protocol::FetchRequest>) {
-        if (typed != nullptr && is_for_repair(*typed))
-            return serve_repair(typed->offset, std::move(done));
+        if (typed != nullptr && is_for_repair(*typed)) return serve_repair(*typed, std::move(done));
     }
     if (typed == nullptr || !is_alive()) {
         WireResponse refused;
