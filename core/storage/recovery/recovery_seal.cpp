@@ -65,7 +65,12 @@ Step RecoveryJob::load_seal() {
         has_seal_ = false;
         if (found_.front().base > file_.seal.first_base)
             find(std::string(seal_file_name), "it is outdated, or its first segments are missing");
-        if (plan_.open.shutdown == Shutdown::clean) note_broken_seal("it is outdated");
+        if (plan_.open.shutdown == Shutdown::clean) {
+            note_broken_seal("it is outdated");
+            // The checkpoint of a clean stop stays true. Without it, a shortened segment would pass
+            // for a torn one.
+            plan_.written_end = plan_.open.recovery_point;
+        }
         plan_.open.shutdown = Shutdown::unclean;
     }
     saved_ = file_.seal;
