@@ -152,9 +152,11 @@ void Producer::Sender::retry(const Sent& sent, const ClientError& error, Stored 
     PartitionQueue& queue = queues_.at(sent.partition);
     std::unique_ptr<Batch> batch = queue.remove_in_flight(*sent.batch);
     if (stored == Stored::maybe) batch->may_be_stored = true;
-    batch->refusal.reset();
+    // A leader with a full disk hands its partition over, but the disk remains the cause.
+    if (error.code != protocol::WireError::not_leader_or_follower) batch->refusal.reset();
     if (error.code == protocol::WireError::kafka_storage_error) batch->refusal = error;
-    if (batch->deadline <= now) return fail_records(sent.partition, *batch, error);
+    if (batch->deadline <= now)
+        return fail_records(sent.partition, *batch, batch->refusal.value_or(error));
     queue.give_back(std::move(batch), now + cluster_.config().retry_backoff);
     want_metadata();
 }

@@ -366,6 +366,18 @@ TEST_F(ProducerTest, FailsARecordAfterTheDeliveryTimeout) {
     EXPECT_LE(world_.now() - before, Duration::milliseconds(3500));
 }
 
+TEST_F(ProducerTest, StillBlamesTheDiskAfterAHandover) {
+    make_warm({.linger = Duration{}, .delivery_timeout = Duration::seconds(1)});
+    broker_.orders.assign(1000, {Fate::refuse, WireError::not_leader_or_follower});
+    broker_.orders.front() = {Fate::refuse, WireError::kafka_storage_error};
+
+    ASSERT_TRUE(produce("never"));
+
+    ASSERT_TRUE(await_all());
+    ASSERT_FALSE(results_.back()->has_value());
+    EXPECT_EQ(results_.back()->error().code, WireError::kafka_storage_error);
+}
+
 TEST_F(ProducerTest, ReportsAnUnknownPartition) {
     make({.delivery_timeout = Duration::seconds(2)});
     NewRecord lost = record("x");
