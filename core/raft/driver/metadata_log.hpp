@@ -57,7 +57,7 @@ public:
     // Notes the loss durably, and sets the records from the damage on aside.
     void give_up();
 
-    // The same, if no record behind `tail` can have been committed.
+    // Notes only `tail` as the loss, because no later record can have been committed.
     void give_up_behind(LogTail tail);
 
     // The newest voters that this node has known, even if their record is damaged.
