@@ -3,7 +3,7 @@
 // At the start there is no machine until the log is complete. The node fetches the damaged batches
 // from any peer. If none has them, it waits until an undamaged peer has a log that is as up to date
 // as its own was, gives up the rest, and catches up as a follower with a Loss. Giving up earlier
-// could destroy the only copy of later records. has_lost_unsent_voters() is the one exception.
+// could destroy the only copy of later records. has_lost_unsent_records() is the one exception.
 //
 // While the node runs, it also asks its peers first. What it has applied, it can instead replace by
 // a snapshot from memory, even as the only voter.
@@ -106,21 +106,28 @@ std::vector<runtime::Endpoint> ReplicatedLog::Driver::repair_peers() const {
 
 // Suppose that the leader A of the voters A and B adds C, and loses that record before anybody has
 // fetched it. B still needs A's vote, and A would wait for ever for a log as long as its own was.
+// The same happens if A removes C, and loses later records before that change is committed.
 //
-// The newest voters are at least three, so the former were at least two, and each committed record
-// is on one of the others. If all of them have reported, what none of them has was not committed.
-// Nor can it be later: this node has stood in that epoch, and knows no other leader that could
-// count its copy.
-bool ReplicatedLog::Driver::has_lost_unsent_voters(const RepairFindings& findings) const {
+// A record that none of the other voters has was not committed, if each majority included one of
+// them. That is so from a set of two voters on, and also just before a set of three or more.
+//
+// Nor can it be committed later, if this node wrote it as the leader. Suppose that it had instead
+// acknowledged the record to a leader that has removed itself, and is therefore not asked. That
+// leader would go on counting the lost copy. The scenario `loser-passes-for-the-leader` checks it.
+bool ReplicatedLog::Driver::has_lost_unsent_records(const RepairFindings& findings) const {
     const NodeId self = options_.machine.self.id;
     const Loss& loss = *log_.stall();
     const QuorumState& last = log_.memory().state;
     const VotersAt& newest = log_.known_voters();
-    const bool has_stood = last.epoch == loss.tail.epoch && last.voted.id == self &&
-                           (last.leader == self || last.leader == no_node);
-    if (!has_stood || newest.voters.size() < 3 || !findings.best ||
-        findings.best->end > newest.offset || findings.best->end < loss.committed_end)
-        return false;
+    if (!findings.best || findings.best->end < loss.committed_end) return false;
+    // Only quorum-memory shows that the lost records held no newer voters.
+    if (log_.memory().voters != newest) return false;
+    const bool has_written_them =
+        last.leader == self && last.epoch == loss.tail.epoch && last.epoch == findings.best->epoch;
+    // A set of three or more has a majority without this node, once the others have fetched it.
+    const bool is_change_sent = findings.best->end > newest.offset;
+    const bool may_block = is_change_sent ? newest.voters.size() == 2 : newest.voters.size() >= 3;
+    if (!has_written_them || !may_block) return false;
     return std::ranges::all_of(newest.voters.all(), [&](const Voter& voter) {
         return voter.voter_id == self || findings.undamaged.contains(voter.voter_directory_id);
     });
@@ -134,7 +141,7 @@ void ReplicatedLog::Driver::end_repair_at_start(const RepairFindings& findings) 
     const bool need_not_wait = !options_.machine.can_vote || log_.is_alone() ||
                                options_.machine.rules.loss == LossRule::forgets;
     if (need_not_wait || findings.can_replace(*log_.stall())) return log_.give_up();
-    if (has_lost_unsent_voters(findings)) return log_.give_up_behind(*findings.best);
+    if (has_lost_unsent_records(findings)) return log_.give_up_behind(*findings.best);
     tend_damage_later();
 }
 

@@ -129,7 +129,7 @@ private:
     void tend_damage_later();
     void update_readability();
     std::vector<runtime::Endpoint> repair_peers() const;
-    bool has_lost_unsent_voters(const RepairFindings& findings) const;
+    bool has_lost_unsent_records(const RepairFindings& findings) const;
     void end_repair_at_start(const RepairFindings& findings);
     void end_repair(const RepairFindings& findings);
     void want_snapshot(Offset end);

@@ -94,7 +94,9 @@ Bytes Repairer::take(const protocol::FetchResponse& response, const Uuid& direct
         const bool leads = head.view.leader != no_node;
         const LogTail tail{head.diverging->epoch, leads ? unknown_end : head.diverging->end};
         findings_.best = std::max(tail, findings_.best.value_or(tail));
-        if (!directory.is_zero()) findings_.undamaged.insert(directory);
+        // A leader answers whichever voter was meant, even if it has been deposed. The scenario
+        // `deposed-leader-speaks-for-a-voter` shows the records that counting it would lose.
+        if (!leads && !directory.is_zero()) findings_.undamaged.insert(directory);
     }
     Payload batches;
     for (Bytes& batch : received->bytes)
