@@ -319,6 +319,11 @@ void Stepper::append_leader_change(std::vector<NodeId> granting) {
 
 void Stepper::advance_high_watermark() {
     if (!is_leader()) return;
+    // Suppose that A removes B, commits x alone, and loses power before the removal is durable. If
+    // its disk then damaged x, A would take itself for one of two voters, and give x up because B
+    // lacks it. The scenario `last-voter-commits-too-early` checks it.
+    const bool is_alone = state_.is_voter() && state_.voters().size() == 1;
+    if (is_alone && state_.synced_end <= state_.voter_history.back().offset) return;
     std::vector<Offset> ends;
     ends.reserve(state_.leading.voters.size() + 1);
     for (const Progress& voter : state_.leading.voters)
