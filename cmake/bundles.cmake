@@ -52,7 +52,7 @@ glasslog_bundle(bundle_os core_os core_os_settings core_os_http)
 set(never_catching bundle_broker bundle_cluster bundle_sim bundle_checks bundle_client bundle_protocol)
 if(GLASSLOG_GUI)
     glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_controls gui_stage gui_workshop gui_app
-        gui_window_paint gui_window gui_window_live gui_window_shell)
+        gui_window_paint gui_window gui_window_live gui_window_talk gui_window_shell)
     list(APPEND never_catching bundle_gui)
 endif()
 

@@ -93,6 +93,6 @@ set(CPACK_DEBIAN_WINDOW_PACKAGE_NAME glasslog-gui)
 set(CPACK_DEBIAN_WINDOW_PACKAGE_SECTION education)
 set(CPACK_DEBIAN_WINDOW_DESCRIPTION "The window: a course in English and Portuguese, a workshop to build
 simulated clusters in, and the same picture of real ones.")
-set(CPACK_DEBIAN_WINDOW_PACKAGE_DEPENDS "glasslog (= ${PROJECT_VERSION}), fonts-inter, fonts-dejavu-core")
-set(CPACK_DEBIAN_WINDOW_PACKAGE_RECOMMENDS qt6-translations-l10n)
+set(CPACK_DEBIAN_WINDOW_PACKAGE_DEPENDS "glasslog (= ${PROJECT_VERSION}), fonts-inter, fonts-dejavu-core, qt6-translations-l10n")
+set(CPACK_DEBIAN_WINDOW_PACKAGE_SUGGESTS "ffmpeg, libreoffice-impress")
 include(CPack)

@@ -13,7 +13,6 @@ readonly bin=${GLASSLOG_BIN_DIR:-build/demo/bin}
 readonly ours=$bin/glasslog
 readonly out=build/demo-output
 readonly scenario=scenarios/lessons/leader-crash.scenario
-readonly trace=$out/leader-crash.trace
 readonly records=6000 batch=50
 if [ -t 1 ]; then readonly bold=$'\e[1m' green=$'\e[32m' plain=$'\e[0m'; else readonly bold='' green='' plain=''; fi
 cluster_pid=''
@@ -59,8 +58,8 @@ search() {
 }
 
 simulate() {
-    say "2/4 the leader crashes, in the simulator (the code of the real broker, seed 22): 2 s"
-    "$ours" sim run "$scenario" --seed 22 --trace "$trace"
+    say "2/4 the leader crashes, in the simulator (the code of the real broker): 2 s"
+    "$ours" sim run "$scenario"
 }
 
 # --- a cluster of three processes
@@ -195,11 +194,12 @@ show() {
         note "opened the window; click the farm to send a tomato, or choose Workshop"
     else
         "$bin/glasslog-gui" --size 1366x768 --press wait=6s --screenshot "$out/start.png"
-        "$bin/glasslog-gui" "$trace" --stop 3 --screenshot "$out/leader-crash.png"
+        "$bin/glasslog-gui" "$scenario" --stop 3 --size 1366x768 --screenshot "$out/leader-crash.png"
         note "no display: look at $out/start.png and $out/leader-crash.png"
     fi
     say "what to try next"
     note "export PATH=\"$(readlink -f "$bin"):\$PATH\""
+    try "glasslog-gui --lesson leader-crash" "the crash of step 2, as a lesson"
     try "glasslog-gui --workshop" "build a cluster, and switch its brokers off"
     try "glasslog broker --data /tmp/glasslog" "one broker for Kafka clients"
     try "glasslog up --nodes 3" "a cluster of three"

@@ -77,7 +77,7 @@ TEST(DeterminismTest, WritingATraceChangesNothing) {
 }
 
 TEST(DeterminismTest, TwoHundredSeedsGiveTwoHundredHashes) {
-    const Scenario scenario = load("lessons/process-crash.scenario");
+    const Scenario scenario = load("lessons/power-loss.scenario");
     std::set<std::uint64_t> hashes;
 
     for (std::uint64_t seed = 1; seed <= 200; ++seed)

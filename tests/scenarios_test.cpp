@@ -84,59 +84,56 @@ const std::string& expected_failure(const std::string& file) {
         {"regressions/tiered/total-retention-twin.scenario", "but retention.bytes is"},
         {"regressions/tiered/unclean-election-twin.scenario", "neither on the disk nor"},
         {"regressions/tiered/wiped-follower-twin.scenario", "no-aborted-read"},
-        {"lessons/twins/the-bill.scenario", "expected skipped(audit) == 0"},
-        {"lessons/twins/queue-or-log.scenario", "expected idle(workers) == 0"},
+        {"lessons/twins/the-bill.scenario", "expected consumed(accountant) == 7"},
+        {"lessons/twins/queue-or-log.scenario", "worked-in-order violated"},
         {"lessons/twins/poison-record.scenario", "delivery-limit violated"},
         {"lessons/twins/lock-timeout.scenario", "worked-once violated"},
-        {"lessons/twins/shared-order.scenario", "worked-in-order violated"},
-        {"lessons/twins/acks.scenario", "expected lost(p1) == 0"},
+        {"lessons/twins/acks.scenario", "expected lost(shop) == 0"},
         {"lessons/twins/cut-off-leader.scenario", "no follower took over"},
         {"lessons/twins/leader-crash.scenario", "no follower took over"},
-        {"lessons/twins/rolling-restart.scenario", "leader(orders-0) != b"},
-        {"lessons/twins/slow-follower.scenario", "p1 did not continue"},
+        {"lessons/twins/rolling-restart.scenario", "no follower took over"},
+        {"lessons/twins/slow-follower.scenario", "expected failed(shop) == 0"},
         {"lessons/twins/unclean-election.scenario", "no follower took over"},
         {"lessons/twins/bit-flip.scenario", "cannot read the log"},
-        {"lessons/twins/blackout.scenario", "expected lost(p1) == 0"},
+        {"lessons/twins/blackout.scenario", "expected lost(shop) == 0"},
         {"lessons/twins/controller-failover.scenario", "no controller took over"},
         {"lessons/twins/cut-off-controller.scenario", "epoch({F}) == EPOCH"},
         {"lessons/twins/quorum-power-loss.scenario", "acked-topics-kept violated"},
-        {"lessons/twins/consumer-restart.scenario", "consumed-in-order violated"},
-        {"lessons/twins/group-sharing.scenario", "expected processed-by(c3) == 0"},
+        {"lessons/twins/more-partitions.scenario", "expected log-end(orders-2) > 0"},
+        {"lessons/twins/group-sharing.scenario", "expected processed-by(cook-2) == 0"},
         {"lessons/twins/member-crash.scenario", "no member took over"},
-        {"lessons/twins/slow-member.scenario", "orders-0 goes back from 110 to 10"},
-        {"lessons/twins/commit-order.scenario", "expected skipped(billing) == 0"},
-        {"lessons/twins/replay.scenario", "c2 received no old record"},
+        {"lessons/twins/member-joins.scenario", "the whole group had to stop"},
+        {"lessons/twins/retry-order.scenario", "expected failed(manager) == 0"},
+        {"lessons/twins/slow-member.scenario", "orders-0 goes back from 6 to 3"},
+        {"lessons/twins/commit-order.scenario", "expected processed-twice(billing) == 0"},
+        {"lessons/twins/textbook.scenario", "no follower took over"},
         {"lessons/twins/restaurant.scenario", "expected processed-by(salad-chef) == 6"},
-        {"lessons/twins/what-is-a-log.scenario", "expected processed(billing) == 7"},
-        {"lessons/twins/consumer-away.scenario", "expected skipped(billing) == 0"},
-        {"lessons/twins/batch-or-stream.scenario", "expected offsets(stream) == 6"},
-        {"lessons/twins/online-shop.scenario", "processed-by(detector) == processed-by(cashier)"},
-        {"lessons/twins/keys-and-order.scenario", "expected reordered(reader) == 0"},
+        {"lessons/twins/what-is-a-log.scenario", "expected consumed(kitchen) == 6"},
+        {"lessons/twins/consumer-away.scenario", "expected processed-twice(billing) == 0"},
+        {"lessons/twins/batch-or-stream.scenario", "the fraud was seen too late"},
+        {"lessons/twins/online-shop.scenario", "expected total(dashboard) == 6"},
+        {"lessons/twins/keys-and-order.scenario", "expected reordered(cashier) == 0"},
         {"lessons/twins/retention.scenario", "expected log-start(orders-0) > 0"},
-        {"lessons/twins/high-watermark.scenario", "expected lost(p1) == 0"},
         {"lessons/twins/fourth-broker.scenario", "expected in-sync-on(b4) > 0"},
-        {"lessons/twins/idempotence.scenario", "expected duplicated(p2) == 0"},
-        {"lessons/twins/transaction.scenario", "expected consumed(reader) == 6"},
-        {"lessons/twins/zombie.scenario", "expected consumed(reader) == 3"},
+        {"lessons/twins/idempotence.scenario", "acked-records-kept violated"},
+        {"lessons/twins/transaction.scenario", "expected consumed(statement) == 6"},
+        {"lessons/twins/zombie.scenario", "expected consumed(bank) == 3"},
         {"lessons/twins/read-committed.scenario", "no-aborted-read violated"},
-        {"lessons/twins/compaction.scenario", "expected keys(shop) == 2"},
-        {"lessons/twins/four-readers.scenario", "expected processed-by(cashier) == 10"},
-        {"lessons/twins/connectors.scenario", "consumed(sink) == 9, but the left side was 12"},
-        {"lessons/twins/stream-job.scenario", "total(screen) == 8, but the left side was 5"},
-        {"lessons/twins/schema-change.scenario", "consumed(ledger) == 5, but the left side was 2"},
+        {"lessons/twins/compaction.scenario", "expected keys(till) == 2"},
+        {"lessons/twins/connectors.scenario", "consumed(sink) == 4, but the left side was 7"},
+        {"lessons/twins/stream-job.scenario", "total(display) == 6, but the left side was 2"},
+        {"lessons/twins/schema-change.scenario", "consumed(cashier) == 4, but the left side was 3"},
         {"lessons/twins/znode-election.scenario", "no controller took over"},
         {"lessons/twins/two-controllers.scenario", "expected tokens-stale({F}) == 0"},
         {"lessons/twins/fencing-token.scenario", "lock-exclusion violated"},
-        {"lessons/twins/watches.scenario", "copy(s2) == 60, but the left side was 20"},
-        {"lessons/twins/herd.scenario", "wake-ups(/herd) == 7, but the left side was 28"},
+        {"lessons/twins/watches.scenario", "copy(app) == 60, but the left side was 20"},
+        {"lessons/twins/herd.scenario", "wake-ups(/herd) == 4, but the left side was 10"},
         {"lessons/twins/why-kraft.scenario", "the new controller took too long"},
-        {"lessons/twins/tls.scenario", "expected overheard-records(new-till) == 0"},
+        {"lessons/twins/tls.scenario", "expected overheard-records(market) == 0"},
         {"lessons/twins/scram.scenario", "expected overheard-passwords(app) == 0"},
-        {"lessons/twins/acls.scenario", "expected consumed(laptop) == 0"},
-        {"lessons/twins/certificate.scenario", "p1 did not continue"},
-        {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
-        {"lessons/twins/power-loss.scenario", "has an incomplete or invalid batch"},
-        {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};
+        {"lessons/twins/acls.scenario", "expected consumed(intern) == 0"},
+        {"lessons/twins/certificate.scenario", "the producer did not continue"},
+        {"lessons/twins/power-loss.scenario", "has an incomplete or invalid batch"}};
     static const std::string unknown = "add the twin to expected_failure()";
     const auto found = reasons.find(file);
     return found == reasons.end() ? unknown : found->second;
@@ -243,11 +240,9 @@ TEST_P(ScenarioFile, EveryLessonHasATwin) {
     const Scenario scenario = load(GetParam());
     // The scenarios in regressions/ search for unknown mistakes, so they have no twin.
     if (!scenario.twin_of.empty() || GetParam().starts_with("regressions/")) return;
-    const auto files = scenario_files();
+    const std::string twin = "lessons/twins/" + fs::path(GetParam()).filename().string();
 
-    EXPECT_TRUE(std::ranges::any_of(files, [&](const std::string& file) {
-        return load(file).twin_of == scenario.title;
-    })) << scenario.title;
+    EXPECT_EQ(load(twin).twin_of, scenario.title);
 }
 
 template <typename T>
@@ -265,6 +260,15 @@ template <typename T>
 bool has_step(const Block& block) {
     return std::ranges::any_of(block.steps,
                                [](const Step& step) { return std::holds_alternative<T>(step); });
+}
+
+// A simulation cannot prove these figures. failover_layout_test.cpp checks them.
+bool draws_measurements(const Block& block) {
+    return std::ranges::any_of(block.steps, [](const Step& step) {
+        const auto* const draw = std::get_if<DrawStep>(&step);
+        return draw != nullptr &&
+               std::ranges::count(draw->details, trace::StageDetail::failover) > 0;
+    });
 }
 
 std::ptrdiff_t character_count(const std::string& utf8) {
@@ -303,8 +307,8 @@ TEST_P(ScenarioFile, ALessonAsksAQuestionThatTheRunAnswers) {
     EXPECT_FALSE(steps_of<AskStep>(scenario).empty());
     EXPECT_EQ(steps_of<RevealStep>(scenario).size(), steps_of<AskStep>(scenario).size());
     for (const Block& block : scenario.blocks) {
-        const bool is_proof =
-            std::holds_alternative<When>(block.trigger) || has_step<CheckStep>(block);
+        const bool is_proof = std::holds_alternative<When>(block.trigger) ||
+                              has_step<CheckStep>(block) || draws_measurements(block);
         EXPECT_TRUE(is_proof || !has_step<RevealStep>(block)) << "line " << block.place.line;
     }
     EXPECT_FALSE(steps_of<HighlightStep>(scenario).empty());

@@ -16,7 +16,7 @@ namespace {
 // Returns an object such as {"keyword": "at", "arguments": ["1s"]}. A text in quotes becomes
 // {"text": "…"}.
 Json statement_of(sim::TokenReader& line) {
-    Json statement{{"keyword", *line.take_word("")}, {"arguments", Json::array()}};
+    Json statement{{"keyword", *line.take_word({})}, {"arguments", Json::array()}};
     while (!line.is_at_end()) {
         const sim::Token token = line.peek();
         if (token.kind == sim::TokenKind::text) {

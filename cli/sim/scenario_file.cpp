@@ -58,12 +58,12 @@ Expected<std::optional<From>, InputError> find_from(std::string_view text,
         if (line.is_empty()) continue;
         if (!line.skip("from")) break;
         const sim::TextPlace place = line.place();
-        const std::string name = TRY(line.take_word("the name of a lesson, such as acks"));
+        const std::string name = TRY(line.take_word(phrase("the name of a lesson, such as acks")));
         TRY(line.take_end());
         const auto found = installed_path(name);
         if (found) return std::optional(From{*found, number, text});
         const InputError& error = found.error();
-        return Unexpected{line.error_at(place, error.what, error.expected, error.hint)};
+        return Unexpected{line.error_at(place, wording_of(error))};
     }
     return std::optional<From>();
 }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 namespace glasslog {
@@ -50,6 +51,8 @@ struct DecodeError {
     std::string text() const;
 };
 
+struct InputWording;
+
 // An error in a file or command line that a user wrote. where: the file or the option.
 struct InputError {
     std::string where;
@@ -60,6 +63,9 @@ struct InputError {
     // The position in a scenario, counted from 1. Both are 0 for other input.
     std::int32_t line = 0;
     std::int32_t column = 0;
+
+    // This is the message as phrases, for translation. It is null if there is only English.
+    std::shared_ptr<const InputWording> wording = {};
 
     // "unknown word 'crsh'; expected crash, cut or say; did you mean 'crash'?"
     std::string message() const;

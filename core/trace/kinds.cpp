@@ -4,6 +4,7 @@
 #include "core/base/text/json.hpp"
 #include "core/protocol/codec/reader.hpp"
 #include "core/protocol/codec/writer.hpp"
+#include "core/trace/kinds/application.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/security.hpp"
@@ -33,6 +34,7 @@ using AllFamilies = FamilyList<kinds::NodeKinds,
                                kinds::ScenarioKinds,
                                kinds::LessonKinds,
                                kinds::StageKinds,
+                               kinds::ApplicationKinds,
                                kinds::QuorumKinds,
                                kinds::GroupKinds,
                                kinds::TransactionKinds,

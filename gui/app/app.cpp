@@ -1,10 +1,11 @@
 #include "gui/app/app.hpp"
 
+#include "gui/app/lesson/lesson_screen.hpp"
+#include "gui/app/parts/export_sheet.hpp"
 #include "gui/app/parts/focus.hpp"
 #include "gui/app/parts/sheet.hpp"
 #include "gui/app/parts/top_bar.hpp"
 #include "gui/app/screens/cluster_screen.hpp"
-#include "gui/app/screens/lesson_screen.hpp"
 #include "gui/app/screens/start_screen.hpp"
 #include "gui/app/screens/workshop_screen.hpp"
 
@@ -16,7 +17,6 @@ namespace {
 
 constexpr Size design_size{1366, 768};
 constexpr Size smallest_size{320, 320};
-constexpr Size slide_size{1366, 768};
 constexpr std::string_view stored_themes[] = {"light", "dark", "projector"};
 
 // A larger window shows more, and also magnifies a little. For an audience, it only magnifies.
@@ -56,12 +56,18 @@ struct App::Parts final : Navigator {
     void set_appearance(const Appearance& wanted) override;
     void show(Tab tab) override;
     void open_lesson(const CourseEntry& entry) override;
-    void play_with(std::unique_ptr<Workshop> run) override;
+    void play_with(std::unique_ptr<Workshop> run, const LessonPlace& origin) override;
+    void return_to(const LessonPlace& place) override;
     void notify(const Phrase& sentence) override;
 
     void move_focus(const std::string& id) override { focused = id; }
 
     void toggle_menu() override;
+
+    void close_sheet() override {
+        has_menu = false;
+        export_sheet.close();
+    }
 
     bool is_menu_open() const override { return has_menu; }
 
@@ -69,12 +75,12 @@ struct App::Parts final : Navigator {
 
     bool is_presenting() const override { return has_audience; }
 
-    void export_stage() override {
-        host.export_picture(screen->stage().picture(slide_size, chosen.language), chosen.theme);
-    }
+    void export_stage() override;
+
+    bool is_export_open() const override { return export_sheet.is_open(); }
 
     void switch_to(Screen& other);
-    void open_staged(const CourseEntry& entry, std::optional<std::size_t> stop);
+    void show_lesson(const Expected<void, Phrase>& opened, std::optional<std::size_t> stop);
     ScreenKind screen_kind() const;
     void compose();
     const Control* use(const std::string& id);
@@ -90,6 +96,7 @@ struct App::Parts final : Navigator {
     WorkshopScreen workshop{*this};
     ClusterScreen cluster{*this};
     Screen* screen = &start;
+    ExportSheet export_sheet{*this, course};
 
     Size size = design_size;
     Frame frame;
@@ -124,7 +131,7 @@ void App::Parts::set_appearance(const Appearance& wanted) {
 void App::Parts::switch_to(Screen& other) {
     screen = &other;
     framed = nullptr;
-    has_menu = false;
+    close_sheet();
     is_stale = true;
     used.clear();
     notice.clear();
@@ -137,21 +144,26 @@ void App::Parts::show(Tab tab) {
     switch_to(workshop);
 }
 
-void App::Parts::open_staged(const CourseEntry& entry, std::optional<std::size_t> stop) {
-    if (const auto opened = lesson.open(entry, stop); !opened) return notify(opened.error());
+void App::Parts::show_lesson(const Expected<void, Phrase>& opened,
+                             std::optional<std::size_t> stop) {
+    if (!opened) return notify(opened.error());
+    if (stop) lesson.go_to(*stop);
     switch_to(lesson);
-    focused = "continue";
 }
 
 void App::Parts::open_lesson(const CourseEntry& entry) {
-    if (entry.is_staged) return open_staged(entry, {});
+    if (entry.is_staged) return show_lesson(lesson.open(entry.name), {});
     switch_to(start);
     host.debug_lesson(entry.name);
 }
 
-void App::Parts::play_with(std::unique_ptr<Workshop> run) {
-    workshop.adopt(std::move(run));
+void App::Parts::play_with(std::unique_ptr<Workshop> run, const LessonPlace& origin) {
+    workshop.continue_lesson(std::move(run), origin);
     switch_to(workshop);
+}
+
+void App::Parts::return_to(const LessonPlace& place) {
+    show_lesson(lesson.open_text(place.scenario, place.name), place.step);
 }
 
 void App::Parts::notify(const Phrase& sentence) {
@@ -162,11 +174,24 @@ void App::Parts::notify(const Phrase& sentence) {
 }
 
 void App::Parts::toggle_menu() {
+    export_sheet.close();
     has_menu = !has_menu;
     if (has_menu) focused = sheet_close_id;
 }
 
+void App::Parts::export_stage() {
+    if (host.exporter() == nullptr || screen->exportable_run() == nullptr) {
+        const Scene picture = screen->stage().picture(exported_stage_size, chosen.language);
+        return host.export_picture(picture, chosen.theme);
+    }
+    if (export_sheet.close()) return;
+    has_menu = false;
+    screen->stage().view.selected.reset();
+    export_sheet.open(*screen, screen == &lesson ? std::optional(lesson.name()) : std::nullopt);
+}
+
 void App::Parts::present(bool is_wanted) {
+    export_sheet.close();
     has_audience = is_wanted;
     host.set_full_screen(is_wanted);
 }
@@ -191,7 +216,12 @@ void App::Parts::compose() {
     Composer composer({size.width / frame.scale, size.height / frame.scale},
                       {.tr = tr, .easing = easing, .focused = focused, .hovered = hovered});
     screen->lay_out_bars(composer);
-    has_menu ? add_menu(composer, *this, *screen) : screen->lay_out_sheet(composer);
+    if (has_menu)
+        add_menu(composer, *this, *screen);
+    else if (export_sheet.is_open())
+        export_sheet.lay_out(composer);
+    else
+        screen->lay_out_sheet(composer);
     screen->lay_out_body(composer);
     frame.panels = composer.finish();
     framed = screen;
@@ -244,7 +274,7 @@ bool App::Parts::arrow(Key key) {
 
 bool App::Parts::escape() {
     if (!std::exchange(notice, {}).empty() || std::exchange(has_menu, false) ||
-        screen->key(Key::escape))
+        export_sheet.close() || screen->key(Key::escape))
         return true;
     if (!has_audience) return !std::exchange(focused, {}).empty();
     present(false);
@@ -275,9 +305,25 @@ void App::open_workshop(const std::string& scenario) {
 }
 
 void App::open_lesson(const std::string& name, std::optional<std::size_t> stop) {
-    const CourseEntry* const entry = parts_->course.find(name);
-    if (entry == nullptr) return notify(phrase("There is no lesson %1.", name));
-    parts_->open_staged(*entry, stop);
+    parts_->show_lesson(parts_->lesson.open(name), stop);
+}
+
+void App::open_lesson_text(const std::string& scenario, std::optional<std::size_t> stop) {
+    parts_->show_lesson(parts_->lesson.open_text(scenario), stop);
+}
+
+void App::open_scenario(const std::string& scenario) {
+    is_lesson_text(scenario) ? open_lesson_text(scenario) : open_workshop(scenario);
+}
+
+void App::present() {
+    parts_->present(true);
+    parts_->is_stale = true;
+}
+
+void App::hold_class(std::unique_ptr<Audience> audience) {
+    parts_->lesson.poll().open(std::move(audience));
+    parts_->is_stale = true;
 }
 
 void App::open_cluster(std::unique_ptr<RealCluster> cluster) {
@@ -318,8 +364,11 @@ Duration App::advance(Duration elapsed) {
     Progress progress = parts.screen->advance(elapsed);
     if (parts.screen != &parts.cluster)
         progress.wait = std::min(progress.wait, parts.cluster.advance(elapsed).wait);
+    const Progress exporting = parts.export_sheet.advance();
+    progress.wait = std::min(progress.wait, exporting.wait);
     parts.easing.advance(elapsed);
-    if (progress.has_changed || parts.easing.is_moving()) parts.is_stale = true;
+    if (progress.has_changed || exporting.has_changed || parts.easing.is_moving())
+        parts.is_stale = true;
 
     // The time before the first frame of a notice does not count, because it may be a long rest.
     if (!parts.notice.empty() && parts.frame.announcement == parts.notice)

@@ -37,6 +37,8 @@ enum class Key : std::uint8_t {
     redo,
     save,
     present,  // F5
+    invite,   // Q
+    votes,    // V
 };
 
 enum class Pointing : std::uint8_t { pointer, keyboard };
@@ -60,8 +62,20 @@ public:
     // Shows a scenario in the workshop. One with an error opens in the editor.
     void open_workshop(const std::string& scenario);
 
-    // Shows a staged lesson, at a stop counted from 0, or at its start.
+    // Shows a staged lesson, twin or exercise, at a stop counted from 0, or at its start.
     void open_lesson(const std::string& name, std::optional<std::size_t> stop = {});
+
+    // Opens a scenario that is not in the course as a lesson.
+    void open_lesson_text(const std::string& scenario, std::optional<std::size_t> stop = {});
+
+    // Shows a scenario as a lesson if it is one, and otherwise in the workshop.
+    void open_scenario(const std::string& scenario);
+
+    // Fills the screen, as Key::present does.
+    void present();
+
+    // Lets these phones take part in all lessons from now on.
+    void hold_class(std::unique_ptr<Audience> audience);
 
     // Shows a cluster that the platform has attached to. With null, it starts one.
     void open_cluster(std::unique_ptr<RealCluster> cluster);

@@ -23,7 +23,7 @@ struct Frame {
     Theme theme = Theme::light;
     std::string title;
     ScreenKind screen = ScreenKind::start;
-    std::string lesson;         // its name, on the screen of a lesson
+    std::string lesson;         // its name, on the screen of a lesson of the course
     std::vector<Panel> panels;  // they fill the window, and do not overlap
     std::string focused;       // the id of a control; the host scrolls it into view when it changes
     std::string announcement;  // a screen reader says it whenever it changes

@@ -2,6 +2,7 @@
 
 // What the screens need from the window or the browser that shows them.
 
+#include "gui/app/audience.hpp"
 #include "gui/scene/scene.hpp"
 #include "gui/stage/staged_cluster.hpp"
 
@@ -9,9 +10,11 @@
 
 namespace glasslog::gui {
 
+class Exporter;
+
 // A lesson or an exercise of the course.
 struct CourseEntry {
-    std::string name;  // that of its file
+    std::string name;  // as in a `from` line: "acks", "exercises/one-copy"
     Bilingual title;
     Bilingual about;
     int part = 0;  // its `course` line is part.position; 0 if it has no such line
@@ -32,7 +35,7 @@ public:
 
     virtual const std::vector<CourseEntry>& course() = 0;
 
-    // Returns the scenario of an entry of the course.
+    // Returns the scenario of an entry of the course, or of its twin: "twins/acks".
     virtual Expected<std::string, Phrase> lesson_text(const std::string& name) = 0;
 
     // These show the layout Debug in place of the screens, until the user comes back.
@@ -40,7 +43,7 @@ public:
     virtual void debug_scenario(const std::string& scenario, Instant time) = 0;
     virtual void debug_cluster(const std::string& address) = 0;
 
-    // Lets the user choose a scenario file, and passes its text to App::open_workshop().
+    // Lets the user choose a scenario file, and passes its text to App::open_scenario().
     virtual void open_scenario() = 0;
     virtual void save_scenario(const std::string& scenario) = 0;
 
@@ -54,6 +57,16 @@ public:
     // Starts a cluster on this computer, which stops when it is destroyed. A browser returns null.
     virtual std::unique_ptr<RealCluster> start_cluster() = 0;
     virtual bool can_start_cluster() const = 0;
+
+    // A browser returns null, and can only export a picture.
+    virtual Exporter* exporter() { return nullptr; }
+
+    // Lets phones join. A browser cannot serve them.
+    virtual Expected<std::unique_ptr<Audience>, Phrase> invite_class() {
+        return Unexpected{phrase("To invite a class, run glasslog-gui.")};
+    }
+
+    virtual bool can_invite_class() const { return false; }
 
     // True while a script drives the screens. Their pictures then do not depend on the computer.
     virtual bool is_scripted() const { return false; }

@@ -8,7 +8,15 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr std::size_t frame_events_max = 32;
+constexpr std::size_t frame_events_max = 64;
+
+// A phone has two connections while it loads the page. All phones of an address may do that, greet
+// and vote within one second. The sum stays below the 1024 files that a process can usually open.
+constexpr os::WebLimits class_limits{.connections_max = 2 * students_max,
+                                     .address_connections_max = 2 * address_students_max,
+                                     .read_rate_bytes_max = 16 * 1024,
+                                     .address_rate_max = 6 * address_students_max,
+                                     .events_max = 10 * students_max};
 
 Instant real_time() {
     const std::chrono::nanoseconds now = std::chrono::steady_clock::now().time_since_epoch();
@@ -23,7 +31,8 @@ int sum_of(const std::vector<int>& counts) {
 
 Expected<void, IoError> Classroom::open(const std::string& page,
                                         std::optional<std::uint16_t> port) {
-    auto server = os::WebServer::start({"0.0.0.0", port.value_or(usual_class_port)}, page);
+    auto server =
+        os::WebServer::start({"0.0.0.0", port.value_or(usual_class_port)}, page, class_limits);
     if (!server) return port ? Unexpected{server.error()} : open(page, 0);
     server_ = std::move(*server);
     return {};
@@ -41,9 +50,7 @@ bool Classroom::poll(Session& session) {
     if (!is_open()) return false;
     const bool is_loading = session.run().events().empty() && !session.branch().is_ended();
     if (!is_loading && !session.is_branching()) room_.show(view_of(session), real_time());
-    for (const os::WebEvent& event : server_->take(frame_events_max))
-        room_.receive(event);
-    server_->send(room_.take_messages());
+    serve();
 
     // Until a phone has voted, the hands that the teacher has counted stay.
     const std::vector<int> tally = room_.tally();
@@ -52,6 +59,25 @@ bool Classroom::poll(Session& session) {
     if (has_new_votes) answers->votes = tally;
     const std::string before = std::exchange(summary_, summary({}));
     return has_new_votes || summary_ != before;
+}
+
+void Classroom::serve() {
+    for (const os::WebEvent& event : server_->take(frame_events_max))
+        room_.receive(event);
+    server_->send(room_.take_messages());
+}
+
+void Classroom::show(const ClassBallot& ballot) {
+    if (std::exchange(title_, ballot.title) != ballot.title) begin_lesson();
+    if (!run_) run_ = std::make_shared<const SharedRun>();
+    const std::string question = fmt::format("{} {}", ballot.round, ballot.question.en);
+    room_.show({.run = run_,
+                .lesson = lesson_,
+                .question = ballot.choices.empty() ? "" : question,
+                .choice_count = ballot.choices.size(),
+                .is_revealed = ballot.is_closed,
+                .ballot = ballot},
+               real_time());
 }
 
 TeacherView Classroom::view_of(const Session& session) {

@@ -34,6 +34,10 @@ public:
     // again.
     bool poll(Session& session);
 
+    // A lesson on the stage has no session, and calls these two in place of poll().
+    void show(const ClassBallot& ballot);
+    void serve();
+
     // Shows a hand-in beside the run that it came from, and lets the phones follow again. Returns
     // why that is not possible now, or an empty text.
     std::string show(const HandIn& hand_in, Session& session);
@@ -48,12 +52,15 @@ public:
 
     Room& room() { return room_; }
 
+    const Room& room() const { return room_; }
+
 private:
     TeacherView view_of(const Session& session);
 
     std::unique_ptr<os::WebServer> server_;
     Room room_;
     std::size_t lesson_ = 0;
+    Bilingual title_;  // that of the last ballot
     std::shared_ptr<const SharedRun> run_;
     std::tuple<std::size_t, std::size_t, bool> run_key_;  // lesson, branch, whether it has ended
     std::string summary_;                                 // at the last poll()

@@ -32,7 +32,25 @@ bool is_student_id(const std::string& id) {
 }
 
 auto all_but_time(const TeacherView& view) {
-    return std::tie(view.run, view.speed, view.selected, view.question, view.is_revealed);
+    return std::tie(view.run,
+                    view.speed,
+                    view.selected,
+                    view.question,
+                    view.is_revealed,
+                    view.ballot);
+}
+
+Json json_of_ballot(const ClassBallot& ballot) {
+    const auto pair_of = [](const Bilingual& text) { return Json::array({text.en, text.pt}); };
+    Json choices = Json::array();
+    for (const Bilingual& choice : ballot.choices)
+        choices.push_back(pair_of(choice));
+    return {{"language", ballot.language.code},
+            {"title", pair_of(ballot.title)},
+            {"sentence", pair_of(ballot.sentence)},
+            {"question", pair_of(ballot.question)},
+            {"choices", choices},
+            {"right", ballot.right ? Json(*ballot.right) : Json()}};
 }
 
 }  // namespace
@@ -70,14 +88,16 @@ void Room::follow_teacher() {
 }
 
 void Room::write_view() {
-    view_ = text_of({{"type", "view"},
-                     {"run", run_number_},
-                     {"time", shown_.time.nanoseconds()},
-                     {"speed", mode_ == ClassMode::free ? 0 : shown_.speed},
-                     {"mode", mode_ == ClassMode::free ? "free" : "follow"},
-                     {"question", number_of(shown_)},
-                     {"tally", shown_.is_revealed ? Json(tally_of(shown_)) : Json()},
-                     {"selected", shown_.selected}});
+    Json view = {{"type", "view"},
+                 {"run", run_number_},
+                 {"time", shown_.time.nanoseconds()},
+                 {"speed", mode_ == ClassMode::free ? 0 : shown_.speed},
+                 {"mode", mode_ == ClassMode::free ? "free" : "follow"},
+                 {"question", number_of(shown_)},
+                 {"tally", shown_.is_revealed ? Json(tally_of(shown_)) : Json()},
+                 {"selected", shown_.selected}};
+    if (shown_.ballot) view["ballot"] = json_of_ballot(*shown_.ballot);
+    view_ = text_of(view);
 }
 
 void Room::receive(const os::WebEvent& event) {
@@ -103,17 +123,16 @@ void Room::receive(const os::WebEvent& event) {
     close(event.connection);
 }
 
-// A phone without storage gets a new id with each reload, so at the limit of an address, one of its
-// students who has left is removed.
+// A phone without storage gets a new id with each reload, so at a limit, a student who has left is
+// removed. An address that is full can remove only its own.
 bool Room::has_room_for(const std::string& address) {
     const auto is_neighbour = [&](const auto& entry) { return entry.second.address == address; };
-    if (std::size_t(std::ranges::count_if(students_, is_neighbour)) < address_students_max)
-        return students_.size() < students_max;
+    const bool is_address_full =
+        std::size_t(std::ranges::count_if(students_, is_neighbour)) >= address_students_max;
+    if (!is_address_full && students_.size() < students_max) return true;
+    const std::set<const Student*> connected = connected_students();
     const auto gone = std::ranges::find_if(students_, [&](const auto& entry) {
-        const auto is_its = [&](const auto& phone) {
-            return phone.second.student == &entry.second;
-        };
-        return is_neighbour(entry) && std::ranges::none_of(phones_, is_its);
+        return (!is_address_full || is_neighbour(entry)) && !connected.contains(&entry.second);
     });
     if (gone == students_.end()) return false;
     students_.erase(gone);
@@ -187,11 +206,11 @@ std::vector<int> Room::tally_of(const TeacherView& view) const {
     return counts;
 }
 
-std::size_t Room::phone_count() const {
+std::set<const Room::Student*> Room::connected_students() const {
     std::set<const Student*> connected;
     for (const auto& [connection, phone] : phones_)
         connected.insert(phone.student);
-    return connected.size();
+    return connected;
 }
 
 std::size_t Room::hand_in_count() const {

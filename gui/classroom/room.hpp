@@ -6,16 +6,20 @@
 
 #include "core/os/http/web_server.hpp"
 #include "gui/classroom/hand_in.hpp"
+#include "gui/model/ballot.hpp"
 
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace glasslog::gui {
 
-inline constexpr std::size_t students_max = 300;
-inline constexpr std::size_t address_students_max = 8;
+// A router can give a whole class one address, but no address can take all places.
+inline constexpr std::size_t students_max = 400;
+inline constexpr std::size_t address_students_max = 300;
 
 // Phones either follow what the teacher shows, or students are free to play on their own.
 enum class ClassMode : std::uint8_t { follow, free };
@@ -27,9 +31,10 @@ struct TeacherView {
     Instant time;
     std::int64_t speed = 0;  // see Session::speed(); 0 while paused
     std::string selected;
-    std::string question;  // in English; empty if there is no question
+    std::string question;  // identifies it; empty if there is no question
     std::size_t choice_count = 0;
     bool is_revealed = false;
+    std::optional<ClassBallot> ballot = {};  // for the voting page, which simulates nothing
 };
 
 // A hand-in, and the number of students who have sent exactly this one.
@@ -60,7 +65,7 @@ public:
     ClassMode mode() const { return mode_; }
 
     // Students who are connected now.
-    std::size_t phone_count() const;
+    std::size_t phone_count() const { return connected_students().size(); }
 
     // The votes for each choice of the question that the teacher shows; empty without a question.
     std::vector<int> tally() const { return tally_of(teacher_); }
@@ -89,6 +94,7 @@ private:
         bool is_reply_due = true;
     };
 
+    std::set<const Student*> connected_students() const;
     bool has_room_for(const std::string& address);
     void greet(const os::WebEvent& event, const std::string& id);
     void vote(Student& student, std::int64_t question, std::int64_t choice) const;

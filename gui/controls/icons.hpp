@@ -12,7 +12,9 @@ namespace glasslog::gui {
 // clang-format off
 enum class Icon : std::uint8_t {
     // Actors, and what their records stand for.
-    server, controller, shop, reader, chef, barn, milk, tomato, cheese,
+    server, controller, shop, reader, chef, barn, milk, tomato, cheese, person, mask, ear, bank,
+    card, cart, truck, mail, chart, gear, plug, phone, cloud, disk, key, shield, bolt, receipt,
+    flag, eye,
     // Marks.
     crown, check, cross, warning, question, clock,
     // Commands.

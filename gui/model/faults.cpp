@@ -93,6 +93,21 @@ Expected<std::string, std::string> step_of(const Fault& fault,
     return fault.step(one->name, other->name);
 }
 
+std::string fault_text(const trace::kinds::FaultInjected& fault, Translator tr) {
+    if (fault.is_end() && fault.sort == trace::FaultSort::pause)
+        return tr("%1 continues", fault.targets.text());
+    const sim::FaultKind* const kind = sim::find_fault_kind(fault.name);
+    if (kind == nullptr || tr.language() == Language::english)
+        return fault.is_end() ? tr("end of %1", fault.ended) : fault.text;
+    Phrase brief{std::string(kind->brief), {}};
+    for (const std::string& node : fault.targets.items())
+        brief.arguments.push_back(node == sim::other_nodes_word ? tr("the other nodes") : node);
+    if (!fault.is_end()) return tr(brief);
+    if (kind->part == sim::FaultPart::network)
+        return tr("the network is back: %1", join(brief.arguments, ", "));
+    return tr("end of the fault: %1", tr(brief));
+}
+
 bool is_lasting(std::string_view step) {
     const std::string_view first_word = step.substr(0, step.find(' '));
     return std::ranges::any_of(faults(), [&](const Fault& fault) {

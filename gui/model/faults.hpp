@@ -42,6 +42,10 @@ Expected<std::string, std::string> step_of(const Fault& fault,
                                            const std::string& selected,
                                            Translator tr);
 
+// Describes the beginning or the end of a fault. English has the words of the scenario, "crash b1",
+// and other languages have a sentence. An operator's command stays as it was typed.
+std::string fault_text(const trace::kinds::FaultInjected& fault, Translator tr);
+
 // True for the step of a lasting fault.
 bool is_lasting(std::string_view step);
 

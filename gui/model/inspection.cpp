@@ -167,9 +167,9 @@ void Inspector::describe_session(std::int64_t id) {
     add("id", hex(zookeeper::SessionId(id)));
     add(tr_("state"), session_state_text(*session, tr_), session->event);
     if (session->server >= 0) add(tr_("server"), server_name(now_, session->server));
-    if (session->timeout > Duration()) add(tr_("timeout"), seconds_text(session->timeout));
+    if (session->timeout > Duration()) add(tr_("timeout"), seconds_text(session->timeout, tr_));
     if (const auto left = time_left(*session, now_.time); left && !lacks_leader(now_))
-        add(tr_("time left"), seconds_text(*left));
+        add(tr_("time left"), seconds_text(*left, tr_));
     if (const auto role = role_of(now_, session->client, tr_))
         add(tr_("role"), role->text, role->event);
     for (const auto& [watch, event] : *now_.zookeeper->watches) {

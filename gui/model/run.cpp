@@ -3,6 +3,7 @@
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "gui/model/faults.hpp"
 #include "gui/model/question.hpp"
 #include "gui/model/text/loss.hpp"
 #include "gui/model/text/sentences.hpp"
@@ -51,9 +52,7 @@ Head head_of(const trace::ScenarioHead& scenario) {
 }
 
 Bilingual step_text(const kinds::FaultInjected& fault) {
-    if (!fault.is_end()) return {fault.text, {}};
-    if (fault.sort == trace::FaultSort::pause) return tr_both("%1 continues", fault.targets.text());
-    return tr_both("end of %1", fault.ended);
+    return {fault_text(fault, Language::english), fault_text(fault, Language::portuguese)};
 }
 
 MarkKind mark_kind_of(const kinds::FaultInjected& fault) {

@@ -27,6 +27,7 @@ std::optional<gui::Key> key_named(std::string_view name) {
                                                               {"ArrowDown", down},
                                                               {"PageDown", forward},
                                                               {"PageUp", backward},
+                                                              {"q", invite},
                                                               {"Control+z", undo},
                                                               {"Control+Shift+z", redo},
                                                               {"Control+y", redo},

@@ -46,10 +46,11 @@ constexpr std::size_t block_events = 2048;
 
 // The page has little room for an error, so a long list of expected words is left out. Beside a
 // hint, which usually names the word that was meant, the list must be shorter still.
-InputError shortened(InputError error) {
+InputError shortened(const InputError& error) {
+    InputWording parts = wording_of(error);
     const std::size_t expected_size_max = error.hint.empty() ? 120 : 40;
-    if (error.expected.size() > expected_size_max) error.expected.clear();
-    return error;
+    if (error.expected.size() > expected_size_max) parts.expected = {};
+    return parts.at(error.where, error.line, error.column);
 }
 
 // The reply is the error; empty if the scenario is valid.
@@ -195,9 +196,10 @@ bool check_scenario(const char* text, std::size_t size) {
 // Returns the line of the scenario's error, and replies with its message. The reply is empty if the
 // scenario is valid.
 [[clang::export_name("find_error")]]
-std::int32_t find_error(const char* text, std::size_t size) {
+std::int32_t find_error(const char* text, std::size_t size, Page* page) {
     const auto scenario = sim::parse_scenario({text, size}, "scenario");
-    reply(scenario ? "" : shortened(scenario.error()).message());
+    const gui::Translator tr = page->player.tr();
+    reply(scenario ? "" : tr(wording_of(shortened(scenario.error())).message()));
     return scenario ? 0 : scenario.error().line;
 }
 

@@ -48,6 +48,8 @@ public:
     // The id of the object at a point of the last picture of a pane; empty if there is no object.
     std::string object_at(Pane pane, gui::Point point) const;
 
+    gui::Translator tr() const { return tr_; }
+
     const gui::Session& session() const { return *session_; }
 
 private:

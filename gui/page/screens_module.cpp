@@ -188,8 +188,8 @@ void open_cluster(Screens* self) {
 
 [[clang::export_name("screens_open_scenario")]]
 
-void open_in_workshop(const char* text, std::size_t size, Screens* self) {
-    self->app.open_workshop({text, size});
+void open_on_stage(const char* text, std::size_t size, Screens* self) {
+    self->app.open_scenario({text, size});
 }
 
 [[clang::export_name("screens_open_lesson")]]

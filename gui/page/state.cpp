@@ -24,7 +24,7 @@ std::string clock_json(const Session& session) {
     return JsonObject()
         .value("time", session.time().nanoseconds())
         .value("end", end.nanoseconds())
-        .text("text", gui::short_time_text(session.time()))
+        .text("text", gui::short_time_text(session.time(), session.tr))
         .done();
 }
 

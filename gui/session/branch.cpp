@@ -26,6 +26,7 @@ bool Branch::take_batch() {
     }
     const bool is_over = is_live_ && !waiting_.empty();  // a cluster can be reached again
     if (!batch.problem.empty() || is_over) problem_ = tr_both(batch.problem.c_str());
+    if (!batch.gist.empty()) problem_.pt = Translator(Language::portuguese)(batch.gist);
     run_.is_sampled = batch.is_sampled;
     is_ended_ = batch.is_ended;
     if (is_ended_) source_.reset();

@@ -3,6 +3,7 @@
 // Where the events of a run come from. gui/window/sources implements it for the window, gui/page
 // for the browser.
 
+#include "core/base/text/wording.hpp"
 #include "core/runtime/transport.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/file/writer.hpp"
@@ -24,6 +25,7 @@ struct Batch {
     std::string problem;
     bool is_ended = false;
     bool is_sampled = false;
+    Wording gist = {};  // the problem in translatable words; it may be empty
 };
 
 // A trace that may still grow.

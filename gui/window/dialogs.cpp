@@ -168,7 +168,7 @@ void open_next_lesson(MainWindow& window) {
     const auto at = std::ranges::find(lessons, base_name(window), &Lesson::name);
     if (lessons.end() - at < 2) return window.leave({Exit::To::course});
     const Lesson& next = *(at + 1);
-    if (next.is_staged) return window.leave({Exit::To::lesson, next.name.toStdString()});
+    if (next.is_staged) return window.leave({Exit::To::lesson, next.full_name()});
     window.open({.paths = {next.path}});
 }
 
@@ -243,10 +243,9 @@ void ask_where_to_save(MainWindow& window) {
 void ask_what_to_export(MainWindow& window) {
     const QStringList filters{tr("Picture (*.png)"),
                               tr("Vector picture (*.svg)"),
-                              tr("Hand-out with a page of answers (*.pdf)"),
                               tr("Trace since the mark, or around now (*.trace)"),
                               tr("Folder of frames since the mark, or around now (*)")};
-    const QStringList suffixes{"png", "svg", "pdf", "trace", ""};  // one for each filter
+    const QStringList suffixes{"png", "svg", "trace", ""};  // one for each filter
     QFileDialog* const dialog = file_dialog(window, filters);
     dialog->setAcceptMode(QFileDialog::AcceptSave);
     dialog->setDefaultSuffix(suffixes.front());

@@ -16,7 +16,7 @@ namespace glasslog::gui {
 
 // `teach` has map, logs and lesson, and `debug` adds events and inspector, with the space-time
 // diagram in the place of the map. `present` has one pane
-// and the lesson, large enough for a projector. `print` has what the hand-out has.
+// and the lesson, large enough for a projector. `print` has what an exported picture has.
 enum class Layout : std::uint8_t { teach, debug, present, print };
 
 // Shows the panes that the layout and the session call for, unless the user has chosen otherwise.

@@ -49,6 +49,9 @@ struct Lesson {
     int minutes = 0;
     bool is_exercise = false;
     bool is_staged = false;
+
+    // Returns its name in a `from` line, which tells an exercise from a lesson with the same name.
+    std::string full_name() const { return (is_exercise ? "exercises/" : "") + name.toStdString(); }
 };
 
 // Asks for the lessons in child processes, so that the window can start meanwhile.

@@ -247,7 +247,7 @@ void MainWindow::load_until(Instant time) {
     is_failure_wanted_ = false;
     if (session_->selected.empty()) session_->seek(time);
     if (session_->time() < time && time < Instant::never())
-        report(tr("The run ends before %1.").arg(shown(short_time_text(time))));
+        report(tr("The run ends before %1.").arg(shown(short_time_text(time, session_->tr))));
     refresh();
 }
 
@@ -443,7 +443,8 @@ void MainWindow::show_problem(const QString& text) {
 void MainWindow::refresh_texts() {
     const Instant time = session_->time();
     const bool is_exact = docks_.layout() == Layout::debug;
-    clock_->setText(shown("t = " + (is_exact ? time_text(time) + " s" : short_time_text(time))));
+    clock_->setText(shown("t = " + (is_exact ? time_text(time, session_->tr) + " s"
+                                             : short_time_text(time, session_->tr))));
     speed_->setValue(session_->speed_index());
     speed_label_->setText(speed_text(session_->speed()));
     badge_->setText(badge_text());

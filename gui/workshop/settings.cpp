@@ -25,13 +25,59 @@ constexpr const char* featured_topic_keys[] = {settings::min_insync_replicas.key
                                                settings::retention_ms.key,
                                                settings::retention_bytes.key,
                                                settings::cleanup_policy.key,
-                                               settings::segment_ms.key};
+                                               settings::segment_ms.key,
+                                               settings::segment_bytes.key,
+                                               settings::flush_messages.key,
+                                               settings::delete_retention_ms.key,
+                                               settings::max_message_bytes.key};
 constexpr const char* featured_broker_keys[] = {settings::min_insync_replicas.key,
                                                 settings::unclean_leader_election_enable.key,
                                                 settings::replica_lag_time_max.key,
                                                 settings::broker_session_timeout.key,
                                                 settings::auto_leader_rebalance_enable.key,
                                                 settings::group_initial_rebalance_delay.key};
+
+// The catalogue explains settings to operators, and only in English. These are for beginners.
+constexpr std::pair<std::string_view, const char*> featured_sentences[] = {
+    {"partitions",
+     tr_later("Into how many parts the topic is split. Each record goes to one of them.")},
+    {"replicas", tr_later("How many brokers keep a copy of each partition.")},
+    {settings::offsets_retention_minutes.key,
+     tr_later("For how many minutes the bookmarks of an empty group are kept.")},
+    {settings::min_insync_replicas.key,
+     tr_later("With acks=all, a write fails while fewer replicas than this are in sync.")},
+    {settings::unclean_leader_election_enable.key,
+     tr_later("Lets a replica that is behind become the leader if no other can. Confirmed records "
+              "can then be lost.")},
+    {settings::retention_ms.key,
+     tr_later("A segment is deleted once all its records are older than this many milliseconds. "
+              "With -1, they stay for ever.")},
+    {settings::retention_bytes.key,
+     tr_later("Old segments are deleted as long as this many bytes remain in the partition. With "
+              "-1, there is no limit.")},
+    {settings::cleanup_policy.key,
+     tr_later("With delete, old segments are removed. With compact, the newest record of each key "
+              "stays.")},
+    {settings::segment_ms.key,
+     tr_later("After this many milliseconds, the next record begins a new segment.")},
+    {settings::segment_bytes.key, tr_later("When a segment has this size, a new one begins.")},
+    {settings::flush_messages.key,
+     tr_later("After this many records, the broker waits until they are on its disk.")},
+    {settings::delete_retention_ms.key,
+     tr_later("For how many milliseconds compaction keeps a tombstone.")},
+    {settings::max_message_bytes.key,
+     tr_later("The size of the largest batch of records that the topic accepts.")},
+    {settings::replica_lag_time_max.key,
+     tr_later(
+         "A follower that stays behind for this many milliseconds no longer counts as in sync.")},
+    {settings::broker_session_timeout.key,
+     tr_later("If a broker is silent for this many milliseconds, the controller chooses other "
+              "leaders.")},
+    {settings::auto_leader_rebalance_enable.key,
+     tr_later("From time to time, gives each partition back to its preferred leader.")},
+    {settings::group_initial_rebalance_delay.key,
+     tr_later("For how many milliseconds an empty group waits for more members, before it shares "
+              "out the partitions.")}};
 
 // The options of producers and members. sim/language/load_options.cpp has their values.
 constexpr std::pair<std::string_view, const char*> option_sentences[] = {
@@ -95,9 +141,7 @@ std::vector<Setting> settings_of_load(const sim::LoadSpec& load) {
         for (const auto& usual : defaults) {
             if (usual.first == key) setting.usual = usual.second;
         }
-        for (const auto& sentence : option_sentences) {
-            if (sentence.first == key) setting.sentence = sentence.second;
-        }
+        if (const char* const sentence = plain_sentence_of(key)) setting.sentence = sentence;
     }
     return list;
 }
@@ -110,6 +154,7 @@ Setting setting_from(const config::Definition& definition, const broker::Propert
     const auto given = values.find(setting.key);
     setting.value = given == values.end() ? setting.usual : given->second;
     setting.sentence = config::documentation(definition);
+    if (const char* const plain = plain_sentence_of(setting.key)) setting.sentence = plain;
     setting.choices.assign(definition.bounds.words.begin(), definition.bounds.words.end());
     if (definition.type == config::Type::boolean) setting.choices = {"true", "false"};
     return setting;
@@ -157,8 +202,19 @@ broker::Properties properties_of_topic(const sim::TopicSpec& topic, const sim::S
 
 }  // namespace
 
+const char* plain_sentence_of(std::string_view key) {
+    for (const auto& [known, sentence] : featured_sentences) {
+        if (known == key) return sentence;
+    }
+    for (const auto& [known, sentence] : option_sentences) {
+        if (known == key) return sentence;
+    }
+    return nullptr;
+}
+
 std::vector<Setting> settings_of(const Part& part, const sim::Scenario& setup) {
     using config::Resource;
+    if (setup.brokers.empty()) return {};
     if (part.kind == Part::Kind::cluster) {
         const broker::Properties values = properties_of_cluster(setup);
         return settings_from_catalogue(Resource::broker, featured_broker_keys, values);

@@ -7,6 +7,10 @@
 
 namespace glasslog::gui::workshop {
 
+// Returns what a setting or an option of a client means to a beginner, in English. It is null for
+// the settings that only the catalogue explains.
+const char* plain_sentence_of(std::string_view key);
+
 // Returns nothing for a group, and for a part that the set-up does not have.
 std::vector<Setting> settings_of(const Part& part, const sim::Scenario& setup);
 

@@ -313,6 +313,10 @@ std::string Workshop::text() const {
     return parts_->history.script().text(edge());
 }
 
+const sim::Scenario& Workshop::scenario() const {
+    return parts_->history.script().scenario();
+}
+
 std::uint64_t Workshop::revision() const {
     return parts_->revision;
 }

@@ -12,7 +12,8 @@
 
 namespace glasslog::sim {
 class Run;
-}
+struct Scenario;
+}  // namespace glasslog::sim
 
 namespace glasslog::gui {
 
@@ -100,6 +101,9 @@ public:
     // Returns a scenario for `glasslog sim run`, which ends at edge(), or later if the text
     // that was opened says so.
     std::string text() const;
+
+    // Returns the parsed scenario, without the gestures.
+    const sim::Scenario& scenario() const;
 
     // Changes whenever text() gets or loses a line.
     std::uint64_t revision() const;

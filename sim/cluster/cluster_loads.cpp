@@ -121,8 +121,7 @@ std::unique_ptr<LoadProgram> producing_program(const runtime::Runtime& runtime,
                                                History& history) {
     if (std::get<ProduceLoad>(load.work).transaction_records > 0)
         return std::make_unique<TransactionProgram>(runtime, cluster, load, scenario, history);
-    const bool is_on_stage = scenario.stage.has_value();
-    return std::make_unique<ProducerProgram>(runtime, cluster, load, history, is_on_stage);
+    return std::make_unique<ProducerProgram>(runtime, cluster, load, history);
 }
 
 }  // namespace

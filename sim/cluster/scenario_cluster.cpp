@@ -495,6 +495,9 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
                         stopping_.erase(*world_.find_node(name));
                         const LoadSpec& present = *find_load(scenario_, name);
                         auto program = load_program(present, runtime_of(present, reactors.front()));
+                        const StageReporter reporter(scenario_, reactors.front().trace);
+                        reporter.emit(configuration_event(present, scenario_.security));
+                        program->report_to(reporter);
                         program->begin_pauses(reactors.front(), present.tuning);
                         program->on_failure([this, name](const std::string& reason) {
                             end_process(name, "client", reason);
@@ -528,6 +531,9 @@ void ScenarioCluster::add_auditor() {
 }
 
 void ScenarioCluster::begin() {
+    for (const protocol::Acl& acl : scenario_.security.acls) {
+        if (scenario_.stage) world_.emit(no_node, acl_event({acl}));
+    }
     for (const std::string& name : all_server_names(scenario_)) {
         if (!is_one_of(scenario_.late_brokers, name)) world_.start(*world_.find_node(name));
     }

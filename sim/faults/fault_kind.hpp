@@ -142,6 +142,7 @@ enum class RealFault : std::uint8_t { none, kill, stop, start, pause, resume, cu
 // One row of the catalogue.
 struct FaultKind {
     std::string_view name;
+    std::string_view brief = {};    // a few words for translators; %1 and %2 are its nodes
     std::string_view alias = {};    // another spelling, which is accepted but never printed
     std::string_view keyword = {};  // begins the step instead of `name`, if two kinds share a word
     FaultPart part = FaultPart::process;

@@ -108,6 +108,7 @@ constexpr Duration bounce_time = Duration::milliseconds(50);
 constexpr FaultKind fault_table[]{
     // --- processes
     {.name = "crash",
+     .brief = tr_later("%1 crashed"),
      .part = FaultPart::process,
      .about = "Ends the process. The machine and its page cache survive, and peers get connection "
               "resets.",
@@ -120,6 +121,7 @@ constexpr FaultKind fault_table[]{
      .real = RealFault::kill,
      .sort = FaultSort::crash},
     {.name = "power-loss",
+     .brief = tr_later("%1 lost power"),
      .part = FaultPart::process,
      .about = "Cuts the power of the machine. Peers get no reset, and the crash model decides "
               "which unsynced data survives. Without MODEL, that of the scenario applies.",
@@ -132,6 +134,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::crash},
     {.name = "bounce",
+     .brief = tr_later("%1 restarts"),
      .part = FaultPart::process,
      .about = "Crashes the process, and starts it again. The trace shows a `crash`.",
      .example = "bounce b1",
@@ -143,6 +146,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .real = RealFault::kill},
     {.name = "restart",
+     .brief = tr_later("%1 was started again"),
      .part = FaultPart::process,
      .about = "Starts the process on the data that its disk holds. It also starts a node that the "
               "scenario declares as `later`.",
@@ -153,6 +157,7 @@ constexpr FaultKind fault_table[]{
      .real = RealFault::start,
      .sort = FaultSort::start},
     {.name = "stop",
+     .brief = tr_later("%1 shuts down"),
      .part = FaultPart::process,
      .about = "Shuts the process down cleanly. A server syncs its logs and closes its "
               "connections, and a consumer leaves its group.",
@@ -163,6 +168,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .real = RealFault::stop},
     {.name = "pause",
+     .brief = tr_later("%1 was paused"),
      .part = FaultPart::process,
      .about = "Suspends the process. Its sockets stay open, and receive bytes until their buffers "
               "are full.",
@@ -173,6 +179,7 @@ constexpr FaultKind fault_table[]{
      .real = RealFault::pause,
      .sort = FaultSort::pause},
     {.name = "resume",
+     .brief = tr_later("%1 continues"),
      .part = FaultPart::process,
      .about = "Ends the pause of the process.",
      .example = "resume b1",
@@ -181,12 +188,14 @@ constexpr FaultKind fault_table[]{
      .ends_by = FaultEnding::nothing,
      .real = RealFault::resume},
     {.name = "busy",
+     .brief = tr_later("%1 is overloaded"),
      .part = FaultPart::process,
      .about = "Blocks one reactor of the process, chosen at random. The other reactors continue.",
      .example = "busy b1 for 1s",
      .world = in_world<Busy>,
      .in_chaos = ""},
     {.name = "crash-at",
+     .brief = tr_later("%1 is going to crash"),
      .part = FaultPart::process,
      .about = "Crashes the process at its Nth step of this sort from now on: in place of a change "
               "of the disk, or right after a message. The count goes on across restarts, so the "
@@ -198,6 +207,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::unclean_end,
      .in_chaos = "disk-change 3"},
     {.name = "power-loss-at",
+     .brief = tr_later("%1 is going to lose power"),
      .part = FaultPart::process,
      .about = "Works like `crash-at`, but cuts the power.",
      .parameters = {counted_step, step_number, optional_crash_model},
@@ -209,6 +219,7 @@ constexpr FaultKind fault_table[]{
 
     // --- the network
     {.name = "cut",
+     .brief = tr_later("network cut between %1 and %2"),
      .part = FaultPart::network,
      .about = "Drops all packets between the two nodes.",
      .nodes = FaultNodes::link,
@@ -218,6 +229,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .real = RealFault::cut},
     {.name = "cut-one-way",
+     .brief = tr_later("network cut from %1 to %2"),
      .keyword = "cut",
      .part = FaultPart::network,
      .about = "Drops all packets in one direction. TCP acknowledgements are not simulated, so "
@@ -229,6 +241,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .real = RealFault::cut},
     {.name = "cut-off",
+     .brief = tr_later("network cut around %1"),
      .part = FaultPart::network,
      .about = "Drops the packets between the node and all others of one role, or only those that "
               "it would receive or send. ZooKeeper servers count as controllers. A combined node "
@@ -240,6 +253,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<CutOff>,
      .in_chaos = "from controllers"},
     {.name = "clog",
+     .brief = tr_later("messages held between %1 and %2"),
      .part = FaultPart::network,
      .about = "Holds all packets between the two nodes, and delivers them when it is healed.",
      .nodes = FaultNodes::link,
@@ -248,6 +262,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .real = RealFault::cut},
     {.name = "stall-connections",
+     .brief = tr_later("connections stall between %1 and %2"),
      .part = FaultPart::network,
      .about = "Holds the packets of the existing connections, and delivers them when it is "
               "healed, even if the sender has closed the connection. New connections work, so a "
@@ -257,6 +272,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<StallConnections>,
      .in_chaos = ""},
     {.name = "hold-message",
+     .brief = tr_later("message held from %1 to %2"),
      .part = FaultPart::network,
      .about =
          "Holds the Nth request or response of an API, and what follows on its connection, "
@@ -272,6 +288,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<HoldMessage>,
      .in_chaos = "any request 1"},
     {.name = "slow-link",
+     .brief = tr_later("slow network between %1 and %2"),
      .part = FaultPart::network,
      .about = "Delays every packet between the two nodes by this time.",
      .nodes = FaultNodes::link,
@@ -281,6 +298,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "by 20ms",
      .real = RealFault::delay},
     {.name = "throttle",
+     .brief = tr_later("little bandwidth between %1 and %2"),
      .part = FaultPart::network,
      .about = "Limits each direction of the link to this many bytes per second.",
      .nodes = FaultNodes::link,
@@ -295,6 +313,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<Throttle>,
      .in_chaos = "to 200000/s"},
     {.name = "reset",
+     .brief = tr_later("connections reset between %1 and %2"),
      .part = FaultPart::network,
      .about = "Resets all connections between the two nodes.",
      .nodes = FaultNodes::link,
@@ -304,6 +323,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .real = RealFault::reset},
     {.name = "half-open",
+     .brief = tr_later("half-open connections from %1 to %2"),
      .part = FaultPart::network,
      .about = "The first node loses its connections to the second, which does not notice and "
               "keeps sending until TCP times out. New connections work.",
@@ -313,18 +333,21 @@ constexpr FaultKind fault_table[]{
      .ends_by = FaultEnding::nothing,
      .in_chaos = ""},
     {.name = "refuse-connects",
+     .brief = tr_later("%1 refuses connections"),
      .part = FaultPart::network,
      .about = "Refuses new connections to the node.",
      .example = "refuse-connects b1 for 1s",
      .world = in_world<RefuseConnects>,
      .in_chaos = ""},
     {.name = "hang-connects",
+     .brief = tr_later("%1 ignores new connections"),
      .part = FaultPart::network,
      .about = "Leaves attempts to connect to the node without an answer.",
      .example = "hang-connects b1 for 1s",
      .world = in_world<HangConnects>,
      .in_chaos = ""},
     {.name = "wrong-host",
+     .brief = tr_later("address of %1 leads to %2"),
      .part = FaultPart::network,
      .about = "New connections to the host name of the first node reach the second, as with an "
               "old DNS entry.",
@@ -336,6 +359,7 @@ constexpr FaultKind fault_table[]{
 
     // --- disks
     {.name = "slow-disk",
+     .brief = tr_later("disk of %1 slow"),
      .part = FaultPart::disk,
      .about = "Every operation of the disk takes this many times as long.",
      .parameters = {{{.type = ParameterType::number,
@@ -348,6 +372,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<SlowDisk>,
      .in_chaos = "x20"},
     {.name = "stall-disk",
+     .brief = tr_later("disk of %1 stalled"),
      .alias = "fsync-stall",
      .part = FaultPart::disk,
      .about =
@@ -357,6 +382,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<StallDisk>,
      .in_chaos = ""},
     {.name = "full-disk",
+     .brief = tr_later("disk of %1 full"),
      .part = FaultPart::disk,
      .about = "Writes fail after this many more bytes. Then no file or directory can be created "
               "either.",
@@ -370,6 +396,7 @@ constexpr FaultKind fault_table[]{
      .is_outlived = true,
      .in_chaos = "after 20000"},
     {.name = "fail-sync",
+     .brief = tr_later("a sync fails on %1"),
      .part = FaultPart::disk,
      .about = "The next sync of a file whose path begins with PATH fails, and its data never "
               "reaches the disk. A restarted broker lacks these records, even if it has "
@@ -380,6 +407,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::data_loss,
      .in_chaos = "data/"},
     {.name = "fail-read",
+     .brief = tr_later("a read fails on %1"),
      .part = FaultPart::disk,
      .about = "Reads of files whose path begins with PATH fail.",
      .parameters = {a_path},
@@ -389,6 +417,7 @@ constexpr FaultKind fault_table[]{
      .is_outlived = true,
      .in_chaos = "data/"},
     {.name = "no-descriptors",
+     .brief = tr_later("%1 cannot open files"),
      .part = FaultPart::disk,
      .about = "No file can be opened, as if the process had too many open files.",
      .example = "no-descriptors b1 for 1s",
@@ -397,13 +426,15 @@ constexpr FaultKind fault_table[]{
      .is_outlived = true,
      .in_chaos = ""},
     {.name = "dead-disk",
+     .brief = tr_later("disk of %1 broken"),
      .part = FaultPart::disk,
      .about = "Every operation of the disk fails.",
      .example = "dead-disk b1",
      .world = in_world<DeadDisk>,
      .harm = FaultHarm::unclean_end,
      .in_chaos = ""},
-    {.name = tr_later("dead-directory"),
+    {.name = "dead-directory",
+     .brief = tr_later("a directory of %1 broken"),
      .part = FaultPart::disk,
      .about = "Every operation in this log directory fails.",
      .parameters = {{{.type = ParameterType::directory}}},
@@ -414,6 +445,7 @@ constexpr FaultKind fault_table[]{
 
     // --- damage
     {.name = "bit-rot",
+     .brief = tr_later("a bit flipped on %1"),
      .part = FaultPart::disk,
      .about = "Flips one bit of the file. In a segment, the seed favours the fields that the CRC "
               "leaves out.",
@@ -427,6 +459,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::data_loss,
      .in_chaos = "any"},
     {.name = "lose-file",
+     .brief = tr_later("a file of %1 lost"),
      .part = FaultPart::disk,
      .about = "Removes the file, or the folder with this path. A process that has the file open "
               "can go on using it.",
@@ -437,6 +470,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::data_loss,
      .in_chaos = "any"},
     {.name = "shorten-file",
+     .brief = tr_later("a file of %1 shortened"),
      .part = FaultPart::disk,
      .about = "Cuts the file to this many bytes. A process that has it open appends at the former "
               "end, which leaves a hole of zeros.",
@@ -448,6 +482,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::data_loss,
      .in_chaos = "any"},
     {.name = "zero-file",
+     .brief = tr_later("a file of %1 zeroed"),
      .part = FaultPart::disk,
      .about = "Sets all bytes of the file to zero.",
      .parameters = {a_file},
@@ -457,6 +492,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::data_loss,
      .in_chaos = "any"},
     {.name = "zero-range",
+     .brief = tr_later("part of a file of %1 zeroed"),
      .part = FaultPart::disk,
      .about = "Sets some bytes of the file to zero.",
      .parameters =
@@ -469,6 +505,7 @@ constexpr FaultKind fault_table[]{
      .harm = FaultHarm::data_loss,
      .in_chaos = "any"},
     {.name = "outdate-file",
+     .brief = tr_later("a file of %1 outdated"),
      .part = FaultPart::disk,
      .about = "Gives the file a content that was durable earlier, this many versions back. The "
               "disk remembers the first version and the last three.",
@@ -483,6 +520,7 @@ constexpr FaultKind fault_table[]{
 
     // --- whole servers
     {.name = "upgrade",
+     .brief = tr_later("%1 changes its release"),
      .part = FaultPart::server,
      .about = "Shuts the server down cleanly, and starts it with this release, or else with the "
               "newest. The new process no longer has the scenario's `mistake`.",
@@ -494,6 +532,7 @@ constexpr FaultKind fault_table[]{
      .lasts = bounce_time,
      .in_chaos = ""},
     {.name = "clone",
+     .brief = tr_later("%1 cloned"),
      .part = FaultPart::server,
      .about = "Starts a second machine, such as `b1-copy`, with a copy of the disk of a broker or "
               "controller. The controller accepts one running broker for each `node.id`, so the "
@@ -505,6 +544,7 @@ constexpr FaultKind fault_table[]{
      .operation = FaultOperation::clone,
      .in_chaos = ""},
     {.name = "wipe",
+     .brief = tr_later("disk of %1 replaced"),
      .part = FaultPart::server,
      .about = "Cuts the power of the server, and gives it an empty, newly formatted disk. A "
               "broker loses the records of topics with one replica, and copies the others from "
@@ -517,6 +557,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::disk_replaced},
     {.name = "backup",
+     .brief = tr_later("disk of %1 backed up"),
      .part = FaultPart::server,
      .about = "Copies the files of the server, for a later `restore`.",
      .nodes = FaultNodes::server,
@@ -525,6 +566,7 @@ constexpr FaultKind fault_table[]{
      .ends_by = FaultEnding::nothing,
      .in_chaos = ""},
     {.name = "restore",
+     .brief = tr_later("disk of %1 restored"),
      .part = FaultPart::server,
      .about = "Cuts the power of the server, and gives it the files of its last `backup`.",
      .nodes = FaultNodes::server,
@@ -535,6 +577,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::disk_restored},
     {.name = "move-replicas",
+     .brief = tr_later("%1 moves replicas between disks"),
      .part = FaultPart::server,
      .about = "Each replica of the broker begins to move to its next log directory.",
      .example = "move-replicas b1",
@@ -544,6 +587,7 @@ constexpr FaultKind fault_table[]{
 
     // --- clocks
     {.name = "clock-skew",
+     .brief = tr_later("clock of %1 wrong"),
      .part = FaultPart::clock,
      .about = "The wall clock is ahead by this time, or behind if it is negative.",
      .parameters = {{{.keyword = "by",
@@ -554,6 +598,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<ClockSkew>,
      .in_chaos = "by 30s"},
     {.name = "clock-drift",
+     .brief = tr_later("clock of %1 drifts"),
      .part = FaultPart::clock,
      .about = "The monotonic clock and the wall clock run faster by this many parts per million, "
               "or slower if the number is negative.",
@@ -568,6 +613,7 @@ constexpr FaultKind fault_table[]{
      .world = in_world<ClockDrift>,
      .in_chaos = "by 50000ppm"},
     {.name = "clock-jump",
+     .brief = tr_later("clock of %1 jumps"),
      .part = FaultPart::clock,
      .about = "The monotonic clock jumps forward by the first time. The wall clock jumps by the "
               "second, which may be negative.",
@@ -584,6 +630,7 @@ constexpr FaultKind fault_table[]{
 
     // --- the object store
     {.name = "slow-store",
+     .brief = tr_later("store slow"),
      .part = FaultPart::store,
      .about = "Each call takes this much longer.",
      .nodes = FaultNodes::none,
@@ -593,6 +640,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "by 700ms",
      .sort = FaultSort::store},
     {.name = "flaky-store",
+     .brief = tr_later("store unreliable"),
      .part = FaultPart::store,
      .about = "One in this many calls fails, at random. A put or remove that fails has no effect, "
               "has it at once, or has it within a second.",
@@ -607,6 +655,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "every 3",
      .sort = FaultSort::store},
     {.name = "dead-store",
+     .brief = tr_later("store down"),
      .part = FaultPart::store,
      .about = "Each call is refused, or fails after a second.",
      .nodes = FaultNodes::none,
@@ -615,6 +664,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::store},
     {.name = "stale-store",
+     .brief = tr_later("store outdated"),
      .part = FaultPart::store,
      .about = "Reads miss a new object, and find a removed one, for this time.",
      .nodes = FaultNodes::none,
@@ -626,6 +676,7 @@ constexpr FaultKind fault_table[]{
 
     // --- security
     {.name = "eavesdrop",
+     .brief = tr_later("eavesdropper between %1 and %2"),
      .part = FaultPart::security,
      .about = "An attacker reads all messages between the two nodes: names, passwords and proofs "
               "of logins, and the values of records. From TLS it gets ciphertext.",
@@ -636,6 +687,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::eavesdropper},
     {.name = "meddle",
+     .brief = tr_later("messages altered between %1 and %2"),
      .part = FaultPart::security,
      .about = "An attacker turns the first digit of each value into 9, or a 9 into 1, and "
               "computes a new CRC. Without TLS it does so only on connections of loads. With TLS "
@@ -647,6 +699,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::meddler},
     {.name = "expire-certificate",
+     .brief = tr_later("certificate of %1 expired"),
      .part = FaultPart::security,
      .about = "The certificate of the node expires. Open connections continue. With `sasl`, only "
               "listeners present certificates.",
@@ -656,6 +709,7 @@ constexpr FaultKind fault_table[]{
      .in_chaos = "",
      .sort = FaultSort::certificate_expired},
     {.name = "renew-certificate",
+     .brief = tr_later("certificate of %1 renewed"),
      .part = FaultPart::security,
      .about = "The node gets a new certificate.",
      .example = "renew-certificate b1",
@@ -664,6 +718,7 @@ constexpr FaultKind fault_table[]{
      .ends_by = FaultEnding::nothing,
      .sort = FaultSort::certificate_renewed},
     {.name = "change-acl",
+     .brief = tr_later("an ACL of %1 changed"),
      .part = FaultPart::security,
      .about = "Removes one of the `acl` lines that apply to the user of the node, or adds a "
               "random ACL for this user or for `*`. The ACL names the node's topic or group, a "
@@ -675,6 +730,7 @@ constexpr FaultKind fault_table[]{
 
     // --- the code
     {.name = "rare-path",
+     .brief = tr_later("rare path forced"),
      .part = FaultPart::code,
      .about = "All nodes take a [rare path](rare-paths.md) more often, the smaller N is. The word "
               "is its name, `all`, or `some` for a quarter of them that the seed chooses.",

@@ -1,6 +1,7 @@
 #include "sim/language/applicability.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/text/phrase.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 
 #include <algorithm>
@@ -50,44 +51,56 @@ std::optional<Lack> lack_of(Need need, const Scenario& setup) {
         case Need::nothing:
             return std::nullopt;
         case Need::brokers:
-            return unless(!setup.brokers.empty(), "the cluster has no brokers");
+            return unless(!setup.brokers.empty(), tr_later("the cluster has no brokers"));
         case Need::several_brokers:
-            return unless(setup.brokers.size() > 1, "the cluster has no second broker", true);
+            return unless(setup.brokers.size() > 1,
+                          tr_later("the cluster has no second broker"),
+                          true);
         case Need::quorum:
             return unless(!setup.controllers.empty() || setup.is_zookeeper_mode,
-                          "the cluster line has no controllers");
+                          tr_later("the cluster line has no controllers"));
         case Need::controllers:
-            return unless(!setup.controllers.empty(), "the cluster line has no KRaft controllers");
+            return unless(!setup.controllers.empty(),
+                          tr_later("the cluster line has no KRaft controllers"));
         case Need::zookeeper_mode:
-            return unless(setup.is_zookeeper_mode, "the cluster is not in ZooKeeper mode");
+            return unless(setup.is_zookeeper_mode,
+                          tr_later("the cluster is not in ZooKeeper mode"));
         case Need::ensemble:
-            return unless(!setup.ensemble.empty(), "the cluster has no ZooKeeper ensemble");
+            return unless(!setup.ensemble.empty(),
+                          tr_later("the cluster has no ZooKeeper ensemble"));
         case Need::tiers:
-            return unless(has_store(setup), "the cluster has no tiered storage");
+            return unless(has_store(setup), tr_later("the cluster has no tiered storage"));
         case Need::acls:
-            return unless(setup.security.has_acls, "there is no line such as security sasl acls");
+            return unless(setup.security.has_acls,
+                          tr_later("there is no line such as security sasl acls"));
         case Need::producers:
-            return unless(has(is_writing_load), "no load writes records", true);
+            return unless(has(is_writing_load), tr_later("no load writes records"), true);
         case Need::consumers:
             return unless(has(does_work<ConsumeLoad, MemberLoad, JobLoad>),
-                          "no load consumes",
+                          tr_later("no load consumes"),
                           true);
         case Need::groups:
-            return unless(has(does_work<MemberLoad>), "no load is in a consumer group", true);
+            return unless(has(does_work<MemberLoad>),
+                          tr_later("no load is in a consumer group"),
+                          true);
         case Need::streams:
-            return unless(has(is_streams_load), "no load is in a streams group", true);
+            return unless(has(is_streams_load), tr_later("no load is in a streams group"), true);
         case Need::queues:
-            return unless(has(does_work<WorkerLoad>), "no load is in a share group", true);
+            return unless(has(does_work<WorkerLoad>),
+                          tr_later("no load is in a share group"),
+                          true);
         case Need::dead_letters:
-            return unless(has(writes_dead_letters), "no share group has a dead-letter topic", true);
+            return unless(has(writes_dead_letters),
+                          tr_later("no share group has a dead-letter topic"),
+                          true);
         case Need::transactions:
-            return unless(has(is_transactional_load), "no load has transactions", true);
+            return unless(has(is_transactional_load), tr_later("no load has transactions"), true);
         case Need::topic_creators:
-            return unless(has(does_work<TopicsLoad>), "no load creates topics");
+            return unless(has(does_work<TopicsLoad>), tr_later("no load creates topics"));
         case Need::locks:
-            return unless(has(does_session_work<LockWork>), "no load takes a lock");
+            return unless(has(does_session_work<LockWork>), tr_later("no load takes a lock"));
         case Need::watchers:
-            return unless(has(does_session_work<WatchWork>), "no load watches a znode");
+            return unless(has(does_session_work<WatchWork>), tr_later("no load watches a znode"));
     }
     UNREACHABLE();
 }

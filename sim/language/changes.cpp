@@ -48,8 +48,8 @@ Read<Lines> split_lines(std::string_view text, const std::string& where) {
         }
         if (std::max(lines.changes.size(), lines.offers.size()) > changes_max) {
             return Unexpected{line.error_at(line.place(),
-                                            "too many changes or offers",
-                                            fmt::format("at most {} of each", changes_max),
+                                            phrase("too many changes or offers"),
+                                            phrase("at most %1 of each", changes_max),
                                             {})};
         }
     }
@@ -74,7 +74,7 @@ Read<std::vector<TokenReader>> changed(std::vector<TokenReader> lines,
         indexes.push_back(i);
     }
     for (TokenReader change : changes) {
-        const std::string name = TRY(change.take_name("cluster, a topic or a load", names));
+        const std::string name = TRY(change.take_name(phrase("cluster, a topic or a load"), names));
         const auto found = std::ranges::find(names, name) - names.begin();
         lines[indexes[static_cast<std::size_t>(found)]].append(change);
     }
@@ -91,7 +91,7 @@ Read<Scenario> parse_setup(const Lines& lines,
 // Some errors are found only after a whole line, such as an unknown setting of the brokers.
 InputError moved_to(const TokenReader& change, InputError error) {
     if (error.line == change.place().line) return error;
-    return change.error_at(change.place(), error.what, error.expected, error.hint);
+    return change.error_at(change.place(), wording_of(error));
 }
 
 // Reports the first change after which the setup stays invalid. Earlier ones can be invalid for a
@@ -145,8 +145,8 @@ Expected<Scenario, InputError> parse_with_changes(std::string_view text,
 
 Expected<Change, InputError> take_change(TokenReader& line) {
     Change change;
-    change.name = TRY(line.take_word("cluster, a topic or a load"));
-    if (line.is_at_end()) return Unexpected{line.error("a setting, such as acks=all")};
+    change.name = TRY(line.take_word(phrase("cluster, a topic or a load")));
+    if (line.is_at_end()) return Unexpected{line.error(phrase("a setting, such as acks=all"))};
     while (!line.is_at_end()) {
         const Token token = line.peek();
         const bool is_attached =

@@ -22,11 +22,12 @@ struct SchemaUse {
 
 // Copies the rows of a table to a topic, and stores its position in another topic.
 struct SourceLoad {
-    std::string positions;  // the name of that topic
+    std::string positions;  // the name of that topic; empty: it uses a file
     std::vector<std::string> rows;
     Duration every = Duration::milliseconds(500);  // the time to read a row
     std::int64_t store_every = 3;                  // rows
     bool starts_later = false;                     // by a `restart` step
+    std::vector<std::string> keys = {};  // used in turn; empty: the number of the row, from 1
 };
 
 // Counts the records of each key, and writes each new count to a topic.

@@ -16,7 +16,7 @@
 namespace glasslog::sim {
 namespace {
 
-using OptionSet = Expected<void, std::string>;
+using OptionSet = Expected<void, Phrase>;
 
 // Each of these points to a field of a load, and says which values it accepts.
 struct WordField {
@@ -150,7 +150,7 @@ std::string option_text(const LoadOption& option) {
 
 OptionSet read_field(const WordField& field, const std::string& text) {
     if (std::ranges::count(field.choices, text) == 0)
-        return Unexpected{fmt::format("one of {}", fmt::join(field.choices, ", "))};
+        return Unexpected{phrase("one of %1", fmt::format("{}", fmt::join(field.choices, ", ")))};
     *field.word = text;
     return {};
 }
@@ -158,7 +158,7 @@ OptionSet read_field(const WordField& field, const std::string& text) {
 OptionSet read_field(const CountField& field, const std::string& text) {
     const auto count = parse_number<std::int64_t>(text);
     if (!count || *count < field.low || *count > field.high)
-        return Unexpected{fmt::format("a number from {} to {}", field.low, field.high)};
+        return Unexpected{phrase("a number from %1 to %2", field.low, field.high)};
     *field.count = *count;
     return {};
 }
@@ -166,9 +166,8 @@ OptionSet read_field(const CountField& field, const std::string& text) {
 OptionSet read_field(const TimeField& field, const std::string& text) {
     const std::optional<Duration> time = to_duration(text);
     if (!time || *time < field.low || *time > field.high) {
-        return Unexpected{fmt::format("a time from {} to {}",
-                                      duration_text(field.low),
-                                      duration_text(field.high))};
+        return Unexpected{
+            phrase("a time from %1 to %2", duration_text(field.low), duration_text(field.high))};
     }
     *field.time = *time;
     return {};
@@ -176,7 +175,7 @@ OptionSet read_field(const TimeField& field, const std::string& text) {
 
 OptionSet read_field(const RateField& field, const std::string& text) {
     const std::optional<std::int64_t> rate = to_rate(text);
-    if (!rate) return Unexpected{fmt::format("a rate such as 200/s, at most {}/s", rate_max)};
+    if (!rate) return Unexpected{phrase("a rate such as 200/s, at most %1/s", rate_max)};
     field.work->rate_per_second = *rate;
     field.work->every.reset();
     return {};
@@ -198,7 +197,7 @@ OptionSet read_field(ListField list, const std::string& text) {
 }
 
 OptionSet read_field(bool* flag, const std::string& text) {
-    if (text != "true" && text != "false") return Unexpected{std::string("true or false")};
+    if (text != "true" && text != "false") return Unexpected{phrase("true or false")};
     *flag = text == "true";
     return {};
 }
@@ -259,39 +258,44 @@ std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key
     return {};
 }
 
-std::string reason_against(const LoadSpec& load, std::string_view key) {
+Wording reason_against(const LoadSpec& load, std::string_view key) {
     const auto* const producer = std::get_if<ProduceLoad>(&load.work);
     if (producer != nullptr && producer->transaction_records > 0) {
         if (key == "acks" || key == "idempotent")
-            return "transactions need acks=all and idempotence";
-        if (key == "delivery-timeout") return "the timeout of the transaction takes its place";
+            return phrase("transactions need acks=all and idempotence");
+        if (key == "delivery-timeout")
+            return phrase("the timeout of the transaction takes its place");
     }
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr) return {};
     const bool is_streams = member->protocol == "streams";
-    if (is_streams && key == "assignor") return "the broker assigns the tasks of a streams group";
-    if (is_streams && key == "commit") return "Kafka Streams decides itself when it commits";
-    if (is_streams && key == "subscribe") return "the broker refuses a topology with a pattern";
-    if (!is_streams && key == "process") return "only a streams group knows processes";
+    if (is_streams && key == "assignor")
+        return phrase("the broker assigns the tasks of a streams group");
+    if (is_streams && key == "commit")
+        return phrase("Kafka Streams decides itself when it commits");
+    if (is_streams && key == "subscribe")
+        return phrase("the broker refuses a topology with a pattern");
+    if (!is_streams && key == "process") return phrase("only a streams group knows processes");
     if (member->protocol != "classic" && (key == "session" || key == "heartbeat"))
-        return "with this protocol the broker sets the timeouts, so put them on the cluster line";
+        return phrase(
+            "with this protocol the broker sets the timeouts, so put them on the cluster line");
     return {};
 }
 
-std::optional<std::string> in_flight_conflict(const ProduceLoad& producer) {
+std::optional<Wording> in_flight_conflict(const ProduceLoad& producer) {
     const bool has_sequences = producer.is_idempotent || producer.transaction_records > 0;
     if (!has_sequences || producer.in_flight_count <= idempotent_in_flight_limit)
         return std::nullopt;
-    return fmt::format(
-        "Kafka refuses an idempotent producer with {} batches in flight, because a broker "
-        "remembers only {}",
+    return phrase(
+        "Kafka refuses an idempotent producer with %1 batches in flight, because a broker "
+        "remembers only %2",
         producer.in_flight_count,
         idempotent_in_flight_limit);
 }
 
-Expected<void, std::string> set_option(LoadSpec& load,
-                                       const std::string& key,
-                                       const std::string& value) {
+Expected<void, Phrase> set_option(LoadSpec& load,
+                                  const std::string& key,
+                                  const std::string& value) {
     const TuningOption* const tuned = find_tuning_option(key);
     if (tuned != nullptr && fits(*tuned, load)) return set_tuning(*tuned, value, load.tuning);
     for (const LoadOption& option : options_in(load)) {
@@ -299,7 +303,8 @@ Expected<void, std::string> set_option(LoadSpec& load,
         return std::visit([&](const auto& field) { return read_field(field, value); },
                           option.field);
     }
-    return Unexpected{fmt::format("one of the options {}", fmt::join(option_keys(load), ", "))};
+    return Unexpected{
+        phrase("one of the options %1", fmt::format("{}", fmt::join(option_keys(load), ", ")))};
 }
 
 }  // namespace glasslog::sim

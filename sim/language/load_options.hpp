@@ -3,6 +3,7 @@
 // The options of loads that a `set` step can change, each as key=value.
 
 #include "core/base/expected.hpp"
+#include "core/base/text/wording.hpp"
 #include "sim/language/loads.hpp"
 
 #include <cstdint>
@@ -44,14 +45,12 @@ std::vector<std::string> option_keys(const LoadSpec& load);
 std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key);
 
 // Says why the load lacks an option that other loads of its kind have. It is empty for other keys.
-std::string reason_against(const LoadSpec& load, std::string_view key);
+Wording reason_against(const LoadSpec& load, std::string_view key);
 
 // Says why Kafka refuses so many batches in flight; empty if it does not.
-std::optional<std::string> in_flight_conflict(const ProduceLoad& producer);
+std::optional<Wording> in_flight_conflict(const ProduceLoad& producer);
 
 // Changes one option. The error says what was expected, and the load then stays as it was.
-Expected<void, std::string> set_option(LoadSpec& load,
-                                       const std::string& key,
-                                       const std::string& value);
+Expected<void, Phrase> set_option(LoadSpec& load, const std::string& key, const std::string& value);
 
 }  // namespace glasslog::sim

@@ -43,6 +43,11 @@ std::string print_header(const Scenario& s) {
     if (!s.task_pt.empty()) out += fmt::format("task.pt  \"{}\"\n", s.task_pt);
     for (const Change& offer : s.offers)
         out += fmt::format("offer    {}\n", print(offer));
+    for (const Homework& one : s.homework) {
+        out += fmt::format("homework \"{}\" \"{}\"\n", one.task, one.answer);
+        if (!one.task_pt.empty())
+            out += fmt::format("homework.pt \"{}\" \"{}\"\n", one.task_pt, one.answer_pt);
+    }
     if (s.course.session > 0)
         out += fmt::format("course   {}.{}\n", s.course.session, s.course.position);
     if (!s.twin_of.empty()) out += fmt::format("twin-of  \"{}\"\n", s.twin_of);

@@ -83,6 +83,14 @@ struct Actor {
     std::string icon = {};
 };
 
+// A task for the hand-out of a lesson, with its answer. The Portuguese texts may be empty.
+struct Homework {
+    std::string task;
+    std::string answer;
+    std::string task_pt = {};
+    std::string answer_pt = {};
+};
+
 struct Scenario {
     std::string title;
     std::string title_pt;
@@ -101,6 +109,8 @@ struct Scenario {
     std::string focus;    // what the GUI shows first: a partition, "orders-0", or "quorum"
     std::optional<StageLayer> stage;  // with it, the trace has the keys and values of all records
     std::vector<Actor> actors;
+    std::vector<Actor> words;  // translate keys, values and other words; `name` equals `en`
+    std::vector<Homework> homework;
 
     std::vector<std::string> brokers;
     std::vector<std::string> late_brokers;  // those `brokers` that a `restart` step starts

@@ -1,5 +1,6 @@
 #include "sim/language/server_properties.hpp"
 
+#include "core/base/text/wording.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/groups.hpp"
@@ -163,7 +164,10 @@ Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario
         properties[fmt::format("server.{}", ensemble_node(scenario, one))] = one + ":2888:3888";
     auto config = TRY(zookeeper::config_from(properties, ensemble_node(scenario, name), where));
     for (const std::string& warning : zookeeper::config_warnings(config))
-        return Unexpected{InputError{where, warning, "a key of zoo.cfg, such as tickTime", {}}};
+        return Unexpected{InputWording{
+            Wording::with_gist(warning, phrase("ZooKeeper would ignore one of these settings")),
+            phrase("a key of zoo.cfg, such as tickTime"),
+            {}}.at(where)};
     return config;
 }
 

@@ -17,6 +17,7 @@
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/language/setting_errors.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +27,7 @@
 namespace glasslog::sim {
 namespace {
 
-using Conflict = std::optional<std::string>;
+using Conflict = std::optional<Wording>;
 
 constexpr std::size_t brokers_max = 32;
 
@@ -46,9 +47,9 @@ void overwrite(Settings& settings, const Settings& changes) {
 
 // --- conflicts
 
-std::string absence_of(const Scenario& setup, const std::string& name) {
-    return name +
-           (lists_name(setup.removed_names, name) ? " has been removed" : " is not added yet");
+Phrase absence_of(const Scenario& setup, const std::string& name) {
+    return lists_name(setup.removed_names, name) ? phrase("%1 has been removed", name)
+                                                 : phrase("%1 is not added yet", name);
 }
 
 Conflict missing_topic(const Scenario& setup, const std::string& name) {
@@ -64,49 +65,51 @@ Conflict removed_node(const Scenario& setup, const std::vector<std::string>& nam
 
 Conflict removed_group(const Scenario& setup, const std::string& group) {
     if (!lists_name(setup.removed_groups, group)) return std::nullopt;
-    return fmt::format("the group {} has been removed", group);
+    return phrase("the group %1 has been removed", group);
 }
 
 Conflict name_conflict(const Scenario& setup, const std::string& name) {
-    if (is_name_used(setup, name)) return fmt::format("the name '{}' is already used", name);
+    if (is_name_used(setup, name)) return phrase("the name '%1' is already used", name);
     if (setup.loads.size() + setup.topics.size() + setup.removed_names.size() < names_max)
         return std::nullopt;
-    return fmt::format("a scenario can use at most {} names", names_max);
+    return phrase("a scenario can use at most %1 names", names_max);
 }
 
 Conflict replicas_conflict(const Scenario& setup, std::int32_t replicas) {
     if (replicas <= std::ssize(setup.brokers)) return std::nullopt;
-    return fmt::format("{0} replicas need {0} brokers, but the cluster has {1}",
-                       replicas,
-                       setup.brokers.size());
+    return phrase("%1 replicas need %1 brokers, but the cluster has %2",
+                  replicas,
+                  setup.brokers.size());
 }
 
 Conflict configs_conflict(const Scenario& setup, const Settings& configs) {
     const metadata::ConfigValues values(configs.begin(), configs.end());
     if (config::value_in(values, settings::remote_storage_enable) && !has_store(setup))
-        return "the cluster has no tiered storage";
-    return metadata::topic_config_complaint(values);
+        return phrase("the cluster has no tiered storage");
+    return topic_settings_error({values.begin(), values.end()});
 }
 
 // Reads the files that these servers would have after the step.
 Conflict files_conflict(Scenario setup, const Step& step, const std::vector<std::string>& servers) {
     change_setup(setup, step);
     for (const std::string& name : servers) {
-        const auto config = broker::config_from(server_properties(setup, name), "");
+        const broker::Properties file = server_properties(setup, name);
+        const auto config = broker::config_from(file, "");
         if (config) continue;
-        const InputError& error = config.error();
-        const std::string text = error.where.empty() ? error.what : error.where + ": " + error.what;
-        return error.expected.empty() ? text : text + "; expected " + error.expected;
+        InputError error = config.error();
+        error.hint.clear();  // it is about a file, and not about a step
+        return server_file_error(error, file).message();
     }
     return std::nullopt;
 }
 
 Conflict step_conflict(const Scenario& setup, const AddBrokerStep& step) {
     if (setup.controllers.empty() && !setup.is_zookeeper_mode)
-        return "a second broker needs controllers in the cluster line, or it finds no listener to "
-               "register at";
+        return phrase(
+            "a second broker needs controllers in the cluster line, or it finds no listener to "
+            "register at");
     if (setup.brokers.size() >= brokers_max)
-        return fmt::format("a cluster can have at most {} brokers", brokers_max);
+        return phrase("a cluster can have at most %1 brokers", brokers_max);
     if (auto conflict = name_conflict(setup, step.name)) return conflict;
     // The settings of the cluster may be valid only together with a broker's own ones.
     return setup.own_configs.empty() ? std::nullopt : files_conflict(setup, step, {step.name});
@@ -119,7 +122,7 @@ Conflict step_conflict(const Scenario& setup, const AddTopicStep& step) {
     if (auto conflict = name_conflict(setup, step.topic.name)) return conflict;
     for (const TopicSpec& other : setup.topics) {
         if (std::ranges::equal(other.name, step.topic.name, is_alike))
-            return fmt::format("Kafka cannot tell this name from {}", other.name);
+            return phrase("Kafka cannot tell this name from %1", other.name);
     }
     if (auto conflict = replicas_conflict(setup, step.topic.replicas)) return conflict;
     return configs_conflict(setup, step.topic.configs);
@@ -143,13 +146,13 @@ Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     const std::string group = group_of_load(load);
     if (group.empty()) return std::nullopt;
     if (auto conflict = removed_group(setup, group))
-        return *conflict + " for good; delete-group lets members return";
+        return Wording(tr_later("%1 for good; delete-group lets members return"), {*conflict});
     if (setup.is_zookeeper_mode && member != nullptr && member->protocol != "classic")
-        return "ZooKeeper mode has only the classic protocol";
+        return phrase("ZooKeeper mode has only the classic protocol");
     const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
         return group_of_load(other) == group && !may_share_group(load, other);
     });
-    if (is_of_other_kind) return fmt::format("{} is a group of another kind", group);
+    if (is_of_other_kind) return phrase("%1 is a group of another kind", group);
     return session_conflict(setup, load);
 }
 
@@ -158,14 +161,15 @@ Conflict step_conflict(const Scenario& setup, const RemoveStep& step) {
     if (step.what == RemoveStep::What::topic) return missing_topic(setup, step.name);
     if (find_load(setup, step.name) != nullptr) return std::nullopt;
     if (lists_name(setup.ensemble, step.name))
-        return step.name + " belongs to the ensemble, which no step can reconfigure";
+        return phrase("%1 belongs to the ensemble, which no step can reconfigure", step.name);
     if (lists_name(setup.controllers, step.name)) {
-        if (setup.controllers.size() == 1) return step.name + " is the last controller";
-        if (setup.is_quorum_static) return step.name + " cannot leave a static quorum";
+        if (setup.controllers.size() == 1) return phrase("%1 is the last controller", step.name);
+        if (setup.is_quorum_static) return phrase("%1 cannot leave a static quorum", step.name);
         if (!lists_name(setup.brokers, step.name)) return std::nullopt;
     }
     if (!lists_name(setup.brokers, step.name)) return absence_of(setup, step.name);
-    return setup.brokers.size() == 1 ? Conflict(step.name + " is the last broker") : std::nullopt;
+    return setup.brokers.size() == 1 ? Conflict(phrase("%1 is the last broker", step.name))
+                                     : std::nullopt;
 }
 
 Conflict step_conflict(const Scenario& setup, const SetTopicStep& step) {
@@ -182,20 +186,34 @@ Conflict step_conflict(const Scenario& setup, const SetLoadStep& step) {
     LoadSpec load = *found;
     for (const auto& [key, value] : step.options) {
         if (const auto set = set_option(load, key, value); !set)
-            return fmt::format("{}={}: expected {}", key, value, set.error());
+            return Wording(tr_later("%1: expected %2"),
+                           {Wording::verbatim(key + "=" + value), set.error()});
     }
     if (const auto* const producer = std::get_if<ProduceLoad>(&load.work))
         return in_flight_conflict(*producer);
     return session_conflict(setup, load);
 }
 
+// On the stage, a new rate lifts the `count`. The producer of a lesson would otherwise stay silent.
+void change_load(Scenario& setup, const SetLoadStep& step) {
+    LoadSpec& load = *std::ranges::find(setup.loads, step.load, &LoadSpec::client);
+    auto* const producer = std::get_if<ProduceLoad>(&load.work);
+    for (const auto& [key, value] : step.options) {
+        ignore(set_option(load, key, value), "the step has no conflict");
+        if (setup.stage && producer != nullptr && (key == "rate" || key == "every"))
+            producer->count.reset();
+    }
+}
+
 Conflict step_conflict(const Scenario& setup, const SetBrokerStep& step) {
-    if (setup.brokers.empty()) return "the cluster has no brokers";
+    if (setup.brokers.empty()) return phrase("the cluster has no brokers");
     if (!step.broker.empty() && !lists_name(setup.brokers, step.broker))
         return absence_of(setup, step.broker);
     for (const auto& [key, value] : step.configs) {
         if (is_fixed_setting(key))
-            return key + " cannot change in a simulation, whose nodes and checkers are built on it";
+            return phrase(
+                "%1 cannot change in a simulation, whose nodes and checkers are built on it",
+                key);
     }
     return files_conflict(setup, step, servers_of(setup, step));
 }
@@ -213,7 +231,7 @@ Conflict step_conflict(const Scenario& setup, const SpreadStep& step) {
 Conflict step_conflict(const Scenario& setup, const SeekStep& step) {
     if (auto conflict = missing_topic(setup, step.topic)) return conflict;
     if (step.partition >= find_topic(setup, step.topic)->partitions)
-        return fmt::format("{}-{} is not added yet", step.topic, step.partition);
+        return phrase("%1-%2 is not added yet", step.topic, step.partition);
     return removed_group(setup, step.group);
 }
 
@@ -232,23 +250,23 @@ Conflict step_conflict(const Scenario& setup, const ReassignStep& step) {
 }
 
 Conflict step_conflict(const Scenario& setup, const AdminStep& step) {
-    if (setup.brokers.empty()) return "the cluster has no brokers";
+    if (setup.brokers.empty()) return phrase("the cluster has no brokers");
     if (!step.topic.empty()) {
         if (auto conflict = missing_topic(setup, step.topic)) return conflict;
         if (step.partition >= find_topic(setup, step.topic)->partitions)
-            return fmt::format("{}-{} is not added yet", step.topic, *step.partition);
+            return phrase("%1-%2 is not added yet", step.topic, *step.partition);
     }
     const bool is_for_addresses = step.subject == all_addresses_word;
     if (step.kind->operation == AdminOperation::quota &&
         is_for_addresses != (step.word == address_quota_key))
-        return fmt::format("{} and {} go only with each other, as in Kafka",
-                           all_addresses_word,
-                           address_quota_key);
+        return phrase("%1 and %2 go only with each other, as in Kafka",
+                      all_addresses_word,
+                      address_quota_key);
     const LoadSpec* const load = find_load(setup, step.subject);
     if (step.kind->operation == AdminOperation::remove_member && load != nullptr) {
         const auto* const member = std::get_if<MemberLoad>(&load->work);
         if (member == nullptr || !member->is_static)
-            return fmt::format("{} is not a static member; add 'static' to its load", step.subject);
+            return phrase("%1 is not a static member; add 'static' to its load", step.subject);
     }
     if (step.kind->parameters.front().type == AdminParameter::Type::group)
         return removed_group(setup, step.subject);
@@ -293,7 +311,7 @@ void remove_from(Scenario& setup, const RemoveStep& step) {
 
 }  // namespace
 
-std::optional<std::string> setup_conflict(const Scenario& setup, const Step& step) {
+std::optional<Wording> setup_conflict(const Scenario& setup, const Step& step) {
     return std::visit([&](const auto& one) { return step_conflict(setup, one); }, step);
 }
 
@@ -306,11 +324,7 @@ void change_setup(Scenario& setup, const Step& step) {
                 overwrite(s.broker.empty() ? setup.broker_configs : setup.own_configs[s.broker],
                           s.configs);
             },
-            [&](const SetLoadStep& s) {
-                LoadSpec& load = *std::ranges::find(setup.loads, s.load, &LoadSpec::client);
-                for (const auto& [key, value] : s.options)
-                    ignore(set_option(load, key, value), "the step has no conflict");
-            },
+            [&](const SetLoadStep& s) { change_load(setup, s); },
             [&](const SpreadStep& s) {
                 if (TopicSpec* const topic = topic_in(setup, s.topic)) topic->replicas = s.replicas;
             },
@@ -468,7 +482,7 @@ bool is_dynamic_setting(const SetBrokerStep& step, const std::string& key) {
 }
 
 // The coordinator would refuse the member, and every property about its group would hold.
-std::optional<std::string> session_conflict(const Scenario& setup, const LoadSpec& load) {
+std::optional<Wording> session_conflict(const Scenario& setup, const LoadSpec& load) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr || member->protocol != "classic" || setup.brokers.empty())
         return std::nullopt;
@@ -476,10 +490,9 @@ std::optional<std::string> session_conflict(const Scenario& setup, const LoadSpe
     const Duration low = config::value_in(file, settings::group_min_session_timeout);
     const Duration high = config::value_in(file, settings::group_max_session_timeout);
     if (low <= member->session_timeout && member->session_timeout <= high) return std::nullopt;
-    return fmt::format(
-        "the brokers refuse the session timeout of this member: they accept {} to {}",
-        duration_text(low),
-        duration_text(high));
+    return phrase("the brokers refuse the session timeout of this member: they accept %1 to %2",
+                  duration_text(low),
+                  duration_text(high));
 }
 
 }  // namespace glasslog::sim

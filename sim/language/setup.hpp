@@ -3,6 +3,7 @@
 // How steps change the set-up of a scenario: its brokers, topics, loads and settings. The parser
 // and the run use the same rules. See docs/reference/scenario-workshop.md.
 
+#include "core/base/text/wording.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <optional>
@@ -15,7 +16,7 @@ namespace glasslog::sim {
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
 // Says why the step does not fit the set-up, for example because it names a removed broker.
-std::optional<std::string> setup_conflict(const Scenario& setup, const Step& step);
+std::optional<Wording> setup_conflict(const Scenario& setup, const Step& step);
 
 // Applies a step that has no conflict.
 void change_setup(Scenario& setup, const Step& step);
@@ -59,6 +60,6 @@ bool is_fixed_setting(const std::string& key);
 bool is_dynamic_setting(const SetBrokerStep& step, const std::string& key);
 
 // Says why the brokers would refuse the session timeout of the load, if it is a member.
-std::optional<std::string> session_conflict(const Scenario& setup, const LoadSpec& load);
+std::optional<Wording> session_conflict(const Scenario& setup, const LoadSpec& load);
 
 }  // namespace glasslog::sim

@@ -3,6 +3,7 @@
 // The conditions and steps of a parsed scenario. The grammar: docs/reference/scenario-language.md.
 
 #include "core/base/time.hpp"
+#include "core/trace/kinds/stage_detail.hpp"
 #include "sim/faults/fault_kind.hpp"
 #include "sim/language/admin_steps.hpp"
 #include "sim/language/loads.hpp"
@@ -64,6 +65,18 @@ struct SayStep {
 struct BeatStep {
     std::string en;
     std::string pt;
+};
+
+// What a speaker can add at this stop, for the notes of a slide; pt may be empty.
+struct NoteStep {
+    std::string en;
+    std::string pt;
+};
+
+// The details that the stage draws, or hides, from now on.
+struct DrawStep {
+    std::vector<trace::StageDetail> details;
+    bool is_drawn = true;
 };
 
 // A question in one language.
@@ -219,6 +232,8 @@ struct ReassignStep {
 
 using Step = std::variant<SayStep,
                           BeatStep,
+                          NoteStep,
+                          DrawStep,
                           AskStep,
                           RevealStep,
                           HighlightStep,

@@ -140,27 +140,25 @@ bool fits(const TuningOption& option, const LoadSpec& load) {
     UNREACHABLE();
 }
 
-Expected<void, std::string> set_tuning(const TuningOption& option,
-                                       std::string_view text,
-                                       Tuning& into) {
+Expected<void, Phrase> set_tuning(const TuningOption& option, std::string_view text, Tuning& into) {
     const auto [low, high] = option.legal;
     if (option.word != nullptr) {
         if (std::ranges::count(option.choices, text) == 0)
-            return Unexpected{fmt::format("one of {}", fmt::join(option.choices, ", "))};
+            return Unexpected{
+                phrase("one of %1", fmt::format("{}", fmt::join(option.choices, ", ")))};
         into.*option.word = text;
     } else if (option.count != nullptr) {
         const auto count = parse_number<std::int64_t>(text);
         if (!count || *count < low || *count > high)
-            return Unexpected{fmt::format("a number from {} to {}", low, high)};
+            return Unexpected{phrase("a number from %1 to %2", low, high)};
         into.*option.count = *count;
     } else {
         const Duration shortest = Duration::milliseconds(low);
         const Duration longest = Duration::milliseconds(high);
         const std::optional<Duration> time = to_duration(text);
         if (!time || *time < shortest || *time > longest) {
-            return Unexpected{fmt::format("a time from {} to {}",
-                                          duration_text(shortest),
-                                          duration_text(longest))};
+            return Unexpected{
+                phrase("a time from %1 to %2", duration_text(shortest), duration_text(longest))};
         }
         into.*option.time = *time;
     }

@@ -5,6 +5,7 @@
 // fuzzer and the shrinker derive from these rows.
 
 #include "core/base/expected.hpp"
+#include "core/base/text/phrase.hpp"
 #include "core/base/time.hpp"
 
 #include <cstdint>
@@ -79,9 +80,7 @@ const TuningOption* find_tuning_option(std::string_view key);
 bool fits(const TuningOption& option, const LoadSpec& load);
 
 // The error says what was expected.
-Expected<void, std::string> set_tuning(const TuningOption& option,
-                                       std::string_view text,
-                                       Tuning& into);
+Expected<void, Phrase> set_tuning(const TuningOption& option, std::string_view text, Tuning& into);
 void clear_tuning(const TuningOption& option, Tuning& into);
 
 // Prints each option that is set as " key=value".

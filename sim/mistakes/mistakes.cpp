@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/nearest_word.hpp"
+#include "core/base/text/wording.hpp"
 
 #include <fmt/format.h>
 
@@ -51,22 +52,19 @@ Expected<const Mistake*, InputError> find_mistake(std::string_view name,
     const Mistake* const mistake = mistake_named(name);
     if (mistake != nullptr && mistake->fits(simulation)) return mistake;
 
-    InputError error{.where = std::string(where),
-                     .what = fmt::format("unknown mistake '{}'", name),
-                     .expected = fmt::format("one that glasslog reference mistakes lists for '{}'",
-                                             simulations_text(only(simulation))),
-                     .hint = {}};
+    InputWording error{phrase("unknown mistake '%1'", name),
+                       phrase("one that glasslog reference mistakes lists for '%1'",
+                              simulations_text(only(simulation)))};
     if (mistake != nullptr) {
-        error.what = fmt::format("the mistake '{}' cannot be planted here", name);
-        error.hint = fmt::format("it is for '{}'", simulations_text(mistake->planted_in));
-        return Unexpected{std::move(error)};
+        error.what = phrase("the mistake '%1' cannot be planted here", name);
+        error.hint = phrase("it is for '%1'", simulations_text(mistake->planted_in));
+        return Unexpected{error.at(std::string(where))};
     }
     std::vector<std::string> names;
     for (const Mistake* const candidate : mistakes_of(simulation))
         names.emplace_back(candidate->name);
-    const std::string meant = nearest_word(std::string(name), names);
-    if (!meant.empty()) error.hint = fmt::format("did you mean '{}'?", meant);
-    return Unexpected{std::move(error)};
+    error.hint = hint_at_word(nearest_word(std::string(name), names));
+    return Unexpected{error.at(std::string(where))};
 }
 
 PlantedRules rules_with(std::string_view name) {

@@ -1,7 +1,9 @@
 #include "sim/run/narrator.hpp"
 
 #include "core/trace/kinds/lesson.hpp"
+#include "core/trace/kinds/stage.hpp"
 #include "sim/checkers/conditions/condition_table.hpp"
+#include "sim/run/spoken_name.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,6 +24,35 @@ std::string choice_text(const Question& question, std::size_t index) {
     return fmt::format("{}) {}", static_cast<char>('a' + index), question.choices[index]);
 }
 
+std::string with_values(std::string text, const std::map<std::string, std::string>& values) {
+    for (const auto& [name, value] : values) {
+        for (auto at = text.find(name); at != std::string::npos;
+             at = text.find(name, at + value.size()))
+            text.replace(at, name.size(), value);
+    }
+    return text;
+}
+
+Question with_values(Question question, const std::map<std::string, std::string>& values) {
+    question.text = with_values(question.text, values);
+    for (std::string& choice : question.choices)
+        choice = with_values(choice, values);
+    return question;
+}
+
+// Removes the stars of each *stress* from a sentence, and returns the words of the first one.
+std::string take_stress(std::string& sentence) {
+    std::string first;
+    for (auto open = sentence.find('*'); open != std::string::npos;
+         open = sentence.find('*', open)) {
+        const std::size_t close = sentence.find('*', open + 1);
+        if (close == std::string::npos) break;
+        if (first.empty()) first = sentence.substr(open + 1, close - open - 1);
+        sentence.erase(close, 1).erase(open, 1);
+    }
+    return first;
+}
+
 }  // namespace
 
 void Narrator::define(const LetStep& let, std::int64_t value) {
@@ -29,32 +60,19 @@ void Narrator::define(const LetStep& let, std::int64_t value) {
     const auto* const call = std::get_if<Call>(&let.value);
     const bool is_role =
         call != nullptr && find_condition_row(call->function)->function.yields == Yields::node;
-    std::string text = std::to_string(value);
+    SpokenName spoken{std::to_string(value), std::to_string(value)};
     if (name != nullptr || is_role) {
         const bool exists = value >= 1 && value <= world_.node_count();
-        text = exists ? world_.name_of(NodeId(static_cast<std::int32_t>(value))) : "?";
+        spoken =
+            spoken_name(scenario_,
+                        exists ? world_.name_of(NodeId(static_cast<std::int32_t>(value))) : "?");
     }
     if (name != nullptr) {
-        const auto other =
-            values_.find(name->name.starts_with('{') ? name->name : "{" + name->name + "}");
-        if (other != values_.end()) text = other->second;
+        const std::string other = name->name.starts_with('{') ? name->name : "{" + name->name + "}";
+        if (english_.contains(other)) spoken = {english_.at(other), portuguese_.at(other)};
     }
-    values_.emplace("{" + let.name + "}", text);
-}
-
-std::string Narrator::filled(std::string text) const {
-    for (const auto& [name, value] : values_) {
-        for (auto at = text.find(name); at != std::string::npos; at = text.find(name, at))
-            text.replace(at, name.size(), value);
-    }
-    return text;
-}
-
-Question Narrator::filled(Question question) const {
-    question.text = filled(question.text);
-    for (std::string& choice : question.choices)
-        choice = filled(choice);
-    return question;
+    english_.emplace("{" + let.name + "}", spoken.en);
+    portuguese_.emplace("{" + let.name + "}", spoken.pt);
 }
 
 void Narrator::narrate(const std::string& en, const std::string& pt) {
@@ -62,13 +80,17 @@ void Narrator::narrate(const std::string& en, const std::string& pt) {
 }
 
 void Narrator::perform(const SayStep& step) {
-    const trace::kinds::Said said{filled(step.en), filled(step.pt)};
+    trace::kinds::Said said{with_values(step.en, english_), with_values(step.pt, portuguese_)};
+    trace::kinds::Stressed stressed;
+    if (scenario_.stage) stressed = {take_stress(said.en), take_stress(said.pt)};
     world_.emit(no_node, said);
+    if (!stressed.en.empty() || !stressed.pt.empty()) world_.emit(no_node, stressed);
     narrate(said.en, said.pt);
 }
 
 void Narrator::perform(const AskStep& step) {
-    question_ = AskStep{filled(step.en), filled(step.pt), step.right};
+    question_ =
+        AskStep{with_values(step.en, english_), with_values(step.pt, portuguese_), step.right};
     const auto& [en, pt, right] = *question_;
     world_.emit(no_node,
                 trace::kinds::Asked{en.text,
@@ -108,8 +130,14 @@ void Narrator::perform(const ShowStep& step) {
     world_.emit(no_node, trace::kinds::PanesShown{fmt::format("{}", fmt::join(step.panes, " "))});
 }
 
+void Narrator::perform(const DrawStep& step) {
+    for (const trace::StageDetail detail : step.details)
+        world_.emit(no_node, trace::kinds::DetailChanged{detail, step.is_drawn});
+}
+
 void Narrator::perform(const TryStep& step) {
-    const trace::kinds::Suggested suggested{filled(step.en), filled(step.pt)};
+    const trace::kinds::Suggested suggested{with_values(step.en, english_),
+                                            with_values(step.pt, portuguese_)};
     world_.emit(no_node, suggested);
     narrate("Try in the GUI: " + suggested.en, labelled("Experimente na janela: ", suggested.pt));
 }

@@ -2,7 +2,7 @@
 
 // Narrator: executes the steps of a lesson. They emit events, and have no effect on the cluster.
 
-#include "sim/language/steps.hpp"
+#include "sim/language/scenario.hpp"
 #include "sim/world/world.hpp"
 
 #include <map>
@@ -20,19 +20,23 @@ public:
     // Returns the nodes that a name of the scenario refers to now.
     using FindNodes = UniqueFunction<std::vector<NodeId>(const std::string& name)>;
 
-    Narrator(World& world, FindNodes find_nodes)
-        : world_(world), find_nodes_(std::move(find_nodes)) {}
+    Narrator(World& world, const Scenario& scenario, FindNodes find_nodes)
+        : world_(world), scenario_(scenario), find_nodes_(std::move(find_nodes)) {}
 
     void on_line(Listener listener) { listener_ = std::move(listener); }
 
-    // From now on, {NAME} in a text stands for the name of the node, or for the number.
+    // From now on, {NAME} in a text stands for the name of the node, or for the number. In a
+    // staged scenario, that is the name which the stage shows.
     void define(const LetStep& let, std::int64_t value);
 
     void perform(const SayStep& step);
 
-    // The window reads beats from the scenario.
+    // The window reads beats and notes from the scenario.
     void perform(const BeatStep& /*step*/) {}
 
+    void perform(const NoteStep& /*step*/) {}
+
+    void perform(const DrawStep& step);
     void perform(const AskStep& step);
     void perform(const RevealStep& step);
     void perform(const HighlightStep& step);
@@ -40,15 +44,15 @@ public:
     void perform(const TryStep& step);
 
 private:
-    std::string filled(std::string text) const;
-    Question filled(Question question) const;
     void narrate(const std::string& en, const std::string& pt);
 
     World& world_;
+    const Scenario& scenario_;
     FindNodes find_nodes_;
     Listener listener_;
-    std::map<std::string, std::string> values_;  // "{L}": "b2"
-    std::optional<AskStep> question_;            // the question whose answer is not revealed yet
+    std::map<std::string, std::string> english_;  // "{C}": "Controller 2"
+    std::map<std::string, std::string> portuguese_;
+    std::optional<AskStep> question_;  // the question whose answer is not revealed yet
 };
 
 }  // namespace glasslog::sim

@@ -16,6 +16,7 @@
 #include "sim/run/marks.hpp"
 #include "sim/run/settling.hpp"
 #include "sim/run/step_runner.hpp"
+#include "sim/run/stored_metadata.hpp"
 #include "sim/run/testbed.hpp"
 
 #include <fmt/format.h>
@@ -64,6 +65,7 @@ struct Run::Parts {
             return checkers->promises->is_endangered_by(broker, harm);
         });
         checkers->start_timers();
+        reports_metadata = draws_quorum(scenario);
         if (scenario.stage) stored_records.emplace(cluster.world());
     }
 
@@ -88,6 +90,7 @@ struct Run::Parts {
     StepRunner steps;
     std::optional<Marks> marks;                          // only if the scenario has some
     std::optional<StoredRecordReporter> stored_records;  // only if it is staged
+    bool reports_metadata = false;
 
     void poke() {
         steps.poke();
@@ -108,6 +111,7 @@ struct Run::Parts {
         checkers->see(event.node, kind);
         if (conditions.see(event.node, kind)) poke();
         cluster.see(event.node, kind);
+        if (reports_metadata) report_stored_metadata(cluster.world(), event.node, kind);
         if (stored_records) stored_records->see(event.node, kind);
     }
 

@@ -77,7 +77,8 @@ StepRunner::StepRunner(const Scenario& scenario,
       conditions_(conditions),
       expectations_(expectations),
       chaos_(cluster.world(), [this](FaultStep step) { return happen(std::move(step)); }),
-      narrator_(cluster.world(), [this](const std::string& name) { return nodes_of(name); }) {}
+      narrator_(
+          cluster.world(), scenario, [this](const std::string& name) { return nodes_of(name); }) {}
 
 void StepRunner::begin() {
     arm(0);
@@ -252,7 +253,7 @@ void StepRunner::change(const Step& step, const char* name, const std::string& t
 // Says why the step does not fit the present brokers, topics and loads. Such a step never runs.
 std::optional<std::string> StepRunner::change_refusal(const Step& step) {
     const Scenario& setup = cluster_.setup();
-    if (auto conflict = setup_conflict(setup, step)) return conflict;
+    if (const auto conflict = setup_conflict(setup, step)) return conflict->text();
     using Refusal = std::optional<std::string>;
     const auto queue_refusal = [this]() -> Refusal {
         if (cluster_.open_change_count() < open_changes_max) return std::nullopt;

@@ -1,9 +1,11 @@
 #include "sim/run/stored_records.hpp"
 
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/trace/kinds/disk.hpp"
 #include "core/trace/kinds/stage.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/history/history.hpp"
+#include "sim/history/schemas.hpp"
 #include "sim/history/values.hpp"
 #include "sim/properties/log_files.hpp"
 
@@ -17,6 +19,11 @@ constexpr std::size_t unpacked_bytes_max = 64 * 1024 * 1024;
 
 std::string text_or_empty(const std::optional<ByteView>& bytes) {
     return bytes ? std::string(as_text(*bytes)) : std::string();
+}
+
+Sequence sequence_of(const protocol::BatchView& batch, const protocol::RecordView& record) {
+    if (batch.base_sequence() < Sequence(0)) return no_sequence;
+    return log::sequence_after(batch.base_sequence(), record.offset_delta);
 }
 
 void append_records(const protocol::BatchView& batch, std::vector<StoredRecord>& into) {
@@ -33,7 +40,9 @@ void append_records(const protocol::BatchView& batch, std::vector<StoredRecord>&
                         text_or_empty(record.key),
                         text_or_empty(record.value),
                         std::move(name.producer),
-                        name.number});
+                        name.number,
+                        sequence_of(batch, record),
+                        !record.value});
     }
 }
 
@@ -59,6 +68,25 @@ std::optional<std::pair<InodeId, std::uint64_t>> locate_batch(
     return std::nullopt;
 }
 
+// Returns the batches of a partition that the wound touches, as they were before it.
+std::vector<FileBatch> wounded_batches(DiskImage& disk,
+                                       const std::string& partition,
+                                       const Wound& wound) {
+    const WithoutWounds sound(disk);
+    const std::string folder = folder_of(disk, partition);
+    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
+        FileSegment segment{folder, base, ""};
+        if (segment.path(storage::SegmentFile::log) != wound.path) continue;
+        read_batches(disk, segment);
+        std::erase_if(segment.batches, [&](const FileBatch& batch) {
+            return batch.position >= wound.end ||
+                   batch.position + batch.bytes.size() <= wound.begin;
+        });
+        return std::move(segment.batches);
+    }
+    return {};
+}
+
 }  // namespace
 
 std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string& partition) {
@@ -77,7 +105,8 @@ std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string&
 
 void StoredRecordReporter::see(NodeId node, const trace::AnyKind& kind) {
     kind.match([&](const trace::kinds::LeaderChanged& e) { see_leader(node, e); },
-               [&](const trace::kinds::BatchAppended& e) { see_batch(node, e); });
+               [&](const trace::kinds::BatchAppended& e) { see_batch(node, e); },
+               [&](const trace::kinds::DiskState&) { see_disk_fault(node); });
 }
 
 // An epoch that is not higher than the last one belongs to a new topic with the same name.
@@ -125,9 +154,28 @@ void StoredRecordReporter::see_batch(NodeId node, const trace::kinds::BatchAppen
                                                record.offset,
                                                record.leader_epoch,
                                                staged_text(record.key),
-                                               staged_text(record.value),
+                                               staged_text(readable_value(as_bytes(record.value))),
                                                record.producer,
-                                               record.number});
+                                               record.number,
+                                               record.sequence.value(),
+                                               record.is_tombstone});
+    }
+}
+
+void StoredRecordReporter::see_disk_fault(NodeId node) {
+    DiskImage& disk = world_.disk(node);
+    if (disk.wounds().empty()) return;
+    const Wound wound = disk.wounds().back();
+    if (wound.sort != Wound::Sort::changed || !reported_faults_.insert(wound.fault).second) return;
+    for (const auto& [replica, leadership] : leaderships_) {
+        const auto& [broker, topic, partition] = replica;
+        if (broker != node) continue;
+        trace::kinds::BatchDamaged damaged{topic, partition, no_offset, no_offset, wound.path};
+        for (const FileBatch& batch : wounded_batches(disk, partition_text(damaged), wound)) {
+            damaged.base = batch.facts.base_offset;
+            damaged.last = batch.facts.last_offset;
+            world_.emit(node, damaged);
+        }
     }
 }
 

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -22,12 +23,15 @@ struct StoredRecord {
     std::string value;
     std::string producer;
     std::int64_t number = -1;
+    Sequence sequence = no_sequence;
+    bool is_tombstone = false;
 };
 
 // Returns the records in the segments of a partition, such as "orders-0", except the markers.
 std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string& partition);
 
-// Emits a RecordStored for each record that a leader appends to a topic that is not internal.
+// Emits a RecordStored for each record that a leader appends to a topic that is not internal, and a
+// BatchDamaged for each of their batches that a fault changes.
 class StoredRecordReporter {
 public:
     explicit StoredRecordReporter(World& world) : world_(world) {}
@@ -50,9 +54,11 @@ private:
 
     void see_leader(NodeId node, const trace::kinds::LeaderChanged& change);
     void see_batch(NodeId node, const trace::kinds::BatchAppended& batch);
+    void see_disk_fault(NodeId node);
 
     World& world_;
     std::map<std::tuple<NodeId, std::string, PartitionIndex>, Leadership> leaderships_;
+    std::set<FaultId> reported_faults_;
 };
 
 }  // namespace glasslog::sim

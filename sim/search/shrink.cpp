@@ -31,7 +31,9 @@ Duration rounded_up(Duration time, Duration unit) {
 bool is_narration(const Step& step) {
     return std::holds_alternative<SayStep>(step) || std::holds_alternative<AskStep>(step) ||
            std::holds_alternative<RevealStep>(step) || std::holds_alternative<TryStep>(step) ||
-           std::holds_alternative<HighlightStep>(step) || std::holds_alternative<ShowStep>(step);
+           std::holds_alternative<HighlightStep>(step) || std::holds_alternative<ShowStep>(step) ||
+           std::holds_alternative<BeatStep>(step) || std::holds_alternative<NoteStep>(step) ||
+           std::holds_alternative<DrawStep>(step);
 }
 
 // Removes all that belongs only to a lesson.

@@ -26,9 +26,10 @@ Expected<ValueQuery, InputError> parse_query(std::string_view text, const trace:
     query.function =
         TRY(line.take_one_of({"high-watermark", "log-end", "log-start", "leader", "isr"}));
     TRY(line.take_sign("("));
-    query.partition = TRY(line.take_name("a partition of this trace", partitions));
+    query.partition = TRY(line.take_name(phrase("a partition of this trace"), partitions));
     TRY(line.take_sign(")"));
-    if (line.skip("=") || line.skip("==")) query.value = TRY(line.take_word("a number or a node"));
+    if (line.skip("=") || line.skip("=="))
+        query.value = TRY(line.take_word(phrase("a number or a node")));
     if (line.skip("at")) query.time = Instant() + TRY(line.take_duration());
     TRY(line.take_end());
     return query;

@@ -4,6 +4,7 @@
 
 #include "core/client/cluster_view.hpp"
 #include "sim/language/steps.hpp"
+#include "sim/workloads/stage_reporter.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
@@ -70,7 +71,12 @@ public:
     // `failed` is called with the reason if the application cannot continue. It ends the process.
     void on_failure(UniqueFunction<void(std::string)> failed) { failed_ = std::move(failed); }
 
+    // Must be called before start().
+    void report_to(StageReporter reporter) { reporter_ = reporter; }
+
 protected:
+    const StageReporter& reporter() const { return reporter_; }
+
     void fail(std::string reason) { failed_(std::move(reason)); }
 
     // Returns true during a pause, and then calls `resume` at its end.
@@ -87,6 +93,7 @@ private:
     void wake_at(Instant when);
 
     UniqueFunction<void(std::string)> failed_;
+    StageReporter reporter_;
     std::optional<Pauses> pauses_;
     UniqueFunction<void()> resume_;
     runtime::Timer pause_timer_;

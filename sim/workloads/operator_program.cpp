@@ -93,7 +93,10 @@ void OperatorProgram::send_acl_change() {
 }
 
 void OperatorProgram::end_acl_change(bool is_done) {
-    if (is_done) acl_changes_.pop_front();
+    if (is_done) {
+        reporter_.emit(acl_event(acl_changes_.front()));
+        acl_changes_.pop_front();
+    }
     if (acl_changes_.empty()) return;
     const Instant later = runtime_.clock.now() + Duration::milliseconds(is_done ? 0 : 100);
     retry_ = runtime_.executor.at(later, [this] { send_acl_change(); });

@@ -11,6 +11,7 @@
 #include "sim/workloads/admin/admin_queue.hpp"
 #include "sim/workloads/changes/change_queue.hpp"
 #include "sim/workloads/changes/topic_changes.hpp"
+#include "sim/workloads/stage_reporter.hpp"
 #include "sim/world/world.hpp"
 
 #include <deque>
@@ -30,7 +31,8 @@ public:
           replicas_(runtime, cluster),
           topics_(runtime, admin_, machines),
           changes_(runtime, machines),
-          errands_(runtime, machines, context) {}
+          errands_(runtime, machines, context),
+          reporter_(context.setup, runtime.trace) {}
 
     void start() override {}
 
@@ -64,6 +66,7 @@ private:
     TopicChanges topics_;
     ChangeQueue changes_;
     AdminQueue errands_;
+    StageReporter reporter_;
     std::deque<AclStep> acl_changes_;
     runtime::Timer retry_;
     runtime::Gate gate_;

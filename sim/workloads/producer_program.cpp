@@ -1,7 +1,6 @@
 #include "sim/workloads/producer_program.hpp"
 
 #include "core/base/clear_in_order.hpp"
-#include "core/trace/kinds/stage.hpp"
 #include "sim/history/numbered_record.hpp"
 #include "sim/history/values.hpp"
 #include "sim/workloads/tuned.hpp"
@@ -39,23 +38,17 @@ auto client_options(const ProduceLoad& work) {
                     work.delivery_timeout);
 }
 
-std::string staged_text_of(const std::optional<Bytes>& bytes) {
-    return bytes ? staged_text(as_text(bytes->view())) : std::string();
-}
-
 }  // namespace
 
 ProducerProgram::ProducerProgram(const runtime::Runtime& runtime,
                                  const client::ClusterConfig& cluster,
                                  const LoadSpec& load,
-                                 History& history,
-                                 bool is_staged)
+                                 History& history)
     : runtime_(runtime),
       cluster_(cluster),
       load_(load),
       work_(std::get<ProduceLoad>(load.work)),
       history_(history),
-      is_staged_(is_staged),
       serializer_(runtime, work_.schema) {
     open_producer();
 }
@@ -67,13 +60,14 @@ ProducerProgram::~ProducerProgram() {
 void ProducerProgram::open_producer() {
     // On the stage, settings change often, and each idle client would ask for metadata forever.
     for (std::unique_ptr<client::Producer>& old : producers_) {
-        if (is_staged_ && old->buffered_bytes() == 0) old.reset();
+        if (reporter().is_on() && old->buffered_bytes() == 0) old.reset();
     }
     std::erase(producers_, nullptr);
     client::ProducerConfig config = producer_config(work_);
     tune(load_.tuning, config);
     cluster_.request_timeout = work_.request_timeout;
     producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
+    reported_retries_ = 0;
     ProducerHistory& mine = history_.producer(load_.client);
     // The new client also gets the records that are held.
     mine.starts.push_back(held_.empty() ? std::ssize(mine.records) : held_.front().first);
@@ -85,18 +79,22 @@ void ProducerProgram::open_producer() {
 
 void ProducerProgram::change(const ProduceLoad& work) {
     const bool needs_client = client_options(work) != client_options(work_);
-    const bool was_automatic = work_.is_automatic();
+    // A producer that its count has stopped must not make up for the time since then.
+    const bool keeps_rhythm = work_.is_automatic() && work.count == work_.count;
     work_ = work;
     if (needs_client) open_producer();
     if (!next_ || !work_.is_automatic()) return;
     const Instant now = runtime_.clock.now();
-    next_ = was_automatic ? std::min(*next_, now + work_.gap()) : now;
+    next_ = keeps_rhythm ? std::min(*next_, now + work_.gap()) : now;
     timer_ = runtime_.executor.at(*next_, [this] { tick(); });
 }
 
 void ProducerProgram::start() {
     serializer_.register_schema(load_.topic, [this](std::optional<std::string> problem) {
-        if (problem) return fail(*std::move(problem));
+        if (problem) {
+            reporter().emit(trace::kinds::ClientHalted{trace::HaltCause::schema_refused});
+            return fail(*std::move(problem));
+        }
         for (const SendStep& step : std::exchange(unencoded_, {}))
             send_record(step);
         next_ = runtime_.clock.now();
@@ -143,13 +141,7 @@ void ProducerProgram::send_record(const SendStep& step) {
     vary(runtime_, load_, number, record);
     history_.set_key(load_.client, number, record);
     ++outstanding_;
-    if (is_staged_) {
-        trace::emit(runtime_.trace,
-                    trace::kinds::RecordOffered{load_.topic,
-                                                number,
-                                                staged_text_of(record.key),
-                                                staged_text_of(record.value)});
-    }
+    reporter().offered(number, record);
     if (!is_holding_) return hand_over(number, std::move(record));
     held_.emplace_back(number, std::move(record));
 }
@@ -194,16 +186,11 @@ void ProducerProgram::hand_over(std::int64_t number, client::NewRecord record) {
 void ProducerProgram::settle(std::int64_t number,
                              const Expected<client::RecordPlace, client::ClientError>& place) {
     --outstanding_;
-    trace::kinds::RecordSettled settled{load_.topic, PartitionIndex(-1), number, no_offset};
-    if (place) {
-        settled.partition = place->partition.partition;
-        settled.offset = place->offset;
-        history_.acked(load_.client, number, *place);
-    } else {
-        settled.error = traced_error(place.error());
-        history_.failed(load_.client, number, place.error());
-    }
-    if (is_staged_) trace::emit(runtime_.trace, settled);
+    place ? history_.acked(load_.client, number, *place)
+          : history_.failed(load_.client, number, place.error());
+    const std::uint64_t retries = producers_.back()->counters().retry_count;
+    reporter().settled(load_.topic, number, place, std::int64_t(retries - reported_retries_));
+    reported_retries_ = retries;
     if (!is_insisting_ || outstanding_ > 0) return;
     is_insisting_ = !place && !is_flaw_of_record(place.error()) && !is_denial(place.error());
     if (!is_insisting_) return;

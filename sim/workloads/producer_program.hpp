@@ -16,12 +16,10 @@ namespace glasslog::sim {
 
 class ProducerProgram final : public LoadProgram {
 public:
-    // is_staged: it emits a RecordOffered and a RecordSettled for each record.
     ProducerProgram(const runtime::Runtime& runtime,
                     const client::ClusterConfig& cluster,
                     const LoadSpec& load,
-                    History& history,
-                    bool is_staged);
+                    History& history);
     ~ProducerProgram() override;
 
     void start() override;
@@ -54,11 +52,11 @@ private:
     LoadSpec load_;
     ProduceLoad work_;
     History& history_;
-    bool is_staged_;
     std::vector<std::unique_ptr<client::Producer>> producers_;  // the last one gets new records
     RegistryClient serializer_;
     std::optional<Instant> next_;  // the time of the next automatic record; empty before the start
     std::int64_t outstanding_ = 0;
+    std::uint64_t reported_retries_ = 0;  // counts only those of the last producer
     bool is_finished_ = false;
     bool is_insisting_ = false;        // it got a record after finish()
     std::vector<SendStep> unencoded_;  // they wait until the registry has the schema

@@ -115,6 +115,7 @@ void TransactionalProgram::note_epoch(const client::Producer& producer) {
 
 void TransactionalProgram::handle_fencing() {
     history_.transactions().fenced(load_.client);
+    if (has_rival_) reporter().emit(trace::kinds::ClientHalted{trace::HaltCause::fenced});
     if (!has_rival_) after(transaction_backoff, [this] { start(); });
 }
 
@@ -232,8 +233,13 @@ void TransactionProgram::produce() {
     history_.set_key(load_.client, number, record);
     if (!record.key) record.partition = PartitionIndex(std::int32_t(number % partitions_));
     ++record_count_;
-    const Result accepted = producer_->produce(std::move(record), acknowledgement(number));
-    if (!accepted) acknowledgement(number)(Unexpected{accepted.error()});
+    reporter().offered(number, record);
+    const auto settle = [this, number](const Place& place) {
+        acknowledgement(number)(place);
+        reporter().settled(load_.topic, number, place);
+    };
+    const Result accepted = producer_->produce(std::move(record), settle);
+    if (!accepted) settle(Unexpected{accepted.error()});
     if (accepted && record_count_ < work.transaction_records && !is_done()) return produce_next();
     after(options_.hold, [this, is_whole = accepted.has_value()] {
         const bool commits = is_whole && !is_abort_due();

@@ -234,6 +234,7 @@ ConsumerProgram::ConsumerProgram(const runtime::Runtime& runtime,
       deserializer_(runtime, std::get<ConsumeLoad>(load.work).schema) {}
 
 void ConsumerProgram::start() {
+    if (reporter().is_on()) load_.values = TracedValues::names;
     history_.journal().add({JournalEntry::What::started, load_.client});
     ConsumerHistory& mine = history_.consumer(load_.client);
     mine.is_read_committed = std::get<ConsumeLoad>(load_.work).is_read_committed;
@@ -276,7 +277,12 @@ void ConsumerProgram::poll() {
 
 void ConsumerProgram::decode(const client::ConsumedRecord& record) {
     deserializer_.decode({record}, [this, record](std::optional<std::string> problem) {
-        problem ? fail(*std::move(problem)) : process({record});
+        if (!problem) return process({record});
+        reporter().emit(trace::kinds::ClientHalted{trace::HaltCause::record_unreadable,
+                                                   record.partition.topic,
+                                                   record.partition.partition,
+                                                   record.offset});
+        fail(*std::move(problem));
     });
 }
 

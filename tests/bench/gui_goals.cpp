@@ -6,6 +6,7 @@
 #include "gui/window/main_window.hpp"
 #include "gui/window/panes/canvas.hpp"
 #include "tests/core/trace/sample.hpp"
+#include "tests/gui/scenario_paths.hpp"
 #include "tests/support/web_client.hpp"
 
 #include <QApplication>
@@ -325,9 +326,7 @@ void measure_all() {
     print_row("G8",
               "start to the first frame of a lesson: ≤ 500 ms",
               fmt::format("{:.0f} ms", run_program("gui_goals", {"--first-frame", lesson}, true)));
-    const QString for_class =
-        std::ranges::find(lessons, QString("leader-crash"), &Lesson::name)->path;
-    run_program("gui_goals", {"--class", for_class}, false);
+    run_program("gui_goals", {"--class", shown(story_path("leader-crash"))}, false);
     qputenv("QT_QPA_PLATFORM", "offscreen");
     constexpr const char* tested[][3] = {
         {"G10", "the same moment gives the same picture", "*SameMoment*:*GoldenPictures"},

@@ -17,9 +17,11 @@ target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glass
 add_dependencies(gui_test glasslog glasslog-gui)
 set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen" COST 100)
 
+add_subdirectory(course)
 add_subdirectory(page)
 add_subdirectory(space_time)
 add_subdirectory(stage_layout)
+add_subdirectory(stage/details)
 add_subdirectory(stage/pace)
 add_subdirectory(window/browser)
 add_subdirectory(window/live)

@@ -64,19 +64,18 @@ schemas() {
 picture start --press wait=11s
 picture workshop --workshop tests/gui/shop.scenario --press wait=15.24s
 film
-picture before-crash --lesson leader-crash --stop 2 --press predict-0
-picture during-crash --lesson leader-crash --at 3.99s
+picture during-crash --lesson leader-crash --stop 2
 picture after-crash --lesson leader-crash --stop 3
-picture branches --lesson leader-crash --stop 2 --do 'set p1 acks=1' \
+picture lesson --lesson acks --stop 3
+picture present --lesson acks --stop 2 --layout present
+picture portuguese --lesson textbook --stop 4 --lang pt_BR
+picture branches tests/gui/stories/leader-crash.scenario --stop 2 --do 'set p1 acks=1' \
     --do 'clog leader(orders-0) | followers(orders-0)' --press end,compare
-picture present --lesson high-watermark --stop 3 --layout present
-picture print --lesson acks --stop 4 --layout print
-picture portuguese --lesson member-crash --stop 3 --lang pt_BR
-picture dark --lesson unclean-election --stop 5 --layout debug --theme dark --select log:orders-0
-picture space-time scenarios/lessons/twins/acks.scenario --seed 21
-picture quorum --lesson controller-failover --stop 4
-picture zombie --lesson zombie --stop 4
-picture zookeeper --lesson two-controllers --stop 3
+picture dark tests/gui/stories/acks.scenario --stop 5 --layout debug --theme dark --select log:orders-0
+picture space-time tests/gui/stories/twins/acks.scenario --seed 21
+picture quorum tests/gui/stories/controller-failover.scenario --stop 4
+picture zombie --lesson zombie --stop 4 --layout teach
+picture zookeeper --lesson two-controllers --stop 3 --layout teach
 picture large tests/gui/large.scenario --at 3.5s --select node:1
 cluster
 schemas

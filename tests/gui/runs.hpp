@@ -6,6 +6,7 @@
 #include "gui/window/sources/simulator.hpp"
 #include "tests/core/trace/sample.hpp"
 #include "tests/gui/describe.hpp"
+#include "tests/gui/scenario_paths.hpp"
 
 namespace glasslog::gui {
 
@@ -28,10 +29,6 @@ private:
 
 inline Simulator test_simulator() {
     return Simulator(GLASSLOG_BINARY);
-}
-
-inline std::string lesson_path(const std::string& name) {
-    return GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario";
 }
 
 // Three brokers and a producer with acks=1, without any fault.

@@ -39,16 +39,16 @@ struct Exercise {
 const std::vector<Exercise> exercises{
     {"one-copy", "orders replicas 3", "acked records of p1 are lost"},
     {"stalled-link", "p1 acks=all", "acked records of p1 are lost"},
-    {"late-reader", "c1 from earliest", "at-least-once violated"},
+    {"late-reader", "cashier from earliest", "at-least-once violated"},
     {"blackout", "orders flush.messages=1", "acked records of p1 are lost"},
     {"long-break", "orders retention.ms=60000", "at-least-once violated"},
     {"no-response", "p1 idempotent", "expected duplicated(p1) == 0"},
-    {"half-done", "c1 commit after", "at-least-once violated"},
+    {"half-done", "cashier commit after", "at-least-once violated"},
     {"leader-returns",
      "orders unclean.leader.election.enable=false",
      "acked records of p1 are lost"},
     {"two-faults", "orders min.insync.replicas=2", "acked records of p1 are lost"},
-    {"slow-worker", "c1 batch 3", "at-most-once violated"}};
+    {"slow-worker", "cashier-1 batch 1", "at-most-once violated"}};
 
 Scenario parsed(const std::string& text) {
     auto scenario = parse_scenario(text, "exercise");
@@ -107,7 +107,12 @@ TEST_P(ExerciseTest, FailsUnchangedAndWithEveryOtherOffer) {
 }
 
 TEST_P(ExerciseTest, FailsIfNothingIsWritten) {
-    EXPECT_EQ(run_scenario(load(GetParam(), "p1 count 0"), 1).code, RunCode::violated);
+    Scenario scenario = load(GetParam(), load(GetParam()).loads.front().client + " count 0");
+    for (Block& block : scenario.blocks)
+        std::erase_if(block.steps,
+                      [](const Step& step) { return std::holds_alternative<SendStep>(step); });
+
+    EXPECT_EQ(run_scenario(scenario, 1).code, RunCode::violated);
 }
 
 // The window appends the change to the header of a trace.

@@ -7,6 +7,7 @@
 #include "core/trace/kinds/zookeeper.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -60,7 +61,9 @@ void Lanes::see(const trace::Event& event) {
         using enum trace::FaultSort;
         const bool has_row_in_lane = fault->sort.is_one_of(crash, start, pause);
         if (fault->is_end() || !has_row_in_lane)
-            say(now_, "» " + fault->text, fault->is_end() ? Colour::green : Colour::red);
+            say(now_,
+                "» " + spoken_words(fault->text),
+                fault->is_end() ? Colour::green : Colour::red);
     }
     const auto lane = lane_of_.find(node_);
     if (lane == lane_of_.end()) return;
@@ -104,24 +107,30 @@ void Lanes::see_roles(const trace::AnyKind& kind) {
                 note(Colour::yellow, "gives up " + e.path, "deixa " + e.path);
         },
         [&](const kinds::LeaderChanged& e) {
-            const std::string name = fmt::format("{}-{}", e.topic, e.partition);
+            const std::string name = spoken_partition(e.topic, e.partition);
             if (e.leader == node_) note_partition(e.topic, "leads " + name, "lidera " + name);
         },
         [&](const kinds::IsrChanged& e) {
-            std::string text = fmt::format("ISR {}-{}:", e.topic, e.partition);
+            std::vector<std::string> members;
             for (const NodeId member : e.isr.items()) {
-                if (lane_of_.contains(member)) text += " " + options_.nodes[lane_of_.at(member)];
+                if (lane_of_.contains(member))
+                    members.push_back(spoken(options_.nodes[lane_of_.at(member)]));
             }
+            const std::string text = fmt::format("ISR {}: {}",
+                                                 spoken_partition(e.topic, e.partition),
+                                                 fmt::join(members, ", "));
             note_partition(e.topic, text, text);
         },
         [&](const kinds::ReadingResumed& e) {
+            const std::string name = spoken_partition(e.topic, e.partition);
             note_partition(e.topic,
-                           fmt::format("reads {}-{} from {}", e.topic, e.partition, e.offset),
-                           fmt::format("lê {}-{} desde {}", e.topic, e.partition, e.offset));
+                           fmt::format("reads {} from {}", name, e.offset),
+                           fmt::format("lê {} desde {}", name, e.offset));
         },
         [&](const kinds::MarkerAppended& e) {
-            const std::string place = fmt::format("{} {}-{}", e.result, e.topic, e.partition);
-            note_partition(e.topic, "marker: " + place, "marcador: " + place);
+            const std::string place =
+                fmt::format("{} {}", e.result, spoken_partition(e.topic, e.partition));
+            note_partition(e.topic, "marker: " + place, "marca: " + place);
         });
 }
 
@@ -133,7 +142,7 @@ void Lanes::see_records(const trace::AnyKind& kind, Lane& lane) {
     };
     const auto move_end = [&](const auto& e, Offset end) {
         if (e.topic.starts_with("__")) return;
-        const std::string name = fmt::format("{}-{}", e.topic, e.partition);
+        const std::string name = spoken_partition(e.topic, e.partition);
         const std::int64_t more = end.value() - std::exchange(lane.log_ends[name], end.value());
         if (more < 0) {
             note(Colour::red,
@@ -176,15 +185,25 @@ void Lanes::print_counts() {
     if (!cells.empty()) print_row(cells);
 }
 
+// Each name takes the first row that has room for it, so that long names are not cut short.
+void Lanes::print_names() {
+    std::vector<std::string> rows;
+    for (std::size_t at = 0; at < options_.nodes.size(); ++at) {
+        const std::size_t column = gutter_width + at * column_width_;
+        const auto free = std::ranges::find_if(rows, [&](const std::string& row) {
+            return columns_of(row) + 2 <= column;
+        });
+        std::string& row = free == rows.end() ? rows.emplace_back() : *free;
+        row += std::string(column - columns_of(row), ' ') + spoken(options_.nodes[at]);
+    }
+    for (const std::string& row : rows)
+        fmt::print("{}\n", painted(row, Colour::bold));
+    rows_since_names_ = 0;
+}
+
 // A text that is wider than its column hides the lines to its right.
 void Lanes::print_row(const std::vector<Cell>& cells) {
-    if (rows_since_names_ >= rows_between_names) {
-        std::string names(gutter_width, ' ');
-        for (const std::string& name : options_.nodes)
-            names += fmt::format("{:<{}.{}}", name, column_width_, column_width_ - 1);
-        fmt::print("{}\n", painted(names.erase(names.find_last_not_of(' ') + 1), Colour::bold));
-        rows_since_names_ = 0;
-    }
+    if (rows_since_names_ >= rows_between_names) print_names();
     ++rows_since_names_;
     std::string row = painted(gutter_of(now_), Colour::dim);
     std::size_t used = 0;
@@ -217,6 +236,23 @@ void Lanes::say(Instant time, const std::string& text, Colour colour) {
         }
         flush();
     }
+}
+
+std::string Lanes::spoken(const std::string& name) const {
+    const auto found = options_.spoken.find(name);
+    return found == options_.spoken.end() ? name : found->second;
+}
+
+// "cut b1 | shop" becomes "cut Broker 1 | Shop".
+std::string Lanes::spoken_words(const std::string& text) const {
+    std::vector<std::string> words;
+    for (const std::string_view word : split_list(text, ' '))
+        words.push_back(spoken(std::string(word)));
+    return fmt::format("{}", fmt::join(words, " "));
+}
+
+std::string Lanes::spoken_partition(const std::string& topic, PartitionIndex partition) const {
+    return fmt::format("{}-{}", spoken(topic), partition);
 }
 
 std::string Lanes::painted(const std::string& text, Colour colour) const {

@@ -22,8 +22,9 @@ enum class Colour : std::uint8_t {
 };
 
 struct LaneOptions {
-    std::vector<std::string> nodes;  // others have no column
-    std::size_t width = 100;         // columns of the terminal
+    std::vector<std::string> nodes;                  // others have no column
+    std::map<std::string, std::string> spoken = {};  // the lesson calls "b2" "Broker 2"
+    std::size_t width = 100;                         // columns of the terminal
     bool is_portuguese = false;
     bool has_colour = false;
 };
@@ -62,7 +63,11 @@ private:
     void note(Colour colour, const std::string& en, const std::string& pt);
     void note_partition(const std::string& topic, const std::string& en, const std::string& pt);
     void print_counts();
+    void print_names();
     void print_row(const std::vector<Cell>& cells);
+    std::string spoken(const std::string& name) const;
+    std::string spoken_words(const std::string& text) const;
+    std::string spoken_partition(const std::string& topic, PartitionIndex partition) const;
     std::string painted(const std::string& text, Colour colour) const;
 
     LaneOptions options_;

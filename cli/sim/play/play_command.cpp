@@ -6,7 +6,9 @@
 #include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
 #include "core/trace/kinds/lesson.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/spoken_name.hpp"
 
 #include <fmt/format.h>
 
@@ -116,6 +118,13 @@ LaneOptions lane_options(const sim::Scenario& scenario, const PlayFlags& flags) 
     if (size.ws_col > 0) options.width = size.ws_col;
     if (flags.width) options.width = static_cast<std::size_t>(*flags.width);
     options.is_portuguese = flags.language == "pt_BR";
+    std::vector<std::string> names = options.nodes;
+    for (const sim::TopicSpec& topic : scenario.topics)
+        names.push_back(topic.name);
+    for (const std::string& name : names) {
+        const sim::SpokenName spoken = sim::spoken_name(scenario, name);
+        options.spoken[name] = options.is_portuguese ? spoken.pt : spoken.en;
+    }
     options.has_colour = flags.colour == "auto" ? is_terminal && os::environment("NO_COLOR").empty()
                                                 : flags.colour == "always";
     return options;
@@ -124,7 +133,7 @@ LaneOptions lane_options(const sim::Scenario& scenario, const PlayFlags& flags) 
 ExitCode run_play(const PlayFlags& flags) {
     const auto scenario = read_run(flags.file, "", flags.seed);
     if (!scenario) return complain("sim play", scenario.error());
-    Lanes lanes(lane_options(*scenario, flags));
+    Lanes lanes(lane_options(sim::with_additions(*scenario), flags));
     Teacher teacher(lanes, flags.is_quiz);
     lanes.say(Instant(), lanes.choose(scenario->title, scenario->title_pt), Colour::bold);
     sim::RunOptions options;

@@ -79,6 +79,7 @@ private:
                 return std::is_same_v<S, sim::AskStep> || std::is_same_v<S, sim::RevealStep> ||
                        std::is_same_v<S, sim::HighlightStep> || std::is_same_v<S, sim::ShowStep> ||
                        std::is_same_v<S, sim::TryStep> || std::is_same_v<S, sim::BeatStep> ||
+                       std::is_same_v<S, sim::NoteStep> || std::is_same_v<S, sim::DrawStep> ||
                        std::is_same_v<S, sim::CheckStep>;
             },
             step);

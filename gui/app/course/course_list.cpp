@@ -1,5 +1,6 @@
 #include "gui/app/course/course_list.hpp"
 
+#include "gui/app/course/first_hour.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
 
@@ -107,7 +108,8 @@ double CourseList::add_heading(Surface& surface, Box box) {
 double CourseList::add_parts(Surface& surface, Box box) {
     const CardColumns columns(box, part_card.width);
     const std::size_t count = course_parts().size();
-    for (std::size_t first = 0; first < count; first += columns.count) {
+    box.y = add_first_hour(surface, box, columns.width);
+    for (std::size_t first = 1; first < count; first += columns.count) {
         const std::size_t end = std::min(first + columns.count, count);
         for (std::size_t i = first; i < end; ++i)
             add_part(surface,
@@ -118,6 +120,17 @@ double CourseList::add_parts(Surface& surface, Box box) {
         box.y = add_lessons(surface, box, course_.in_part(open_part_)) + course_gap;
     }
     return box.y;
+}
+
+// The path lies beside the card of its part, or else below it.
+double CourseList::add_first_hour(Surface& surface, Box box, double card_width) {
+    const bool is_beside = box.width - card_width - course_gap >= level_path_width;
+    box.height = part_card.height;
+    add_part(surface, {box.x, box.y, is_beside ? card_width : box.width, box.height}, 1);
+    const Box path = is_beside ? box.adjusted(card_width + course_gap, 0, 0, 0)
+                               : box.translated(0, box.height + course_gap);
+    box.y = add_first_hour_path(surface, path, course_, navigator_) + course_gap;
+    return open_part_ == 1 ? add_lessons(surface, box, course_.in_part(1)) + course_gap : box.y;
 }
 
 void CourseList::add_part(Surface& surface, Box box, int number) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// The course below the restaurant: a card for each part, the lessons of the open part, and a
-// search.
+// The course below the restaurant: the path of the first hour, a card for each part, the lessons of
+// the open part, and a search.
 
 #include "gui/app/course/course.hpp"
 #include "gui/app/parts/screen.hpp"
@@ -24,6 +24,7 @@ private:
 
     double add_heading(Surface& surface, Box box);
     double add_parts(Surface& surface, Box box);
+    double add_first_hour(Surface& surface, Box box, double card_width);
     void add_part(Surface& surface, Box box, int number);
     double add_lessons(Surface& surface, Box box, const Entries& entries);
     void add_lesson(Surface& surface, Box box, const CourseEntry& entry);

@@ -171,9 +171,9 @@ void draw_part_exercises(Scene& scene, const Translator& /*tr*/) {
 }
 
 constexpr CoursePart all_course_parts[] = {
-    {tr_later("What Kafka is"), tr_later("Write, store, read"), draw_part_basics},
-    {tr_later("Partitions and keys"), tr_later("Order, offsets, retention"), draw_part_partitions},
-    {tr_later("Consumer groups"), tr_later("Sharing work, rebalances"), draw_part_groups},
+    {tr_later("The first hour"), tr_later("Kafka from scratch"), draw_part_basics},
+    {tr_later("Offsets and keys"), tr_later("Commits, retention"), draw_part_partitions},
+    {tr_later("Consumer groups"), tr_later("Crashes, rebalances"), draw_part_groups},
     {tr_later("Crashes and disks"), tr_later("What survives a crash"), draw_part_crashes},
     {tr_later("Replication"), tr_later("Leaders, followers, acks"), draw_part_replication},
     {tr_later("Broken networks"), tr_later("Cuts, unclean elections"), draw_part_splits},

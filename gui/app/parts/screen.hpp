@@ -14,6 +14,14 @@ class Workshop;
 // The choices of the top bar.
 enum class Tab : std::uint8_t { course, workshop, cluster };
 
+// The step of a lesson from which the user has gone to the workshop.
+struct LessonPlace {
+    std::string name;  // empty outside the course
+    std::string scenario;
+    std::size_t step = 0;
+    Bilingual suggestion;
+};
+
 // What a screen can ask of the App.
 class Navigator {
 public:
@@ -26,8 +34,9 @@ public:
     // Opens a lesson on the stage if it is staged, and otherwise in the layout Debug.
     virtual void open_lesson(const CourseEntry& entry) = 0;
 
-    // Continues the run of a lesson in the workshop.
-    virtual void play_with(std::unique_ptr<Workshop> workshop) = 0;
+    // Continues the run of a lesson in the workshop, which shows the suggestion if there is one.
+    virtual void play_with(std::unique_ptr<Workshop> workshop, const LessonPlace& origin) = 0;
+    virtual void return_to(const LessonPlace& place) = 0;
 
     // Shows a sentence for a few seconds, beside the control that was used last.
     virtual void notify(const Phrase& sentence) = 0;
@@ -36,11 +45,16 @@ public:
     virtual void toggle_menu() = 0;
     virtual bool is_menu_open() const = 0;
 
+    // Closes the menu or the sheet "Export", which would hide a sheet of the screen.
+    virtual void close_sheet() = 0;
+
     // A presentation fills the screen, and magnifies everything.
     virtual void present(bool is_presenting) = 0;
     virtual bool is_presenting() const = 0;
 
+    // Opens the sheet "Export". Where only a picture can be exported, it saves that.
     virtual void export_stage() = 0;
+    virtual bool is_export_open() const = 0;
 
 protected:
     ~Navigator() = default;
@@ -75,6 +89,9 @@ public:
     virtual std::string announcement(const Translator& tr) const = 0;
 
     virtual StagePane& stage() = 0;
+
+    // Returns the run that can be exported for a talk, or null.
+    virtual const Workshop* exportable_run() const { return nullptr; }
 };
 
 }  // namespace glasslog::gui

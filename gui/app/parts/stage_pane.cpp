@@ -1,9 +1,11 @@
 #include "gui/app/parts/stage_pane.hpp"
 
 #include "gui/app/parts/sheet.hpp"
+#include "gui/app/parts/term_links.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
 #include "gui/stage/model/moment_text.hpp"
+#include "gui/stage/model/terms.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -64,6 +66,20 @@ double draw_explanation(Surface& surface, Size size, const Explanation& explanat
     return draw_causes(surface, box, explanation.causes);
 }
 
+Explanation with_lesson(const Term& term,
+                        const std::vector<CourseEntry>& course,
+                        const std::string& open_lesson,
+                        const Translator& tr) {
+    Explanation explanation = term.explanation(tr);
+    for (const CourseEntry& entry : course) {
+        if (entry.name != term.lesson || entry.name == open_lesson) continue;
+        explanation.causes.push_back(
+            {std::nullopt,
+             tr("Lesson %1.%2 teaches it: %3", entry.part, entry.position, tr(entry.title))});
+    }
+    return explanation;
+}
+
 }  // namespace
 
 std::string seconds_text(Instant time, int decimals, const Translator& tr) {
@@ -107,7 +123,11 @@ bool StagePane::apply(const Gesture& gesture) {
 
 double StagePane::lay_out(Surface& surface, Box room) {
     if (cluster_ == nullptr) return room.bottom();
-    return lay_out_stage(surface, room, cluster_->model(), view, actions_);
+    const double bottom = lay_out_stage(surface, room, cluster_->model(), view, actions_);
+    room.height = bottom - room.y;
+    if (view.tools != Tools::playful && !view.is_cutting)
+        link_terms(surface, {"stage/term", room}, view.selected);
+    return bottom;
 }
 
 void StagePane::lay_out_panel(Composer& composer, const std::string& id) {
@@ -118,17 +138,25 @@ void StagePane::lay_out_panel(Composer& composer, const std::string& id) {
                  });
 }
 
-void StagePane::lay_out_why(Composer& composer) {
+void StagePane::lay_out_why(Composer& composer, const std::string& open_lesson) {
     if (cluster_ == nullptr || !view.selected) return;
-    const Explanation explanation = cluster_->why(*view.selected, composer.tr());
+    const Translator& tr = composer.tr();
+    const Term* const term = term_of(*view.selected);
+    const Explanation explanation =
+        term != nullptr ? with_lesson(*term, navigator_.platform().course(), open_lesson, tr)
+                        : cluster_->why(*view.selected, tr);
     add_sheet(
         composer,
         {.id = "why",
-         .title = composer.tr()("Why?"),
+         .title = term != nullptr ? tr("What is this?") : tr("Why?"),
          .close = [this] { view.selected.reset(); },
          .width = 340,
          .narrow_share = 0.42},
-        [&](Surface& surface, Size size) { return draw_explanation(surface, size, explanation); });
+        [&](Surface& surface, Size size) {
+            const double bottom = draw_explanation(surface, size, explanation);
+            link_terms(surface, {"why/term", {0, 0, size.width, bottom}, true}, view.selected);
+            return bottom;
+        });
 }
 
 Scene StagePane::picture(Size size, const Translator& tr) const {
@@ -136,12 +164,14 @@ Scene StagePane::picture(Size size, const Translator& tr) const {
     StageView plain = view;
     plain.tools = Tools::none;
     plain.is_cutting = false;
+    StageModel model = cluster_ == nullptr ? StageModel() : cluster_->model();
+    if (view.tools == Tools::workshop) model.details.insert(StageDetail::controller);
     // The second layout has no fading, because everything has had time to arrive.
     Scene scene(size, Color::ground);
     for (int pass = 0; pass < 2 && cluster_ != nullptr; ++pass) {
         Surface surface{.scene = Scene(size, Color::ground), .tr = tr, .easing = easing};
         const Box room{0, 0, size.width, size.height};
-        const double bottom = lay_out_stage(surface, room, cluster_->model(), plain, actions_);
+        const double bottom = lay_out_stage(surface, room, model, plain, actions_);
         scene = std::move(surface.scene);
         scene.resize({size.width, bottom});
         easing.advance(Easing::glide);

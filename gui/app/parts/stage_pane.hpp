@@ -35,8 +35,8 @@ public:
     // Fills the room of the composer with the stage.
     void lay_out_panel(Composer& composer, const std::string& id);
 
-    // Adds the sheet "Why?" if something is selected.
-    void lay_out_why(Composer& composer);
+    // Adds the sheet "Why?" if something is selected. A term names its lesson, unless that is open.
+    void lay_out_why(Composer& composer, const std::string& open_lesson = {});
 
     // Returns the stage without controls.
     Scene picture(Size size, const Translator& tr) const;

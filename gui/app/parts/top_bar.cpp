@@ -60,9 +60,9 @@ public:
         free_ = {margin, 11, width - 2 * margin, top_control_height};
     }
 
-    void draw(Tab tab, StagePane* stage) {
+    void draw(Tab tab, StagePane* stage, const std::function<void()>& back) {
         const Box menu = take_right(40, 0);
-        draw_logo();
+        back ? add_back(back) : draw_logo();
         add_tabs(tab);
         if (stage != nullptr)
             add_stage_commands(*stage);
@@ -85,6 +85,18 @@ private:
         if (width_ < narrow_width) return;
         draw_text(surface_.scene, {free_.x, 28}, "Glasslog", {Color::text, 19, Weight::bold});
         free_ = free_.adjusted(110, 0, 0, 0);
+    }
+
+    void add_back(const std::function<void()>& back) {
+        const std::string name = surface_.tr("Back to the lesson");
+        const bool has_text = width_ >= narrow_width;
+        const ButtonFace face{ButtonStyle::plain, Icon::left, has_text ? name : ""};
+        const Box box{free_.x,
+                      free_.y,
+                      has_text ? std::round(button_width(name, face)) : 34,
+                      free_.height};
+        add_button(surface_, {.id = "back", .box = box, .name = name, .press = back}, face);
+        free_ = free_.adjusted(box.width + 8, 0, 0, 0);
     }
 
     void add_tabs(Tab tab) {
@@ -114,7 +126,7 @@ private:
             {.id = "present",
              .name = present_text(navigator_, tr),
              .press = [&navigator = navigator_] { navigator.present(!navigator.is_presenting()); }},
-            {.id = "export", .name = tr("Export for slides"), .press = [&navigator = navigator_] {
+            {.id = "export", .name = tr("Export"), .press = [&navigator = navigator_] {
                  navigator.export_stage();
              }}};
         for (Control& button : buttons) {
@@ -174,9 +186,7 @@ double draw_menu(Surface& surface, Size size, Navigator& navigator, Screen& scre
     std::vector<MenuEntry> entries = screen.menu(tr);
     if (!screen.stage().is_empty())
         entries.push_back(
-            {"export", Icon::picture, tr("Export the picture for slides"), [&navigator] {
-                 navigator.export_stage();
-             }});
+            {"export", Icon::picture, tr("Export…"), [&navigator] { navigator.export_stage(); }});
     entries.push_back({"present", Icon::screen, present_text(navigator, tr), [&navigator] {
                            navigator.present(!navigator.is_presenting());
                        }});
@@ -213,11 +223,15 @@ double draw_menu(Surface& surface, Size size, Navigator& navigator, Screen& scre
 
 }  // namespace
 
-void add_top_bar(Composer& composer, Navigator& navigator, Tab tab, StagePane* stage) {
+void add_top_bar(Composer& composer,
+                 Navigator& navigator,
+                 Tab tab,
+                 StagePane* stage,
+                 const std::function<void()>& back) {
     const Box place = composer.take_top(top_bar_height);
     composer.add({"top", "Glasslog", place}, Color::card, [&](Surface& surface, Size size) {
         draw_rule(surface.scene, {0, size.height - 1, size.width, 1});
-        TopBar(surface, navigator, size.width).draw(tab, stage);
+        TopBar(surface, navigator, size.width).draw(tab, stage, back);
         return size.height;
     });
 }

@@ -11,10 +11,11 @@ namespace {
 constexpr std::size_t edited_bytes_max = 1 << 20;
 
 // A list of all words that the parser expects would fill the sheet.
-std::string editor_error_text(InputError error, const Translator& tr) {
+std::string editor_error_text(const InputError& error, const Translator& tr) {
     constexpr std::size_t message_bytes_max = 160;
-    if (error.message().size() > message_bytes_max) error.expected.clear();
-    const std::string message = type::note.elide(error.message(), 1200);
+    InputWording parts = wording_of(error);
+    if (error.message().size() > message_bytes_max) parts.expected = {};
+    const std::string message = type::note.elide(tr(parts.message()), 1200);
     return error.line > 0 ? tr("Line %1: %2", error.line, message) : message;
 }
 

@@ -12,8 +12,8 @@ namespace {
 // A broker has hundreds of settings, so the list grows by this many on request.
 constexpr std::size_t settings_page = 10;
 
-bool has_words(const Setting& setting, const std::string& query) {
-    const std::string text = in_lower_case(setting.key + " " + setting.sentence);
+bool has_words(const Setting& setting, const std::string& query, const Translator& tr) {
+    const std::string text = in_lower_case(setting.key + " " + tr(setting.sentence));
     return std::ranges::all_of(split(in_lower_case(query), ' '), [&](const std::string& word) {
         return text.find(word) != text.npos;
     });
@@ -87,7 +87,7 @@ double SettingsSheet::add_content(Surface& surface, Box box) {
     }
     std::size_t count = 0;
     for (const Setting& setting : settings_) {
-        if (!query_.empty() && !has_words(setting, query_)) continue;
+        if (!query_.empty() && !has_words(setting, query_, tr)) continue;
         if (++count > shown_max_) break;
         box.y = add_setting(surface, box, setting);
     }

@@ -92,21 +92,47 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
     else if (is_restored_ || workshop_->can_undo() || editor_.draft())
         last_work_ = {workshop_->text(), editor_.draft()};
     is_restored_ = false;
+    suggestion_ = {};
+    back_to_lesson_ = {};
+    commentary_ = {};
     workshop_ = std::move(workshop);
     workshop_->pass_stops();
     stored_revision_ = workshop_->revision();
     stored_draft_.reset();
-    stage_.show(workshop_.get(), workshop_->first_layer());
+    const bool has_replicas = workshop_->model().draws(StageDetail::replicas);
+    stage_.show(
+        workshop_.get(),
+        std::max(workshop_->first_layer(), has_replicas ? Layer::replicas : Layer::records));
     settings_.close();
     editor_.discard();
     moments_.clear();
+}
+
+// Each form offers the last record of its producer, so that the story can go on. A record that is
+// drawn as an icon has only filler for a value.
+void WorkshopScreen::continue_lesson(std::unique_ptr<Workshop> workshop,
+                                     const LessonPlace& origin) {
+    adopt(std::move(workshop));
+    suggestion_ = origin.suggestion;
+    back_to_lesson_ = [this, origin] { navigator_.return_to(origin); };
+    const StageModel& model = workshop_->model();
+    for (const StageProducer& producer : model.producers) {
+        if (producer.confirmed.empty()) continue;
+        const Content& last = producer.confirmed.back();
+        const std::string value = model.cast.icon_of(producer.topic) ? "" : last.value;
+        stage_.view.drafts[producer.node.name] = {
+            last.key,
+            model.cast.word_of(value, navigator_.appearance().language)};
+    }
 }
 
 Progress WorkshopScreen::advance(Duration elapsed) {
     if (stage_.view.selected) has_selected_ = true;
     const bool was_catching_up = workshop_->catching_up().has_value();
     workshop_->ignore_real_time(navigator_.platform().is_scripted());
-    Progress progress = workshop_->advance(elapsed);
+    Progress progress = workshop_->advance(commentary_.pace(elapsed));
+    commentary_.follow(workshop_->model());
+    if (was_catching_up || !navigator_.is_presenting()) commentary_ = {};
     if (was_catching_up) {
         progress.has_changed = true;
         dragged_time_.reset();  // The timeline is gone meanwhile, so its drag has no end.
@@ -121,7 +147,7 @@ Progress WorkshopScreen::advance(Duration elapsed) {
 }
 
 void WorkshopScreen::open_settings(const Part& part) {
-    if (navigator_.is_menu_open()) navigator_.toggle_menu();
+    navigator_.close_sheet();
     stage_.view.selected.reset();
     editor_.close();
     settings_.open(part);
@@ -129,7 +155,7 @@ void WorkshopScreen::open_settings(const Part& part) {
 }
 
 void WorkshopScreen::toggle_editor() {
-    if (navigator_.is_menu_open()) navigator_.toggle_menu();
+    navigator_.close_sheet();
     if (editor_.is_open() && !stage_.view.selected) return editor_.close();
     stage_.view.selected.reset();
     settings_.close();
@@ -151,7 +177,9 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
     if (workshop_->catching_up()) return {tr("Going to that moment…"), Color::accent};
     if (const std::optional<Moment>& moment = workshop_->model().moment) {
         const std::string sentence = stage_.moment_sentence(tr);
-        return {is_part_of_failover(*moment) ? tr("Step by step: %1", sentence) : sentence,
+        return {is_part_of_failover(*moment) && !navigator_.is_presenting()
+                    ? tr("Step by step: %1", sentence)
+                    : sentence,
                 Color::text};
     }
     if (const auto problem = workshop_->problem()) return {tr(*problem), Color::harm};
@@ -161,20 +189,54 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
             Color::accent};
     if (std::string outage = stage_.outage_sentence(tr); !outage.empty())
         return {outage, Color::harm};
+    if (navigator_.is_presenting())
+        return {commentary_.sentence(workshop_->model().cast, suggestion_, tr), Color::text};
     return {has_selected_ ? "" : first_hint(workshop_->model(), tr), Color::accent};
 }
 
 void WorkshopScreen::lay_out_bars(Composer& composer) {
-    add_top_bar(composer, navigator_, Tab::workshop, &stage_);
+    add_top_bar(composer, navigator_, Tab::workshop, &stage_, back_to_lesson_);
     const bool is_wide = composer.window().width >= wide_bar_width;
-    composer.add(
-        {"time", composer.tr()("Time and tools"), composer.take_bottom(is_wide ? 80 : 100)},
-        Color::card,
-        [&](Surface& surface, Size size) {
-            draw_rule(surface.scene, {0, 0, size.width, 1});
-            is_wide ? add_wide_bar(surface, size) : add_narrow_bar(surface, size);
-            return size.height;
-        });
+    const bool has_band = is_wide && navigator_.is_presenting();
+    if (has_band) {
+        const auto [sentence, color] = caption(composer.tr());
+        add_commentary_band(composer,
+                            sentence,
+                            color == Color::harm ? Color::band_harm : Color::on_band);
+    } else if (!suggestion_.en.empty()) {
+        add_suggestion(composer);
+    }
+    composer.add({"time",
+                  composer.tr()("Time and tools"),
+                  composer.take_bottom(has_band  ? 64
+                                       : is_wide ? 80
+                                                 : 100)},
+                 Color::card,
+                 [&](Surface& surface, Size size) {
+                     draw_rule(surface.scene, {0, 0, size.width, 1});
+                     is_wide ? add_wide_bar(surface, size) : add_narrow_bar(surface, size);
+                     return size.height;
+                 });
+}
+
+void WorkshopScreen::add_suggestion(Composer& composer) {
+    const Translator& tr = composer.tr();
+    const Letters letters{Color::text, composer.is_narrow() ? 14 : 17, Weight::medium};
+    Box text{56, 10, composer.window().width - 116, 0};
+    text.height = double(letters.wrap(tr(suggestion_), text.width).size()) * letters.line_height();
+    const auto draw = [&](Surface& surface, Size size) {
+        draw_icon(surface.scene, Icon::flag, {32, size.height / 2}, Color::accent, 22);
+        add_paragraph(surface, "suggestion", text, tr(suggestion_), letters);
+        add_button(surface,
+                   {.id = "suggestion/close",
+                    .box = Box::around({size.width - 36, size.height / 2}, {36, 36}),
+                    .name = tr("Close"),
+                    .press = [this] { suggestion_ = {}; }},
+                   {ButtonStyle::link, Icon::cross, ""});
+        return size.height;
+    };
+    const Box place = composer.take_top(std::ceil(text.height) + 20);
+    composer.add({"try", tr("Try it yourself"), place}, Color::accent_pale, draw);
 }
 
 void WorkshopScreen::lay_out_sheet(Composer& composer) {
@@ -186,7 +248,8 @@ void WorkshopScreen::lay_out_sheet(Composer& composer) {
 void WorkshopScreen::add_wide_bar(Surface& surface, Size size) {
     const double left = add_time_controls(surface, {25, 36}, true) + 22;
     const double right = add_tools(surface, {size.width - 24, 36}, size.width >= 1200) - 16;
-    add_course_of_events(surface, {left, 0, right - left, 76}, {24, 57, size.width - 48, 22});
+    const Box words = navigator_.is_presenting() ? Box() : Box{24, 57, size.width - 48, 22};
+    add_course_of_events(surface, {left, 0, right - left, 76}, words);
 }
 
 void WorkshopScreen::add_narrow_bar(Surface& surface, Size size) {
@@ -284,6 +347,9 @@ bool WorkshopScreen::key(Key key) {
         case Key::space:
             workshop_->play(!workshop_->is_playing());
             return true;
+        case Key::forward:
+            commentary_.hurry();
+            return navigator_.is_presenting();
         case Key::undo:
             if (workshop_->can_undo()) workshop_->undo();
             return true;

@@ -3,6 +3,7 @@
 // The workshop: the stage with all its tools, the timeline below it, and sheets for the settings
 // and the scenario.
 
+#include "gui/app/screens/commentary.hpp"
 #include "gui/app/screens/editor_sheet.hpp"
 #include "gui/app/screens/settings_sheet.hpp"
 
@@ -18,7 +19,9 @@ public:
 
     // A scenario with an error opens in the editor.
     void open(const std::string& scenario);
-    void adopt(std::unique_ptr<Workshop> workshop);
+
+    // Shows what the lesson suggests to try, and the way back, until another cluster is opened.
+    void continue_lesson(std::unique_ptr<Workshop> workshop, const LessonPlace& origin);
 
     // Opens the scenario that was stored last, unless there is a cluster or no such scenario.
     void resume();
@@ -36,6 +39,8 @@ public:
 
     StagePane& stage() override { return stage_; }
 
+    const Workshop* exportable_run() const override { return workshop_.get(); }
+
 private:
     // A scenario of the user, with the text in the editor if that was not run.
     struct Work {
@@ -43,9 +48,11 @@ private:
         std::optional<std::string> draft = {};
     };
 
+    void adopt(std::unique_ptr<Workshop> workshop);
     Work stored_work() const;
     void store_work();
     void restore(const Work& work);
+    void add_suggestion(Composer& composer);
     void add_wide_bar(Surface& surface, Size size);
     void add_narrow_bar(Surface& surface, Size size);
     double add_time_controls(Surface& surface, Point at, bool has_speeds);
@@ -62,6 +69,9 @@ private:
     StagePane stage_;
     SettingsSheet settings_;
     EditorSheet editor_;
+    Commentary commentary_;
+    Bilingual suggestion_;
+    std::function<void()> back_to_lesson_;
     Work last_work_;            // what was replaced last, or else what the last visit has stored
     bool is_restored_ = false;  // the scenario is the user's, even if it has nothing to undo
     std::uint64_t stored_revision_ = 0;

@@ -74,6 +74,13 @@ std::string Translator::in_context(std::string_view context, std::string_view en
     return std::string(found == nullptr ? english : found);
 }
 
+std::string Translator::decimal(std::string_view number) const {
+    std::string text(number);
+    const std::size_t point = text.find('.');
+    if (point != std::string::npos) text.replace(point, 1, in_context("decimal mark", "."));
+    return text;
+}
+
 std::string join(const std::vector<std::string>& parts, std::string_view separator) {
     std::string out;
     for (const std::string& part : parts) {

@@ -4,6 +4,7 @@
 // English, and each gettext file in gui/locale adds a language.
 
 #include "core/base/text/phrase.hpp"
+#include "core/base/text/wording.hpp"
 #include "core/trace/kinds/field_types.hpp"
 
 #include <fmt/core.h>
@@ -61,6 +62,8 @@ const char* find_translation(Language language, std::string_view english, std::u
 struct Bilingual {
     std::string en;
     std::string pt;
+
+    friend bool operator==(const Bilingual&, const Bilingual&) = default;
 };
 
 // Translates a text, and replaces %1 to %9 by the arguments: tr("end %1", offset). For a text
@@ -78,6 +81,10 @@ public:
         return translate(text.pattern, text.arguments);
     }
 
+    std::string operator()(const Wording& text) const {
+        return language_ == Language::english ? text.text() : text.translated(*this);
+    }
+
     template <typename Enum>
     std::string operator()(const trace::Word<Enum>& word) const {
         return translate(word.text(), {});
@@ -89,6 +96,9 @@ public:
 
     // Translates a text whose translation depends on what it is about, such as an adjective.
     std::string in_context(std::string_view context, std::string_view english) const;
+
+    // Gives a number such as "2.5 s" the decimal mark of the language.
+    std::string decimal(std::string_view number) const;
 
     Language language() const { return language_; }
 

@@ -26,16 +26,20 @@ const std::map<std::string_view, const char*> setting_names = {
 }  // namespace
 
 std::string offer_text(const std::string& offer, const Head& head, Translator tr) {
+    const auto change = std::ranges::find(head.settings, offer, &trace::SettingChange::text);
+    return change == head.settings.end() ? offer : offer_text(*change, tr);
+}
+
+std::string offer_text(const trace::SettingChange& change, Translator tr) {
     const auto named = [&tr](const std::string& word) {
         const auto found = setting_names.find(word);
         return found == setting_names.end() ? word : tr(found->second);
     };
-    const auto change = std::ranges::find(head.settings, offer, &trace::SettingChange::text);
-    if (change == head.settings.end() || change->setting.empty()) return offer;
-    const std::string text = change->subject + ": " + named(change->setting);
-    if (change->value.empty()) return text;
-    const std::string old = change->old_value.empty() ? "" : named(change->old_value) + " ";
-    return fmt::format("{} {}→ {}", text, old, named(change->value));
+    if (change.setting.empty()) return change.text;
+    const std::string text = change.subject + ": " + named(change.setting);
+    if (change.value.empty()) return text;
+    const std::string old = change.old_value.empty() ? "" : named(change.old_value) + " ";
+    return fmt::format("{} {}→ {}", text, old, named(change.value));
 }
 
 }  // namespace glasslog::gui

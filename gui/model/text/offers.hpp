@@ -12,4 +12,7 @@ namespace glasslog::gui {
 // set it.
 std::string offer_text(const std::string& offer, const Head& head, Translator tr);
 
+// Describes one offer, whose subject the caller may have renamed.
+std::string offer_text(const trace::SettingChange& change, Translator tr);
+
 }  // namespace glasslog::gui

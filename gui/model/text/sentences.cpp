@@ -5,6 +5,7 @@
 #include "core/protocol/errors.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
+#include "gui/model/faults.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
 #include "gui/model/transactions.hpp"
@@ -74,7 +75,7 @@ private:
         if (name == "server") return server_name(names_, std::int32_t(number));
         if (name == "session" || name == "owner" || name == "by")
             return session_name(names_, number);
-        if (name == "timeout_ms") return seconds_text(Duration::milliseconds(number));
+        if (name == "timeout_ms") return seconds_text(Duration::milliseconds(number), tr_);
         return std::to_string(number);
     }
 
@@ -125,14 +126,14 @@ std::string error_name(std::int16_t error) {
     return std::string(protocol::name(static_cast<protocol::WireError>(error)));
 }
 
-std::string time_text(Instant time) {
+std::string time_text(Instant time, Translator tr) {
     const std::int64_t us = time.nanoseconds() / 1000;
-    return fmt::format("{}.{:03} {:03}", us / 1'000'000, us / 1000 % 1000, us % 1000);
+    return tr.decimal(fmt::format("{}.{:03} {:03}", us / 1'000'000, us / 1000 % 1000, us % 1000));
 }
 
-std::string short_time_text(Instant time) {
+std::string short_time_text(Instant time, Translator tr) {
     const std::int64_t ms = time.nanoseconds() / 1'000'000;
-    if (ms < 120'000) return fmt::format("{}.{:03} s", ms / 1000, ms % 1000);
+    if (ms < 120'000) return tr.decimal(fmt::format("{}.{:03} s", ms / 1000, ms % 1000));
     return fmt::format("{} min {:02} s", ms / 60'000, ms / 1000 % 60);
 }
 
@@ -143,10 +144,10 @@ std::optional<Instant> parse_time(std::string_view text) {
                                                              {"s", 1e9},
                                                              {"min", 6e10}};
     // By its digits, because not every standard library has std::from_chars for a double.
-    std::string digits(text.substr(0, text.find_first_not_of("0123456789.")));
+    std::string digits(text.substr(0, text.find_first_not_of("0123456789.,")));
     const auto* const unit =
         std::ranges::find(units, text.substr(digits.size()), [](auto one) { return one.first; });
-    const std::size_t dot = std::min(digits.find('.'), digits.size());
+    const std::size_t dot = std::min(digits.find_first_of(".,"), digits.size());
     const auto number = parse_number<std::int64_t>(digits.erase(dot, 1));
     if (!number || unit == std::end(units)) return std::nullopt;
     const double time = double(*number) * unit->second / std::pow(10, double(digits.size() - dot));
@@ -170,6 +171,8 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
     const trace::AnyKind kind = trace::decode(event);
     if (kind.empty())
         return trace::kind_name(number) + " " + trace::fields_text(number, event.payload);
+    const auto* const fault = kind.as<kinds::FaultInjected>();
+    if (fault != nullptr && tr.language() != Language::english) return fault_text(*fault, tr);
     const std::string pattern = is_zookeeper_server(names, event.node)
                                     ? pattern_at_zookeeper(kind, tr)
                                     : translated_pattern(kind.sentence(), tr);
@@ -182,7 +185,7 @@ std::string event_text(const trace::Event& event, const trace::Snapshot& names, 
 }
 
 std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
-    return short_time_text(event.time) + "  " + event_text(event, names, tr);
+    return short_time_text(event.time, tr) + "  " + event_text(event, names, tr);
 }
 
 }  // namespace glasslog::gui

@@ -33,12 +33,12 @@ std::string api_name(std::int16_t api_key);
 std::string error_name(std::int16_t error);
 
 // Returns seconds with six decimals: "1.250 000".
-std::string time_text(Instant time);
+std::string time_text(Instant time, Translator tr = {});
 
 // Returns "1.250 s", or from two minutes on "2 min 05 s".
-std::string short_time_text(Instant time);
+std::string short_time_text(Instant time, Translator tr = {});
 
-// Reads a time such as "3s", "14.8s", "250ms", "20us" or "2min".
+// Reads a time such as "3s", "14.8s", "14,8s", "250ms", "20us" or "2min".
 std::optional<Instant> parse_time(std::string_view text);
 
 }  // namespace glasslog::gui

@@ -16,10 +16,12 @@ std::vector<std::string> violation_texts(const trace::ScenarioPicture& scenario,
 
 // The twins of lessons end with these texts of `else fail`. xgettext does not read scenarios, so
 // they are marked for translation here.
-[[maybe_unused]] constexpr const char* twin_reasons[]{tr_later("c2 received no old record"),
-                                                      tr_later("no controller took over"),
+[[maybe_unused]] constexpr const char* twin_reasons[]{tr_later("no controller took over"),
                                                       tr_later("no follower took over"),
+                                                      tr_later("the producer did not continue"),
                                                       tr_later("no member took over"),
+                                                      tr_later("the whole group had to stop"),
+                                                      tr_later("the fraud was seen too late"),
                                                       tr_later("p1 did not continue"),
                                                       tr_later("the new controller took too long")};
 

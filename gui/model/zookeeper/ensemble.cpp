@@ -108,9 +108,9 @@ std::optional<Duration> time_left(const trace::SessionPicture& session, Instant 
     return std::max(Duration(), *session.expires - time);
 }
 
-std::string seconds_text(Duration duration) {
+std::string seconds_text(Duration duration, Translator tr) {
     const std::int64_t tenths = duration.milliseconds() / 100;
-    return fmt::format("{}.{} s", tenths / 10, tenths % 10);
+    return tr("%1.%2 s", tenths / 10, tenths % 10);
 }
 
 std::vector<std::int64_t> watchers_of(const trace::Snapshot& now, const std::string& path) {

@@ -32,7 +32,7 @@ std::string session_state_text(const trace::SessionPicture& session, Translator 
 std::optional<Duration> time_left(const trace::SessionPicture& session, Instant time);
 
 // Returns a text such as "4.2 s".
-std::string seconds_text(Duration duration);
+std::string seconds_text(Duration duration, Translator tr);
 
 // The sessions that have a watch on this path, each once.
 std::vector<std::int64_t> watchers_of(const trace::Snapshot& now, const std::string& path);

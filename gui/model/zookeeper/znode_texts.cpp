@@ -1,5 +1,6 @@
 #include "gui/model/zookeeper/znode_texts.hpp"
 
+#include "core/base/text/parse.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 
@@ -51,6 +52,11 @@ std::string data_summary(std::string_view data) {
         }
     }
     return members.empty() ? data_text(data) : join(members, ", ");
+}
+
+NodeId leader_in_state(std::string_view data) {
+    const auto id = parse_digits<std::int32_t>(member_in(data, "leader").value_or(""));
+    return id ? NodeId(*id) : no_node;
 }
 
 std::string purpose_of(std::string_view path, Translator tr) {

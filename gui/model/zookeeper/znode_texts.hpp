@@ -15,6 +15,9 @@ std::string data_text(std::string_view data);
 // as by data_text().
 std::string data_summary(std::string_view data);
 
+// Returns the leader in the znode with the state of a partition, or no_node.
+NodeId leader_in_state(std::string_view data);
+
 // What Kafka keeps in this znode, in a few words; empty for other znodes.
 std::string purpose_of(std::string_view path, Translator tr);
 

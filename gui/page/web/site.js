@@ -4,8 +4,8 @@
 //   (nothing)         the start and the course
 //   #workshop         the workshop, as the user has left it
 //   #cluster          the screen of a real cluster
-//   #s=from+NAME      a lesson or an exercise
-//   #s=TEXT           a scenario: in the workshop if it is staged, or else in the layout Debug
+//   #s=from+NAME      a lesson, a twin or an exercise
+//   #s=TEXT           a scenario: as a lesson or in the workshop if it is staged, or else in the layout Debug
 
 import { isInClass } from "./debug/classroom.js";
 import { Debug } from "./debug/debug.js";
@@ -19,7 +19,8 @@ const plainText = (text) => text.replace(/^\ufeff/, "").replaceAll("\r\n", "\n")
 
 export class Site {
     #address = null;       // that of the screen; null in the layout Debug
-    #sharedLink = null;    // that of the workshop's scenario, until the user changes it
+    #sharedLink = null;    // that of a scenario outside the course, until the user changes or leaves it
+    #sharedScreen = null;  // the screen that shows it; null until the next frame
     #isRestoring = false;  // the address leads, so nothing is added to the history
     #hasRestarted = false;
 
@@ -50,8 +51,8 @@ export class Site {
         if (baseOf(text) && !entry) return tr("This page does not have the lesson %1.", baseOf(text));
         const { error, isStaged } = this.player.check(expand(text));
         if (error) return error;
-        if (isDebug || !isStaged || entry?.kind === "twin") this.showDebug(text);
-        else if (entry && text === textOf(entry)) this.showScreens("open_lesson", entry.name);
+        if (isDebug || !isStaged) this.showDebug(text);
+        else if (entry && text === textOf(entry) && entryNamed(entry.name.replace(/^twins\//, ""))) this.showScreens("open_lesson", entry.name);
         else this.#showShared(text);
         return "";
     }
@@ -97,7 +98,8 @@ export class Site {
 
     onFrame(frame) {
         set(document, "title", frame.title);
-        if (frame.screen !== "workshop") this.#sharedLink = null;
+        this.#sharedScreen ??= frame.screen;
+        if (frame.screen !== this.#sharedScreen || frame.lesson) this.#sharedLink = null;
         const address = this.#addressOf(frame);
         if (address !== this.#address) this.#go({ isDebug: false }, address);
         this.#address = address;
@@ -105,7 +107,7 @@ export class Site {
 
     // The workshop is stored after each change, and a reload then continues with that.
     onStore() {
-        if (this.#sharedLink === null || this.debug.isShown) return;
+        if (this.#sharedLink === null || this.#sharedScreen !== "workshop" || this.debug.isShown) return;
         this.#sharedLink = null;
         remember({}, this.#address = this.#addressOf(this.screens.frame));
     }
@@ -139,12 +141,13 @@ export class Site {
     }
 
     #addressOf({ screen, lesson }) {
-        if (screen === "lesson") return linkOf(textOf(entryNamed(lesson)));
+        if (lesson) return linkOf(textOf(entryNamed(lesson)));
         return screen === "start" ? bareAddress() : this.#sharedLink ?? `${bareAddress()}#${screen}`;
     }
 
     #showShared(text) {
         this.#sharedLink = linkOf(text);
+        this.#sharedScreen = null;
         this.showScreens("open_scenario", expand(text));
     }
 

@@ -411,8 +411,11 @@ void draw_legend(Scene& scene, const View& view, std::set<CellState> states, boo
 
 std::string position_text(const View& view, const ClientPicture& client) {
     const std::string name = view.now.node_name(client.node);
-    return client.produced > 0 ? view.tr("%1: acknowledged below %2", name, client.acked_upto)
-                               : view.tr("%1: consumed below %2", name, client.consumed_upto);
+    const std::int64_t last =
+        (client.produced > 0 ? client.acked_upto : client.consumed_upto).value() - 1;
+    if (last < 0) return view.tr("%1: nothing yet", name);
+    return client.produced > 0 ? view.tr("%1: acknowledged up to %2", name, last)
+                               : view.tr("%1: consumed up to %2", name, last);
 }
 
 std::vector<Replicas> partitions_in_order(const View& view) {

@@ -317,6 +317,7 @@ void ReplicatedLog::draw_end(const ReplicaPicture& log) {
 // A dotted line where the records of a new leader begin.
 void ReplicatedLog::draw_epochs(const ReplicaPicture& log, double top) {
     const BatchPicture* before = nullptr;
+    Box last_label;
     for (const BatchPicture& batch : log.recent) {
         const bool is_new = before != nullptr && before->leader_epoch != batch.leader_epoch;
         before = &batch;
@@ -329,7 +330,9 @@ void ReplicatedLog::draw_epochs(const ReplicaPicture& log, double top) {
         const double flag = x_of(committed_);  // the high watermark's flag, about 70 wide
         const bool is_covered = flag < x + width + 6 && x < flag + 70;
         const Box box(is_covered ? x - width - 4 : x + 3, top - 18, width, 12);
-        if (!box.intersects(stable_flag_)) scene_.text_at({box.x, top - 12}, text, letters);
+        if (box.intersects(stable_flag_) || box.intersects(last_label)) continue;
+        scene_.text_at({box.x, top - 12}, text, letters);
+        last_label = box;
     }
 }
 

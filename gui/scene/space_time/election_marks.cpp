@@ -35,8 +35,8 @@ void add_ballots(Scene& scene, Point center, const Tally& tally, std::size_t vot
 }
 
 std::string timer_text(const TimerReading& timer, Translator tr) {
-    return timer.left ? tr("fires in %1", span_text(*timer.left))
-                      : tr("started %1 ago", span_text(timer.waited));
+    return timer.left ? tr("fires in %1", tr.decimal(span_text(*timer.left)))
+                      : tr("started %1 ago", tr.decimal(span_text(timer.waited)));
 }
 
 std::string tally_text(const Tally& tally, std::size_t voter_count, Translator tr) {

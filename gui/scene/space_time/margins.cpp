@@ -137,7 +137,7 @@ void add_time_scale(Scene& scene, const DiagramView& diagram, const DiagramFrame
         scene.line({plot.x - 2, at}, {plot.right(), at}, Look::stroke(Color::panel));
         if (std::abs(at - cursor) > 16)
             scene.text({0, at - 8, plot.x - 6, 16},
-                       tick_text(time, std::min(step, step_shown_max)),
+                       diagram.view.tr.decimal(tick_text(time, std::min(step, step_shown_max))),
                        letters);
     }
 }
@@ -152,7 +152,9 @@ void add_time_cursor(Scene& scene, const DiagramView& diagram, const DiagramFram
     const Letters letters{Color::paper, sizes::small, Weight::semibold, Align::centre};
     const bool is_short = diagram.view.time < Instant() + Duration::seconds(100);
     const Duration step = Duration::milliseconds(is_short ? 1 : 100);
-    scene.text(tag, tick_text(diagram.view.time, step.nanoseconds()), letters);
+    scene.text(tag,
+               diagram.view.tr.decimal(tick_text(diagram.view.time, step.nanoseconds())),
+               letters);
 }
 
 void add_lane_names(Scene& scene, const DiagramView& diagram, const DiagramFrame& frame) {

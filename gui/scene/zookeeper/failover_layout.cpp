@@ -134,9 +134,7 @@ void FailoverPlot::write_cell(std::int64_t partitions,
 
 // Returns a text such as "35.5 s", or "0.02 s" below a second.
 std::string FailoverPlot::time_text(double seconds) const {
-    std::string text = fmt::format("{:.{}f} s", seconds, seconds < 1 ? 2 : 1);
-    if (tr_.language() == Language::portuguese) std::ranges::replace(text, '.', ',');
-    return text;
+    return tr_.decimal(fmt::format("{:.{}f} s", seconds, seconds < 1 ? 2 : 1));
 }
 
 double FailoverPlot::x_of(std::int64_t partitions) const {

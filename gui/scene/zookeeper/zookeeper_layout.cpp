@@ -249,7 +249,9 @@ void ZookeeperLayout::draw_time_left(const SessionPicture& session, Box box) {
     const Box bar(box.x, box.center().y - 5, std::max(10.0, box.width - text_width - 4), 10);
     scene_.rectangle(bar, Look::framed(Color::outline, 1, Color::paper));
     scene_.rectangle({bar.x, bar.y, bar.width * part, bar.height}, Look::solid(color));
-    write(box.adjusted(bar.width + 4, 0, 0, 0), view_.tr("%1 left", seconds_text(*left)), letters);
+    write(box.adjusted(bar.width + 4, 0, 0, 0),
+          view_.tr("%1 left", seconds_text(*left, view_.tr)),
+          letters);
 }
 
 void ZookeeperLayout::draw_client_state(std::int64_t id, Box box) {
@@ -405,7 +407,8 @@ void ZookeeperLayout::draw_story(std::size_t row_count) {
     for (const StoryLine& line : lines) {
         const Box row = next_row();
         draw_row(row, event_id("event", line.event));
-        const Box rest = write(row, short_time_text(line.time), Letters::small(Color::secondary));
+        const Box rest =
+            write(row, short_time_text(line.time, view_.tr), Letters::small(Color::secondary));
         write(rest, line.text, {.color = line.color, .pixels = sizes::body - 1});
     }
 }

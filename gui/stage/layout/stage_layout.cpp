@@ -1,6 +1,11 @@
 #include "gui/stage/layout/stage_layout.hpp"
 
+#include "gui/stage/layout/coordination/coordination.hpp"
 #include "gui/stage/layout/drawing/parts.hpp"
+#include "gui/stage/layout/story/story.hpp"
+#include "gui/stage/layout/story/ties.hpp"
+
+#include <algorithm>
 
 namespace glasslog::gui {
 
@@ -9,6 +14,17 @@ double lay_out_stage(Surface& surface,
                      const StageModel& model,
                      StageView& view,
                      const StageActions& actions) {
+    // In a narrower room, cards would have negative widths.
+    constexpr double width_min = 240;
+    room.width = std::max(room.width, width_min);
+    if (model.draws(StageDetail::failover) && view.tools == Tools::none)
+        return staging::lay_out_failover_chart(surface, room);
+    if (model.coordination)
+        return staging::lay_out_coordination(surface, room, model, view, actions);
+
+    if (staging::story::can_show(model, view))
+        return staging::story::lay_out(surface, room, model, view, actions);
+
     staging::Plan plan = staging::make_plan(room, model, view, surface.tr);
     settle(plan, model, view, surface.easing);
 
@@ -22,6 +38,7 @@ double lay_out_stage(Surface& surface,
     draw_quorum(canvas);
     draw_wires(canvas);
     draw_links(canvas, first_control);
+    staging::story::draw_wire_captions(canvas, first_control);
     draw_flights(canvas);
     return plan.bottom;
 }

@@ -24,7 +24,15 @@ struct Cast {
 
     std::optional<Icon> icon_of(const std::string& name) const;
 
+    // Translates a key or a value by the `word` lines: as a whole, or else word by word.
+    std::string word_of(const std::string& text, const Translator& tr) const;
+
+    // Translates a phrase whose arguments may be the names of actors, keys or values.
+    std::string text_of(Phrase text, const Translator& tr) const;
+
     std::map<std::string, Actor> actors;
+    std::map<std::string, Actor>
+        words;  // a record with such a key or value has the icon as a badge
 };
 
 }  // namespace glasslog::gui

@@ -5,36 +5,27 @@
 // left out. Nodes are in the order of their first start, and partitions ascend.
 
 #include "core/timeline/snapshot/snapshot.hpp"
+#include "core/trace/kinds/stage_detail.hpp"
+#include "gui/stage/model/annotations.hpp"
 #include "gui/stage/model/cast.hpp"
 
+#include <algorithm>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace glasslog::gui {
 
-using trace::PartitionName;
+using trace::StageDetail;
+using StageDetails = std::set<StageDetail>;
 
 // Each layer adds to the one before it: first followers, then controllers and requests.
 enum class Layer : std::uint8_t { records, replicas, protocol };
 
 // The maximum number of tiles of one log, and of one list of a producer. These are the newest.
 inline constexpr std::size_t tiles_max = 32;
-
-// Identifies a record in all replicas. After a fail-over, an offset is used again in a new epoch.
-struct RecordId {
-    PartitionName partition;
-    Offset offset;
-    LeaderEpoch epoch;
-
-    friend auto operator<=>(const RecordId&, const RecordId&) = default;
-};
-
-struct Content {
-    std::string key;  // empty if the record has no key
-    std::string value;
-    bool is_known = false;  // the trace may not have it, or not yet
-};
 
 enum class TileState : std::uint8_t {
     readable,
@@ -48,6 +39,7 @@ struct Tile {
     LeaderEpoch epoch;
     Content content;
     TileState state = TileState::readable;
+    Instant stored = {};  // by this replica
 };
 
 enum class ReplicaRole : std::uint8_t { leader, follower };
@@ -64,12 +56,19 @@ struct StageLog {
     std::vector<Tile> tiles;  // ascending
     std::vector<NodeId>
         lacking;  // for a leader: the in-sync replicas without its first unreadable tile
+    bool is_stale_leader = false;  // it is cut off, and does not know that another one leads
+    bool is_new_copy = false;      // it was added, and has not been in sync yet
+
+    bool has_fallen_behind() const { return !is_in_sync && !is_new_copy; }
 };
 
 struct StageNode {
     NodeId id = no_node;
     std::string name;  // as in the scenario; see Cast
     trace::NodeState state = trace::NodeState::up;
+    Instant started = {};   // for the first time
+    Instant returned = {};  // from its last crash or pause
+    bool has_new_disk = false;
 
     bool is_up() const { return state == trace::NodeState::up; }
 };
@@ -117,6 +116,12 @@ struct StageTopic {
 enum class Acks : std::uint8_t { none, leader, all };
 
 struct StageProducer {
+    // A full `queued` has only the newest records.
+    std::int64_t queued_count() const {
+        const auto count = std::int64_t(queued.size());
+        return queued.size() == tiles_max ? std::max(count, waiting_count) : count;
+    }
+
     StageNode node;
     std::string topic;
     std::int64_t confirmed_count = 0;
@@ -130,7 +135,9 @@ struct StageProducer {
     std::optional<int> rate_per_second;  // 0 if it sends only on request
 
     std::vector<Content> confirmed =
-        {};  // the newest that are confirmed and not lost, oldest first
+        {};                            // the newest that are confirmed and not lost, oldest first
+    std::vector<Content> failed = {};  // the newest, oldest first
+    std::int64_t uncertain_count = 0;  // the failed records that may be in the log all the same
 };
 
 struct StageConsumer {
@@ -169,6 +176,7 @@ struct Flight {
 struct CutLink {
     NodeId one = no_node;
     NodeId other = no_node;
+    bool is_one_way = false;  // only what `one` sends to `other` is lost
 };
 
 // A turn of events, which gets a second of its own on the screen.
@@ -194,9 +202,17 @@ struct Moment {
     std::string other = {};  // also the former leader, or the group of a consumer
     PartitionName partition = {};
     trace::NodeRole role = trace::NodeRole::broker;  // what kind of node `node` is
+
+    friend bool operator==(const Moment&, const Moment&) = default;
 };
 
+struct Coordination;  // coordination.hpp
+
 struct StageModel {
+    bool draws(StageDetail detail) const { return details.contains(detail); }
+
+    bool is_news(Instant happened) const { return happened > previous_stop; }
+
     Cast cast;
     std::vector<StageProducer> producers;
     std::vector<StageBroker> brokers;
@@ -205,8 +221,12 @@ struct StageModel {
     std::vector<StageGroup> groups;
     std::vector<CutLink> cuts;
     std::vector<Flight> flights;
-    std::optional<Moment> moment;  // during its second, and a little longer
-    Instant time;                  // when the newest shown event happened
+    std::optional<Moment> moment;              // during its second, and a little longer
+    Instant time;                              // when the newest shown event happened
+    Instant previous_stop = Instant::never();  // the stop before the one that is shown
+    StageDetails details;                      // that a lesson has asked for
+    Annotations annotations;
+    std::shared_ptr<const Coordination> coordination;  // if set, it is drawn in place of the rest
 };
 
 }  // namespace glasslog::gui

@@ -16,6 +16,7 @@ struct Subject {
         group,     // `name`
         topic,     // `name`
         link,      // between `name` and `other`
+        term,      // `name`, in English; see terms.hpp
     };
 
     Kind kind = Kind::record;

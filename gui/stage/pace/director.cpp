@@ -39,8 +39,8 @@ constexpr std::size_t waiting_cues_max = 4'096;
 }  // namespace
 
 struct Director::Parts {
-    Parts(Cast cast, Timing timing)
-        : planner(schedule, timing), chatter(schedule), screen(std::move(cast), timing) {}
+    Parts(Cast cast, Timing timing, const StageDetails& details)
+        : planner(schedule, timing), chatter(schedule), screen(std::move(cast), timing, details) {}
 
     // Shows the cues up to this time. The clock stands still at a stop, unless stops are passed.
     void play(pace::ScreenTime limit, bool passes_stops);
@@ -55,6 +55,7 @@ struct Director::Parts {
     pace::Narrator narrator;
     pace::Screen screen;
     Layer layer = Layer::replicas;
+    bool draws_replicas = false;  // a lesson has asked for them, whatever the layer is
     bool is_instant = false;
     bool is_at_stop = false;
     std::size_t expected_stops = 0;
@@ -93,8 +94,8 @@ Demand Director::Parts::demand_when_idle() const {
     return idle < (has_cut ? rest_after_with_cut : rest_after) ? Demand::skip : Demand::rest;
 }
 
-Director::Director(Cast cast, Timing timing)
-    : parts_(std::make_unique<Parts>(std::move(cast), timing)) {}
+Director::Director(Cast cast, Timing timing, const StageDetails& details)
+    : parts_(std::make_unique<Parts>(std::move(cast), timing, details)) {}
 
 Director::~Director() = default;
 
@@ -111,6 +112,16 @@ bool Director::see(const trace::Event& event) {
     Parts& p = *parts_;
     reach(event.time);
     pace::Salience salience = p.planner.see(event);
+    if (p.screen.observes(event.kind)) {
+        p.schedule.add(
+            p.schedule.horizon(),
+            pace::Observation{{event.time, event.node}, event.kind, trace::decode(event)});
+    }
+    const auto change = trace::decode<trace::kinds::DetailChanged>(event);
+    if (change && change->detail == StageDetail::replicas) {
+        p.draws_replicas = change->is_drawn;
+        set_layer(p.layer);
+    }
     if (p.narrator.see(event)) {
         p.planner.stop();
         salience = pace::Salience::news;
@@ -177,7 +188,7 @@ void Director::set_instant(bool is_instant) {
 
 void Director::set_layer(Layer layer) {
     parts_->layer = layer;
-    parts_->planner.set_layer(layer);
+    parts_->planner.set_layer(parts_->draws_replicas ? std::max(layer, Layer::replicas) : layer);
 }
 
 const Narration* Director::narration() const {

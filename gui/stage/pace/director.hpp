@@ -36,6 +36,7 @@ struct Narration {
     bool is_revealed = false;
     std::vector<std::string> highlights;  // ids of gui/model/objects.hpp
     Bilingual suggestion;
+    Bilingual stressed = {};  // the words of `text` that stand out
 };
 
 // What a client is going to do. The trace shows that only once the client has done it.
@@ -47,7 +48,8 @@ struct ClientPlan {
 // Its memory is bounded, however long the run is.
 class Director {
 public:
-    Director(Cast cast, Timing timing);
+    // It follows the events of `details`, which the run may draw at some time.
+    Director(Cast cast, Timing timing, const StageDetails& details = {});
     ~Director();
 
     // Gives the client with this name its place on the stage as soon as it starts.

@@ -9,7 +9,6 @@
 #include <QBuffer>
 #include <QImage>
 #include <QPainter>
-#include <QPdfWriter>
 #include <QSvgGenerator>
 
 #include <algorithm>
@@ -28,55 +27,22 @@ Scene page_at(const Run& run, const Export& wanted, Instant time, Duration fligh
     return layout_page(view, run);
 }
 
-void paint_page(QPainter& painter, const Scene& page, Theme theme) {
-    const double scale = std::min(painter.device()->width() / page.size().width,
-                                  painter.device()->height() / page.size().height);
-    painter.save();
+QByteArray png_in_size(const Scene& page, QSize size, Theme theme) {
+    QImage image(size, QImage::Format_RGB32);
+    const double scale =
+        std::min(size.width() / page.size().width, size.height() / page.size().height);
+    image.fill(color_of(page.background(), theme));
+    QPainter painter(&image);
     painter.scale(scale, scale);
     paint(painter, page, theme);
-    painter.restore();
-}
-
-QByteArray png_of(const Scene& page, const Export& wanted) {
-    QImage image(wanted.size, QImage::Format_RGB32);
-    QPainter painter(&image);
-    paint_page(painter, page, wanted.theme);
     painter.end();
     QBuffer file;
     image.save(&file, "PNG");
     return file.data();
 }
 
-QByteArray svg_of(const Scene& page, const std::string& title, Theme theme) {
-    QBuffer file;
-    QSvgGenerator svg;
-    const QRectF all(0, 0, page.size().width, page.size().height);
-    svg.setOutputDevice(&file);
-    svg.setSize(all.size().toSize());
-    svg.setViewBox(all);
-    svg.setTitle(shown(title).toHtmlEscaped());
-    svg.setDescription(QStringLiteral("Glasslog"));
-    QPainter painter(&svg);
-    paint(painter, page, theme);
-    painter.end();
-    return file.data();
-}
-
-QByteArray pdf_of(const std::vector<Scene>& pages, const std::string& title) {
-    QBuffer file;
-    file.open(QIODevice::WriteOnly);
-    QPdfWriter pdf(&file);
-    pdf.setTitle(shown(title));
-    pdf.setPageSize(QPageSize(QPageSize::A4));
-    pdf.setPageOrientation(QPageLayout::Landscape);
-    pdf.setPageMargins({8, 8, 8, 8}, QPageLayout::Millimeter);
-    QPainter painter(&pdf);
-    for (const Scene& page : pages) {
-        if (&page != &pages.front()) pdf.newPage();
-        paint_page(painter, page, Theme::print);
-    }
-    painter.end();
-    return file.data();
+bool is_forbidden_in_xml(QChar letter) {
+    return (letter < u' ' && letter != u'\n') || letter.isNonCharacter();
 }
 
 // The state at `from` is only known from the events before it.
@@ -95,7 +61,8 @@ QByteArray slice_of(const Run& run, const Export& wanted) {
 }
 
 Expected<void, std::string> save(const std::string& path, const QByteArray& bytes) {
-    const auto written = os::write_file(path, as_bytes({bytes.data(), std::size_t(bytes.size())}));
+    const auto written =
+        os::replace_file(path, as_bytes({bytes.data(), std::size_t(bytes.size())}));
     if (!written) return Unexpected{written.error().text()};
     return {};
 }
@@ -110,7 +77,7 @@ Expected<void, std::string> save_frames(const Run& run, const Export& wanted) {
     const Duration flight = std::min(step * flight_frames, Duration::milliseconds(70));
     for (int i = 0; i < wanted.frame_count && (!wanted.progress || wanted.progress(i)); ++i) {
         const Scene page = page_at(run, wanted, wanted.from + step * i, flight);
-        TRY(save(frame_path(wanted.path, i), png_of(page, wanted)));
+        TRY(save(frame_path(wanted.path, i), png_in_size(page, wanted.size, wanted.theme)));
     }
     return {};
 }
@@ -121,16 +88,14 @@ Expected<void, std::string> write_export(const Run& run, const Export& wanted) {
     const std::string& path = wanted.path;
     const std::string title = wanted.tr(run.head().title);
     if (path.ends_with(".png"))
-        return save(path, png_of(page_at(run, wanted, wanted.time), wanted));
+        return save(path,
+                    png_in_size(page_at(run, wanted, wanted.time), wanted.size, wanted.theme));
     if (path.ends_with(".svg"))
-        return save(path, svg_of(page_at(run, wanted, wanted.time), title, Theme::print));
-    if (path.ends_with(".pdf"))
-        return save(path, pdf_of(layout_handout(run, wanted.time, wanted.tr), title));
+        return save(path, svg_of(page_at(run, wanted, wanted.time), title, wanted.theme));
     if (path.ends_with(".trace")) return save(path, slice_of(run, wanted));
     if (path.ends_with('/')) return save_frames(run, wanted);
     return Unexpected{
-        wanted.tr("%1: unknown format; the name must end with .png, .svg, .pdf, .trace or /",
-                  path)};
+        wanted.tr("%1: unknown format; the name must end with .png, .svg, .trace or /", path)};
 }
 
 Expected<void, std::string> write_picture(const Scene& scene, const Export& wanted) {
@@ -139,11 +104,38 @@ Expected<void, std::string> write_picture(const Scene& scene, const Export& want
     if (!path.ends_with(".png"))
         return Unexpected{
             wanted.tr("%1: unknown format; the name must end with .png or .svg", path)};
-    Export fitted = wanted;
-    fitted.size = QSizeF(scene.size().width, scene.size().height)
-                      .scaled(wanted.size, Qt::KeepAspectRatio)
-                      .toSize();
-    return save(path, png_of(scene, fitted));
+    const QSizeF fitted =
+        QSizeF(scene.size().width, scene.size().height).scaled(wanted.size, Qt::KeepAspectRatio);
+    return save(path, png_in_size(scene, fitted.toSize(), wanted.theme));
+}
+
+QByteArray png_of(const Scene& scene, int width, Theme theme) {
+    const double height = scene.size().height * width / scene.size().width;
+    return png_in_size(scene, {width, int(std::lround(height))}, theme);
+}
+
+QByteArray svg_of(const Scene& scene, const std::string& title, Theme theme) {
+    QBuffer file;
+    QSvgGenerator svg;
+    const QRectF all(0, 0, scene.size().width, scene.size().height);
+    svg.setOutputDevice(&file);
+    svg.setSize(all.size().toSize());
+    svg.setViewBox(all);
+    svg.setTitle(QStringLiteral("?"));
+    svg.setDescription(QStringLiteral("Glasslog"));
+    QPainter painter(&svg);
+    paint(painter, scene, theme);
+    painter.end();
+
+    // Qt lets control characters through, and not every version escapes the title.
+    return QString::fromUtf8(file.data())
+        .removeIf(is_forbidden_in_xml)
+        .replace("<title>?<", "<title>" + xml_text(title) + "<")
+        .toUtf8();
+}
+
+QString xml_text(const std::string& text) {
+    return shown(text).removeIf(is_forbidden_in_xml).toHtmlEscaped();
 }
 
 std::string frame_path(const std::string& directory, int index) {

@@ -1,12 +1,14 @@
 #pragma once
 
-// Writes pictures, hand-outs and parts of traces. Needs no display.
+// Writes pictures and parts of traces. Needs no display.
 
 #include "core/base/expected.hpp"
 #include "gui/model/run.hpp"
 #include "gui/scene/scene.hpp"
 
+#include <QByteArray>
 #include <QSize>
+#include <QString>
 
 #include <functional>
 #include <string>
@@ -17,8 +19,7 @@ inline constexpr int frames_max = 10'000;
 
 // What is written; the end of the path selects the format:
 //   .png    the picture at `time`, with `size` pixels
-//   .svg    the same as vector graphics, in the print theme
-//   .pdf    the hand-out of the lesson, in the print theme
+//   .svg    the same as vector graphics
 //   .trace  the events up to `to`; before `from`, without messages and requests
 //   /       a directory with `frame_count` pictures from `from` to `to`: frame-00001.png, …
 struct Export {
@@ -41,6 +42,13 @@ Expected<void, std::string> write_export(const Run& run, const Export& wanted);
 // Writes a scene in the colours of `theme`, as an .svg file or as a .png file that fits into
 // `size`.
 Expected<void, std::string> write_picture(const Scene& scene, const Export& wanted);
+
+// Each returns the content of a file. `width` is in pixels.
+QByteArray png_of(const Scene& scene, int width, Theme theme);
+QByteArray svg_of(const Scene& scene, const std::string& title, Theme theme);
+
+// Escapes a text for an element or an attribute, and drops the characters that XML forbids.
+QString xml_text(const std::string& text);
 
 // Returns the path of a frame, counted from 0, in the directory of an export.
 std::string frame_path(const std::string& directory, int index);

@@ -101,7 +101,7 @@ QVariant EventModel::data(const QModelIndex& index, int role) const {
     const trace::Snapshot names = session_.run().all();
     if (role == Qt::ToolTipRole)
         return "<p>" + shown(event_line(event, names, session_.tr)).toHtmlEscaped() + "</p>";
-    if (index.column() == 0) return shown(time_text(event.time));
+    if (index.column() == 0) return shown(time_text(event.time, session_.tr));
     if (index.column() == 1) return event.node == no_node ? "" : shown(names.node_name(event.node));
     return shown(sentence(event, names, session_.tr));
 }

@@ -131,7 +131,7 @@ QString InspectorPane::causes_html(trace::EventId id) {
         const trace::Event& event = timeline.events()[*timeline.find(cause)];
         html += QStringLiteral("<br><a href='go:%1'>%2</a> ")
                     .arg(cause.value())
-                    .arg(escaped(short_time_text(event.time)));
+                    .arg(escaped(short_time_text(event.time, session.tr)));
         html += escaped(event_text(event, session.run().all(), session.tr));
     }
     return html + "</p>";
@@ -249,7 +249,7 @@ public:
         if (std::exchange(shown_, wanted) == wanted) return;
         widget_->clear();
         for (const auto& [time, text] : lines)
-            widget_->addItem(shown(short_time_text(time) + "  " + text));
+            widget_->addItem(shown(short_time_text(time, session.tr) + "  " + text));
         widget_->setCurrentRow(widget_->count() - 1);
     }
 

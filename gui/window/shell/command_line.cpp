@@ -2,9 +2,11 @@
 
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/parse.hpp"
+#include "gui/app/course/course.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/window/paint/painter.hpp"
 #include "gui/window/shell/settings.hpp"
+#include "gui/window/talk/talk_files.hpp"
 
 #include <algorithm>
 
@@ -31,6 +33,11 @@ constexpr const char* notes =
     "  glasslog-gui --attach 127.0.0.1:9092\n"
     "  glasslog-gui --attach 127.0.0.1:9092 --schema-registry http://localhost:8081\n"
     "  glasslog-gui --attach zoo1:2181,zoo2:2181,zoo3:2181 --zookeeper\n"
+    "  glasslog-gui --part 1 --lang pt_BR --export talk.pptx\n"
+    "  glasslog-gui --lesson restaurant,acks --export talk.pptx\n"
+    "  glasslog-gui --lesson acks --stop 3 --export crash.gif\n"
+    "  glasslog-gui workshop.scenario --export film.mp4\n"
+    "  glasslog-gui --lesson acks --stop all --export stop.png\n"
     "  glasslog-gui --lesson acks --export hand-out.pdf\n"
     "  glasslog-gui --lesson acks --stop 3 --export picture.svg\n"
     "  glasslog-gui --lesson acks --from 4s --to 7s --frames 90 --export frames/\n"
@@ -102,23 +109,29 @@ Expected<void, QString> check_combination(const QCommandLineParser& parser) {
     }
     const qsizetype file_count = parser.positionalArguments().size();
     const int count = int(parser.isSet("lesson")) + int(parser.isSet("attach")) +
-                      int(parser.isSet("cluster")) +
+                      int(parser.isSet("cluster")) + int(parser.isSet("part")) +
                       int(parser.isSet("workshop") || file_count > 0);
     if (count > 1) {
-        return Unexpected{
-            QString("only one of --lesson, --workshop, --cluster, --attach and files can be used")};
+        return Unexpected{QString(
+            "only one of --lesson, --part, --workshop, --cluster, --attach and files can be used")};
     }
     if (parser.isSet("workshop") && file_count > 1)
         return Unexpected{QString("--workshop opens one scenario")};
+    const QString path = parser.value("export");
+    if (parser.isSet("export") && !talk::format_of(path) && !path.endsWith(".trace") &&
+        !path.endsWith('/')) {
+        return Unexpected{path +
+                          ": unknown format; the name must end with .pptx, .gif, .mp4, .png, "
+                          ".svg, .pdf, .txt, .trace or /"};
+    }
     return {};
 }
 
 // Returns the first option that only the layout Debug understands, or "" if there is no such one.
 QString debug_option_in(const QCommandLineParser& parser) {
-    const QStringList options{"layout",
-                              "do",
+    if (parser.isSet("layout") && parser.value("layout") != "present") return "--layout";
+    const QStringList options{"do",
                               "at",
-                              "class",
                               "seed",
                               "select",
                               "no-stops",
@@ -130,7 +143,7 @@ QString debug_option_in(const QCommandLineParser& parser) {
         if (parser.isSet(option)) return "--" + option;
     }
     const QString path = parser.value("export");
-    return path.endsWith(".pdf") || path.endsWith(".trace") ? "--export " + path : "";
+    return path.endsWith(".trace") ? "--export " + path : "";
 }
 
 Input input_in(const QCommandLineParser& parser) {
@@ -143,11 +156,33 @@ Input input_in(const QCommandLineParser& parser) {
             .command_config = parser.value("command-config").toStdString()};
 }
 
+std::vector<manual::Option> export_options() {
+    return {
+        {{"--screenshot"},
+         "FILE",
+         "Write a picture of the window, or of each stop into a directory (name/), and exit; needs "
+         "no display."},
+        {{"--export"},
+         "FILE",
+         "Write slides (.pptx), a film (.gif, .mp4), a picture (.png, .svg), a hand-out (.pdf), "
+         "the speaker's text (.txt), a part of the trace (.trace) or a "
+         "directory of frames (name/), and exit; needs no display."},
+        {{"--from"}, "TIME", "The beginning of the exported trace or frames."},
+        {{"--to"}, "TIME", "Their end."},
+        {{"--frames"},
+         "COUNT",
+         "The number of frames (default: 100); the stage has 25 in a second."}};
+}
+
 }  // namespace
 
 manual::Command command_line() {
     std::vector<manual::Option> options{
-        {{"--lesson"}, "NAME", "Play this lesson or exercise; glasslog sim lessons lists them."},
+        {{"--lesson"},
+         "NAME",
+         "Play this lesson or exercise; glasslog sim lessons lists them. With --export, there can "
+         "be several, separated by commas."},
+        {{"--part"}, "NUMBER", "With --export: all lessons of this part; 1 is the first hour."},
         {{"--workshop"}, "", "Open the workshop, with the scenario INPUT if there is one."},
         {{"--cluster"}, "", "Start a cluster of real processes on this computer, and show it."},
         {{"--attach"}, "HOST:PORT", "Follow a running cluster; the addresses of some brokers."},
@@ -167,42 +202,38 @@ manual::Command command_line() {
         {{"--reduced-motion"}, "", "Let things jump to their places instead of moving."},
         {{"--layout"},
          "LAYOUT",
-         "Open the layout Debug with these panes: teach, debug, present or print.",
+         "Open the layout Debug with these panes: teach, debug, present or print. With present, a "
+         "lesson stays on the stage, and fills the screen.",
          words_of(layout_names)},
         {{"--size"}, "SIZE", "Size of the picture or the window (1920x1080)."},
         {{"--no-stops"}, "", "Do not pause at the stops of a lesson."},
         {{"--class"}, "", "Let phones take part, and print the address that they open."},
         {{"--class-port"}, "PORT", "The port for --class (default: 8092, or else any free one)."},
         {{"--at"}, "TIME", "Show this time of the run (3s, 250ms)."},
-        {{"--stop"}, "NUMBER", "Show this stop of the lesson, counted from 1."},
+        {{"--stop"},
+         "NUMBER",
+         "Show this stop of the lesson, counted from 1. With --export, a film has only the way to "
+         "it, and all gives a picture of each."},
         {{"--do"}, "STEP", "Branch there with this step of a scenario; can be repeated."},
         {{"--select"}, "ID", "Select an object: node:1, log:orders-0, group:billing."},
         {{"--press"},
          "STEPS",
          "Then press these controls or, in the layout Debug, run these commands of its menus; "
-         "separated by commas."},
-        {{"--screenshot"}, "FILE", "Write a picture of the window, and exit; needs no display."},
-        {{"--export"},
-         "FILE",
-         "Write a picture (.png, .svg), a hand-out (.pdf), a part of the trace (.trace) or a "
-         "directory of frames (name/), and exit; needs no display."},
-        {{"--from"}, "TIME", "The beginning of the exported trace or frames."},
-        {{"--to"}, "TIME", "Their end."},
-        {{"--frames"},
-         "COUNT",
-         "The number of frames (default: 100); the stage has 25 in a second."},
-        {{"--measure"},
-         "ID",
-         "Then measure the frames, and clicks on this switch of the stage, and exit."},
-        {{"--man"}, "", "Print the manual page, and exit."},
-        {{"--completion"},
-         "SHELL",
-         "Print a script that completes the options in bash, zsh or fish, and exit.",
-         manual::shell_names()},
-        {{"--version"}, "", "Print the version, and exit."},
-        {{},
-         "[INPUT...]",
-         "A .scenario file, a link from the page, traces, or a directory of traces."}};
+         "separated by commas."}};
+    std::ranges::move(export_options(), std::back_inserter(options));
+    options.insert(options.end(),
+                   {{{"--measure"},
+                     "ID",
+                     "Then measure the frames, and clicks on this switch of the stage, and exit."},
+                    {{"--man"}, "", "Print the manual page, and exit."},
+                    {{"--completion"},
+                     "SHELL",
+                     "Print a script that completes the options in bash, zsh or fish, and exit.",
+                     manual::shell_names()},
+                    {{"--version"}, "", "Print the version, and exit."},
+                    {{},
+                     "[INPUT...]",
+                     "A .scenario file, a link from the page, traces, or a directory of traces."}});
     return {"glasslog-gui", summary, notes, std::move(options)};
 }
 
@@ -226,8 +257,14 @@ Expected<Request, QString> read_request(const QCommandLineParser& parser) {
     request.is_workshop = parser.isSet("workshop");
     request.is_cluster = parser.isSet("cluster");
     request.debug_option = debug_option_in(parser);
+    for (const char* option : {"layout", "class", "stop"}) {
+        if (parser.isSet(option)) request.lesson_option = QString("--") + option;
+    }
     request.time = options.time("at");
-    if (const auto stop = options.number("stop", 1, 1'000)) request.stop = std::size_t(*stop - 1);
+    request.part = options.number("part", 1, std::ssize(course_parts()));
+    request.is_each_stop = parser.value("stop") == "all";
+    if (const auto stop = request.is_each_stop ? std::nullopt : options.number("stop", 1, 1'000))
+        request.stop = std::size_t(*stop - 1);
     if (const auto seed = options.number("seed", 0, INT64_MAX))
         request.input.seed = std::uint64_t(*seed);
 

@@ -21,9 +21,11 @@ struct Request {
     // What to open.
     Input input;
     std::optional<QString> lesson;
+    std::optional<std::int64_t> part;  // the number of a part of the course
     bool is_workshop = false;
     bool is_cluster = false;
-    QString debug_option;  // one that needs the layout Debug, if there is any
+    QString debug_option;   // one that needs the layout Debug, if there is any
+    QString lesson_option;  // one that needs either a lesson on the stage or that layout
 
     // How it looks. What is empty comes from the settings.
     std::optional<Language> language;
@@ -38,6 +40,7 @@ struct Request {
     // What happens first.
     std::optional<Instant> time;
     std::optional<std::size_t> stop;  // counted from 0
+    bool is_each_stop = false;
     QStringList branch_steps;
     std::string selected;
     QStringList script;

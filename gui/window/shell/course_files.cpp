@@ -48,7 +48,7 @@ const std::vector<Lesson>& CourseFiles::lessons() {
     listing_.reset();
     for (const Lesson& lesson : *lessons_) {
         // The sentence about an exercise gives its answer away.
-        entries_.push_back({.name = lesson.name.toStdString(),
+        entries_.push_back({.name = lesson.full_name(),
                             .title = lesson.title,
                             .about = lesson.is_exercise ? Bilingual() : lesson.about,
                             .part = lesson.session,
@@ -66,7 +66,9 @@ const std::vector<CourseEntry>& CourseFiles::entries() {
 }
 
 const Lesson* CourseFiles::find(const std::string& name) {
-    const auto found = std::ranges::find(lessons(), shown(name), &Lesson::name);
+    const auto found = std::ranges::find_if(lessons(), [&](const Lesson& lesson) {
+        return lesson.name == shown(name) || lesson.full_name() == name;
+    });
     return found == lessons().end() ? nullptr : &*found;
 }
 
@@ -77,8 +79,7 @@ Expected<std::string, Phrase> CourseFiles::read(const QString& path) {
 // The name is only compared with those of the course, so a link cannot refer to any other file.
 QString CourseFiles::installed_path(const std::string& name) {
     for (const Lesson& lesson : lessons()) {
-        const QString folder = lesson.is_exercise ? "exercises/" : "";
-        if (shown(name) == folder + lesson.name) return lesson.path;
+        if (name == lesson.full_name()) return lesson.path;
         if (shown(name) == "twins/" + lesson.name) return twin_of({.paths = {lesson.path}});
     }
     return {};

@@ -23,10 +23,15 @@ public:
     // Lets the listing run in the background until lessons() or entries() waits for it.
     void begin_listing();
 
+    // Leaves the course empty unless it is listed already, for pictures that do not show it.
+    void omit_listing() {
+        if (!lessons_) lessons_.emplace();
+    }
+
     const std::vector<Lesson>& lessons();
     const std::vector<CourseEntry>& entries();
 
-    // Returns null if there is no lesson or exercise with this name.
+    // Returns null if there is no lesson or exercise with this name, or this full name.
     const Lesson* find(const std::string& name);
 
     // Returns the scenario in a file, as expanded() does.
@@ -36,9 +41,10 @@ public:
     // line with an unknown name stays, so that the parser reports it.
     std::string expanded(std::string_view text);
 
-private:
+    // Returns the file that a `from` line with this name stands for; empty if there is no such one.
     QString installed_path(const std::string& name);
 
+private:
     Simulator simulator_;
     std::optional<LessonListing> listing_;
     std::optional<std::vector<Lesson>> lessons_;

@@ -1,10 +1,12 @@
 #include "gui/window/shell/launch.hpp"
 
 #include "core/os/network/network_interfaces.hpp"
+#include "gui/app/lesson/lesson_run.hpp"
 #include "gui/window/class_dialogs.hpp"
 #include "gui/window/live/live_cluster.hpp"
 #include "gui/window/paint/painter.hpp"
 #include "gui/window/shell/measurement.hpp"
+#include "gui/window/shell/talk_command.hpp"
 #include "gui/workshop/workshop.hpp"
 
 #include <QApplication>
@@ -38,7 +40,8 @@ using Opening = std::variant<OnScreens, OnAttachedStage, InDebug>;
 // Returns the glasslog command in the directory of this program, or else the one in PATH.
 Simulator find_simulator() {
     const QString beside = QCoreApplication::applicationDirPath() + "/glasslog";
-    return Simulator(QFileInfo::exists(beside) ? beside.toStdString() : "glasslog");
+    return Simulator(QFileInfo::exists(beside) ? beside.toStdString() : "glasslog",
+                     Workshop::error_in);
 }
 
 Expected<Opening, QString> in_debug(const Input& input, const Simulator& simulator) {
@@ -55,14 +58,18 @@ QString unknown_stop(std::size_t stop, std::size_t count) {
     return QString("--stop %1: the run has %2 stops").arg(stop + 1).arg(count);
 }
 
-Success check_staged_stop(const Lesson& lesson, std::size_t stop, CourseFiles& course) {
-    const auto text = course.read(lesson.path);
-    if (!text) return Unexpected{shown(text.error().text())};
-    const auto workshop = Workshop::open(*text);
-    if (!workshop) return Unexpected{shown(workshop.error().text())};
-    const std::size_t count = (*workshop)->beats().size();
-    if (stop >= count) return Unexpected{unknown_stop(stop, count)};
+Success check_staged_stop(const std::string& scenario, std::optional<std::size_t> stop) {
+    if (!stop) return {};
+    const auto run = LessonRun::open(scenario);
+    if (!run) return Unexpected{shown(run.error().text())};
+    const std::size_t count = (*run)->steps().size();
+    if (*stop >= count) return Unexpected{unknown_stop(*stop, count)};
     return {};
+}
+
+Expected<Opening, QString> as_lesson(const std::string& scenario, std::optional<std::size_t> stop) {
+    TRY(check_staged_stop(scenario, stop));
+    return Opening(OnScreens{[scenario, stop](App& app) { app.open_lesson_text(scenario, stop); }});
 }
 
 // Without a name, it opens the first lesson.
@@ -80,9 +87,12 @@ Expected<Opening, QString> lesson_opening(const Request& request, CourseFiles& c
     }
     if (!lesson->is_staged || !request.debug_option.isEmpty())
         return in_debug({.paths = {lesson->path}, .seed = request.input.seed}, course.simulator());
-    if (request.stop) TRY(check_staged_stop(*lesson, *request.stop, course));
-    return Opening(
-        OnScreens{[name, stop = request.stop](App& app) { app.open_lesson(name, stop); }});
+    const auto text = course.read(lesson->path);
+    if (!text) return Unexpected{shown(text.error().text())};
+    TRY(check_staged_stop(*text, request.stop));
+    return Opening(OnScreens{[full_name = lesson->full_name(), stop = request.stop](App& app) {
+        app.open_lesson(full_name, stop);
+    }});
 }
 
 Expected<std::string, Phrase> scenario_in(const Input& input, CourseFiles& course) {
@@ -90,10 +100,24 @@ Expected<std::string, Phrase> scenario_in(const Input& input, CourseFiles& cours
     return course.read(input.paths.front());
 }
 
+Expected<Opening, QString> file_opening(const Request& request, CourseFiles& course) {
+    const Input& input = request.input;
+    const bool is_one_scenario =
+        !input.text.empty() || (input.is_scenario() && input.paths.size() == 1);
+    if (is_one_scenario && request.debug_option.isEmpty()) {
+        const auto scenario = scenario_in(input, course);
+        if (scenario && is_lesson_text(*scenario)) return as_lesson(*scenario, request.stop);
+        if (scenario && has_stage_line(*scenario) && request.lesson_option.isEmpty())
+            return in_workshop(*scenario);
+    }
+    return in_debug(input, course.simulator());
+}
+
 Expected<Opening, QString> opening_of(const Request& request, CourseFiles& course) {
     const Input& input = request.input;
     const bool has_files = !input.paths.isEmpty() || !input.text.empty();
-    const QString debug_option = request.stop ? "--stop" : request.debug_option;
+    const QString debug_option =
+        request.debug_option.isEmpty() ? request.lesson_option : request.debug_option;
     if ((request.is_workshop || request.is_cluster) && !debug_option.isEmpty()) {
         return Unexpected{QString("%1 cannot be used with --%2")
                               .arg(debug_option, request.is_cluster ? "cluster" : "workshop")};
@@ -109,17 +133,11 @@ Expected<Opening, QString> opening_of(const Request& request, CourseFiles& cours
         if (!request.lesson && debug_option.isEmpty()) return Opening(OnScreens());
         return lesson_opening(request, course);
     }
+    if (has_files) return file_opening(request, course);
     if (!debug_option.isEmpty() || input.is_zookeeper()) return in_debug(input, course.simulator());
-    if (!has_files) {
-        auto access = read_cluster_access(input.address, input.command_config);
-        if (!access) return Unexpected{shown(access.error().text())};
-        return Opening(OnAttachedStage{std::move(*access)});
-    }
-    if (!input.text.empty() || (input.is_scenario() && input.paths.size() == 1)) {
-        const auto scenario = scenario_in(input, course);
-        if (scenario && has_stage_line(*scenario)) return in_workshop(*scenario);
-    }
-    return in_debug(input, course.simulator());
+    auto access = read_cluster_access(input.address, input.command_config);
+    if (!access) return Unexpected{shown(access.error().text())};
+    return Opening(OnAttachedStage{std::move(*access)});
 }
 
 void show_shell(Shell& shell, const Request& request, const Settings& settings) {
@@ -134,10 +152,25 @@ void show_shell(Shell& shell, const Request& request, const Settings& settings) 
     shell.showMaximized();
 }
 
+void print_class_address(const std::string& url) {
+    std::puts(url.c_str());
+    std::fflush(stdout);
+}
+
 Success start_class(MainWindow& window, std::optional<std::uint16_t> port) {
     TRY(open_class(window, port));
-    std::puts(window.classroom().url(os::network_interfaces().front().address).c_str());
-    std::fflush(stdout);
+    print_class_address(window.classroom().url(os::network_interfaces().front().address));
+    return {};
+}
+
+Success open_screens(const OnScreens& opening, Shell& shell, const Request& request) {
+    Screens& screens = shell.show_screens(opening.open);
+    if (request.layout == Layout::present) screens.act([](App& app) { app.present(); });
+    if (!request.has_class) return {};
+    auto audience = shell.invite_class();
+    if (!audience) return Unexpected{shown(audience.error().text())};
+    print_class_address((*audience)->invitations().front().url);
+    screens.act([&audience](App& app) { app.hold_class(std::move(*audience)); });
     return {};
 }
 
@@ -171,7 +204,7 @@ Success open_first(Opening opening,
                    const Request& request,
                    const Settings& settings) {
     if (const auto* const screens = std::get_if<OnScreens>(&opening))
-        shell.show_screens(screens->open);
+        return open_screens(*screens, shell, request);
     if (const auto* const stage = std::get_if<OnAttachedStage>(&opening))
         shell.attach(request.input, attach_cluster(stage->access));
     auto* const debug = std::get_if<InDebug>(&opening);
@@ -189,7 +222,8 @@ Success play_script(Shell& shell, const Request& request) {
     wanted.theme = shell.appearance.theme;
     wanted.tr = shell.appearance.language;
     Script script(shell, wanted);
-    if (request.stop && request.is_for_file()) TRY(script.settle(stop_patience));
+    if (request.stop && request.is_for_file() && !request.screenshot.endsWith('/'))
+        TRY(script.settle(stop_patience));
     TRY(script.play(request.script));
     if (!wanted.path.empty()) TRY(script.write_export());
     if (!request.screenshot.isEmpty()) TRY(script.write_screenshot(request.screenshot));
@@ -200,9 +234,13 @@ Success play_script(Shell& shell, const Request& request) {
 
 Success launch(const Request& request, bool has_display) {
     CourseFiles course(find_simulator());
+    if (is_for_talk(request)) return export_talk(request, course);
+    if (request.part || request.is_each_stop)
+        return Unexpected{QString("--part and --stop all need --export with a file for a talk")};
     Opening opening = TRY(opening_of(request, course));
     if (!has_display && request.is_interactive())
         return Unexpected{QString("no display; use --screenshot out.png")};
+    if (request.screenshot.endsWith('/')) course.omit_listing();
     if (!std::holds_alternative<InDebug>(opening)) course.begin_listing();
 
     Settings settings(request.is_interactive() ? Memory::lasting : Memory::transient);
@@ -211,6 +249,7 @@ Success launch(const Request& request, bool has_display) {
     appearance.language = request.language.value_or(appearance.language);
     appearance.theme = request.theme.value_or(appearance.theme);
     appearance.is_motion_reduced = appearance.is_motion_reduced || request.is_motion_reduced;
+    shell.class_port = request.class_port;
     shell.use_own_clock(request.is_interactive() && request.script.isEmpty());
     show_shell(shell, request, settings);
     TRY(open_first(std::move(opening), shell, request, settings));

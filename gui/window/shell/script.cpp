@@ -1,6 +1,7 @@
 #include "gui/window/shell/script.hpp"
 
 #include "core/os/process.hpp"
+#include "gui/controls/easing.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/window/paint/painter.hpp"
 
@@ -93,6 +94,7 @@ Success Script::play(const QStringList& steps) {
         has_just_waited_ = false;
         TRY(was_debug ? run_debug_command(*shell_.debug(), step)
                       : play_on_screens(step.section('=', 0, 0), value));
+        shell_.exporter()->wait();
         QApplication::sendPostedEvents();
         MainWindow* const opened = was_debug ? nullptr : shell_.debug();
         if (opened == nullptr || opened->session().branch().is_live()) continue;
@@ -214,8 +216,30 @@ Success Script::write_export() {
     return {};
 }
 
+// Long frames reach a stop with few layouts, and light compression saves most of the rest.
+Success Script::write_each_stop(const std::string& directory) {
+    constexpr int frames_to_stop_max = 2'000;
+    constexpr int quick_png_quality = 80;
+    const auto id_of = [](int number) { return "stop/" + std::to_string(number); };
+    if (shell_.debug() != nullptr || screens().control(id_of(1)) == nullptr)
+        return Unexpected{QString("--screenshot with a directory needs a lesson on the stage")};
+    if (const auto made = os::make_directories(directory); !made)
+        return Unexpected{shown(made.error().text())};
+    for (int number = 1; screens().control(id_of(number)) != nullptr; ++number) {
+        screens().act([id = id_of(number)](App& app) { app.press(id); });
+        for (int i = 0; i < frames_to_stop_max && screens().advance(Easing::glide) == Duration();
+             ++i)
+            screens().refresh();
+        const QString path = shown(fmt::format("{}{:02}.png", directory, number));
+        if (!shell_.grab().save(path, "PNG", quick_png_quality))
+            return Unexpected{"cannot write " + path};
+    }
+    return {};
+}
+
 // The panes of the layout Debug that work on their own get time to finish.
 Success Script::write_screenshot(const QString& path) {
+    if (path.endsWith('/')) return write_each_stop(path.toStdString());
     if (MainWindow* const debug = shell_.debug()) {
         const bool is_slow =
             debug->docks().is_shown("message") || debug->docks().is_shown("browser");

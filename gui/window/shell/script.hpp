@@ -40,7 +40,8 @@ public:
 
     Success write_export();
 
-    // An open dialog is shown instead of the window.
+    // An open dialog is shown instead of the window. A directory gets each stop of a lesson:
+    // 01.png, …
     Success write_screenshot(const QString& path);
 
 private:
@@ -50,6 +51,7 @@ private:
     Success wait(Duration time);
     Success pass_frame(bool is_shown);
     Success settle_for_picture();
+    Success write_each_stop(const std::string& directory);
     Screens& screens();
 
     bool is_filming() const { return frames_written_.value_or(INT_MAX) < wanted_.frame_count; }

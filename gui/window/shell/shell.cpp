@@ -5,11 +5,14 @@
 #include "gui/window/export/files.hpp"
 #include "gui/window/live/live_cluster.hpp"
 #include "gui/window/paint/painter.hpp"
+#include "gui/window/shell/phones.hpp"
 
+#include <QAbstractButton>
 #include <QClipboard>
 #include <QCloseEvent>
 #include <QFileDialog>
 #include <QGuiApplication>
+#include <QMessageBox>
 #include <QStackedLayout>
 #include <QUrl>
 
@@ -136,11 +139,32 @@ void Shell::count_as_finished(const Input& input) {
     const std::vector<Lesson>& lessons = course_.lessons();
     const auto found = std::ranges::find(lessons, input.paths.front(), &Lesson::path);
     if (found == lessons.end()) return;
-    screens().act([name = found->name.toStdString()](App& app) { app.mark_finished(name); });
+    screens().act([name = found->full_name()](App& app) { app.mark_finished(name); });
+}
+
+void Shell::ask_to_discard_export() {
+    auto* const question =
+        new QMessageBox(QMessageBox::Question,
+                        tr("Export"),
+                        tr("The export is not finished. Discard it, and close the window?"),
+                        QMessageBox::Discard | QMessageBox::Cancel,
+                        this);
+    question->setAttribute(Qt::WA_DeleteOnClose);
+    question->setDefaultButton(QMessageBox::Cancel);
+    connect(question->button(QMessageBox::Discard), &QAbstractButton::clicked, this, [this] {
+        exporter_.cancel();
+        exporter_.wait();
+        later([this] { close(); });
+    });
+    question->open();
 }
 
 // The layout Debug may ask about unsaved branches, and then closes the window again.
 void Shell::closeEvent(QCloseEvent* event) {
+    if (exporter_.status().state == ExportStatus::State::working) {
+        event->ignore();
+        return ask_to_discard_export();
+    }
     if (debug_) QCoreApplication::sendEvent(debug_.get(), event);
     if (!event->isAccepted()) return;
     keep_choices_of_debug();
@@ -154,7 +178,7 @@ void Shell::keyPressEvent(QKeyEvent* event) {
     if (event->matches(QKeySequence::Open)) open_scenario();
     if (!event->matches(QKeySequence::Paste)) return;
     const std::string text = QGuiApplication::clipboard()->text().toStdString();
-    if (scenario_in_link(text)) open_in_workshop(course_.expanded(text));
+    if (scenario_in_link(text)) open_on_stage(course_.expanded(text));
 }
 
 // --- what the App asks for
@@ -168,15 +192,15 @@ void Shell::store(const std::string& key, const std::string& value) {
 }
 
 Expected<std::string, Phrase> Shell::lesson_text(const std::string& name) {
-    const Lesson* const lesson = course_.find(name);
-    if (lesson == nullptr) return Unexpected{phrase("The lessons are not installed.")};
-    return course_.read(lesson->path);
+    const QString path = course_.installed_path(name);
+    if (path.isEmpty()) return Unexpected{phrase("The lessons are not installed.")};
+    return course_.read(path);
 }
 
 void Shell::debug_lesson(const std::string& name) {
-    const Lesson* const lesson = course_.find(name);
-    if (lesson == nullptr) return notify(phrase("The lessons are not installed."));
-    open_debug({.paths = {lesson->path}}, tr_later("Course"));
+    const QString path = course_.installed_path(name);
+    if (path.isEmpty()) return notify(phrase("The lessons are not installed."));
+    open_debug({.paths = {path}}, tr_later("Course"));
 }
 
 void Shell::debug_scenario(const std::string& scenario, Instant time) {
@@ -200,15 +224,15 @@ QFileDialog* Shell::ask_for_file(const QString& title,
     return dialog;
 }
 
-void Shell::open_in_workshop(const std::string& scenario) {
-    screens().act([scenario](App& app) { app.open_workshop(scenario); });
+void Shell::open_on_stage(const std::string& scenario) {
+    screens().act([scenario](App& app) { app.open_scenario(scenario); });
 }
 
 void Shell::open_scenario() {
     const auto open = [this](const QString& path) {
         if (!path.endsWith(".scenario")) return open_debug({.paths = {path}}, tr_later("Back"));
         const auto scenario = course_.read(path);
-        scenario ? open_in_workshop(*scenario) : notify(scenario.error());
+        scenario ? open_on_stage(*scenario) : notify(scenario.error());
     };
     ask_for_file(tr("Open"), {tr("Scenarios and traces (*.scenario *.trace trace)")}, open)
         ->setFileMode(QFileDialog::ExistingFile);
@@ -240,6 +264,23 @@ void Shell::copy_text(const std::string& text) {
     QGuiApplication::clipboard()->setText(shown(text));
 }
 
+// A script cannot use a dialog, so it saves under the suggested name in the working directory.
+void Shell::ask_where_to_export(const ExportOrder& order) {
+    const QString suffix = suffix_of(order.format);
+    const QString name = shown(order.name) + "." + suffix;
+    if (is_scripted()) return exporter_.write(order, name);
+    const auto write = [this, order](const QString& path) {
+        settings_.store("export-folder", QFileInfo(path).absolutePath());
+        screens().act([this, order, path](App&) { exporter_.write(order, path); });
+    };
+    QFileDialog* const dialog = ask_for_file(tr("Export"), {"*." + suffix}, write);
+    const QString folder = settings_.load("export-folder").toString();
+    dialog->setAcceptMode(QFileDialog::AcceptSave);
+    dialog->setDefaultSuffix(suffix);
+    dialog->setDirectory(folder.isEmpty() ? QDir::homePath() : folder);
+    dialog->selectFile(name);
+}
+
 void Shell::export_picture(const Scene& scene, Theme theme) {
     const auto save = [this, scene, theme](const QString& path) {
         const QSize size = (QSizeF(scene.size().width, scene.size().height) * 2).toSize();
@@ -265,6 +306,13 @@ void Shell::export_picture(const Scene& scene, Theme theme) {
 void Shell::set_full_screen(bool is_full) {
     if (QGuiApplication::platformName() == "offscreen") return;
     setWindowState(windowState().setFlag(Qt::WindowFullScreen, is_full));
+}
+
+Expected<std::unique_ptr<Audience>, Phrase> Shell::invite_class() {
+    auto phones = serve_phones(class_port);
+    if (!phones)
+        return Unexpected{phrase("The class cannot be invited: %1", phones.error().text())};
+    return std::move(*phones);
 }
 
 std::unique_ptr<RealCluster> Shell::start_cluster() {

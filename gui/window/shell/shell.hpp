@@ -6,6 +6,7 @@
 #include "gui/window/shell/course_files.hpp"
 #include "gui/window/shell/settings.hpp"
 #include "gui/window/shell/view/screens.hpp"
+#include "gui/window/talk/background_exporter.hpp"
 
 #include <memory>
 
@@ -22,6 +23,9 @@ public:
 
     // It begins as the stored one. The command line may change it before anything is shown.
     Appearance appearance;
+
+    // See Classroom::open().
+    std::optional<std::uint16_t> class_port;
 
     // Ends the layout Debug. The App begins with the first call, so that a trace opens without it.
     // `open` may choose the screen before it is shown.
@@ -65,6 +69,12 @@ public:
 
     bool can_start_cluster() const override { return true; }
 
+    Expected<std::unique_ptr<Audience>, Phrase> invite_class() override;
+
+    bool can_invite_class() const override { return true; }
+
+    talk::BackgroundExporter* exporter() override { return &exporter_; }
+
     bool is_scripted() const override { return !has_clock_; }
 
 protected:
@@ -80,7 +90,9 @@ private:
     void keep_choices_of_debug();
     void leave_debug(const Exit& exit);
     void count_as_finished(const Input& input);
-    void open_in_workshop(const std::string& scenario);
+    void open_on_stage(const std::string& scenario);
+    void ask_to_discard_export();
+    void ask_where_to_export(const ExportOrder& order);
     QFileDialog* ask_for_file(const QString& title,
                               const QStringList& filters,
                               std::function<void(const QString& path)> chosen);
@@ -88,6 +100,8 @@ private:
     CourseFiles& course_;
     Settings& settings_;
     QStackedLayout* pages_;
+    talk::BackgroundExporter exporter_{
+        [this](const ExportOrder& order) { ask_where_to_export(order); }};
     std::unique_ptr<App> app_;
     std::unique_ptr<Screens> screens_;
     std::unique_ptr<MainWindow> debug_;

@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::size_t output_piece_bytes = 256 * 1024;
 constexpr std::size_t error_bytes_max = 2'000;
+constexpr std::size_t reread_bytes_max = 1 << 20;
 constexpr int kill_signal = 9;
 
 // True if `glasslog sim` has ended because its run has reached a verdict.
@@ -18,6 +19,8 @@ bool is_verdict(const os::ExitStatus& status) {
 
 class ChildSource final : public ThreadedSource {
 public:
+    explicit ChildSource(Simulator::FindError find_error) : find_error_(find_error) {}
+
     ~ChildSource() override {
         finish();
         if (!child_) return;
@@ -27,10 +30,21 @@ public:
 
     bool may_be_endless() const override { return false; }
 
+    Batch take() override {
+        Batch batch = ThreadedSource::take();
+        if (!batch.problem.empty()) batch.gist = gist_of(batch.problem);
+        return batch;
+    }
+
     // A path in the directory of this source.
     std::string path_of(const char* name) const { return directory_.filePath(name).toStdString(); }
 
-    void start(const std::string& program, std::vector<std::string> arguments) {
+    void start(const std::string& program,
+               const std::string& path,
+               std::optional<std::uint64_t> seed = {}) {
+        path_ = path;
+        std::vector<std::string> arguments{"sim", "serve", path};
+        if (seed) arguments.push_back("--seed=" + std::to_string(*seed));
         auto child = os::spawn({.program = program,
                                 .arguments = std::move(arguments),
                                 .output_file = path_of("errors"),
@@ -63,6 +77,19 @@ protected:
     }
 
 private:
+    // Only the command expands a `from` line, so the two parsers can stop at different errors.
+    Wording gist_of(const std::string& problem) const {
+        if (find_error_ == nullptr) return {};
+        const auto scenario = os::read_file(path_, reread_bytes_max);
+        if (!scenario) return {};
+        const std::optional<InputError> error = find_error_(std::string(as_text(scenario->view())));
+        if (!error || problem.find(error->what) == std::string::npos) return {};
+        const Wording line = Wording::verbatim(std::to_string(error->line));
+        return Wording(tr_later("Line %1: %2"), {line, wording_of(*error).message()});
+    }
+
+    Simulator::FindError find_error_;
+    std::string path_;
     QTemporaryDir directory_;
     std::optional<os::Spawned> child_;
     std::string problem_;
@@ -72,18 +99,16 @@ private:
 
 std::unique_ptr<Source> Simulator::run_file(const std::string& path,
                                             std::optional<std::uint64_t> seed) const {
-    auto source = std::make_unique<ChildSource>();
-    std::vector<std::string> arguments{"sim", "serve", path};
-    if (seed) arguments.push_back("--seed=" + std::to_string(*seed));
-    source->start(program_, std::move(arguments));
+    auto source = std::make_unique<ChildSource>(find_error_);
+    source->start(program_, path, seed);
     return source;
 }
 
 std::unique_ptr<Source> Simulator::run_text(const std::string& scenario) const {
-    auto source = std::make_unique<ChildSource>();
+    auto source = std::make_unique<ChildSource>(find_error_);
     const std::string path = source->path_of("branch.scenario");
     ignore(os::write_file(path, as_bytes(scenario)), "the simulator reports a missing file");
-    source->start(program_, {"sim", "serve", path});
+    source->start(program_, path);
     return source;
 }
 

@@ -14,8 +14,12 @@ namespace glasslog::gui {
 // scenario, a missing program or a crash is the problem of the last Batch.
 class Simulator {
 public:
-    // `program` is the glasslog command.
-    explicit Simulator(std::string program) : program_(std::move(program)) {}
+    using FindError = std::optional<InputError> (*)(const std::string& scenario);
+
+    // `program` is the glasslog command, which speaks English. `find_error` parses a scenario that
+    // it has refused once more, so that the error can be translated.
+    explicit Simulator(std::string program, FindError find_error = nullptr)
+        : program_(std::move(program)), find_error_(find_error) {}
 
     std::unique_ptr<Source> run_file(const std::string& path,
                                      std::optional<std::uint64_t> seed = {}) const;
@@ -28,6 +32,7 @@ public:
 
 private:
     std::string program_;
+    FindError find_error_;
 };
 
 }  // namespace glasslog::gui

@@ -21,7 +21,7 @@ namespace glasslog::gui {
 // A Source whose subclass provides the bytes of one or several trace files.
 class ThreadedSource : public Source {
 public:
-    Batch take() final;
+    Batch take() override;
     void wait(Duration longest) final;
 
 protected:

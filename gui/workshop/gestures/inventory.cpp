@@ -21,6 +21,12 @@ const sim::FaultStep* as_named_cut(const sim::Step& step) {
     return is_cut ? fault : nullptr;
 }
 
+int configured_offsets_replicas(const sim::Scenario& scenario) {
+    if (scenario.brokers.empty()) return 0;
+    return config::value_in(sim::server_properties(scenario, scenario.brokers.front()),
+                            settings::offsets_topic_replication_factor);
+}
+
 }  // namespace
 
 const std::string* group_of(const sim::LoadSpec& load) {
@@ -41,8 +47,7 @@ Inventory::Inventory(sim::Run& run, const sim::Scenario& written)
     : run_(run),
       written_(written),
       planned_(sim::with_additions(written)),
-      offsets_replica_count_(config::value_in(sim::server_properties(written, written.brokers[0]),
-                                              settings::offsets_topic_replication_factor)) {
+      offsets_replica_count_(configured_offsets_replicas(written)) {
     refresh();
 }
 

@@ -184,7 +184,9 @@ Refusal check(const gestures::Switch& gesture, const Inventory& cluster) {
 }
 
 Refusal check(const gestures::Send& gesture, const Inventory& cluster) {
-    if (Refusal refusal = check_load<sim::ProduceLoad>(gesture.producer, cluster)) return refusal;
+    const sim::LoadSpec* const load = sim::find_load(cluster.setup(), gesture.producer);
+    if (load == nullptr) return is_gone();
+    if (!is_producer(*load)) return is_fixed();
     if (!cluster.is_running(gesture.producer))
         return phrase("This producer is not running. Switch it on first.");
     if (std::max(gesture.key.size(), gesture.value.size()) > content_bytes_max)
@@ -199,7 +201,10 @@ Refusal check(const gestures::SetAcks& gesture, const Inventory& cluster) {
 Refusal check(const gestures::SetRate& gesture, const Inventory& cluster) {
     if (gesture.rate_per_second < 0 || gesture.rate_per_second > rate_per_second_max)
         return rate_out_of_range();
-    return check_load<sim::ProduceLoad>(gesture.producer, cluster);
+    const sim::LoadSpec* const load = sim::find_load(cluster.setup(), gesture.producer);
+    if (load == nullptr) return is_gone();
+    if (!std::holds_alternative<sim::ProduceLoad>(load->work)) return is_fixed();
+    return std::nullopt;
 }
 
 Refusal check(const gestures::SetWork& gesture, const Inventory& cluster) {
@@ -253,6 +258,10 @@ Refusal check(const gestures::SetSetting& gesture, const Inventory& cluster) {
 }  // namespace
 
 std::optional<Phrase> refusal_of(const Gesture& gesture, const Inventory& cluster) {
+    const bool is_fault = std::holds_alternative<gestures::Switch>(gesture) ||
+                          std::holds_alternative<gestures::SetLink>(gesture);
+    if (!is_fault && cluster.setup().brokers.empty())
+        return phrase("This cluster has only ZooKeeper. You can switch its nodes, and cut links.");
     return std::visit([&](const auto& one) { return check(one, cluster); }, gesture);
 }
 

@@ -13,8 +13,6 @@ namespace {
 
 using StepTexts = std::vector<std::string>;
 
-constexpr const char* usual_topics[] = {"orders", "payments", "stock", "reviews", "clicks"};
-constexpr const char* usual_groups[] = {"billing", "shipping", "analytics", "search", "audit"};
 constexpr int offsets_replicas_max = 3;
 
 // The values mean the same in English and in Portuguese. A record waits an hour for its broker.
@@ -182,6 +180,7 @@ namespace glasslog::gui {
 
 std::string first_workshop_scenario() {
     return fmt::format(R"(scenario "My cluster"
+scenario.pt "Meu cluster"
 stage    replicas
 cluster  brokers b1   controllers 1
 

@@ -66,6 +66,9 @@ void complete_producer(StageModel& model, const sim::LoadSpec& load, const Inven
     }
     producer->rate_per_second.reset();
     if (!work.every) producer->rate_per_second = int(work.rate_per_second);
+    const std::int64_t sent_count =
+        producer->confirmed_count + producer->waiting_count + producer->failed_count;
+    if (work.count && sent_count >= *work.count) producer->rate_per_second = 0;
 }
 
 StageGroup& group_in(StageModel& model, const std::string& name, const std::string& topic) {
@@ -92,9 +95,27 @@ void complete_member(StageModel& model, const sim::LoadSpec& load, const Invento
 
 Cast cast_of(const sim::Scenario& scenario) {
     Cast cast;
+    for (const char* const topic : usual_topics)
+        cast.actors[topic].name = tr_both(topic);
+    for (const char* const group : usual_groups)
+        cast.actors[group].name = tr_both(group);
     for (const sim::Actor& actor : scenario.actors)
         cast.actors[actor.name] = {{actor.en, actor.pt}, icon_named(actor.icon)};
+    for (const sim::Actor& word : scenario.words)
+        cast.words[word.name] = {{word.en, word.pt}, icon_named(word.icon)};
     return cast;
+}
+
+StageDetails details_of(const sim::Scenario& scenario) {
+    StageDetails details;
+    if (scenario.brokers.empty()) details.insert(StageDetail::znodes);
+    for (const sim::Block& block : scenario.blocks) {
+        for (const sim::Step& step : block.steps) {
+            if (const auto* const draw = std::get_if<sim::DrawStep>(&step))
+                details.insert(draw->details.begin(), draw->details.end());
+        }
+    }
+    return details;
 }
 
 void complete_model(StageModel& model, const Inventory& cluster) {

@@ -9,6 +9,9 @@ namespace glasslog::gui::workshop {
 
 Cast cast_of(const sim::Scenario& scenario);
 
+// Returns the details that any step draws.
+StageDetails details_of(const sim::Scenario& scenario);
+
 // Fills in the options of the clients. It also lists the topics, partitions, groups and clients
 // that steps have asked for, and takes off the topics and groups that they have removed. A click
 // thus has an answer at once, and a stepper counts on from the number that was asked for last.

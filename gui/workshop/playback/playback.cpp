@@ -48,7 +48,7 @@ std::vector<const sim::Block*> stops_of(const sim::Scenario& scenario) {
 }
 
 Playback::Playback(const Script& script, Goal goal)
-    : director_(cast_of(script.scenario()), Timing::simulated),
+    : director_(cast_of(script.scenario()), Timing::simulated, details_of(script.scenario())),
       steps_end_(script.steps_end()),
       simulation_(script, *this) {
     director_.expect_stops(stops_of(script.scenario()).size());
@@ -160,7 +160,7 @@ bool Playback::show(Duration elapsed) {
     for (const sim::LoadSpec& load : simulation_.inventory().setup().loads) {
         if (!introduced_.insert(load.client).second) continue;
         const std::string* const group = group_of(load);
-        if (is_producer(load) || is_consumer(load))
+        if (!load.topic.empty())
             director_.introduce(load.client, {.topic = load.topic, .group = group ? *group : ""});
     }
     const bool has_advanced = director_.advance(elapsed);

@@ -130,7 +130,7 @@ Expected<sim::Step, Phrase> Simulation::read_step(const std::string& text) {
         return Unexpected{
             phrase("That depends on a step of the scenario, so it could not be saved. Without the "
                    "step: %1",
-                   *conflict)};
+                   conflict->text())};
     }
     return std::move(*step);
 }

@@ -1,5 +1,6 @@
 #include "gui/workshop/text/script.hpp"
 
+#include "core/base/text/wording.hpp"
 #include "gui/workshop/limits.hpp"
 #include "gui/workshop/text/pieces.hpp"
 #include "gui/workshop/text/whole_time.hpp"
@@ -34,19 +35,14 @@ std::size_t find_statement(std::span<const SplitLine> lines, std::string_view ke
 
 std::optional<InputError> obstacle_to_staging(const sim::Scenario& scenario,
                                               std::span<const SplitLine> lines) {
-    const auto at = [&](std::string_view keyword, const char* what, const char* hint) {
+    const auto at = [&](std::string_view keyword, const Wording& what, const Wording& hint) {
         const auto number = std::int32_t(find_statement(lines, keyword) + 1);
-        return InputError{script_name, what, {}, hint, number, 1};
+        return InputWording{what, {}, hint}.at(script_name, number, 1);
     };
-    if (scenario.brokers.empty()) {
-        return at("cluster",
-                  "the stage shows brokers, but this cluster has only ZooKeeper",
-                  "open the scenario in the layout Debug");
-    }
     if (!scenario.uses.empty())
-        return at("use", "the workshop has no extensions", "remove this line");
+        return at("use", phrase("the workshop has no extensions"), phrase("remove this line"));
     if (!scenario.branches.empty() && scenario.branches.back().time > run_max)
-        return at("branch", "a branch is later than a run in the workshop can last", "");
+        return at("branch", phrase("a branch is later than a run in the workshop can last"), {});
     return std::nullopt;
 }
 
@@ -137,8 +133,9 @@ std::string branch_line(Instant time, const std::string& step) {
 
 Expected<Script, InputError> Script::read(const std::string& text) {
     if (text.size() > scenario_bytes_max) {
-        const std::string expected = fmt::format("at most {} bytes", scenario_bytes_max);
-        return Unexpected{InputError{script_name, "the text is too long", expected, {}, 1, 1}};
+        const Wording expected = phrase("at most %1 bytes", scenario_bytes_max);
+        return Unexpected{
+            InputWording{phrase("the text is too long"), expected, {}}.at(script_name, 1, 1)};
     }
     sim::Scenario scenario = TRY(sim::parse_scenario(text, script_name));
     const std::vector<SplitLine> lines = split_lines(text);

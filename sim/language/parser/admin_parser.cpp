@@ -3,37 +3,38 @@
 #include "core/config/values.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "sim/language/parser/setting_parser.hpp"
+#include "sim/language/setting_errors.hpp"
 
 #include <algorithm>
 
 namespace glasslog::sim {
 namespace {
 
-const char* admin_noun(AdminParameter::Type type) {
+Phrase admin_noun(AdminParameter::Type type) {
     using enum AdminParameter::Type;
     switch (type) {
         case partition:
-            return "a partition";
+            return phrase("a partition");
         case topic:
-            return "a topic";
+            return phrase("a topic");
         case group:
-            return "a group";
+            return phrase("a group");
         case static_member:
-            return "a static member of a group";
+            return phrase("a static member of a group");
         case writer:
-            return "a load with transactions";
+            return phrase("a load with transactions");
         case quota_owner:
-            return "a load, a user, or a word for all of a kind";
+            return phrase("a load, a user, or a word for all of a kind");
         case broker:
-            return "a broker";
+            return phrase("a broker");
         case controller:
-            return "a controller of the cluster line";
+            return phrase("a controller of the cluster line");
         case feature:
-            return "a feature of KRaft mode";
+            return phrase("a feature of KRaft mode");
         case quota_key:
-            return "a quota";
+            return phrase("a quota");
         default:
-            return "a log directory";
+            return phrase("a log directory");
     }
 }
 
@@ -44,10 +45,10 @@ Expected<std::string, InputError> take_group_setting(TokenReader& line) {
     const auto& [key, value] = settings.front();
     const config::Definition* const setting = config::find(config::Resource::group, key);
     if (setting == nullptr) {
-        const std::string hint = similar_setting(config::Resource::group, key);
-        return Unexpected{line.error_at(place, "unknown group setting " + key, {}, hint)};
+        const Wording hint = similar_setting(config::Resource::group, key);
+        return Unexpected{line.error_at(place, phrase("unknown group setting %1", key), {}, hint)};
     }
-    if (const auto complaint = config::complaint(*setting, value))
+    if (const auto complaint = value_error(*setting, value))
         return Unexpected{line.error_at(place, *complaint, {}, {})};
     return key + "=" + value;
 }
@@ -61,7 +62,7 @@ Expected<void, InputError> take_log_position(TokenReader& line, AdminStep& step)
         step.time = *age;
     } else {
         return Unexpected{
-            line.error("earliest, latest, or an age such as 2s", {"earliest", "latest"})};
+            line.error(phrase("earliest, latest, or an age such as 2s"), {"earliest", "latest"})};
     }
     return {};
 }
@@ -70,7 +71,7 @@ Expected<std::string, InputError> take_admin_word(TokenReader& line,
                                                   const Vocabulary& words,
                                                   AdminParameter::Type type) {
     using enum AdminParameter::Type;
-    if (type == user) return line.take_word("the name of a user");
+    if (type == user) return line.take_word(phrase("the name of a user"));
     if (type == group_setting) return take_group_setting(line);
     std::vector<std::string> names = admin_words(type, *words.setup);
     const std::string& next = line.peek().text;

@@ -32,8 +32,8 @@ std::vector<std::string> chaos_words() {
 Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
     kind.is_past_timeout = line.skip("past-timeout");
     if (kind.is_past_timeout) return {};
-    const std::string expected =
-        "the maximum duration, such as ..2s, a range such as 50ms..2s, or past-timeout";
+    const Wording expected =
+        phrase("the maximum duration, such as ..2s, a range such as 50ms..2s, or past-timeout");
     const std::string_view text = line.peek().text;
     const std::size_t dots = text.find("..");
     if (dots == text.npos) return Unexpected{line.error(expected)};
@@ -50,7 +50,7 @@ Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
 Read<ChaosKind> take_kind(TokenReader& line) {
     ChaosKind kind;
     kind.fault = find_fault_kind(TRY(line.take_one_of(chaos_words())));
-    const std::string rate = "a rate such as 0.2/s, at most 1000/s";
+    const Wording rate = phrase("a rate such as 0.2/s, at most 1000/s");
     const std::string& text = line.peek().text;
     const bool is_rate = text.ends_with("/s");
     const auto value =
@@ -69,7 +69,8 @@ Read<void> take_period(TokenReader& line, Chaos& chaos) {
     const TextPlace end = line.place();
     chaos.to = TRY(line.take_duration());
     if (chaos.to > chaos.from) return {};
-    return Unexpected{line.error_at(end, "chaos ends before it begins", "a later time", {})};
+    return Unexpected{
+        line.error_at(end, phrase("chaos ends before it begins"), phrase("a later time"), {})};
 }
 
 Read<std::string> take_targets(TokenReader& line) {
@@ -94,7 +95,7 @@ Read<void> take_random_times(TokenReader& line, Chaos& chaos) {
 }
 
 Read<std::int64_t> take_percent(TokenReader& line) {
-    const std::string expected = "a chance from 1% to 100%";
+    const Wording expected = phrase("a chance from 1% to 100%");
     const std::string_view text = line.peek().text;
     const auto value = text.ends_with('%')
                            ? parse_number<std::int64_t>(text.substr(0, text.size() - 1))
@@ -144,21 +145,22 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
     const Duration time = TRY(line.take_duration());
     const TextPlace place = line.place();
     if (std::ranges::count(chaos_words(), line.peek().text) == 0)
-        return Unexpected{line.error("a kind of random fault", chaos_words())};
+        return Unexpected{line.error(phrase("a kind of random fault"), chaos_words())};
     FaultStep step = std::get<FaultStep>(TRY(take_step(line, vocabulary_of(scenario))));
     const auto is_many = [](const std::string& node) { return node.starts_with("followers("); };
     const bool begins_with_others = !step.nodes.empty() && step.nodes.front() == other_nodes_word;
     if (begins_with_others || std::ranges::any_of(step.nodes, is_many)) {
-        return Unexpected{line.error_at(place,
-                                        "a random fault of several nodes",
-                                        "one node first, and one node or others second",
-                                        "write a line for each node, or a step: at 3s cut …")};
+        return Unexpected{
+            line.error_at(place,
+                          phrase("a random fault of several nodes"),
+                          phrase("one node first, and one node or others second"),
+                          phrase("write a line for each node, or a step: at 3s cut …"))};
     }
     if (step.lasting && step.label.empty()) return TimedFault{time, std::move(step)};
     return Unexpected{line.error_at(place,
-                                    "a random fault that does not end by itself",
-                                    "for TIME, and no name",
-                                    "for example chaos at 3s crash b1 for 1s")};
+                                    phrase("a random fault that does not end by itself"),
+                                    phrase("for TIME, and no name"),
+                                    phrase("for example %1", "chaos at 3s crash b1 for 1s"))};
 }
 
 std::string print_lasting(const ChaosKind& kind) {
@@ -201,10 +203,11 @@ Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     if (!is_of_loads && !is_of_all && targets_of(chaos, scenario).empty()) {
         return Unexpected{line.error_at(
             place,
-            fmt::format("chaos on {0}, but the cluster has no {0}", chaos.targets),
-            chaos.targets + " in the cluster line",
-            chaos.targets == "controllers" ? "for example cluster brokers b1 controllers 3"
-                                           : "for example cluster brokers b1 ensemble 3")};
+            phrase("chaos on %1, but the cluster has no %1", chaos.targets),
+            phrase("%1 in the cluster line", chaos.targets),
+            phrase("for example %1",
+                   chaos.targets == "controllers" ? "cluster brokers b1 controllers 3"
+                                                  : "cluster brokers b1 ensemble 3"))};
     }
     scenario.chaos.push_back(std::move(chaos));
     return line.take_end();

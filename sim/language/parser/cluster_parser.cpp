@@ -5,6 +5,7 @@
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/language/setting_errors.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
@@ -72,9 +73,10 @@ private:
                 is_of_ensemble(word) ? scenario_.ensemble_configs : scenario_.broker_configs));
         } else {
             return Unexpected{line_.error(
-                has_brokers ? "controllers, quorum, release, clients, ensemble, coordination, "
-                              "reactors, directories, later or key=value"
-                            : "key=value, as in zoo.cfg",
+                has_brokers
+                    ? phrase("controllers, quorum, release, clients, ensemble, coordination, "
+                             "reactors, directories, later or key=value")
+                    : phrase("key=value, as in zoo.cfg"),
                 {"controllers", "ensemble", "coordination", "reactors"})};
         }
         return {};
@@ -98,8 +100,9 @@ private:
     Taken take_late_broker() {
         const std::vector<std::string> others(scenario_.brokers.begin() + 1,
                                               scenario_.brokers.end());
-        scenario_.late_brokers.push_back(TRY(
-            line_.take_name("a broker except the first, which is the clients' way in", others)));
+        scenario_.late_brokers.push_back(
+            TRY(line_.take_name(phrase("a broker except the first, which is the clients' way in"),
+                                others)));
         return {};
     }
 
@@ -145,9 +148,9 @@ private:
             const std::string name = fmt::format("{}{}", letter, i);
             if (!names_.insert(name).second) {
                 return Unexpected{line_.error_at(place,
-                                                 fmt::format("the name '{}' is already used", name),
-                                                 "unused names",
-                                                 fmt::format("for example {0}x {0}y", letter))};
+                                                 phrase("the name '%1' is already used", name),
+                                                 phrase("unused names"),
+                                                 phrase("for example %1x %1y", letter))};
             }
             into.push_back(name);
         }
@@ -172,23 +175,23 @@ private:
     Taken check_coordination() const {
         const bool is_coordinated = !scenario_.controllers.empty() || scenario_.is_zookeeper_mode;
         if (scenario_.brokers.size() <= 1 || is_coordinated) return {};
-        std::string hint = "for example controllers 3";
-        if (!scenario_.ensemble.empty()) hint = "add coordination zookeeper";
+        Wording hint = phrase("for example %1", "controllers 3");
+        if (!scenario_.ensemble.empty()) hint = phrase("add coordination zookeeper");
         for (const std::string& name : scenario_.brokers) {
             const std::string meant = nearest_word(name, {"controllers", "reactors"});
-            if (!meant.empty()) hint = fmt::format("did you mean '{}'?", meant);
+            if (!meant.empty()) hint = phrase("did you mean '%1'?", meant);
         }
         return Unexpected{line_.error_at(place_,
-                                         "several brokers without controllers",
-                                         "one broker, or a list of controllers",
+                                         phrase("several brokers without controllers"),
+                                         phrase("one broker, or a list of controllers"),
                                          hint)};
     }
 
     // The readers of settings do not know the position in the scenario. Without the name of a
     // file, the `where` of their errors is a key, or empty.
-    Unexpected<InputError> at_cluster(const InputError& error) const {
-        const std::string key = error.where.empty() ? "" : error.where + ": ";
-        return Unexpected{line_.error_at(place_, key + error.what, error.expected, error.hint)};
+    Unexpected<InputError> at_cluster(const InputError& error,
+                                      const broker::Properties& file = {}) const {
+        return Unexpected{line_.error_at(place_, server_file_error(error, file))};
     }
 
     Taken check_settings() const {
@@ -197,11 +200,12 @@ private:
             if (!config) return at_cluster(config.error());
         }
         for (const std::string& name : server_names(scenario_)) {
-            const auto config = broker::config_from(server_properties(scenario_, name), "");
-            if (!config) return at_cluster(config.error());
+            const broker::Properties file = server_properties(scenario_, name);
+            const auto config = broker::config_from(file, "");
+            if (!config) return at_cluster(config.error(), file);
             for (const std::string& key : broker::unknown_keys(*config)) {
                 return Unexpected{line_.error_at(place_,
-                                                 fmt::format("unknown broker setting {}", key),
+                                                 phrase("unknown broker setting %1", key),
                                                  {},
                                                  similar_setting(config::Resource::broker, key))};
             }
@@ -227,13 +231,13 @@ Expected<void, InputError> take_cluster(TokenReader& line,
 
 Expected<std::string, InputError> take_new_name(TokenReader& line, std::set<std::string>& names) {
     const TextPlace place = line.place();
-    std::string name = TRY(line.take_word("a name"));
+    std::string name = TRY(line.take_word(phrase("a name")));
     if (names.insert(name).second) return name;
     return Unexpected{
         line.error_at(place,
-                      fmt::format("the name '{}' is already used", name),
-                      "an unused name",
-                      "'brokers N' and 'controllers N' use the names b1, … and c1, …")};
+                      phrase("the name '%1' is already used", name),
+                      phrase("an unused name"),
+                      phrase("'brokers N' and 'controllers N' use the names b1, … and c1, …"))};
 }
 
 Expected<std::string, InputError> take_node_name(TokenReader& line, std::set<std::string>& names) {
@@ -241,8 +245,8 @@ Expected<std::string, InputError> take_node_name(TokenReader& line, std::set<std
     std::string name = TRY(take_new_name(line, names));
     if (name != "admin" && name != "auditor" && name != "operator") return name;
     return Unexpected{line.error_at(place,
-                                    fmt::format("'{}' is a node of the simulator", name),
-                                    "another name",
+                                    phrase("'%1' is a node of the simulator", name),
+                                    phrase("another name"),
                                     {})};
 }
 

@@ -22,24 +22,24 @@ struct SubjectNames {
 };
 
 constexpr SubjectNames subject_names[]{
-    {Subject::partition, "a partition", &Vocabulary::partitions},
-    {Subject::producer, "a producer", &Vocabulary::producers},
-    {Subject::consumer, "a consumer", &Vocabulary::consumers},
-    {Subject::writer, "a load with transactions", &Vocabulary::writers},
-    {Subject::member, "a consumer in a group", &Vocabulary::members},
-    {Subject::group, "a group", &Vocabulary::groups},
-    {Subject::queue, "a share group", &Vocabulary::queues},
-    {Subject::creator, "a load that creates topics", &Vocabulary::creators},
-    {Subject::changer, "a load that changes the voters", &Vocabulary::changers},
-    {Subject::mover, "a load that reassigns replicas", &Vocabulary::movers},
-    {Subject::pipeline, "a load that pipelines requests", &Vocabulary::pipelines},
-    {Subject::resumer, "a source or a job", &Vocabulary::resumers},
-    {Subject::registry, "a registry", &Vocabulary::registries},
-    {Subject::server, "a broker or controller", &Vocabulary::servers},
-    {Subject::zookeeper_client, "a client of ZooKeeper", &Vocabulary::nodes},
-    {Subject::znode, "a znode", nullptr},
-    {Subject::opener, "a node that opens connections", &Vocabulary::nodes},
-    {Subject::node, "a node", &Vocabulary::nodes},
+    {Subject::partition, tr_later("a partition"), &Vocabulary::partitions},
+    {Subject::producer, tr_later("a producer"), &Vocabulary::producers},
+    {Subject::consumer, tr_later("a consumer"), &Vocabulary::consumers},
+    {Subject::writer, tr_later("a load with transactions"), &Vocabulary::writers},
+    {Subject::member, tr_later("a consumer in a group"), &Vocabulary::members},
+    {Subject::group, tr_later("a group"), &Vocabulary::groups},
+    {Subject::queue, tr_later("a share group"), &Vocabulary::queues},
+    {Subject::creator, tr_later("a load that creates topics"), &Vocabulary::creators},
+    {Subject::changer, tr_later("a load that changes the voters"), &Vocabulary::changers},
+    {Subject::mover, tr_later("a load that reassigns replicas"), &Vocabulary::movers},
+    {Subject::pipeline, tr_later("a load that pipelines requests"), &Vocabulary::pipelines},
+    {Subject::resumer, tr_later("a source or a job"), &Vocabulary::resumers},
+    {Subject::registry, tr_later("a registry"), &Vocabulary::registries},
+    {Subject::server, tr_later("a broker or controller"), &Vocabulary::servers},
+    {Subject::zookeeper_client, tr_later("a client of ZooKeeper"), &Vocabulary::nodes},
+    {Subject::znode, tr_later("a znode"), nullptr},
+    {Subject::opener, tr_later("a node that opens connections"), &Vocabulary::nodes},
+    {Subject::node, tr_later("a node"), &Vocabulary::nodes},
 };
 
 const SubjectNames& names_of_subject(Subject subject) {
@@ -53,11 +53,12 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
     if (choice.names == nullptr) return take_znode_path(line);
     const bool is_node = choice.names == &Vocabulary::nodes || choice.names == &Vocabulary::servers;
     if (is_node && line.skip("{")) {
-        const std::string let = TRY(line.take_name("a name defined by a let above", words.lets));
+        const std::string let =
+            TRY(line.take_name(phrase("a name defined by a let above"), words.lets));
         TRY(line.take_sign("}"));
         return "{" + let + "}";
     }
-    return line.take_name(choice.text, words.*choice.names);
+    return line.take_name(phrase(choice.text), words.*choice.names);
 }
 
 constexpr std::array<std::pair<std::string_view, Relation>, 8> relations{
@@ -78,7 +79,7 @@ Expected<Relation, InputError> take_relation(TokenReader& line) {
     for (const auto& [sign, relation] : relations) {
         if (line.skip(sign)) return relation;
     }
-    return Unexpected{line.error("==, !=, <, <=, >, >=, in or not in")};
+    return Unexpected{line.error(phrase("==, !=, <, <=, >, >=, in or not in"))};
 }
 
 bool takes_set(const Comparison& comparison, const TokenReader& line, const Vocabulary& words) {
@@ -129,7 +130,7 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
     const TextPlace place = line.place();
     if (line.peek().kind == TokenKind::word) {
         if (const auto number = parse_number<std::int64_t>(line.peek().text)) {
-            TRY(line.take_word("a number"));
+            TRY(line.take_word(phrase("a number")));
             return Term(Number{*number});
         }
     }
@@ -140,7 +141,8 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
     all.insert(all.end(), words.lets.begin(), words.lets.end());
     all.insert(all.end(), words.nodes.begin(), words.nodes.end());
     if (line.skip("{")) {
-        const std::string let = TRY(line.take_name("a name defined by a let above", words.lets));
+        const std::string let =
+            TRY(line.take_name(phrase("a name defined by a let above"), words.lets));
         TRY(line.take_sign("}"));
         return Term(Name{"{" + let + "}", place});
     }

@@ -16,23 +16,22 @@ constexpr std::size_t listed_max = 100;
 constexpr std::size_t listed_bytes_max = 30;
 
 // "ana, bia, caio". kind: "a field".
-Expected<std::vector<std::string>, InputError> take_list(TokenReader& line,
-                                                         const std::string& kind) {
+Expected<std::vector<std::string>, InputError> take_list(TokenReader& line, const Wording& kind) {
     std::vector<std::string> words;
     do {
         const TextPlace place = line.place();
         const std::string word = TRY(line.take_word(kind));
         if (word.size() > listed_bytes_max || word.find('=') != std::string::npos) {
-            return Unexpected{
-                line.error_at(place,
-                              fmt::format("'{}' cannot be {}", word, kind),
-                              fmt::format("at most {} bytes, without =", listed_bytes_max),
-                              "separate the words of the list by commas")};
+            return Unexpected{line.error_at(
+                place,
+                Wording(tr_later("'%1' cannot be %2"), {Wording::verbatim(word), kind}),
+                phrase("at most %1 bytes, without =", listed_bytes_max),
+                phrase("separate the words of the list by commas"))};
         }
         if (words.size() == listed_max) {
             return Unexpected{line.error_at(place,
-                                            "the list is too long",
-                                            fmt::format("at most {} words", listed_max),
+                                            phrase("the list is too long"),
+                                            phrase("at most %1 words", listed_max),
                                             {})};
         }
         words.push_back(word);
@@ -45,12 +44,15 @@ Expected<std::vector<std::string>, InputError> take_list(TokenReader& line,
 Expected<void, InputError> take_source(TokenReader& line, const Scenario& above, LoadSpec& into) {
     SourceLoad load;
     into.topic = TRY(take_topic_name(line, above));
-    TRY(line.take_one_of({"positions"}));
-    load.positions = TRY(take_topic_name(line, above));
-    TRY(line.take_one_of({"rows"}));
-    load.rows = TRY(take_list(line, "a row"));
+    const std::string first = TRY(line.take_one_of({"positions", "rows"}));
+    if (first == "positions") {
+        load.positions = TRY(take_topic_name(line, above));
+        TRY(line.take_one_of({"rows"}));
+    }
+    load.rows = TRY(take_list(line, phrase("a row")));
     while (!line.is_at_end()) {
-        const std::string word = TRY(line.take_one_of({"every", "store-every", "later"}));
+        const std::string word = TRY(line.take_one_of({"keys", "every", "store-every", "later"}));
+        if (word == "keys") load.keys = TRY(take_list(line, phrase("a key")));
         if (word == "every") load.every = TRY(line.take_duration());
         if (word == "store-every") load.store_every = TRY(line.take_count(1));
         if (word == "later") load.starts_later = true;
@@ -78,10 +80,11 @@ Expected<void, InputError> take_registry(TokenReader& line, const Scenario& abov
     const TextPlace place = line.place();
     into.topic = TRY(take_topic_name(line, above));
     if (find_topic(above, into.topic)->partitions > 1) {
-        return Unexpected{line.error_at(place,
-                                        fmt::format("'{}' has several partitions", into.topic),
-                                        "a topic with one partition",
-                                        "a registry numbers its schemas in the order of one log")};
+        return Unexpected{
+            line.error_at(place,
+                          phrase("'%1' has several partitions", into.topic),
+                          phrase("a topic with one partition"),
+                          phrase("a registry numbers its schemas in the order of one log"))};
     }
     while (!line.is_at_end()) {
         TRY(line.take_one_of({"compatibility"}));
@@ -93,7 +96,7 @@ Expected<void, InputError> take_registry(TokenReader& line, const Scenario& abov
 
 Expected<SchemaUse, InputError> take_schema_use(TokenReader& line, const Scenario& above) {
     SchemaUse use;
-    use.fields = TRY(take_list(line, "a field"));
+    use.fields = TRY(take_list(line, phrase("a field")));
     const TextPlace place = line.place();
     if (!line.skip("registry")) return use;
     std::vector<std::string> names;
@@ -102,18 +105,20 @@ Expected<SchemaUse, InputError> take_schema_use(TokenReader& line, const Scenari
     }
     if (names.empty()) {
         return Unexpected{line.error_at(place,
-                                        "there is no registry",
-                                        "a registry defined above",
-                                        "for example load r1 registry TOPIC")};
+                                        phrase("there is no registry"),
+                                        phrase("a registry defined above"),
+                                        phrase("for example %1", "load r1 registry TOPIC"))};
     }
-    use.registry = TRY(line.take_name("a registry defined above", names));
+    use.registry = TRY(line.take_name(phrase("a registry defined above"), names));
     return use;
 }
 
 std::string print(const SourceLoad& load) {
-    return fmt::format("positions {} rows {} every {} store-every {}{}",
-                       load.positions,
+    return fmt::format("{}rows {}{}{} every {} store-every {}{}",
+                       load.positions.empty() ? "" : "positions " + load.positions + " ",
                        fmt::join(load.rows, ", "),
+                       load.keys.empty() ? "" : " keys ",
+                       fmt::join(load.keys, ", "),
                        duration_text(load.every),
                        load.store_every,
                        load.starts_later ? " later" : "");

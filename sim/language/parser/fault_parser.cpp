@@ -23,13 +23,14 @@ using Read = Expected<T, InputError>;
 
 // Takes `|` or `->`, and returns the kind that has this sign and begins with the same word.
 Read<const FaultKind*> take_link_sign(TokenReader& line, const FaultKind& named) {
-    std::string expected;
+    Wording expected;
     for (const FaultKind& kind : fault_kinds()) {
         if (kind.first_word() != named.first_word()) continue;
         const bool is_link = kind.nodes == FaultNodes::link;
         if (line.skip(is_link ? "|" : "->")) return &kind;
         const char* const only_sign = is_link ? "'|'" : "'->'";
-        expected = expected.empty() ? only_sign : "| (both ways) or -> (one way)";
+        expected = expected.empty() ? Wording::verbatim(only_sign)
+                                    : Wording(phrase("| (both ways) or -> (one way)"));
     }
     return Unexpected{line.error(expected)};
 }
@@ -59,11 +60,8 @@ Read<void> take_fault_nodes(TokenReader& line, const Vocabulary& words, FaultSte
 Read<std::int64_t> take_fault_number(TokenReader& line, const FaultParameter& form) {
     const std::size_t affix_size = form.prefix.size() + form.suffix.size();
     if (affix_size == 0) return line.take_count(form.low, form.high);
-    const std::string expected = fmt::format("a number from {0}{2}{1} to {0}{3}{1}",
-                                             form.prefix,
-                                             form.suffix,
-                                             form.low,
-                                             form.high);
+    const Wording expected =
+        phrase("a number from %1%3%2 to %1%4%2", form.prefix, form.suffix, form.low, form.high);
     const std::string_view text = line.peek().text;
     std::optional<std::int64_t> value;
     if (text.starts_with(form.prefix) && text.ends_with(form.suffix) && text.size() > affix_size)
@@ -76,7 +74,7 @@ Read<std::int64_t> take_fault_number(TokenReader& line, const FaultParameter& fo
 
 // Takes a path on the disk of a simulated node, whose log.dirs are "data", "data2", ….
 Read<std::string> take_path(TokenReader& line) {
-    const std::string expected = "a path in the data directory, such as data/orders-0/";
+    const Wording expected = phrase("a path in the data directory, such as data/orders-0/");
     const std::string& text = line.peek().text;
     const std::string first = text.substr(0, text.find('/'));
     const bool is_further = first.size() == 5 && first.back() >= '2' && first.back() <= '9';
@@ -94,7 +92,7 @@ Read<std::string> take_file(TokenReader& line) {
     FileChoice choice{find_file_kind(TRY(line.take_one_of(names)))};
     const FilePlace place = choice.kind->place;
     if ((place == FilePlace::partition || place == FilePlace::anywhere) && line.skip("(")) {
-        choice.partition = TRY(line.take_word("a partition, such as orders-0"));
+        choice.partition = TRY(line.take_word(phrase("a partition, such as orders-0")));
         TRY(line.take_one_of({")"}));
     }
     return choice.text();
@@ -206,9 +204,9 @@ Read<FaultStep> take_fault(TokenReader& line, const Vocabulary& words, const std
         if (!step.lasting && line.skip("for")) {
             step.lasting = TRY(line.take_duration());
         } else if (step.label.empty() && line.skip("as")) {
-            step.label = TRY(line.take_word("a name for this fault"));
+            step.label = TRY(line.take_word(phrase("a name for this fault")));
         } else {
-            return Unexpected{line.error("for TIME, as NAME, or the end of the line")};
+            return Unexpected{line.error(phrase("for TIME, as NAME, or the end of the line"))};
         }
     }
     return step;

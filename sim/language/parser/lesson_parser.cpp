@@ -1,5 +1,7 @@
 #include "sim/language/parser/lesson_parser.hpp"
 
+#include "core/trace/kinds/field_types.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -32,7 +34,10 @@ Expected<StarredQuestion, InputError> take_question(TokenReader& line) {
             choice.erase(0, choice.find_first_not_of("* "));
         }
         if (choice.empty())
-            return Unexpected{line.error_at(place, "an empty choice", "a text", "remove it")};
+            return Unexpected{line.error_at(place,
+                                            phrase("an empty choice"),
+                                            phrase("a text"),
+                                            phrase("remove it"))};
         choices.push_back(std::move(choice));
     }
     return out;
@@ -43,15 +48,16 @@ Expected<Step, InputError> take_ask(TokenReader& line) {
     const std::size_t count = read.question.choices.size();
     if (count < choices_min || count > choices_max) {
         return Unexpected{line.error_at(read.choices_place,
-                                        fmt::format("the number of choices is {}", count),
-                                        fmt::format("{} to {} choices", choices_min, choices_max),
-                                        R"(for example ask "Who leads?" "b1" "* b2")")};
+                                        phrase("the number of choices is %1", count),
+                                        phrase("%1 to %2 choices", choices_min, choices_max),
+                                        phrase(R"(for example ask "Who leads?" "b1" "* b2")"))};
     }
     if (read.stars.size() != 1) {
-        return Unexpected{line.error_at(read.choices_place,
-                                        fmt::format("{} choices have a star", read.stars.size()),
-                                        "exactly one right choice",
-                                        R"(begin the right choice with a star, as in "* b2")")};
+        return Unexpected{
+            line.error_at(read.choices_place,
+                          phrase("%1 choices have a star", read.stars.size()),
+                          phrase("exactly one right choice"),
+                          phrase(R"(begin the right choice with a star, as in "* b2")"))};
     }
     return Step(AskStep{std::move(read.question), {}, read.stars.front()});
 }
@@ -59,17 +65,17 @@ Expected<Step, InputError> take_ask(TokenReader& line) {
 Expected<void, InputError> take_ask_translation(TokenReader& line, AskStep& ask) {
     StarredQuestion read = TRY(take_question(line));
     const std::size_t count = read.question.choices.size();
-    const char* const hint = "translate each choice, in the same order";
+    const Wording hint = phrase("translate each choice, in the same order");
     if (count != ask.en.choices.size()) {
         return Unexpected{line.error_at(read.choices_place,
-                                        fmt::format("the number of choices is {}", count),
-                                        fmt::format("{}, as in ask", ask.en.choices.size()),
+                                        phrase("the number of choices is %1", count),
+                                        phrase("%1, as in ask", ask.en.choices.size()),
                                         hint)};
     }
     if (!read.stars.empty() && read.stars != std::vector{ask.right}) {
         return Unexpected{line.error_at(read.choices_place,
-                                        "another choice than in ask has a star",
-                                        "no star, or the same one",
+                                        phrase("another choice than in ask has a star"),
+                                        phrase("no star, or the same one"),
                                         hint)};
     }
     ask.pt = std::move(read.question);
@@ -82,6 +88,17 @@ Expected<Step, InputError> take_beat(TokenReader& line) {
     return Step(std::move(step));
 }
 
+Expected<Step, InputError> take_details(TokenReader& line, bool is_drawn) {
+    constexpr const auto& spellings = trace::spellings_of<trace::StageDetail>;
+    static const std::vector<std::string> words(spellings.begin(), spellings.end());
+    DrawStep step{{}, is_drawn};
+    do {
+        const std::string word = TRY(line.take_one_of(words));
+        step.details.push_back(*trace::Word<trace::StageDetail>::from_text(word).value());
+    } while (!line.is_at_end());
+    return Step(std::move(step));
+}
+
 Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabulary& words) {
     if (line.peek().kind == TokenKind::text && line.peek().text.starts_with('/') &&
         line.peek().text.find(' ') == std::string::npos)
@@ -91,7 +108,7 @@ Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabula
                                          std::pair{"offsets", HighlightKind::log}}) {
         if (!line.is_at_call() || !line.skip(function)) continue;
         TRY(line.take_sign("("));
-        std::string partition = TRY(line.take_name("a partition", words.partitions));
+        std::string partition = TRY(line.take_name(phrase("a partition"), words.partitions));
         TRY(line.take_sign(")"));
         if (kind == HighlightKind::log) line.skip("from");  // a mark follows
         return Highlight{kind, std::move(partition)};
@@ -106,7 +123,7 @@ Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabula
     names.insert(names.end(), words.groups.begin(), words.groups.end());
     names.insert(names.end(), words.queues.begin(), words.queues.end());
     TRY(line.take_name(
-        "high-watermark(PARTITION), last-stable(PARTITION), or a node, partition or group",
+        phrase("high-watermark(PARTITION), last-stable(PARTITION), or a node, partition or group"),
         names));
     const bool is_group =
         std::ranges::count(words.groups, word) + std::ranges::count(words.queues, word) > 0;
@@ -141,6 +158,10 @@ const std::vector<std::string>& lesson_words() {
     static const std::vector<std::string> words{"say",
                                                 "say.pt",
                                                 "beat",
+                                                "note",
+                                                "note.pt",
+                                                "draw",
+                                                "hide",
                                                 "ask",
                                                 "ask.pt",
                                                 "reveal",
@@ -157,6 +178,8 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
                                             TextPlace place) {
     if (word == "say") return Step(SayStep{TRY(line.take_text()), {}});
     if (word == "try") return Step(TryStep{TRY(line.take_text()), {}});
+    if (word == "note") return Step(NoteStep{TRY(line.take_text()), {}});
+    if (word == "draw" || word == "hide") return take_details(line, word == "draw");
     if (word == "ask") return take_ask(line);
     if (word == "beat") return take_beat(line);
     if (word == "reveal") return Step(RevealStep{});
@@ -187,8 +210,8 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
     const std::string english = word.substr(0, word.find('.'));
     const std::string step = fmt::format("{} {} step", english == "ask" ? "an" : "a", english);
     return Unexpected{line.error_at(place,
-                                    fmt::format("{} without {}", word, step),
-                                    step + " directly before it",
+                                    phrase("%1 without %2", word, step),
+                                    phrase("%1 directly before it", step),
                                     {})};
 }
 
@@ -197,8 +220,11 @@ Expected<bool, InputError> take_translation(TokenReader& line, std::vector<Step>
     auto* const say = std::get_if<SayStep>(&steps.back());
     auto* const ask = std::get_if<AskStep>(&steps.back());
     auto* const suggestion = std::get_if<TryStep>(&steps.back());
+    auto* const note = std::get_if<NoteStep>(&steps.back());
     if (say != nullptr && line.skip("say.pt")) {
         say->pt = TRY(line.take_text());
+    } else if (note != nullptr && line.skip("note.pt")) {
+        note->pt = TRY(line.take_text());
     } else if (ask != nullptr && line.skip("ask.pt")) {
         TRY(take_ask_translation(line, *ask));
     } else if (suggestion != nullptr && line.skip("try.pt")) {
@@ -217,23 +243,23 @@ Expected<void, InputError> check_lesson_order(const TokenReader& line,
     const bool is_ask = std::holds_alternative<AskStep>(step);
     if (is_reveal && !has_open_question(blocks)) {
         return Unexpected{line.error_at(place,
-                                        "reveal without an open question",
-                                        "an ask step above",
-                                        "each reveal answers the last ask before it")};
+                                        phrase("reveal without an open question"),
+                                        phrase("an ask step above"),
+                                        phrase("each reveal answers the last ask before it"))};
     }
     if (is_ask && has_step<RevealStep>(blocks.back())) {
         return Unexpected{line.error_at(place,
-                                        "ask after reveal in one block",
-                                        "one question at each stop",
-                                        "begin a new block, as in after 100ms say")};
+                                        phrase("ask after reveal in one block"),
+                                        phrase("one question at each stop"),
+                                        phrase("begin a new block, as in after 100ms say"))};
     }
     const bool needs_say = is_reveal || is_ask || std::holds_alternative<HighlightStep>(step);
     if (!needs_say || has_step<SayStep>(blocks.back())) return {};
     const char* const word = is_reveal ? "reveal" : (is_ask ? "ask" : "highlight");
     return Unexpected{line.error_at(place,
-                                    fmt::format("{} without a say step", word),
-                                    "a say step before it, in the same block",
-                                    "a lesson stops only at a say step")};
+                                    phrase("%1 without a say step", word),
+                                    phrase("a say step before it, in the same block"),
+                                    phrase("a lesson stops only at a say step"))};
 }
 
 std::string print_lesson_step(const SayStep& step) {
@@ -243,6 +269,17 @@ std::string print_lesson_step(const SayStep& step) {
 std::string print_lesson_step(const BeatStep& step) {
     const std::string out = fmt::format("beat \"{}\"", step.en);
     return step.pt.empty() ? out : fmt::format("{} \"{}\"", out, step.pt);
+}
+
+std::string print_lesson_step(const NoteStep& step) {
+    return with_translation("note", step.en, step.pt);
+}
+
+std::string print_lesson_step(const DrawStep& step) {
+    std::string out = step.is_drawn ? "draw" : "hide";
+    for (const trace::StageDetail detail : step.details)
+        out += fmt::format(" {}", trace::spelling(detail));
+    return out;
 }
 
 std::string print_lesson_step(const AskStep& step) {

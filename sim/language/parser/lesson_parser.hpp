@@ -1,6 +1,6 @@
 #pragma once
 
-// Parses and prints the steps of a lesson: say, beat, ask, reveal, highlight, show and try.
+// Parses and prints the steps of a lesson: say, ask, reveal and the other lesson_words().
 
 #include "sim/language/parser/step_parser.hpp"
 
@@ -31,6 +31,8 @@ Expected<void, InputError> check_lesson_order(const TokenReader& line,
 // A translation is printed on a second, indented line.
 std::string print_lesson_step(const SayStep& step);
 std::string print_lesson_step(const BeatStep& step);
+std::string print_lesson_step(const NoteStep& step);
+std::string print_lesson_step(const DrawStep& step);
 std::string print_lesson_step(const AskStep& step);
 std::string print_lesson_step(const RevealStep& step);
 std::string print_lesson_step(const HighlightStep& step);

@@ -17,10 +17,7 @@ namespace {
 Expected<std::string, InputError> take_member_word(TokenReader& line, const MemberLoad& load) {
     const auto word = line.take_one_of(member_words(load));
     if (word) return *word;
-    InputError error = word.error();
-    std::string reason = reason_against({.work = load}, line.peek().text);
-    if (!reason.empty()) error.hint = std::move(reason);
-    return Unexpected{std::move(error)};
+    return Unexpected{with_hint(word.error(), reason_against({.work = load}, line.peek().text))};
 }
 
 Expected<void, InputError> take_member_option(TokenReader& line,
@@ -41,7 +38,7 @@ Expected<void, InputError> take_member_option(TokenReader& line,
     if (word == "poll-interval") load.poll_interval_max = TRY(line.take_timeout());
     if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
     if (word == "fetch-wait") load.fetch_wait_max = TRY(line.take_timeout());
-    if (word == "process") load.process = TRY(line.take_word("the name of a process"));
+    if (word == "process") load.process = TRY(line.take_word(phrase("the name of a process")));
     if (word == "static") load.is_static = true;
     if (word == "later") load.starts_later = true;
     return take_transaction_option(line, word, load.transactions);
@@ -77,15 +74,15 @@ std::vector<std::string> member_words(const MemberLoad& load) {
 
 Expected<MemberLoad, InputError> take_member_load(TokenReader& line, const Scenario& above) {
     MemberLoad load;
-    load.group = TRY(line.take_word("the name of a group"));
+    load.group = TRY(line.take_word(phrase("the name of a group")));
     if (line.skip("protocol"))
         load.protocol = TRY(line.take_one_of({"classic", "consumer", "streams"}));
     while (!line.is_at_end()) {
         if (line.peek().text == "protocol") {
             return Unexpected{line.error_at(line.place(),
-                                            "protocol after other options",
-                                            "protocol directly after the name of the group",
-                                            "the other options depend on it")};
+                                            phrase("protocol after other options"),
+                                            phrase("protocol directly after the name of the group"),
+                                            phrase("the other options depend on it"))};
         }
         TRY(take_member_option(line, above, load));
     }

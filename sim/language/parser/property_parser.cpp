@@ -42,7 +42,7 @@ Read<std::string> take_sentence(TokenReader& line,
     std::string partition;
     for (const std::string_view word : split_list(sentence, ' ')) {
         if (word == "*") {
-            partition = TRY(line.take_name("a partition", words.partitions));
+            partition = TRY(line.take_name(phrase("a partition"), words.partitions));
         } else {
             TRY(line.take_one_of({std::string(word)}));
         }
@@ -72,19 +72,21 @@ Read<std::string> take_property(TokenReader& line, const std::vector<std::string
     for (const std::string& name : names) {
         if (line.skip(name)) return name;
     }
-    InputError error = line.error("a property from 'glasslog reference properties'", names);
+    Wording hint;
+    const InputError error =
+        line.error(phrase("a property from 'glasslog reference properties'"), names);
     const std::string& word = line.peek().text;
     const auto has_word = [&word](Simulation simulation) {
         return std::ranges::count(property_names(simulation), word) > 0;
     };
     if (word == property::history.name) {
-        error.hint = "name one of its anomalies, or write the line 'history kafka'";
+        hint = phrase("name one of its anomalies, or write the line 'history kafka'");
     } else if (has_word(Simulation::scenario)) {
-        error.hint = fmt::format("write 'always {}{}'", is_anomaly(word) ? "no " : "", word);
+        hint = phrase("write 'always %1%2'", is_anomaly(word) ? "no " : "", word);
     } else if (std::ranges::any_of(direct_simulations, has_word)) {
-        error.hint = "only 'glasslog sim direct' checks this one";
+        hint = phrase("only 'glasslog sim direct' checks this one");
     }
-    return Unexpected{std::move(error)};
+    return Unexpected{with_hint(error, hint)};
 }
 
 std::vector<std::string> marked_events() {
@@ -104,7 +106,7 @@ Read<std::string> take_owner(TokenReader& line,
     std::vector<std::string> loads = is_of_polls ? words.consumers : words.producers;
     const std::vector<std::string>& more = is_of_polls ? words.members : words.writers;
     loads.insert(loads.end(), more.begin(), more.end());
-    return line.take_name(is_of_polls ? "a consumer" : "a producer", loads);
+    return line.take_name(is_of_polls ? phrase("a consumer") : phrase("a producer"), loads);
 }
 
 std::string print_owner(const std::string& load) {
@@ -146,9 +148,9 @@ Read<Waiver> take_waiver(TokenReader& line) {
     if (waiver.reason.find_first_not_of(' ') != std::string::npos) return waiver;
     return Unexpected{
         line.error_at(place,
-                      "a waiver needs a reason",
-                      "the reason in quotes",
-                      fmt::format("for example waive {} \"why it need not hold\"", waiver.name))};
+                      phrase("a waiver needs a reason"),
+                      phrase("the reason in quotes"),
+                      phrase("for example waive %1 \"why it need not hold\"", waiver.name))};
 }
 
 // A line that names a property.
@@ -186,7 +188,7 @@ Read<Sometimes> take_sometimes(TokenReader& line, const Vocabulary& words) {
     mark.event = TRY(line.take_one_of(marked_events()));
     if (mark.event == unclean_election_word || !line.skip("on")) return mark;
     if (line.is_at_call())
-        return Unexpected{line.error("a node, or a name defined by a let above")};
+        return Unexpected{line.error(phrase("a node, or a name defined by a let above"))};
     mark.node = TRY(take_node(line, words));
     return mark;
 }
@@ -261,28 +263,25 @@ Read<void> check_named_properties(const Scenario& scenario, const std::string& w
     if (namings.empty()) return {};
     const Scenario setup = with_additions(scenario);
     for (const Naming& naming : namings) {
-        const auto refuse = [&](std::string what, const char* hint) {
-            return Unexpected{InputError{where,
-                                         std::move(what),
-                                         {},
-                                         hint,
-                                         naming.place.line,
-                                         naming.place.column}};
+        const auto refuse = [&](const Wording& what, const Wording& hint) {
+            return Unexpected{
+                InputWording{what, {}, hint}.at(where, naming.place.line, naming.place.column)};
         };
         const std::string_view name = naming.property.name;
         // On the stage, a gesture can still add what the file lacks.
         const std::optional<Lack> lack = lack_for(naming.property, setup);
         if (lack && !(scenario.stage && lack->can_be_added)) {
-            return refuse(fmt::format("{} cannot apply: {}", name, lack->reason),
-                          "remove this line, or add what the property is about");
+            return refuse(Wording(tr_later("%1 cannot apply: %2"),
+                                  {Wording::verbatim(std::string(name)), phrase(lack->reason)}),
+                          phrase("remove this line, or add what the property is about"));
         }
         const auto names = names_for(naming.property, scenario.is_zookeeper_mode);
         const bool is_waived = std::ranges::any_of(scenario.waivers, [&](const Waiver& waiver) {
             return std::ranges::count(names, waiver.name, &Property::name) > 0;
         });
         if (is_waived && !naming.is_waiver)
-            return refuse(fmt::format("{} is waived, so it is not checked", name),
-                          "remove this line, or the waiver");
+            return refuse(phrase("%1 is waived, so it is not checked", name),
+                          phrase("remove this line, or the waiver"));
     }
     return {};
 }

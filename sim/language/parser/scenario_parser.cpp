@@ -83,10 +83,10 @@ const std::vector<std::string>& header_words() {
 const std::vector<std::string>& openers() {
     static const std::vector<std::string> words = [] {
         std::vector<std::string> all = header_words();
-        for (const char* word :
-             {"cluster", "net",   "disk",      "topic",  "load",  "actor", "security",
-              "user",    "login", "plaintext", "acl",    "chaos", "use",   "at",
-              "when",    "after", "branch",    "change", "offer", "end"})
+        for (const char* word : {"cluster",  "net",  "disk",     "topic",       "load",   "actor",
+                                 "security", "user", "login",    "plaintext",   "acl",    "chaos",
+                                 "use",      "at",   "when",     "after",       "branch", "change",
+                                 "offer",    "word", "homework", "homework.pt", "end"})
             all.emplace_back(word);
         all.insert(all.end() - 1, property_words().begin(), property_words().end());
         return all;
@@ -96,7 +96,7 @@ const std::vector<std::string>& openers() {
 
 // Parses a position in the course, such as "2.3".
 Read<CoursePosition> take_course(TokenReader& line) {
-    const std::string expected = "a session and a position in it, from 1.1 to 99.99";
+    const Wording expected = phrase("a session and a position in it, from 1.1 to 99.99");
     const std::string_view text = line.peek().text;
     const std::size_t dot = text.find('.');
     if (dot == std::string_view::npos) return Unexpected{line.error(expected)};
@@ -111,11 +111,11 @@ Read<CoursePosition> take_course(TokenReader& line) {
 // Returns the name of the mistake, also if the line has one of its aliases.
 Expected<std::string, InputError> take_mistake(TokenReader& line) {
     const TextPlace place = line.place();
-    const std::string word = TRY(line.take_word("the name of a mistake"));
+    const std::string word = TRY(line.take_word(phrase("the name of a mistake")));
     const auto mistake = find_mistake(word, Simulation::scenario, "");
     if (mistake) return std::string((*mistake)->name);
     const InputError& error = mistake.error();
-    return Unexpected{line.error_at(place, error.what, error.expected, error.hint)};
+    return Unexpected{line.error_at(place, wording_of(error))};
 }
 
 class Parser {
@@ -132,12 +132,10 @@ public:
         for (TokenReader& line : lines)
             TRY(read_line(line));
         if (all_server_names(scenario_).empty()) {
-            return Unexpected{InputError{where_,
-                                         "the scenario has no cluster line",
-                                         "cluster brokers b1",
-                                         {},
-                                         line_count + 1,
-                                         1}};
+            return Unexpected{InputWording{
+                phrase("the scenario has no cluster line"),
+                Wording::verbatim("cluster brokers b1"),
+                {}}.at(where_, line_count + 1, 1)};
         }
         TRY(check_focus());
         choose_traced_values(scenario_);
@@ -163,10 +161,11 @@ private:
             return Unexpected{step_without_block(line)};
         }
         if (line.skip("from")) {
-            return Unexpected{line.error_at(place,
-                                            "from is not allowed here",
-                                            "from only as the first statement of a file",
-                                            "the scenario that it names cannot have a from line")};
+            return Unexpected{
+                line.error_at(place,
+                              phrase("from is not allowed here"),
+                              phrase("from only as the first statement of a file"),
+                              phrase("the scenario that it names cannot have a from line"))};
         }
         if (line.peek().kind == TokenKind::word &&
             std::ranges::count(property_words(), line.peek().text) > 0) {
@@ -178,6 +177,9 @@ private:
         if (word == "at" || word == "when" || word == "after") return read_block(line, word, place);
         setups_.reset();
         if (word == "actor") return read_actor(line);
+        if (word == "word") return read_word(line);
+        if (word == "homework") return read_homework(line);
+        if (word == "homework.pt") return read_homework_translation(line, place);
         if (word == "cluster") return take_cluster(line, load_names_, names_, scenario_);
         if (word == "net") return read_net(line);
         if (word == "disk") return read_disk(line);
@@ -196,17 +198,17 @@ private:
     }
 
     InputError step_without_block(const TokenReader& line) const {
-        const std::string what = fmt::format("the step '{}' is not indented", line.peek().text);
+        const Wording what = phrase("the step '%1' is not indented", line.peek().text);
         if (!scenario_.blocks.empty()) {
             return line.error_at(line.place(),
                                  what,
-                                 "a step in the block above",
-                                 "indent it with at least one space");
+                                 phrase("a step in the block above"),
+                                 phrase("indent it with at least one space"));
         }
         return line.error_at(line.place(),
                              what,
-                             "a block that begins with at, when or after",
-                             fmt::format("for example at 1s {}", line.peek().text));
+                             phrase("a block that begins with at, when or after"),
+                             phrase("for example at 1s %1", line.peek().text));
     }
 
     // Header words may share a line: "level intermediate   seed 7".
@@ -231,7 +233,7 @@ private:
                 scenario_.seed = static_cast<std::uint64_t>(TRY(line.take_count(0)));
             if (word == "focus") {
                 focus_place_ = line.place();
-                scenario_.focus = TRY(line.take_word("a partition, or quorum"));
+                scenario_.focus = TRY(line.take_word(phrase("a partition, or quorum")));
             }
             if (word == "stage") scenario_.stage = TRY(take_stage_layer(line));
             if (word == "mistake") scenario_.mistake = TRY(take_mistake(line));
@@ -250,18 +252,40 @@ private:
         const std::string& focus = scenario_.focus;
         if (focus.empty() || std::ranges::find(known, focus) != known.end()) return {};
         const std::string meant = nearest_word(focus, known);
-        return Unexpected{InputError{where_,
-                                     fmt::format("there is no partition '{}'", focus),
-                                     "a partition of a topic of this scenario, or quorum",
-                                     meant.empty() ? "" : fmt::format("did you mean {}?", meant),
-                                     focus_place_.line,
-                                     focus_place_.column}};
+        return Unexpected{InputWording{phrase("there is no partition '%1'", focus),
+                                       phrase("a partition of a topic of this scenario, or quorum"),
+                                       meant.empty() ? Phrase() : phrase("did you mean %1?", meant)}
+                              .at(where_, focus_place_.line, focus_place_.column)};
     }
 
     Read<void> read_actor(TokenReader& line) {
         actor_lines_.push_back(line);
         scenario_.actors.push_back(TRY(take_actor(line)));
         return {};
+    }
+
+    Read<void> read_word(TokenReader& line) {
+        scenario_.words.push_back(TRY(take_staged_word(line)));
+        return {};
+    }
+
+    Read<void> read_homework(TokenReader& line) {
+        Homework& homework = scenario_.homework.emplace_back();
+        homework.task = TRY(line.take_text());
+        homework.answer = TRY(line.take_text());
+        return line.take_end();
+    }
+
+    Read<void> read_homework_translation(TokenReader& line, TextPlace place) {
+        if (scenario_.homework.empty() || !scenario_.homework.back().task_pt.empty()) {
+            return Unexpected{line.error_at(place,
+                                            phrase("homework.pt without a homework line"),
+                                            phrase("a homework line before it"),
+                                            {})};
+        }
+        scenario_.homework.back().task_pt = TRY(line.take_text());
+        scenario_.homework.back().answer_pt = TRY(line.take_text());
+        return line.take_end();
     }
 
     // Called at the end, because a step may add the actor.
@@ -275,8 +299,9 @@ private:
         for (const auto* more : {&words.topics, &words.groups, &words.queues})
             names.insert(names.end(), more->begin(), more->end());
         for (TokenReader& line : actor_lines_)
-            std::erase(names,
-                       TRY(line.take_name("a node, topic or group without an actor", names)));
+            std::erase(
+                names,
+                TRY(line.take_name(phrase("a node, topic or group without an actor"), names)));
         return {};
     }
 
@@ -284,13 +309,11 @@ private:
     Read<void> check_goals() const {
         for (const Eventually& goal : scenario_.eventually) {
             if (goal.from <= scenario_.end + Duration::seconds(60)) continue;
-            return Unexpected{
-                InputError{where_,
-                           "this goal begins more than a minute after the end of the scenario",
-                           "an earlier time after of",
-                           "or move the line end at",
-                           goal.place.line,
-                           goal.place.column}};
+            return Unexpected{InputWording{
+                phrase("this goal begins more than a minute after the end of the scenario"),
+                phrase("an earlier time after of"),
+                phrase("or move the line end at")}
+                                  .at(where_, goal.place.line, goal.place.column)};
         }
         return {};
     }
@@ -323,7 +346,7 @@ private:
 
     Read<void> read_topic(TokenReader& line) {
         if (scenario_.brokers.empty() && !scenario_.ensemble.empty())
-            return Unexpected{cluster_lacks(line, line.place(), "a topic", "brokers")};
+            return Unexpected{cluster_lacks(line, line.place(), phrase("a topic"), "brokers")};
         std::string name = TRY(take_new_name(line, names_));
         scenario_.topics.push_back(TRY(take_topic_options(line, std::move(name), scenario_)));
         return {};
@@ -346,25 +369,25 @@ private:
         const auto& member = std::get<MemberLoad>(load.work);
         if (member.protocol == "streams" && scenario_.is_zookeeper_mode)
             return Unexpected{line.error_at(load.place,
-                                            "a streams group in ZooKeeper mode",
-                                            "protocol classic",
-                                            "only KRaft has streams groups")};
-        const std::optional<std::string> conflict = session_conflict(scenario_, load);
+                                            phrase("a streams group in ZooKeeper mode"),
+                                            Wording::verbatim("protocol classic"),
+                                            phrase("only KRaft has streams groups"))};
+        const std::optional<Wording> conflict = session_conflict(scenario_, load);
         if (!conflict) return {};
-        return Unexpected{
-            line.error_at(load.place,
-                          *conflict,
-                          {},
-                          "or set group.min.session.timeout.ms or group.max.session.timeout.ms in "
-                          "the cluster line")};
+        return Unexpected{line.error_at(
+            load.place,
+            *conflict,
+            {},
+            phrase("or set group.min.session.timeout.ms or group.max.session.timeout.ms in "
+                   "the cluster line"))};
     }
 
     // --- what happens
 
     Read<void> read_use(TokenReader& line) {
-        Use use{TRY(line.take_word("the name of an extension"))};
+        Use use{TRY(line.take_word(phrase("the name of an extension")))};
         while (!line.is_at_end())
-            use.words.push_back(TRY(line.take_word("a word, a number or a time")));
+            use.words.push_back(TRY(line.take_word(phrase("a word, a number or a time"))));
         scenario_.uses.push_back(std::move(use));
         return {};
     }
@@ -404,8 +427,8 @@ private:
         if (const auto* let = std::get_if<LetStep>(&step)) {
             if (!names_.insert(let->name).second) {
                 return Unexpected{line.error_at(line.place(),
-                                                fmt::format("'{}' is already defined", let->name),
-                                                "a new name",
+                                                phrase("'%1' is already defined", let->name),
+                                                phrase("a new name"),
                                                 {})};
             }
             lets_.push_back(let->name);
@@ -508,7 +531,8 @@ Expected<Scenario, InputError> parse_scenario(std::string_view text,
 
 Expected<Step, InputError> parse_step(std::string_view text, const Scenario& declared) {
     if (text.find('\n') != std::string_view::npos)
-        return Unexpected{InputError{"step", "a line break", "a single line", {}}};
+        return Unexpected{
+            InputWording{phrase("a line break"), phrase("a single line"), {}}.at("step")};
     TokenReader line = TRY(TokenReader::split(text, "step", 1));
     Vocabulary words = vocabulary_of(declared);
     words.has_commands = true;

@@ -59,14 +59,15 @@ std::string print_login(const SecuritySpec& spec, const std::string& client) {
 
 Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
     const TextPlace place = line.place();
-    const auto refuse = [&](const char* what, const char* expected) {
+    const auto refuse = [&](const Wording& what, const Wording& expected) {
         return Unexpected{line.error_at(place, what, expected, {})};
     };
     SecuritySpec& spec = into.security;
-    if (spec.is_given) return refuse("a second security line", "one line with all its words");
+    if (spec.is_given)
+        return refuse(phrase("a second security line"), phrase("one line with all its words"));
     if (into.brokers.empty())
-        return refuse("security protects brokers, but the cluster has no brokers",
-                      "a line such as cluster brokers b1 above");
+        return refuse(phrase("security protects brokers, but the cluster has no brokers"),
+                      phrase("a line such as cluster brokers b1 above"));
     // The first users and ACLs get into the metadata when the controllers are formatted.
     if (into.controllers.empty() && !into.is_zookeeper_mode) {
         into.controllers = into.brokers;
@@ -84,23 +85,26 @@ Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
         if (word == "allow-without-acl") spec.allows_without_acl = true;
     } while (!line.is_at_end());
     if (spec.has_acls && into.is_zookeeper_mode)
-        return refuse("ZooKeeper mode has no ACLs", "no acls, or coordination kraft");
+        return refuse(phrase("ZooKeeper mode has no ACLs"),
+                      phrase("no acls, or coordination kraft"));
     if (spec.has_acls && !spec.has_tls && !spec.has_sasl)
-        return refuse("without logins, no ACL can tell a server from a client", "tls or sasl, too");
+        return refuse(phrase("without logins, no ACL can tell a server from a client"),
+                      phrase("tls or sasl, too"));
     if (spec.session_max > Duration() && !spec.has_sasl)
-        return refuse("only a login by SASL has a session", "sasl, too");
+        return refuse(phrase("only a login by SASL has a session"), phrase("sasl, too"));
     if (spec.allows_without_acl && !spec.has_acls)
-        return refuse("without an authorizer, everything is allowed anyway", "acls, too");
+        return refuse(phrase("without an authorizer, everything is allowed anyway"),
+                      phrase("acls, too"));
     return {};
 }
 
 Expected<void, InputError> take_user(TokenReader& line, SecuritySpec& spec) {
     const std::string name = line.peek().text;
     if (std::ranges::count(users_and(spec, {cluster_user, "ANONYMOUS", "*"}), name) > 0)
-        return Unexpected{line.error("the name of a new user")};
-    TRY(line.take_word("the name of a new user"));
+        return Unexpected{line.error(phrase("the name of a new user"))};
+    TRY(line.take_word(phrase("the name of a new user")));
     spec.passwords[name] = name + "-secret";
-    if (line.skip("password")) spec.passwords[name] = TRY(line.take_word("a password"));
+    if (line.skip("password")) spec.passwords[name] = TRY(line.take_word(phrase("a password")));
     return {};
 }
 
@@ -111,7 +115,7 @@ Expected<std::vector<std::string>, InputError> take_clients(TokenReader& line,
         loads.push_back(load.client);
     std::vector<std::string> clients;
     do {
-        clients.push_back(TRY(line.take_name("a load defined above", loads)));
+        clients.push_back(TRY(line.take_name(phrase("a load defined above"), loads)));
     } while (line.skip(","));
     return clients;
 }
@@ -120,15 +124,19 @@ Expected<void, InputError> take_login(TokenReader& line, Scenario& into) {
     std::vector<std::string> clients{other_loads_word};
     if (!line.skip(other_loads_word)) clients = TRY(take_clients(line, into));
     TRY(line.take_one_of({"as"}));
-    LoginSpec login{TRY(line.take_name("a user", users_and(into.security, {cluster_user})))};
+    LoginSpec login{
+        TRY(line.take_name(phrase("a user"), users_and(into.security, {cluster_user})))};
     if (!line.is_at_end()) TRY(require_security(line, "password", into.security));
     const bool has_only_plain = into.is_zookeeper_mode && into.security.has_sasl;
     const TextPlace place = line.place();
     login.is_plain = has_only_plain;
     if (line.skip("by")) login.is_plain = TRY(line.take_one_of({"plain", "scram"})) == "plain";
     if (has_only_plain && !login.is_plain)
-        return Unexpected{line.error_at(place, "ZooKeeper mode has no SCRAM", "by plain", {})};
-    if (line.skip("password")) login.password = TRY(line.take_word("a password"));
+        return Unexpected{line.error_at(place,
+                                        phrase("ZooKeeper mode has no SCRAM"),
+                                        Wording::verbatim("by plain"),
+                                        {})};
+    if (line.skip("password")) login.password = TRY(line.take_word(phrase("a password")));
     for (const std::string& client : clients)
         into.security.logins[client] = login;
     return {};
@@ -136,8 +144,8 @@ Expected<void, InputError> take_login(TokenReader& line, Scenario& into) {
 
 InputError missing_security(const TokenReader& line, std::string_view word, const char* missing) {
     return line.error_at(line.place(),
-                         fmt::format("{} does not fit the security of this cluster", word),
-                         fmt::format("a line such as security {} above", missing),
+                         phrase("%1 does not fit the security of this cluster", word),
+                         phrase("a line such as security %1 above", missing),
                          {});
 }
 
@@ -175,12 +183,13 @@ Expected<Acl, InputError> take_acl(TokenReader& line, const SecuritySpec& spec) 
     Acl acl;
     if (TRY(line.take_one_of({"allow", "deny"})) == "deny")
         acl.permission = protocol::Permission::deny;
-    acl.principal = "User:" + TRY(line.take_name("a user", users_and(spec, {"*", "ANONYMOUS"})));
+    acl.principal =
+        "User:" + TRY(line.take_name(phrase("a user"), users_and(spec, {"*", "ANONYMOUS"})));
     acl.operation = protocol::AclOperation{TRY(take_acl_number(line, acl_operation_words))};
     acl.type = protocol::ResourceType{TRY(take_acl_number(line, acl_resource_words))};
     acl.resource = protocol::cluster_resource;
     if (acl.type == protocol::ResourceType::cluster) return acl;
-    acl.resource = TRY(line.take_word("a name, a prefix such as pay*, or *"));
+    acl.resource = TRY(line.take_word(phrase("a name, a prefix such as pay*, or *")));
     if (acl.resource.size() > 1 && acl.resource.ends_with('*')) {
         acl.resource.pop_back();
         acl.pattern = protocol::PatternType::prefixed;

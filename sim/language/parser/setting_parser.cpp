@@ -11,6 +11,7 @@
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
+#include "sim/language/setting_errors.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
@@ -27,7 +28,7 @@ constexpr std::int64_t key_count_max = 1'000'000;
 
 // Takes a rate such as "200/s".
 Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::int64_t low) {
-    const std::string expected = fmt::format("a rate such as 200/s, at most {}/s", rate_max);
+    const Wording expected = phrase("a rate such as 200/s, at most %1/s", rate_max);
     const std::optional<std::int64_t> rate = to_rate(line.peek().text);
     if (!rate || *rate < low) return Unexpected{line.error(expected)};
     TRY(line.take_word(expected));
@@ -38,9 +39,9 @@ Expected<Duration, InputError> take_interval(TokenReader& line) {
     const Duration every = TRY(line.take_duration());
     if (every >= every_min) return every;
     return Unexpected{line.error_at(line.place(),
-                                    fmt::format("every {}", every),
-                                    fmt::format("at least {}", every_min),
-                                    "each change waits for the previous one")};
+                                    Wording::verbatim(fmt::format("every {}", every)),
+                                    phrase("at least %1", every_min),
+                                    phrase("each change waits for the previous one"))};
 }
 
 Expected<std::vector<std::string>, InputError> take_list(TokenReader& line) {
@@ -63,7 +64,7 @@ Expected<void, InputError> take_keys(TokenReader& line,
         return {};
     }
     if (word == "key") {
-        load.key = TRY(line.take_word("the key of all records"));
+        load.key = TRY(line.take_word(phrase("the key of all records")));
         return {};
     }
     TokenReader ahead = line;
@@ -77,9 +78,9 @@ Expected<void, InputError> check_producer(const TokenReader& line, const Produce
     const bool has_transactions = load.transaction_records > 0;
     if ((load.is_idempotent || has_transactions) && load.acks != "all") {
         return Unexpected{line.error_at(line.place(),
-                                        "an idempotent producer with acks=" + load.acks,
-                                        "acks=all",
-                                        "Kafka rejects this combination, too")};
+                                        phrase("an idempotent producer with acks=%1", load.acks),
+                                        Wording::verbatim("acks=all"),
+                                        phrase("Kafka rejects this combination, too"))};
     }
     if (const auto conflict = in_flight_conflict(load))
         return Unexpected{line.error_at(line.place(), *conflict, {}, {})};
@@ -96,11 +97,9 @@ Expected<Step, InputError> take_load_options(TokenReader& line, LoadSpec load) {
         const auto set = set_option(load, key, value);
         if (set) continue;
         const std::string meant = std::ranges::count(keys, key) > 0 ? "" : nearest_word(key, keys);
-        InputError error = before.error(set.error());
-        if (!meant.empty()) error.hint = fmt::format("did you mean '{}'?", meant);
-        if (const std::string reason = reason_against(load, key); !reason.empty())
-            error.hint = reason;
-        return Unexpected{error};
+        const Wording reason = reason_against(load, key);
+        return Unexpected{
+            with_hint(before.error(set.error()), reason.empty() ? hint_at_word(meant) : reason)};
     } while (!line.is_at_end());
     return Step(std::move(step));
 }
@@ -121,21 +120,22 @@ TokenReader extract_tuning(TokenReader& line) {
     });
 }
 
-std::string tuning_misfit(const TuningOption& option, const LoadSpec& load) {
-    if (std::string reason = reason_against(load, option.key); !reason.empty()) return reason;
+Wording tuning_misfit(const TuningOption& option, const LoadSpec& load) {
+    if (Wording reason = reason_against(load, option.key); !reason.empty()) return reason;
     switch (option.audience) {
         case Audience::kafka_clients:
-            return "it sends no requests to brokers";
+            return phrase("it sends no requests to brokers");
         case Audience::producers:
-            return "only a producer makes up records";
+            return phrase("only a producer makes up records");
         case Audience::writers:
-            return "it does not write with a producer";
+            return phrase("it does not write with a producer");
         case Audience::fetchers:
-            return "it does not fetch with a consumer";
+            return phrase("it does not fetch with a consumer");
         case Audience::subscribers:
-            return "only the members of a consumer group can subscribe by a pattern";
+            return phrase("only the members of a consumer group can subscribe by a pattern");
         case Audience::applications:
-            return "only producers, consumers, members and workers pause; use the fault pause";
+            return phrase(
+                "only producers, consumers, members and workers pause; use the fault pause");
     }
     UNREACHABLE();
 }
@@ -148,11 +148,12 @@ Expected<void, InputError> take_tuning(TokenReader words, LoadSpec& load) {
         const auto& [key, value] = taken.front();
         const TuningOption* const option = find_tuning_option(key);
         if (option == nullptr) {
-            const std::string hint = fmt::format("did you mean '{}'?", nearest_tuning_key(key));
-            return Unexpected{words.error_at(before.place(), "unknown option " + key, {}, hint)};
+            const Wording hint = phrase("did you mean '%1'?", nearest_tuning_key(key));
+            return Unexpected{
+                words.error_at(before.place(), phrase("unknown option %1", key), {}, hint)};
         }
         if (!fits(*option, load)) {
-            const std::string what = fmt::format("this kind of load has no option {}", key);
+            const Wording what = phrase("this kind of load has no option %1", key);
             return Unexpected{
                 words.error_at(before.place(), what, {}, tuning_misfit(*option, load))};
         }
@@ -174,9 +175,9 @@ Expected<void, InputError> take_work_on_topic(TokenReader& line,
     } else if (verb == "consume" && line.skip("share")) {
         if (above.is_zookeeper_mode) {
             return Unexpected{line.error_at(load.place,
-                                            "a share group in ZooKeeper mode",
-                                            "group",
-                                            "only KRaft has share groups")};
+                                            phrase("a share group in ZooKeeper mode"),
+                                            Wording::verbatim("group"),
+                                            phrase("only KRaft has share groups"))};
         }
         load.work = TRY(take_worker_load(line, above));
     } else if (verb == "consume") {
@@ -215,7 +216,8 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
     const auto& of_zookeeper = zookeeper_load_words();
     if (std::ranges::count(of_zookeeper, line.peek().text) > 0) {
         if (above.ensemble.empty())
-            return Unexpected{cluster_lacks(line, load.place, "a ZooKeeper client", "ensemble")};
+            return Unexpected{
+                cluster_lacks(line, load.place, phrase("a ZooKeeper client"), "ensemble")};
         const std::string verb = TRY(line.take_one_of(of_zookeeper));
         return take_zookeeper_load(line, verb, above, load);
     }
@@ -223,10 +225,11 @@ Expected<void, InputError> take_work(TokenReader& line, const Scenario& above, L
         verbs.insert(verbs.end(), of_zookeeper.begin(), of_zookeeper.end());
     const std::string verb = TRY(line.take_one_of(verbs));
     if (verb == "voters" && above.controllers.empty()) {
-        return Unexpected{line.error_at(load.place,
-                                        "a voters load without controllers",
-                                        "controllers in the cluster line",
-                                        "for example cluster brokers b1 controllers 3")};
+        return Unexpected{
+            line.error_at(load.place,
+                          phrase("a voters load without controllers"),
+                          phrase("controllers in the cluster line"),
+                          phrase("for example %1", "cluster brokers b1 controllers 3"))};
     }
     if (verb == "source") return take_source(line, above, load);
     if (verb == "count") return take_job(line, above, load);
@@ -259,13 +262,14 @@ Expected<Step, InputError> take_broker_settings(TokenReader& line, std::string b
         const auto& [key, value] = step.configs.back();
         const config::Definition* setting = config::find_in_file(key);
         if (setting == nullptr) setting = config::find_alterable(config::Resource::broker, key);
-        const std::optional<std::string> complaint = setting == nullptr
-                                                         ? "unknown broker setting " + key
-                                                         : config::complaint(*setting, value);
-        if (!complaint) continue;
-        const std::string hint =
-            setting == nullptr ? similar_setting(config::Resource::broker, key) : "";
-        return Unexpected{line.error_at(place, *complaint, {}, hint)};
+        if (setting == nullptr) {
+            return Unexpected{line.error_at(place,
+                                            phrase("unknown broker setting %1", key),
+                                            {},
+                                            similar_setting(config::Resource::broker, key))};
+        }
+        if (const auto complaint = value_error(*setting, value))
+            return Unexpected{line.error_at(place, *complaint, {}, {})};
     } while (!line.is_at_end());
     return Step(std::move(step));
 }
@@ -274,16 +278,16 @@ Expected<Step, InputError> take_broker_settings(TokenReader& line, std::string b
 
 Expected<std::string, InputError> take_word_or_text(TokenReader& line) {
     if (line.peek().kind == TokenKind::text) return line.take_text();
-    return line.take_word("a word, or a text in \"quotes\"");
+    return line.take_word(phrase("a word, or a text in \"quotes\""));
 }
 
 Expected<void, InputError> take_setting(TokenReader& line, Settings& into) {
     const TextPlace place = line.place();
-    const std::string text = TRY(line.take_word("key=value"));
+    const std::string text = TRY(line.take_word(phrase("key=value")));
     const std::size_t equals = text.find('=');
     if (equals == std::string::npos || equals == 0) {
         return Unexpected{
-            line.error_at(place, fmt::format("unexpected word '{}'", text), "key=value", {})};
+            line.error_at(place, phrase("unexpected word '%1'", text), phrase("key=value"), {})};
     }
     const std::string key = text.substr(0, equals);
     std::erase_if(into, [&](const auto& setting) { return setting.first == key; });
@@ -293,45 +297,43 @@ Expected<void, InputError> take_setting(TokenReader& line, Settings& into) {
     return {};
 }
 
-std::string similar_setting(config::Resource resource, const std::string& key) {
-    const std::string nearest = config::nearest_key(resource, key);
-    return nearest.empty() ? "" : fmt::format("did you mean '{}'?", nearest);
+Wording similar_setting(config::Resource resource, const std::string& key) {
+    return hint_at_word(config::nearest_key(resource, key));
 }
 
 Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into) {
     const TextPlace place = line.place();
     TRY(take_setting(line, into));
-    const auto complaint = metadata::topic_config_complaint({into.back()});
+    const auto complaint = topic_settings_error({into.back()});
     if (!complaint) return {};
     const std::string& key = into.back().first;
-    const std::string hint = similar_setting(config::Resource::topic, key);
+    const Wording hint = similar_setting(config::Resource::topic, key);
     return Unexpected{line.error_at(place, *complaint, {}, hint)};
 }
 
 InputError cluster_lacks(const TokenReader& line,
                          TextPlace place,
-                         const std::string& what,
+                         const Wording& what,
                          const std::string& part) {
-    return line.error_at(place,
-                         fmt::format("{}, but the cluster has no {}", what, part),
-                         part + " in the cluster line",
-                         "for example cluster brokers b1 ensemble 3");
+    return line.error_at(
+        place,
+        Wording(tr_later("%1, but the cluster has no %2"), {what, Wording::verbatim(part)}),
+        phrase("%1 in the cluster line", part),
+        phrase("for example %1", "cluster brokers b1 ensemble 3"));
 }
 
 Expected<std::string, InputError> take_topic_name(TokenReader& line, const Scenario& above) {
     std::vector<std::string> names;
     for (const TopicSpec& topic : above.topics)
         names.push_back(topic.name);
-    return line.take_name("a topic defined above", names);
+    return line.take_name(phrase("a topic defined above"), names);
 }
 
 Expected<std::int32_t, InputError> take_replica_count(TokenReader& line, const Scenario& above) {
     const std::int64_t high = std::max<std::int64_t>(std::ssize(above.brokers), 1);
     const auto count = line.take_count(1, high);
     if (count) return static_cast<std::int32_t>(*count);
-    InputError error = count.error();
-    error.hint = "each replica needs a broker of its own";
-    return Unexpected{std::move(error)};
+    return Unexpected{with_hint(count.error(), phrase("each replica needs a broker of its own"))};
 }
 
 Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
@@ -347,8 +349,8 @@ Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
         } else if (line.peek().text.find('=') != std::string::npos) {
             TRY(take_topic_setting(line, topic.configs));
         } else {
-            return Unexpected{
-                line.error("partitions, replicas or key=value", {"partitions", "replicas"})};
+            return Unexpected{line.error(phrase("partitions, replicas or key=value"),
+                                         {"partitions", "replicas"})};
         }
     }
     return topic;
@@ -429,7 +431,8 @@ Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Sce
             std::vector<std::string> words = consumer_words();
             words.emplace_back("group");
             return Unexpected{
-                line.error("group, needs, forgetful, read-committed or request-timeout", words)};
+                line.error(phrase("group, needs, forgetful, read-committed or request-timeout"),
+                           words)};
         }
     }
     return load;
@@ -468,7 +471,8 @@ Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& wo
     }
     names.insert(names.end(), setup.brokers.begin(), setup.brokers.end());
     names.emplace_back("cluster");
-    const std::string name = TRY(line.take_name("a topic, a load, a broker or cluster", names));
+    const std::string name =
+        TRY(line.take_name(phrase("a topic, a load, a broker or cluster"), names));
     if (const LoadSpec* const load = find_load(setup, name)) return take_load_options(line, *load);
     if (find_topic(setup, name) == nullptr)
         return take_broker_settings(line, std::ranges::count(setup.brokers, name) > 0 ? name : "");

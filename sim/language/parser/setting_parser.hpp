@@ -19,7 +19,7 @@ Expected<void, InputError> take_setting(TokenReader& line, Settings& into);
 Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into);
 
 // A hint with the most similar key of the resource; empty if no key is similar.
-std::string similar_setting(config::Resource resource, const std::string& key);
+Wording similar_setting(config::Resource resource, const std::string& key);
 
 // Takes the name of a topic of the set-up.
 Expected<std::string, InputError> take_topic_name(TokenReader& line, const Scenario& above);
@@ -44,7 +44,7 @@ Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line);
 // The error for a line that needs a part of the cluster, such as "ensemble", which is missing.
 InputError cluster_lacks(const TokenReader& line,
                          TextPlace place,
-                         const std::string& what,
+                         const Wording& what,
                          const std::string& part);
 
 // Takes all that follows the name of a load.

@@ -43,7 +43,7 @@ Read<std::string> take_role(TokenReader& line, const Vocabulary& words) {
 Read<Step> take_reassign(TokenReader& line, const Vocabulary& words) {
     ReassignStep step;
     step.place = line.place();
-    step.partition = TRY(line.take_name("a partition", words.partitions));
+    step.partition = TRY(line.take_name(phrase("a partition"), words.partitions));
     TRY(line.take_one_of({"to"}));
     do {
         step.brokers.push_back(TRY(take_server(line, words)));
@@ -79,21 +79,22 @@ const std::vector<std::string>& step_words() {
 
 Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary& words) {
     if (line.skip("{")) {
-        const std::string name = TRY(line.take_name("a name defined by a let above", words.lets));
+        const std::string name =
+            TRY(line.take_name(phrase("a name defined by a let above"), words.lets));
         TRY(line.take_sign("}"));
         return "{" + name + "}";
     }
     if (line.is_at_call()) return take_role(line, words);
     if (std::ranges::count(words.lets, line.peek().text) > 0)
-        return "{" + TRY(line.take_word("a node")) + "}";
-    return line.take_name("a node", words.nodes);
+        return "{" + TRY(line.take_word(phrase("a node"))) + "}";
+    return line.take_name(phrase("a node"), words.nodes);
 }
 
 Expected<std::string, InputError> take_server(TokenReader& line, const Vocabulary& words) {
     const std::string& word = line.peek().text;
     if (word == "{" || line.is_at_call() || std::ranges::count(words.lets, word) > 0)
         return take_node(line, words);
-    return line.take_name("a broker or controller", words.servers);
+    return line.take_name(phrase("a broker or controller"), words.servers);
 }
 
 Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words) {
@@ -115,34 +116,36 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
     if (word == "let") {
         LetStep let;
         let.place = place;
-        let.name = TRY(line.take_word("a name"));
+        let.name = TRY(line.take_word(phrase("a name")));
         TRY(line.take_sign("="));
         let.value = TRY(take_term(line, words));
         return Step(std::move(let));
     }
     if (word == "check") return Step(CheckStep{TRY(take_condition(line, words)), place});
     if (word == "finalize" && !words.has_brokers)
-        return Unexpected{line.error_at(place, "finalize, but the cluster has no brokers", {}, {})};
+        return Unexpected{
+            line.error_at(place, phrase("finalize, but the cluster has no brokers"), {}, {})};
     if (word == "finalize") return Step(FinalizeStep{});
-    if (word == "recreate") return Step(RecreateStep{TRY(line.take_name("a topic", words.topics))});
+    if (word == "recreate")
+        return Step(RecreateStep{TRY(line.take_name(phrase("a topic"), words.topics))});
     if (word == "grow") {
-        const std::string topic = TRY(line.take_name("a topic", words.topics));
+        const std::string topic = TRY(line.take_name(phrase("a topic"), words.topics));
         TRY(line.take_one_of({"to"}));
         const std::int64_t total = TRY(line.take_count(2, 1'000));
         return Step(GrowStep{topic, static_cast<std::int32_t>(total)});
     }
     CHECK(word == "heal", "{}", word);
     const TextPlace label_place = line.place();
-    const std::string label =
-        TRY(words.has_commands ? line.take_word("a fault's name")
-                               : line.take_name("a fault named above (as NAME)", words.labels));
+    const std::string label = TRY(
+        words.has_commands ? line.take_word(phrase("a fault's name"))
+                           : line.take_name(phrase("a fault named above (as NAME)"), words.labels));
     return Step(HealStep{label, label_place});
 }
 
 Expected<std::string, InputError> take_release(TokenReader& line) {
-    const std::string expected = fmt::format("a release from {:.3} to {:.3}",
-                                             metadata::releases().front().name,
-                                             metadata::releases().back().name);
+    const Wording expected = phrase("a release from %1 to %2",
+                                    fmt::format("{:.3}", metadata::releases().front().name),
+                                    fmt::format("{:.3}", metadata::releases().back().name));
     if (metadata::find_release(line.peek().text) == nullptr)
         return Unexpected{line.error(expected)};
     return line.take_word(expected);
@@ -160,7 +163,7 @@ Expected<CrashModel, InputError> take_crash_model(TokenReader& line) {
                                                 "lose-suffix+tear",
                                                 "lose-unsynced+names-keep",
                                                 "lose-unsynced+tear+names-keep"};
-    const std::string expected = "a crash model such as lose-unsynced+tear";
+    const Wording expected = phrase("a crash model such as lose-unsynced+tear");
     const InputError error = line.error(expected, words);
     const std::string text = TRY(line.take_word(expected));
     CrashModel model;

@@ -89,8 +89,8 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
             const std::size_t close = line.find('"', at + 1);
             if (close == std::string_view::npos) {
                 return Unexpected{out.error_at({number, token.column},
-                                               "the closing quote is missing",
-                                               "a closing \"",
+                                               phrase("the closing quote is missing"),
+                                               phrase("a closing \""),
                                                {})};
             }
             token.kind = TokenKind::text;
@@ -143,38 +143,35 @@ TokenReader TokenReader::extract(bool (*is_wanted)(const std::string& word)) {
 }
 
 InputError TokenReader::error_at(TextPlace place,
-                                 std::string what,
-                                 std::string expected,
-                                 std::string hint) const {
-    return {where_,
-            std::move(what),
-            std::move(expected),
-            std::move(hint),
-            place.line,
-            place.column};
+                                 Wording what,
+                                 Wording expected,
+                                 Wording hint) const {
+    return error_at(place, InputWording{std::move(what), std::move(expected), std::move(hint)});
 }
 
-InputError TokenReader::error(const std::string& expected,
+InputError TokenReader::error_at(TextPlace place, const InputWording& wording) const {
+    return wording.at(where_, place.line, place.column);
+}
+
+InputError TokenReader::error(const Wording& expected,
                               const std::vector<std::string>& candidates) const {
     const Token& token = peek();
-    std::string what = "unexpected end of the line";
-    if (token.kind == TokenKind::text) what = fmt::format("unexpected text \"{}\"", token.text);
-    if (token.kind == TokenKind::word) what = fmt::format("unexpected word '{}'", token.text);
-    if (token.kind == TokenKind::sign) what = fmt::format("unexpected '{}'", token.text);
-    std::string hint;
+    Wording what = phrase("unexpected end of the line");
+    if (token.kind == TokenKind::text) what = phrase("unexpected text \"%1\"", token.text);
+    if (token.kind == TokenKind::word) what = phrase("unexpected word '%1'", token.text);
+    if (token.kind == TokenKind::sign) what = phrase("unexpected '%1'", token.text);
     const std::string near =
         token.kind == TokenKind::word ? nearest_word(token.text, candidates) : "";
-    if (!near.empty()) hint = fmt::format("did you mean '{}'?", near);
-    return error_at(place(), std::move(what), expected, std::move(hint));
+    return error_at(place(), std::move(what), expected, hint_at_word(near));
 }
 
-TokenReader::Read<std::string> TokenReader::take_word(const std::string& expected) {
+TokenReader::Read<std::string> TokenReader::take_word(const Wording& expected) {
     if (peek().kind != TokenKind::word) return Unexpected{error(expected)};
     return next().text;
 }
 
 TokenReader::Read<std::string> TokenReader::take_text() {
-    if (peek().kind != TokenKind::text) return Unexpected{error("a text in \"quotes\"")};
+    if (peek().kind != TokenKind::text) return Unexpected{error(phrase("a text in \"quotes\""))};
     return next().text;
 }
 
@@ -182,32 +179,31 @@ TokenReader::Read<std::string> TokenReader::take_one_of(const std::vector<std::s
     for (const std::string& word : words) {
         if (skip(word)) return word;
     }
-    std::string expected;
-    for (std::size_t i = 0; i < words.size(); ++i) {
-        if (i > 0) expected += i + 1 == words.size() ? " or " : ", ";
-        expected += words[i];
-    }
-    return Unexpected{error(expected, words)};
+    if (words.size() < 2)
+        return Unexpected{error(Wording::verbatim(words.empty() ? "" : words.front()), words)};
+    const std::string others = fmt::format("{}", fmt::join(words.begin(), words.end() - 1, ", "));
+    return Unexpected{error(phrase("%1 or %2", others, words.back()), words)};
 }
 
-TokenReader::Read<std::string> TokenReader::take_name(const std::string& kind,
+TokenReader::Read<std::string> TokenReader::take_name(const Wording& kind,
                                                       const std::vector<std::string>& names) {
     for (const std::string& name : names) {
         if (skip(name)) return name;
     }
-    const char* const colon = names.empty() ? ", but none is defined" : ": ";
-    return Unexpected{error(fmt::format("{}{}{}", kind, colon, fmt::join(names, ", ")), names)};
+    if (names.empty())
+        return Unexpected{error(Wording(tr_later("%1, but none is defined"), {kind}))};
+    const Wording list = Wording::verbatim(fmt::format("{}", fmt::join(names, ", ")));
+    return Unexpected{error(Wording("%1: %2", {kind, list}), names)};
 }
 
 TokenReader::Read<void> TokenReader::take_sign(const std::string& sign) {
-    if (!skip(sign)) return Unexpected{error("'" + sign + "'")};
+    if (!skip(sign)) return Unexpected{error(Wording::verbatim("'" + sign + "'"))};
     return {};
 }
 
 TokenReader::Read<std::int64_t> TokenReader::take_count(std::int64_t low, std::int64_t high) {
-    const std::string expected = high == INT64_MAX
-                                     ? fmt::format("a number >= {}", low)
-                                     : fmt::format("a number from {} to {}", low, high);
+    const Wording expected = high == INT64_MAX ? phrase("a number >= %1", low)
+                                               : phrase("a number from %1 to %2", low, high);
     if (peek().kind != TokenKind::word) return Unexpected{error(expected)};
     const auto value = parse_number<std::int64_t>(peek().text);
     if (!value || *value < low || *value > high) return Unexpected{error(expected)};
@@ -216,21 +212,21 @@ TokenReader::Read<std::int64_t> TokenReader::take_count(std::int64_t low, std::i
 }
 
 TokenReader::Read<Duration> TokenReader::take_duration() {
-    return take_duration(Duration{}, "a time such as 1.5s, 20ms or 300us");
+    return take_duration(Duration{}, phrase("a time such as 1.5s, 20ms or 300us"));
 }
 
 Expected<Duration, InputError> TokenReader::take_timeout(Duration high) {
-    const InputError outside = error("a time from 10ms to " + duration_text(high));
+    const InputError outside = error(phrase("a time from %1 to %2", "10ms", duration_text(high)));
     const Duration time = TRY(take_duration());
     if (time < Duration::milliseconds(10) || time > high) return Unexpected{outside};
     return time;
 }
 
 TokenReader::Read<Duration> TokenReader::take_signed_duration() {
-    return take_duration(Duration{} - duration_max, "a time such as 1.5s or -20ms");
+    return take_duration(Duration{} - duration_max, phrase("a time such as 1.5s or -20ms"));
 }
 
-TokenReader::Read<Duration> TokenReader::take_duration(Duration low, const std::string& expected) {
+TokenReader::Read<Duration> TokenReader::take_duration(Duration low, const Wording& expected) {
     if (peek().kind != TokenKind::word) return Unexpected{error(expected)};
     const auto value = to_duration(peek().text);
     if (!value || *value < low || *value > duration_max) return Unexpected{error(expected)};
@@ -239,7 +235,7 @@ TokenReader::Read<Duration> TokenReader::take_duration(Duration low, const std::
 }
 
 TokenReader::Read<Latency> TokenReader::take_range() {
-    const std::string expected = "a time range such as 1ms..5ms, at most 60s";
+    const Wording expected = phrase("a time range such as 1ms..5ms, at most 60s");
     if (peek().kind != TokenKind::word) return Unexpected{error(expected)};
     const std::string_view text = peek().text;
     const std::size_t dots = text.find("..");
@@ -253,7 +249,7 @@ TokenReader::Read<Latency> TokenReader::take_range() {
 }
 
 TokenReader::Read<void> TokenReader::take_end() {
-    if (!is_at_end()) return Unexpected{error("the end of the line")};
+    if (!is_at_end()) return Unexpected{error(phrase("the end of the line"))};
     return {};
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "core/base/text/wording.hpp"
 #include "core/base/time.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/world/latency.hpp"
@@ -59,14 +60,14 @@ public:
     // Moves the unread words that `is_wanted` accepts into a reader of their own.
     TokenReader extract(bool (*is_wanted)(const std::string& word));
 
-    Read<std::string> take_word(const std::string& expected);
+    Read<std::string> take_word(const Wording& expected);
     Read<std::string> take_text();
 
     // Takes one of `words`.
     Read<std::string> take_one_of(const std::vector<std::string>& words);
 
     // Takes one of `names`. `kind` describes them in error messages ("a topic").
-    Read<std::string> take_name(const std::string& kind, const std::vector<std::string>& names);
+    Read<std::string> take_name(const Wording& kind, const std::vector<std::string>& names);
     Read<void> take_sign(const std::string& sign);
     Read<std::int64_t> take_count(std::int64_t low, std::int64_t high = INT64_MAX);
 
@@ -84,15 +85,13 @@ public:
     Read<void> take_end();
 
     // The error for a next token that is not allowed here.
-    InputError error(const std::string& expected,
+    InputError error(const Wording& expected,
                      const std::vector<std::string>& candidates = {}) const;
-    InputError error_at(TextPlace place,
-                        std::string what,
-                        std::string expected,
-                        std::string hint) const;
+    InputError error_at(TextPlace place, Wording what, Wording expected, Wording hint) const;
+    InputError error_at(TextPlace place, const InputWording& wording) const;
 
 private:
-    Read<Duration> take_duration(Duration low, const std::string& expected);
+    Read<Duration> take_duration(Duration low, const Wording& expected);
 
     const Token& next() { return tokens_[at_ + 1 < tokens_.size() ? at_++ : at_]; }
 

@@ -20,17 +20,16 @@ const std::vector<std::string>& transaction_words() {
 Expected<void, InputError> reject_transaction_option(const TokenReader& line,
                                                      const std::string& needed) {
     if (std::ranges::count(transaction_words(), line.peek().text) == 0) return {};
-    return Unexpected{
-        line.error_at(line.place(),
-                      fmt::format("'{}' in a load without transactions", line.peek().text),
-                      fmt::format("'{}' before it", needed),
-                      {})};
+    return Unexpected{line.error_at(line.place(),
+                                    phrase("'%1' in a load without transactions", line.peek().text),
+                                    phrase("'%1' before it", needed),
+                                    {})};
 }
 
 Expected<void, InputError> take_transaction_option(TokenReader& line,
                                                    const std::string& word,
                                                    TransactionOptions& options) {
-    if (word == "id") options.id = TRY(line.take_word("a transactional id"));
+    if (word == "id") options.id = TRY(line.take_word(phrase("a transactional id")));
     if (word == "abort-every") options.abort_every = TRY(line.take_count(0));
     if (word == "hold") options.hold = TRY(line.take_duration());
     if (word == "timeout") options.timeout = TRY(line.take_timeout());

@@ -24,7 +24,7 @@ std::vector<std::string> worker_words() {
 
 Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line, const Scenario& above) {
     WorkerLoad load;
-    load.group = TRY(line.take_word("the name of a share group"));
+    load.group = TRY(line.take_word(phrase("the name of a share group")));
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of(worker_words()));
         if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
@@ -34,7 +34,8 @@ Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line, const Scena
         if (word == "fail-every") load.fail_every = TRY(line.take_count(1));
         if (word == "reject-every") load.reject_every = TRY(line.take_count(1));
         if (word == "renew-every") load.renew_every = TRY(line.take_timeout());
-        if (word == "dead-letters") load.dead_letters = TRY(line.take_word("the name of a topic"));
+        if (word == "dead-letters")
+            load.dead_letters = TRY(line.take_word(phrase("the name of a topic")));
         if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
         if (word == "needs") load.schema = TRY(take_schema_use(line, above));
         if (word == "later") load.starts_later = true;

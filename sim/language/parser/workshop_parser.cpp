@@ -24,22 +24,22 @@ const std::vector<std::string>& layer_words() {
 // The name becomes a host name, a folder or a part of a record, so it has the rules of all three.
 Expected<std::string, InputError> take_added_name(TokenReader& line, const Vocabulary& words) {
     const TextPlace place = line.place();
-    std::string name = TRY(line.take_word("a name"));
+    std::string name = TRY(line.take_word(phrase("a name")));
     const char first = name.front();
     const bool is_letter = (first >= 'a' && first <= 'z') || (first >= 'A' && first <= 'Z');
     if (!is_letter || name.size() > added_name_bytes_max || metadata::topic_name_complaint(name)) {
         return Unexpected{line.error_at(
             place,
-            fmt::format("'{}' cannot be a name", name),
-            fmt::format("a letter, then letters, digits, '.', '_' or '-', at most {} in all",
-                        added_name_bytes_max),
+            phrase("'%1' cannot be a name", name),
+            phrase("a letter, then letters, digits, '.', '_' or '-', at most %1 in all",
+                   added_name_bytes_max),
             {})};
     }
     if (!is_name_used(*words.setup, name) && std::ranges::count(words.lets, name) == 0) return name;
     return Unexpected{line.error_at(place,
-                                    fmt::format("the name '{}' is already used", name),
-                                    "an unused name",
-                                    "a name stays in use after a remove step")};
+                                    phrase("the name '%1' is already used", name),
+                                    phrase("an unused name"),
+                                    phrase("a name stays in use after a remove step"))};
 }
 
 Expected<LoadSpec, InputError> take_added_load(TokenReader& line, const Vocabulary& words) {
@@ -61,18 +61,19 @@ Expected<Step, InputError> take_add(TokenReader& line, const Vocabulary& words) 
 Expected<Step, InputError> take_remove(TokenReader& line, const Vocabulary& words) {
     using enum RemoveStep::What;
     if (line.skip("topic"))
-        return Step(RemoveStep{topic, TRY(line.take_name("a topic", words.topics))});
+        return Step(RemoveStep{topic, TRY(line.take_name(phrase("a topic"), words.topics))});
     if (line.skip("group"))
-        return Step(RemoveStep{group, TRY(line.take_name("a group", words.groups))});
+        return Step(RemoveStep{group, TRY(line.take_name(phrase("a group"), words.groups))});
     std::vector<std::string> names = all_server_names(*words.setup);
     for (const LoadSpec& load : words.setup->loads)
         names.push_back(load.client);
     return Step(
-        RemoveStep{node, TRY(line.take_name("topic, group, or a server or a load", names))});
+        RemoveStep{node,
+                   TRY(line.take_name(phrase("topic, group, or a server or a load"), names))});
 }
 
 Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words) {
-    SendStep step{TRY(line.take_name("a producer", words.producers))};
+    SendStep step{TRY(line.take_name(phrase("a producer"), words.producers))};
     while (!line.is_at_end()) {
         const bool is_key = TRY(line.take_one_of({"key", "value"})) == "key";
         (is_key ? step.key : step.value) = TRY(take_word_or_text(line));
@@ -83,7 +84,7 @@ Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words)
 Expected<Step, InputError> take_spread(TokenReader& line, const Vocabulary& words) {
     std::vector<std::string> topics = words.topics;
     topics.emplace_back(offsets_topic);
-    SpreadStep step{TRY(line.take_name("a topic", topics))};
+    SpreadStep step{TRY(line.take_name(phrase("a topic"), topics))};
     TRY(line.take_one_of({"replicas"}));
     step.replicas = TRY(take_replica_count(line, *words.setup));
     return Step(std::move(step));
@@ -92,12 +93,12 @@ Expected<Step, InputError> take_spread(TokenReader& line, const Vocabulary& word
 Expected<Step, InputError> take_seek(TokenReader& line, const Vocabulary& words) {
     if (std::ranges::count(words.queues, line.peek().text) > 0) {
         return Unexpected{line.error_at(line.place(),
-                                        "the workers of a share group have no position",
-                                        "a consumer group or a streams group",
-                                        "use reset-offsets while the workers are stopped")};
+                                        phrase("the workers of a share group have no position"),
+                                        phrase("a consumer group or a streams group"),
+                                        phrase("use reset-offsets while the workers are stopped"))};
     }
     SeekStep step;
-    step.group = TRY(line.take_name("a group", words.groups));
+    step.group = TRY(line.take_name(phrase("a group"), words.groups));
     std::vector<std::string> partitions;
     for (const TopicSpec& topic : words.setup->topics) {
         const bool is_read = std::ranges::any_of(words.setup->loads, [&](const LoadSpec& load) {
@@ -108,7 +109,7 @@ Expected<Step, InputError> take_seek(TokenReader& line, const Vocabulary& words)
             partitions.push_back(fmt::format("{}-{}", topic.name, i));
     }
     const std::string partition =
-        TRY(line.take_name("a partition that the group reads", partitions));
+        TRY(line.take_name(phrase("a partition that the group reads"), partitions));
     const std::size_t dash = partition.rfind('-');
     step.topic = partition.substr(0, dash);
     step.partition = *parse_number<std::int32_t>(partition.substr(dash + 1));
@@ -125,28 +126,39 @@ Expected<StageLayer, InputError> take_stage_layer(TokenReader& line) {
 }
 
 Expected<Actor, InputError> take_actor(TokenReader& line) {
-    static const std::vector<std::string>
-        icons{"server", "controller", "shop", "reader", "chef", "barn", "milk", "tomato", "cheese"};
-    Actor actor;
-    actor.name = TRY(line.take_word("the name of a node, a topic or a group"));
-    actor.en = TRY(line.take_text());
-    if (line.peek().kind == TokenKind::text) actor.pt = TRY(line.take_text());
-    if (line.is_at_end()) return actor;
-    TRY(line.take_one_of({"icon"}));
-    actor.icon = TRY(line.take_one_of(icons));
-    TRY(line.take_end());
+    std::string name = TRY(line.take_word(phrase("the name of a node, a topic or a group")));
+    Actor actor = TRY(take_staged_word(line));
+    actor.name = std::move(name);
     return actor;
+}
+
+Expected<Actor, InputError> take_staged_word(TokenReader& line) {
+    static const std::vector<std::string> icons(trace::actor_icons.begin(),
+                                                trace::actor_icons.end());
+    Actor word;
+    word.en = TRY(line.take_text());
+    word.name = word.en;
+    if (line.peek().kind == TokenKind::text) word.pt = TRY(line.take_text());
+    if (line.is_at_end()) return word;
+    TRY(line.take_one_of({"icon"}));
+    word.icon = TRY(line.take_one_of(icons));
+    TRY(line.take_end());
+    return word;
 }
 
 std::string print_staging(const Scenario& scenario) {
     std::string out;
     if (scenario.stage)
         out += fmt::format("stage    {}\n", layer_words()[std::size_t(*scenario.stage)]);
-    for (const Actor& actor : scenario.actors) {
-        out += fmt::format("actor    {} \"{}\"", actor.name, actor.en);
+    const auto add_line = [&](const std::string& opening, const Actor& actor) {
+        out += fmt::format("{} \"{}\"", opening, actor.en);
         if (!actor.pt.empty()) out += fmt::format(" \"{}\"", actor.pt);
         out += actor.icon.empty() ? "\n" : fmt::format(" icon {}\n", actor.icon);
-    }
+    };
+    for (const Actor& actor : scenario.actors)
+        add_line("actor    " + actor.name, actor);
+    for (const Actor& word : scenario.words)
+        add_line("word    ", word);
     return out;
 }
 

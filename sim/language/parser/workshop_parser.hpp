@@ -13,8 +13,9 @@ namespace glasslog::sim {
 // These take the rest of their line. Whether an actor exists is checked later.
 Expected<StageLayer, InputError> take_stage_layer(TokenReader& line);
 Expected<Actor, InputError> take_actor(TokenReader& line);
+Expected<Actor, InputError> take_staged_word(TokenReader& line);
 
-// Prints the `stage` line and the `actor` lines.
+// Prints the `stage` line, and the `actor` and `word` lines.
 std::string print_staging(const Scenario& scenario);
 
 // The first words of the steps: "add", "remove", …

@@ -39,7 +39,7 @@ Taken take_lock_option(TokenReader& line,
     for (const LoadSpec& load : above.loads) {
         if (std::holds_alternative<ResourceLoad>(load.work)) resources.push_back(load.client);
     }
-    lock.resource = TRY(line.take_name("a resource defined above", resources));
+    lock.resource = TRY(line.take_name(phrase("a resource defined above"), resources));
     return {};
 }
 
@@ -52,7 +52,8 @@ Taken take_session_option(TokenReader& line,
     if (word == "servers") {
         load.servers.clear();
         do {
-            load.servers.push_back(TRY(line.take_name("a ZooKeeper server", above.ensemble)));
+            load.servers.push_back(
+                TRY(line.take_name(phrase("a ZooKeeper server"), above.ensemble)));
         } while (line.skip(","));
     }
     if (auto* const lock = std::get_if<LockWork>(&load.work))
@@ -93,7 +94,7 @@ Expected<ZnodeOperation, InputError> take_operation(TokenReader& line, const Wor
     const bool has_data =
         !is_at_operation_end(line) && std::ranges::count(options, line.peek().text) == 0;
     if (operation.verb == "set" || (operation.verb == "create" && has_data))
-        operation.data = TRY(line.take_word("the data: a number or a word"));
+        operation.data = TRY(line.take_word(phrase("the data: a number or a word")));
     while (!is_at_operation_end(line)) {
         const std::string word = TRY(line.take_one_of(options));
         if (word == "ephemeral") operation.is_ephemeral = true;
@@ -160,8 +161,8 @@ Taken take_zookeeper_load(TokenReader& line,
     if (verb == "random") load.work = RandomWork{};
     if (verb != "client") {
         if (verb != "watch" && line.peek().text == "/") {
-            return Unexpected{line.error(
-                "a znode below the root, because the load takes all its children as its own")};
+            return Unexpected{line.error(phrase(
+                "a znode below the root, because the load takes all its children as its own"))};
         }
         load.path = TRY(take_znode_path(line));
     }
@@ -178,19 +179,19 @@ Expected<Step, InputError> take_znode_step(TokenReader& line, const Vocabulary& 
     const Words writes{"create", "set", "delete", "check"};
     const Words all{"create", "set", "delete", "check", "get", "ls", "exists", "sync", "close"};
     ZnodeStep step;
-    step.client = TRY(line.take_name("a load with a session", words.sessions));
+    step.client = TRY(line.take_name(phrase("a load with a session"), words.sessions));
     step.operations.push_back(TRY(take_operation(line, all)));
     while (std::ranges::count(writes, step.operations.front().verb) > 0 && line.skip("and"))
         step.operations.push_back(TRY(take_operation(line, writes)));
     if (line.peek().text == "and") {
         return Unexpected{line.error(
-            "the end of the line, because a multi of a step has only writes and checks")};
+            phrase("the end of the line, because a multi of a step has only writes and checks"))};
     }
     return Step(std::move(step));
 }
 
 Expected<std::string, InputError> take_znode_path(TokenReader& line) {
-    const std::string expected = "the path of a znode, such as /brokers/ids";
+    const Wording expected = phrase("the path of a znode, such as /brokers/ids");
     const std::string& text = line.peek().text;
     const auto is_plain = [](char c) { return c > ' ' && c <= '~'; };
     const auto has = [&](const char* part) { return (text + "/").find(part) != std::string::npos; };

@@ -106,7 +106,7 @@ AdminAttempt::AdminAttempt(const runtime::Runtime& runtime,
 
 void AdminAttempt::send() {
     if (const auto conflict = setup_conflict(context_.setup, step_))
-        return done_(Unexpected{client::ClientError{client::Cause::closed, {}, *conflict}});
+        return done_(Unexpected{client::ClientError{client::Cause::closed, {}, conflict->text()}});
     if (!step_.topic.empty() && partitions().empty())
         return done_(result_of_code(protocol::WireError::unknown_topic_or_partition, step_.topic));
     const bool adds_user = step_.kind->operation == AdminOperation::add_user;

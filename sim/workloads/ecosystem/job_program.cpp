@@ -5,7 +5,9 @@
 namespace glasslog::sim {
 
 void JobProgram::start() {
+    if (reporter().is_on()) load_.values = TracedValues::names;
     state_ = history_.stored(load_.client);
+    report(trace::PositionStep::restored);
     read(load_.topic, Offset(0), state_.offsets);
 }
 
@@ -18,6 +20,7 @@ void JobProgram::see(const TextRecord& record, Offset offset) {
     next = offset + 1;
     // A checkpoint before the acknowledgement could cover a result that is never written.
     write(work().output, {key, std::to_string(count)}, [this] {
+        report(trace::PositionStep::reached);
         if (++unstored_count_ == work().store_every) take_checkpoint();
         read_next();
     });
@@ -28,6 +31,11 @@ void JobProgram::take_checkpoint() {
     if (work().is_offset_only) checkpoint.counts.clear();
     history_.store(load_.client, std::move(checkpoint));
     unstored_count_ = 0;
+    report(trace::PositionStep::stored);
+}
+
+void JobProgram::report(trace::PositionStep step) const {
+    reporter().emit(trace::kinds::PositionChanged{step, state_.position, !work().is_offset_only});
 }
 
 }  // namespace glasslog::sim

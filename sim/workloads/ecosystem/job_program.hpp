@@ -28,6 +28,7 @@ private:
     void caught_up() override { read_next(); }
 
     void take_checkpoint();
+    void report(trace::PositionStep step) const;
 
     Checkpoint state_;
     std::int64_t unstored_count_ = 0;  // records since the last checkpoint

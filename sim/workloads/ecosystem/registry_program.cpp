@@ -54,12 +54,14 @@ void RegistryProgram::add(const Version& next) {
     }
     if (reason) {
         history_.refused_schema(load_.client);
+        reporter().emit(trace::kinds::SchemaJudged{next.schema});
         return reply("error " + *reason);
     }
     if (is_finished_) return accept();  // the audit may have read the topic already
     const std::string value = fmt::format("#{} {}", versions_.size() + 1, schema_text(next.schema));
     write(load_.topic, {next.topic, value, PartitionIndex(0)}, [this, next] {
         versions_.push_back(next);
+        reporter().emit(trace::kinds::SchemaJudged{next.schema, std::int32_t(versions_.size())});
         reply(fmt::format("ok {}", versions_.size()));
     });
 }

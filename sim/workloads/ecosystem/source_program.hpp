@@ -8,12 +8,13 @@
 
 namespace glasslog::sim {
 
-// Runs a SourceLoad. The key of a record is the number of its row, counted from 1.
+// Runs a SourceLoad. Without a topic for its positions, it keeps them in the History, which stands
+// for the file of a standalone Connect worker.
 class SourceProgram final : public ModelProgram {
 public:
     using ModelProgram::ModelProgram;
 
-    void start() override { read(work().positions, client::Earliest{}); }
+    void start() override;
 
     void finish() override { is_finished_ = true; }
 
@@ -25,6 +26,8 @@ private:
     void wait_for_row();
     void copy_row();
     void store_position();
+    TextRecord row_at(std::size_t index) const;
+    void report(trace::PositionStep step) const;
 
     std::int64_t position_ = 0;  // the number of rows that are copied
     bool is_finished_ = false;

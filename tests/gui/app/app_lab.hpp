@@ -22,6 +22,7 @@ public:
     const std::vector<CourseEntry>& course() override { return entries; }
 
     Expected<std::string, Phrase> lesson_text(const std::string& name) override {
+        if (texts.contains(name)) return texts[name];
         const std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario");
         if (!file) return Unexpected{Phrase{"%1 is missing", {name}}};
         std::ostringstream text;
@@ -76,6 +77,7 @@ public:
         {"gone", {"A lesson without a file", ""}, {}, 5, 5, 10, false, true},
         {"one-copy", {"A disk is replaced", "Um disco é trocado"}, {}, 14, 1, 5, true}};
     std::map<std::string, std::string> stored;
+    std::map<std::string, std::string> texts;  // in place of the files with these names
     std::string debugged;
     std::string saved;
     Scene exported;

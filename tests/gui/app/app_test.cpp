@@ -66,6 +66,21 @@ TEST_F(AppTest, TheFirstLessonAsksRevealsAndCountsAsFinished) {
     EXPECT_EQ(platform_.stored["finished"], "restaurant");
     press("back");
     EXPECT_THAT(control("first-lesson")->name, HasSubstr("What is a log?"));
+    EXPECT_EQ(control("path/restaurant")->value, "finished");
+}
+
+TEST_F(AppTest, TheFlagsOfTheStartScreenStayAtTheirBookmarks) {
+    int flag_count = 0;
+    for (int second = 0; second < 8; ++second) {
+        play(Duration::seconds(1));
+        for (const Control& pole : app_.frame().panels.back().controls) {
+            const Control* const flag = control(pole.id + "/flag");
+            if (flag == nullptr) continue;
+            ++flag_count;
+            EXPECT_LE(flag->box.x, pole.box.right());
+        }
+    }
+    EXPECT_GT(flag_count, 0);
 }
 
 TEST_F(AppTest, ALessonContinuesInTheWorkshop) {

@@ -21,7 +21,7 @@ constexpr std::size_t class_page_bytes = 3'000'000;
 class ClassroomTest : public WindowLab {
 protected:
     ClassroomTest() {
-        open_lesson("leader-crash");
+        open_story("leader-crash");
         show(session().run().stops().at(1).time);
         CHECK(window_->classroom().open(std::string(class_page_bytes, 'x'), 0).has_value());
         const QUrl url(shown(window_->classroom().url("127.0.0.1")));
@@ -160,7 +160,7 @@ TEST_F(ClassroomTest, AHandInCanBeOpenedAfterItsLessonWasClosed) {
         enter(student);
         ask(student, "branch 1\nbranch at 1500ms crash b1");
     });
-    window_->open({.paths = {shown(lesson_path("acks"))}});
+    window_->open({.paths = {shown(story_path("acks"))}});
     settle();
 
     press("I");
@@ -175,7 +175,7 @@ TEST_F(ClassroomTest, PhonesStayForAnotherLanguageAndAnotherLesson) {
     together(1, [this](int student) { enter(student); });
 
     press("L");
-    window_->open({.paths = {shown(lesson_path("acks"))}});
+    window_->open({.paths = {shown(story_path("acks"))}});
     settle();
 
     together(1, [this](int student) {

@@ -260,9 +260,20 @@ TEST_F(RoomTest, AStudentWhoHasLeftMakesRoomAtItsAddress) {
         hello(student, student);
     room_.receive({.connection = os::WebConnection(0)});
 
-    hello(100, 100);
+    hello(1'000, 1'000);
 
     EXPECT_EQ(room_.phone_count(), address_students_max);
+}
+
+TEST_F(RoomTest, StudentsWhoHaveLeftCannotKeepTheRoomFull) {
+    for (int student = 0; student < int(students_max); ++student) {
+        hello(student, student, student % 2);
+        send(student, std::nullopt);
+    }
+
+    hello(1'000, 1'000, 2);
+
+    EXPECT_EQ(room_.phone_count(), 1U);
 }
 
 TEST_F(RoomTest, ClosesAConnectionThatViolatesTheProtocol) {

@@ -63,6 +63,13 @@ class Student {
         await this.rest();
     }
 
+    // Shows the scenario of the address in the layout Debug, even if it is staged.
+    async reopenInDebug() {
+        await this.tab.evaluate(() => history.replaceState({ isDebug: true }, ""));
+        await this.tab.reload();
+        await this.rest();
+    }
+
     async leave() {
         await this.context.close();
         fs.rmSync(this.downloads, { recursive: true });

@@ -18,7 +18,7 @@ async function startTeacher(context) {
     const home = fs.mkdtempSync(path.join(os.tmpdir(), "glasslog-class-"));
     const screen = spawn("Xvfb", ["-displayfd", "1", "-screen", "0", "1366x768x24", "-noreset"], { stdio: ["ignore", "pipe", "ignore"] });
     const env = { ...process.env, DISPLAY: `:${await firstLine(screen.stdout)}`, QT_QPA_PLATFORM: "xcb", XDG_CONFIG_HOME: home };
-    const options = ["--lesson", "leader-crash", "--stop", "2", "--lang", "en", "--class"];
+    const options = [path.join(root, "tests/gui/stories/leader-crash.scenario"), "--stop", "2", "--lang", "en", "--class"];
     const window = spawn(path.join(root, "build/release/bin/glasslog-gui"), options, { env, stdio: ["ignore", "pipe", "ignore"] });
     context.after(() => {
         window.kill();

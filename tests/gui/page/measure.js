@@ -2,7 +2,8 @@
 // goals of tests/results/page.tsv. Usage: node measure.js [MINUTES of the memory test, default 10]
 "use strict";
 
-const { Student, launch, linkTo, pageAddress } = require("./browser.js");
+const fs = require("node:fs");
+const { Student, launch, linkTo, pageAddress, root } = require("./browser.js");
 
 const slowdown = Number(process.env.GLASSLOG_SLOWDOWN ?? 6);
 const lessons = ["power-loss", "group-sharing", "leader-crash", "acks"];
@@ -13,6 +14,9 @@ topic orders partitions 3 replicas 3
 load shop produce orders rate 2/s keys ana, bia, caio
 load reader consume orders group billing
 `;
+
+// These lessons are not staged, so they open in the layout Debug.
+const linkToStory = (name) => linkTo(fs.readFileSync(`${root}/tests/gui/stories/${name}.scenario`, "utf8"));
 
 const median = (numbers) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];
 
@@ -72,7 +76,7 @@ async function branchMs(student, part) {
 }
 
 async function measureLesson(browser, lesson) {
-    const student = await slowStudent(browser, linkTo(`from ${lesson}\n`));
+    const student = await slowStudent(browser, linkToStory(lesson));
     const first = await student.tab.evaluate(() => changes.find(([activity]) => activity === "paused")[1]);
     const rate = await framesPerSecond(student);
     const branch = await branchMs(student, 0.4);
@@ -110,7 +114,7 @@ async function memoryMb(browser) {
 
 // A branch every few seconds, in the lesson with the most events.
 async function measureMemory(browser, minutes) {
-    const student = await slowStudent(browser, linkTo("from acks\n"));
+    const student = await slowStudent(browser, linkToStory("acks"));
     let [count, most] = [0, 0];
     for (const end = Date.now() + minutes * 60_000; Date.now() < end; ++count) {
         await branchMs(student, 0.7 - 0.4 * (count % 20) / 20);

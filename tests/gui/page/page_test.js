@@ -41,6 +41,7 @@ after(async () => {
 function asStudent(name, text, size, action) {
     test(`${name} (${size.width}x${size.height})`, async () => {
         const student = await Student.at(browser, linkTo(text), size);
+        if (text.startsWith("from ")) await student.reopenInDebug();
         await action(student);
         await student.leave();
     });
@@ -88,7 +89,7 @@ for (const size of sizes) {
         await playToTheEnd(student, "tap", "touch");
         await student.tap("twin");
         await student.rest();
-        assert.match(await student.text("#debug h1"), /^Twin/);
+        assert.match(await student.text("#debug h1"), /^Variant/);
     });
 
     asStudent("a lesson is played to its end by keyboard, in Portuguese", "from group-sharing\n", size === phone && sizes.length === 1 ? laptop : size, async (student) => {
@@ -140,7 +141,7 @@ for (const size of sizes) {
 }
 
 asStudent("a branch is shared as lines, a link and a QR code, and runs natively", "from acks\n", phone, async (student) => {
-    await student.slide(0.48);
+    await student.slide(0.275);
     await student.tap("tab:map");
     await student.tap(await student.keyOf("broker b1"));
     await student.tap("crash b1");

@@ -108,8 +108,8 @@ TEST_F(PlayerTest, EachExerciseIsSolvedByOneOfItsOffersAndOnlyThenExplained) {
 TEST_F(PlayerTest, OffersHaveKafkasNamesAndTheOldValue) {
     const Json offers = run("open\nfrom exercises/slow-worker\n")["offers"];
 
-    EXPECT_EQ(offers[3]["text"], "c1: max.poll.records 10 → 3");
-    EXPECT_EQ(offers[4]["text"], "c1: commit after processing → automatic");
+    EXPECT_EQ(offers[3]["text"], "cashier-1: max.poll.records 3 → 1");
+    EXPECT_EQ(offers[4]["text"], "cashier-1: commit after processing → automatic");
 }
 
 TEST_F(PlayerTest, OldBranchesAreDiscardedToBoundTheMemory) {

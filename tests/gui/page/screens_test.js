@@ -146,7 +146,7 @@ asStudent("there are no frames while nothing moves", workshop, uprightPhone, asy
 
 asStudent("the first lesson is played to its end, and counts as finished after a reload", pageAddress, uprightPhone, async (student) => {
     await student.press("first-lesson");
-    assert.equal(await hashOf(student), "#s=from+restaurant%0A");
+    assert.equal(await hashOf(student), "#s=from+what-is-a-log%0A");
     for (let stop = 1; !await student.tab.$('[data-id="continue"][aria-label="Next lesson"]'); ++stop) {
         assert.ok(stop < 20, "the lesson does not end");
         await settle(student);
@@ -159,23 +159,26 @@ asStudent("the first lesson is played to its end, and counts as finished after a
     await student.open(pageAddress);
     await student.press("part/1");
 
-    await student.tab.waitForSelector('[data-id="lesson/restaurant"][aria-description^="finished"]');
+    await student.tab.waitForSelector('[data-id="lesson/what-is-a-log"][aria-description^="finished"]');
     await student.look("course");
 });
 
 asStudent("a lesson in the layout Debug counts as finished, and Back returns to the course", pageAddress, laptop, async (student) => {
     await student.fill("search", "acks");
     await student.press("lesson/acks");
+    await student.choose("debug");
+    await student.tab.waitForSelector("#debug:not([hidden])");
     await student.rest();
     await student.slide(1);
     await student.look("debug");
 
     await student.tab.goBack();
+    await student.tab.goBack();
 
     await student.tab.waitForSelector('#screens:not([hidden]) [data-id="lesson/acks"][aria-description^="finished"]');
     assert.equal(await hashOf(student), "");
     await student.tab.goForward();
-    await student.tap("screens");
+    await student.press("back");
     await student.control("search");
 });
 
@@ -234,7 +237,7 @@ asStudent("the colours follow the system until the user chooses, and Debug follo
     await student.look("dark");
 
     await student.open(linkTo("from acks\n"));
-    await student.tab.reload();
+    await student.reopenInDebug();
 
     await waitForScheme("dark");
     await student.waitForText('[data-key="share"]', "Compartilhar");

@@ -75,7 +75,7 @@ TEST_F(LessonLayoutTest, TheButtonSkipsNoStopBetweenAQuestionAndItsAnswer) {
 
 TEST_F(LessonLayoutTest, ShowsTheQuestionInPortuguese) {
     EXPECT_THAT(words_at(100, Language::portuguese),
-                ::testing::StartsWith("Parada 1 de 3 | b1 vai cair. | Perdido? | Sim | A"));
+                ::testing::StartsWith("Passo 1 de 3 | b1 vai cair. | Perdido? | Sim | A"));
 }
 
 TEST_F(LessonLayoutTest, TheTimelineHidesWhatTheClassHasNotSeen) {
@@ -90,15 +90,6 @@ TEST_F(LessonLayoutTest, PixelsAndTimesOfTheAxisAreInverse) {
         EXPECT_LT(std::abs((axis.time_at(axis.x_of(at_ms(ms))) - at_ms(ms)).nanoseconds()), 1000);
     EXPECT_EQ(axis.time_at(-50), Instant());
     EXPECT_EQ(axis.time_at(5000), at_ms(400));
-}
-
-TEST_F(LessonLayoutTest, OnlyTheLastPageOfTheHandoutHasTheAnswer) {
-    const std::vector<Scene> pages = layout_handout(run_, {}, {});
-
-    ASSERT_EQ(pages.size(), 3U);
-    EXPECT_EQ(lines_with(pages[0], "☐"), "text '☐ A  Yes'\ntext '☐ B  No'");
-    EXPECT_EQ(lines_with(pages[0], "page cache") + lines_with(pages[1], "page cache"), "");
-    EXPECT_EQ(lines_with(pages[2], "page cache"), "text '1. B: No. The page cache is kept.'");
 }
 
 TEST(LettersTest, WrapsAtSpacesThenAtHyphensThenAnywhere) {

@@ -247,7 +247,7 @@ TEST_F(SceneTest, TheLaneShowsTheSyncedPart) {
     EXPECT_EQ(lines_with(scene, "end 30"), "text 'end 30'");
     EXPECT_EQ(lines_with(scene, "'synced"), "text 'synced to 21'");
     EXPECT_EQ(lines_with(scene, "page cache"), "text 'page cache only'");
-    EXPECT_EQ(lines_with(scene, "c1"), "text 'c1: consumed below 12'");
+    EXPECT_EQ(lines_with(scene, "c1"), "text 'c1: consumed up to 11'");
 }
 
 TEST_F(SceneTest, AnUnknownHighWatermarkIsShownAsUnknown) {
@@ -271,14 +271,14 @@ TEST_F(SceneTest, TheLaneShowsPowerLossRecoveryAndLostRecords) {
     EXPECT_EQ(lines_with(after, "records lost"),
               "text '9 records lost, 9 of them acknowledged · an incomplete batch of 70 bytes was "
               "removed'");
-    EXPECT_EQ(lines_with(after, "p1:"), "text 'p1: acknowledged below 30'");
+    EXPECT_EQ(lines_with(after, "p1:"), "text 'p1: acknowledged up to 29'");
     EXPECT_EQ(lines_with(after, "torn"), "text 'torn'");
 }
 
 TEST(PositionTest, HasItsLabelInThePaneEvenIfItLiesBeyond) {
     Scene scene({300, 100});
 
-    add_position(scene, {400, 50}, Color::produce, "p1: acknowledged below 15");
+    add_position(scene, {400, 50}, Color::produce, "p1: acknowledged up to 14");
 
     const Box label = scene.drawables().back().box;
     EXPECT_LE(label.x + label.width, 300);

@@ -21,14 +21,14 @@ VoterReading reading_before(const Run& run, const trace::Event& event, Duration 
 
 class ElectionsTest : public ::testing::TestWithParam<const char*> {};
 
-INSTANTIATE_TEST_SUITE_P(Lessons,
+INSTANTIATE_TEST_SUITE_P(Stories,
                          ElectionsTest,
                          ::testing::Values("controller-failover",
                                            "cut-off-controller",
                                            "znode-election"));
 
 TEST_P(ElectionsTest, ATimerRunsOutExactlyWhenItsVoterAsksForPreVotes) {
-    const Session session = lesson_session(GetParam());
+    const Session session = story_session(GetParam());
     const auto firings = role_changes(session.run(), QuorumRole::prospective);
 
     ASSERT_GE(firings.size(), 2U);
@@ -37,7 +37,7 @@ TEST_P(ElectionsTest, ATimerRunsOutExactlyWhenItsVoterAsksForPreVotes) {
 }
 
 TEST_P(ElectionsTest, ACandidateWinsWhenTheSecondOfThreeVotesArrives) {
-    const Session session = lesson_session(GetParam());
+    const Session session = story_session(GetParam());
     const auto victories = role_changes(session.run(), QuorumRole::leader);
 
     ASSERT_FALSE(victories.empty());
@@ -53,7 +53,7 @@ TEST_P(ElectionsTest, ACandidateWinsWhenTheSecondOfThreeVotesArrives) {
 }
 
 TEST(TimerTest, TheTimerOfAHealthyFollowerHasTheLengthOfTheSetting) {
-    const Session session = lesson_session("cut-off-controller");
+    const Session session = story_session("cut-off-controller");
     std::size_t count = 0;
 
     for (const auto& [id, voter] :
@@ -69,7 +69,7 @@ TEST(TimerTest, TheTimerOfAHealthyFollowerHasTheLengthOfTheSetting) {
 }
 
 TEST(TimerTest, ATimerThatACrashCutsShortDoesNotAnnounceTheCrash) {
-    const Session session = lesson_session("controller-failover");
+    const Session session = story_session("controller-failover");
     const trace::Event firing = role_changes(session.run(), QuorumRole::prospective).at(1);
 
     const VoterReading early = reading_before(session.run(), firing, Duration::milliseconds(60));
@@ -78,7 +78,7 @@ TEST(TimerTest, ATimerThatACrashCutsShortDoesNotAnnounceTheCrash) {
 }
 
 TEST(TimerTest, TheQuorumShowsTheTimersAndPreVotesOfZookeeper) {
-    Session session = lesson_session("znode-election");
+    Session session = story_session("znode-election");
     const trace::Event firing = role_changes(session.run(), QuorumRole::prospective).at(1);
 
     session.seek(firing.time - Duration::milliseconds(2));
@@ -91,7 +91,7 @@ TEST(TimerTest, TheQuorumShowsTheTimersAndPreVotesOfZookeeper) {
 }
 
 TEST(TimerTest, AnElectionPlaysForSecondsUnlessASpeedIsChosen) {
-    Session session = lesson_session("controller-failover");
+    Session session = story_session("controller-failover");
     const Election election = session.run().elections().won().at(1);
     const auto frames_in_election = [&] {
         session.seek(election.begin - Duration::milliseconds(100));

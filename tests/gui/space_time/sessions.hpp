@@ -7,6 +7,7 @@
 #include "gui/session/session.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/gui/scenario_paths.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -32,11 +33,11 @@ inline Session session_of(Batch batch) {
     return session;
 }
 
-// Simulates a lesson, such as "acks" or "twins/acks".
-inline Session lesson_session(const std::string& name) {
+// Simulates the scenario in a file.
+inline Session simulated_session(const std::string& path) {
     std::stringstream text;
-    text << std::ifstream(GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario").rdbuf();
-    const auto scenario = sim::parse_scenario(text.str(), name);
+    text << std::ifstream(path).rdbuf();
+    const auto scenario = sim::parse_scenario(text.str(), path);
     CHECK(scenario.has_value());
     trace::MemorySink sink;
     sim::run_scenario(*scenario, scenario->seed, {.sink = &sink});
@@ -45,6 +46,10 @@ inline Session lesson_session(const std::string& name) {
     Session session = session_of({.events = std::move(file->events), .header = file->header});
     session.seek(Instant::never());  // a lesson hides what has not been seen
     return session;
+}
+
+inline Session story_session(const std::string& name) {
+    return simulated_session(story_path(name));
 }
 
 // Returns the events with which a voter has taken this role.

@@ -144,7 +144,7 @@ TEST(SpaceTimeTest, TheTraceOfAClientMayArriveAfterThatOfItsServer) {
 }
 
 TEST(SpaceTimeTest, HidingTheRoutineKeepsTheFetchesThatBringRecords) {
-    Session session = lesson_session("high-watermark");
+    Session session = story_session("high-watermark");
     session.seek(at_ms(2'000));
     const Scene all = diagram_of(session);
 
@@ -166,7 +166,7 @@ TEST(SpaceTimeTest, HidingTheRoutineKeepsTheFetchesThatBringRecords) {
 }
 
 TEST(SpaceTimeTest, APausedDiagramGivesTheMessagesOfABurstRoom) {
-    Session session = lesson_session("high-watermark");
+    Session session = story_session("high-watermark");
 
     session.seek(at_ms(2'000));
 
@@ -179,7 +179,7 @@ TEST(SpaceTimeTest, APausedDiagramGivesTheMessagesOfABurstRoom) {
 }
 
 TEST(SpaceTimeTest, AFailureOpensWithItsStoryInOrder) {
-    Session session = lesson_session("twins/acks");
+    Session session = story_session("twins/acks");
 
     session.go_to_failure();
 
@@ -196,7 +196,7 @@ TEST(SpaceTimeTest, AFailureOpensWithItsStoryInOrder) {
 
 TEST(SpaceTimeTest, TheStoriesOfOtherFailuresCanBeReadInAnyPane) {
     for (const std::string name : {"unclean-election", "fencing-token", "member-crash"}) {
-        Session session = lesson_session("twins/" + name);
+        Session session = simulated_session(lesson_path("twins/" + name));
         session.go_to_failure();
 
         for (const Size size : {pane, Size{340, 400}, Size{1366, 580}}) {
@@ -208,7 +208,7 @@ TEST(SpaceTimeTest, TheStoriesOfOtherFailuresCanBeReadInAnyPane) {
 }
 
 TEST(SpaceTimeTest, AnElectionFillsTheDiagramWithItsVotes) {
-    Session session = lesson_session("znode-election");
+    Session session = story_session("znode-election");
 
     session.seek(session.run().elections().won().at(1).end - Duration::milliseconds(12));
 
@@ -226,7 +226,7 @@ TEST(SpaceTimeTest, AnElectionFillsTheDiagramWithItsVotes) {
 }
 
 TEST(SpaceTimeTest, ANodeThatIsCutOffStandsBesideAWall) {
-    Session session = lesson_session("cut-off-controller");
+    Session session = story_session("cut-off-controller");
     session.seek(at_ms(5'000));
 
     session.press(diagram_button::spread);
@@ -240,7 +240,7 @@ TEST(SpaceTimeTest, ANodeThatIsCutOffStandsBesideAWall) {
 }
 
 TEST(SpaceTimeTest, ALessonDoesNotShowItsFuture) {
-    Session seen = lesson_session("controller-failover");
+    Session seen = story_session("controller-failover");
     Session fresh = session_of({.events = seen.run().events(), .header = seen.run().header()});
 
     for (Session* session : {&seen, &fresh})

@@ -291,6 +291,7 @@ StageModel lost_records_model() {
     StageModel model = cluster_of({.brokers = 3, .replicas = 3, .consumers = 1, .records = 5});
     model.cast.actors = {{"shop", {{"Shop", "Loja"}, {}}},
                          {"consumer-1", {{"Billing", "Cobrança"}, {}}}};
+    model.details = {StageDetail::controller, StageDetail::confirmations};
     std::vector<std::string> keys{"ana", "bia", "caio", "ana", "eva"};
     fill(log_in(model, 2, 0), keys);
     fill(log_in(model, 3, 0), keys);

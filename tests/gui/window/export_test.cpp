@@ -95,7 +95,8 @@ protected:
     }
 
     std::string exported(const QString& name, const QStringList& options = {}) const {
-        EXPECT_EQ(run(QStringList{"--lesson", "power-loss", "--export", name} + options), "0 ");
+        EXPECT_EQ(run(QStringList{shown(story_path("power-loss")), "--export", name} + options),
+                  "0 ");
         return content(name);
     }
 
@@ -118,11 +119,10 @@ TEST_F(ExportTest, AVectorPictureHasTextAndNoImages) {
     EXPECT_THAT(svg, ::testing::Not(HasSubstr("<image")));
 }
 
-TEST_F(ExportTest, AHandoutHasPagesForQuestionBlanksAndAnswers) {
-    const std::string pdf = exported("a.pdf");
+TEST_F(ExportTest, AHandoutOfALessonIsAPdf) {
+    EXPECT_EQ(run({"--lesson", "what-is-a-log", "--export", "a.pdf"}), "0 ");
 
-    EXPECT_THAT(pdf, StartsWith("%PDF"));
-    EXPECT_THAT(pdf, HasSubstr("/Count 3"));
+    EXPECT_THAT(content("a.pdf"), StartsWith("%PDF"));
 }
 
 TEST_F(ExportTest, ASliceShowsTheSameLogsWithFewerEvents) {
@@ -153,7 +153,7 @@ TEST_F(ExportTest, ErrorsArePrintedInOneLine) {
               "2 glasslog-gui: --at '3': expected a time, such as 3s or 250ms\n");
     EXPECT_THAT(run({"--lesson", "ack"}),
                 StartsWith("2 glasslog-gui: --lesson 'ack': expected one of"));
-    EXPECT_THAT(run({"--export", "a.gif"}), StartsWith("2 glasslog-gui: a.gif: unknown format"));
+    EXPECT_THAT(run({"--export", "a.doc"}), StartsWith("2 glasslog-gui: a.doc: unknown format"));
     EXPECT_THAT(run({"--export", "no/a.svg"}), StartsWith("2 glasslog-gui: no/a.svg"));
     EXPECT_EQ(run({"--screenshot", "out.png"}), "0 ");
 }

@@ -1,4 +1,4 @@
-// The lessons, with a real simulator process.
+// Lessons and stories in the layout Debug, with a real simulator process.
 
 #include "gui/model/text/verdict.hpp"
 #include "gui/scene/page_layout.hpp"
@@ -51,13 +51,11 @@ TEST_F(LessonTest, AllTextsOfAllLessonsAreReadableInBothLanguages) {
         expect_readable_stops(name);
         window_->set_layout(Layout::present);
         expect_readable_stops(name + ", presented");
-        for (const Scene& page : layout_handout(session().run(), {}, Language::portuguese))
-            EXPECT_EQ(unreadable_texts(page), "") << name << ", hand-out";
     }
 }
 
 TEST_F(LessonTest, IsPlayedToItsVerdictByKeysAndMouse) {
-    open_lesson("leader-crash");
+    open_story("leader-crash");
     const auto press_and_watch = [this](const char* key) {
         press(key);
         play_out(session());
@@ -104,7 +102,7 @@ TEST_F(LessonTest, AFrozenWatcherShowsWhichValuesItHasMissed) {
 TEST_F(LessonTest, TheMapShowsUsersDenialsAndWhatAnEavesdropperReads) {
     open_lesson("acls");
     show_stop(3);
-    EXPECT_THAT(words("map"), HasSubstr("User:intern"));
+    EXPECT_THAT(words("map"), HasSubstr("User:ivo"));
     EXPECT_THAT(words("map"), HasSubstr("denied\nRead Topic:payroll"));
 
     open_lesson("scram");
@@ -116,9 +114,10 @@ TEST_F(LessonTest, TheMapShowsUsersDenialsAndWhatAnEavesdropperReads) {
 TEST_F(LessonTest, TheMapShowsAttackersAndAnExpiredCertificateWhileTheyLast) {
     open_lesson("tls");
     EXPECT_THAT(words("map"), Not(HasSubstr("eavesdropper")));
+    show_stop(1);
+    EXPECT_THAT(words("map"), HasSubstr("eavesdropper"));
     show_stop(3);
     EXPECT_THAT(words("map"), HasSubstr("meddler"));
-    EXPECT_THAT(words("map"), HasSubstr("eavesdropper"));
 
     open_lesson("certificate");
     show_stop(1);
@@ -130,10 +129,10 @@ TEST_F(LessonTest, TheMapShowsAttackersAndAnExpiredCertificateWhileTheyLast) {
 TEST_F(LessonTest, AShareGroupShowsItsLocksAndArchivedRecords) {
     open_lesson("lock-timeout");
     show_stop(0);
-    EXPECT_THAT(words("groups"), HasSubstr("0 · 1x\nw1 2.0 s"));
+    EXPECT_THAT(words("groups"), HasSubstr("0 · 1x\nleo 1.9 s"));
 
     open_lesson("poison-record");
-    show_stop(2);
+    show_stop(3);
     EXPECT_THAT(words("groups"), HasSubstr("2 · 3x\narchived"));
 }
 
@@ -158,7 +157,7 @@ TEST_F(LessonTest, TheMenuTakesTheStoreDown) {
 }
 
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
-    open_lesson("leader-crash");
+    open_story("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));
     show_stop(1);
 
@@ -183,12 +182,11 @@ TEST_F(LessonTest, ASavedBranchHasNoQuestionsAndItsFaultsCanBeHealed) {
     show_stop(1);
 
     EXPECT_EQ(session().lesson().question, nullptr);
-    EXPECT_THAT(layout_handout(session().run(), {}, {}).front().words(), Not(HasSubstr("☐")));
     EXPECT_EQ(session().heal_steps(), std::vector<std::string>{"heal mine"});
 }
 
 TEST_F(LessonTest, TheProjectorShowsWhatAcksAllWaitsFor) {
-    open_lesson("acks");
+    open_story("acks");
     press("F11");
 
     show_stop(2);
@@ -228,7 +226,7 @@ TEST_F(LessonTest, ShowsOnlyThePanesThatItHasIntroduced) {
 }
 
 TEST_F(LessonTest, ShowsTheRebalanceAndThenEachMemberWithItsPartitions) {
-    open_lesson("group-sharing");
+    open_story("group-sharing");
 
     show_stop(1);
     EXPECT_THAT(words("groups"), HasSubstr("↻ rebalance"));
@@ -240,12 +238,12 @@ TEST_F(LessonTest, ShowsTheRebalanceAndThenEachMemberWithItsPartitions) {
 }
 
 TEST_F(LessonTest, ShowsCommittedOffsetsAndLagUnderTheLog) {
-    open_lesson("commit-order");
+    open_lesson("consumer-away");
 
-    show_stop(2);
+    show_stop(3);
 
-    EXPECT_THAT(words("logs"), HasSubstr("billing: committed offset 100 · lag 10"));
-    EXPECT_THAT(words("logs"), HasSubstr("metrics: committed offset 110 · lag 0"));
+    EXPECT_THAT(words("logs"), HasSubstr("reports: committed offset 2 · lag 4"));
+    EXPECT_THAT(words("logs"), HasSubstr("billing: committed offset 6 · lag 0"));
 }
 
 TEST_F(LessonTest, ShowsARefusedCommitAndRepeatedRecords) {
@@ -254,15 +252,15 @@ TEST_F(LessonTest, ShowsARefusedCommitAndRepeatedRecords) {
     show(session().run().stops().back().time);
 
     EXPECT_THAT(words("groups"),
-                HasSubstr("twice: 10\nlast refused commit: c1, UNKNOWN_MEMBER_ID"));
+                HasSubstr("twice: 3\nlast refused commit: cook-1, UNKNOWN_MEMBER_ID"));
 }
 
 TEST_F(LessonTest, ShowsTheDuplicateOfAProducerWithoutIdempotence) {
     open_lesson("idempotence");
 
-    show_stop(3);
+    show_stop(1);
 
-    EXPECT_THAT(words("logs"), HasSubstr("p1/2\np2/2\np1/2\n"));
+    EXPECT_THAT(words("logs"), HasSubstr("bia\nR$50\nbia\nR$50\n"));
 }
 
 TEST_F(LessonTest, ShowsTheRejectedZombieAndWhoHasWrittenEachTransaction) {
@@ -271,14 +269,14 @@ TEST_F(LessonTest, ShowsTheRejectedZombieAndWhoHasWrittenEachTransaction) {
     show_stop(3);
 
     EXPECT_THAT(words("transactions"),
-                HasSubstr("rejected: EndTxn of p1 · epoch 0, PRODUCER_FENCED"));
-    EXPECT_THAT(words("logs"), HasSubstr("p1: aborted\np2: open"));
+                HasSubstr("rejected: EndTxn of payer · epoch 0, PRODUCER_FENCED"));
+    EXPECT_THAT(words("logs"), HasSubstr("payer: aborted\nstandby: open"));
 
     show_stop(4);
 
-    EXPECT_THAT(words("transactions"), HasSubstr("rejected earlier: EndTxn of p1"));
-    EXPECT_THAT(words("map"), HasSubstr("p1\n3 acked\n⊘ fenced"));
-    EXPECT_THAT(words("map"), HasSubstr("p2\n3 acked\n3 sent"));
+    EXPECT_THAT(words("transactions"), HasSubstr("rejected earlier: EndTxn of payer"));
+    EXPECT_THAT(words("map"), HasSubstr("payer\n3 acked\n⊘ fenced"));
+    EXPECT_THAT(words("map"), HasSubstr("standby\n3 acked\n3 sent"));
 }
 
 TEST_F(LessonTest, ShowsWhoHasReadAbortedRecords) {
@@ -288,10 +286,10 @@ TEST_F(LessonTest, ShowsWhoHasReadAbortedRecords) {
     EXPECT_THAT(words("map"), Not(HasSubstr("aborted")));
     EXPECT_THAT(words("logs"), HasSubstr("not consumed by all"));
 
-    show_stop(4);
-    EXPECT_THAT(words("map"), HasSubstr("hasty\n6 read\n3 aborted"));
-    EXPECT_THAT(words("map"), Not(HasSubstr("3 read\n3 aborted")));
-    EXPECT_THAT(words("logs"), HasSubstr("hasty: consumed below 7"));
+    show_stop(3);
+    EXPECT_THAT(words("map"), HasSubstr("display\n6 read\n2 aborted"));
+    EXPECT_THAT(words("map"), Not(HasSubstr("4 read\n2 aborted")));
+    EXPECT_THAT(words("logs"), HasSubstr("display: consumed up to 6"));
 }
 
 TEST_F(LessonTest, AConsumerMovesPastAnAbortedTransaction) {
@@ -301,12 +299,12 @@ TEST_F(LessonTest, AConsumerMovesPastAnAbortedTransaction) {
     EXPECT_THAT(words("transactions"), HasSubstr("CompleteCommit"));
 
     show_stop(4);
-    EXPECT_THAT(words("logs"), HasSubstr("reader: consumed below 8"));
+    EXPECT_THAT(words("logs"), HasSubstr("statement: consumed up to 5"));
     EXPECT_THAT(words("map"), Not(HasSubstr("aborted")));
 }
 
 TEST_F(LessonTest, TheProducersContinueIfAUserCrashesTheLeaderEarly) {
-    open_lesson("idempotence");
+    open_story("idempotence");
     show_stop(1);
 
     session().act({"crash leader(orders-0)"});
@@ -320,10 +318,10 @@ TEST_F(LessonTest, TheProducersContinueIfAUserCrashesTheLeaderEarly) {
 
 TEST_F(LessonTest, TheTwinsOfTransactionsAndCompactionFailWithATranslatedSentence) {
     const std::pair<const char*, const char*> twins[] = {
-        {"transaction", "✕ registros que reader recebeu: 7 em vez de 6"},
-        {"zombie", "✕ registros que reader recebeu: 6 em vez de 3"},
+        {"transaction", "✕ statement deveria receber 6 registros, mas recebeu 7"},
+        {"zombie", "✕ bank deveria receber 3 registros, mas recebeu 6"},
         {"read-committed", "✕ um consumidor recebeu um registro abortado"},
-        {"compaction", "✕ chaves na tabela de shop: 1 em vez de 2"}};
+        {"compaction", "✕ chaves na tabela de till: 1 em vez de 2"}};
 
     for (const auto& [name, result] : twins) {
         open_lesson(std::string("twins/") + name);
@@ -362,16 +360,16 @@ TEST_F(LessonTest, ShowsATableThatIsLostAndRebuiltFromACompactedLog) {
     open_lesson("compaction");
 
     show_stop(4);
-    EXPECT_THAT(words("logs"), HasSubstr("table of shop: empty"));
+    EXPECT_THAT(words("logs"), HasSubstr("table of till: empty"));
     EXPECT_THAT(words("logs"), Not(HasSubstr("committed")));
 
     show_stop(5);
-    EXPECT_THAT(words("logs"), HasSubstr("value\nrice\n0\nmilk\nnull\ntea\n4\n"));
-    EXPECT_THAT(words("logs"), HasSubstr("table of shop: rice=0, tea=4"));
+    EXPECT_THAT(words("logs"), HasSubstr("value\ncake\nR$8\ntea\nR$5\njuice\nnull\n"));
+    EXPECT_THAT(words("logs"), HasSubstr("table of till: cake=R$8, tea=R$5"));
 }
 
 TEST_F(LessonTest, ShowsTheCommittedOffsetsOfFourGroups) {
-    open_lesson("four-readers");
+    open_story("four-readers");
 
     show(session().run().stops().back().time);
 
@@ -384,22 +382,23 @@ TEST_F(LessonTest, ShowsTheRepeatedRowsOfAConnectorAndTheTableOfItsSink) {
 
     show(session().run().stops().back().time);
 
-    EXPECT_THAT(words("logs"), HasSubstr("4\ndavi\n5\neva\n4\ndavi\n5\neva\n"));
-    EXPECT_THAT(words("logs"), HasSubstr("table of sink: 1=ana, 2=bia, 3=caio, 4=davi, 5=eva,"));
+    EXPECT_THAT(words("logs"), HasSubstr("davi\nManaus\neva\nRio\ndavi\nManaus\neva\nRio\n"));
+    EXPECT_THAT(words("logs"),
+                HasSubstr("table of sink: ana=Recife, bia=Natal, caio=Santos, davi=Manaus,"));
 }
 
 TEST_F(LessonTest, ShowsTheFieldsOrTheSchemaIdOfEachRecord) {
     open_lesson("schema-change");
 
     show_stop(1);
-    EXPECT_THAT(words("logs"), HasSubstr("price=10\nprice=20\ncost=10\n"));
+    EXPECT_THAT(words("logs"), HasSubstr("price=10\nbia\nprice=20\ncaio\ncost=10\n"));
 
     show_stop(4);
-    EXPECT_THAT(words("logs"), HasSubstr("#1 10\n#1 20\n"));
+    EXPECT_THAT(words("logs"), HasSubstr("#1 10\nbia\n#1 20\n"));
 }
 
 TEST_F(LessonTest, TheRestartedControllerHasTheRecordsThatItMissed) {
-    open_lesson("controller-failover");
+    open_story("controller-failover");
 
     show_stop(4);
 
@@ -407,7 +406,7 @@ TEST_F(LessonTest, TheRestartedControllerHasTheRecordsThatItMissed) {
 }
 
 TEST_F(LessonTest, NoControllerIsCommittedBeyondItsLogEnd) {
-    open_lesson("controller-failover");
+    open_story("controller-failover");
     const auto is_beyond = [](const auto& entry) {
         return entry.second->high_watermark > entry.second->log_end;
     };
@@ -422,12 +421,12 @@ TEST_F(LessonTest, NoControllerIsCommittedBeyondItsLogEnd) {
 }
 
 TEST_F(LessonTest, ARecoveredBrokerIsNotFencedAtTheAnswer) {
-    for (const char* name : {"process-crash", "power-loss"}) {
-        open_lesson(name);
+    open_lesson("power-loss");
 
-        show_stop(3);
+    for (const std::size_t stop : {2U, 5U}) {
+        show_stop(stop);
 
-        EXPECT_THAT(words("map"), Not(HasSubstr("fenced"))) << name;
+        EXPECT_THAT(words("map"), Not(HasSubstr("fenced"))) << stop;
     }
 }
 
@@ -440,11 +439,13 @@ TEST_F(LessonTest, AProducerThatContinuesHasNoWarning) {
 }
 
 TEST_F(LessonTest, ARecordThatIsFinishedIsNotLocked) {
-    open_lesson("shared-order");
+    open_lesson("queue-or-log");
 
     show_stop(2);
+    EXPECT_THAT(words("groups"), HasSubstr("0 · 1x\nleo"));
 
-    EXPECT_THAT(words("groups"), Not(HasSubstr("0 · 1x\nw1")));
+    show_stop(3);
+    EXPECT_THAT(words("groups"), Not(HasSubstr("0 · 1x\nleo")));
 }
 
 TEST_F(LessonTest, AStopShowsOnlyMessagesThatAreOnTheirWay) {
@@ -487,21 +488,6 @@ TEST_F(CrashedPantryTest, TheTaskAndAllChefsStay) {
     EXPECT_THAT(words("map"), HasSubstr("salad-chef"));
 }
 
-TEST_F(LessonTest, TheHandoutAsksOnlyWhatTheLessonTeachesAndThePictureShows) {
-    const auto answers_of = [this](const std::string& name) {
-        open_lesson(name);
-        return layout_handout(session().run(), {}, {}).back().words();
-    };
-
-    const std::string first = answers_of("restaurant");
-    for (const char* term : {"leader", "high watermark", "epoch", "log start"})
-        EXPECT_THAT(first, Not(HasSubstr(term)));
-    EXPECT_THAT(first, HasSubstr("group pizza, lag in tomatoes-0: 3\n"));
-    EXPECT_THAT(answers_of("high-watermark"), HasSubstr("orders-0, high watermark: 12\n"));
-    EXPECT_THAT(answers_of("controller-failover"), HasSubstr("active controller: c1\n"));
-    EXPECT_THAT(answers_of("compaction"), Not(HasSubstr("leader")));
-}
-
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
@@ -512,7 +498,7 @@ TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
 }
 
 TEST_F(LessonTest, RequestsWithAcks0AreNotPending) {
-    open_lesson("acks");
+    open_story("acks");
 
     show_stop(1);
 
@@ -520,7 +506,7 @@ TEST_F(LessonTest, RequestsWithAcks0AreNotPending) {
 }
 
 TEST_F(LessonTest, AMessageIsVisibleForManyFrames) {
-    open_lesson("leader-crash");
+    open_story("leader-crash");
     const Instant begin = session().run().stops().front().time;
     std::map<std::string, int> frames;
 

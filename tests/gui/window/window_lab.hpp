@@ -20,14 +20,23 @@ protected:
     ~WindowLab() override { use_language(Language::english); }
 
     void open(std::unique_ptr<Source> source, const Input& input = {}) {
-        window_ = std::make_unique<MainWindow>(std::move(source), input, test_simulator());
+        const Surroundings screens{.leave = [this](const Exit& exit) { exits_.push_back(exit); }};
+        window_ = std::make_unique<MainWindow>(std::move(source),
+                                               input,
+                                               test_simulator(),
+                                               Preferences(),
+                                               screens);
         window_->show();
         settle();
     }
 
-    void open_lesson(const std::string& name) {
-        open(test_simulator().run_file(lesson_path(name)), {.paths = {shown(lesson_path(name))}});
+    void open_file(const std::string& path) {
+        open(test_simulator().run_file(path), {.paths = {shown(path)}});
     }
+
+    void open_lesson(const std::string& name) { open_file(lesson_path(name)); }
+
+    void open_story(const std::string& name) { open_file(story_path(name)); }
 
     // Waits for the simulator, and for the layout of the docks.
     void settle() {
@@ -77,6 +86,7 @@ protected:
         return join(names, " ");
     }
 
+    std::vector<Exit> exits_;
     std::unique_ptr<MainWindow> window_;
 };
 

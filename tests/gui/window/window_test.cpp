@@ -63,7 +63,8 @@ protected:
     std::string state() {
         const Answers* const answers = session().answers();
         const QWidget* const focus = QApplication::focusWidget();
-        return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}",
+        return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}",
+                           exits_.size(),
                            session().count(),
                            session().is_playing(),
                            session().speed_index(),
@@ -104,13 +105,13 @@ void WindowTest::prepare(const std::string& command) {
     session().seek(session().run().stops().at(1).time);
     session().bookmark = at_ms(100);
     session().answers()->prediction.reset();
-    const std::map<std::string, const char*> steps{{"restart", "crash b1"},
-                                                   {"resume", "pause b1"},
-                                                   {"heal", "cut b1 | b2"},
+    const std::map<std::string, const char*> steps{{"restart", "crash b3"},
+                                                   {"resume", "pause b3"},
+                                                   {"heal", "cut b2 | b3"},
                                                    {"undo", "crash b2"}};
     if (steps.contains(command)) session().act({steps.at(command)});
     const bool is_of_link = command == "cut" || command == "clog" || command == "slow-link";
-    session().selected = is_of_link ? "link:1:2" : command == "setting" ? "log:orders-0" : "node:1";
+    session().selected = is_of_link ? "link:2:3" : command == "setting" ? "log:orders-0" : "node:3";
     if (is_of_diagram) session().selected = event_id("event", session().now().last);
     window_->setFocus();
     settle();
@@ -175,10 +176,19 @@ TEST_F(WindowTest, UnsavedBranchesAreDiscardedOnlyOnRequest) {
     press("Ctrl+Q");
 
     EXPECT_EQ(session().branches().size(), 2U);
+    EXPECT_TRUE(exits_.empty());
     EXPECT_TRUE(window_->isVisible());
     dialog()->accept();
     settle();
     EXPECT_FALSE(window_->isVisible());
+}
+
+TEST_F(WindowTest, TheNextLessonOpensOnTheStage) {
+    open_lesson("leader-crash");
+
+    press("N");
+
+    EXPECT_EQ(exits_.at(0).lesson, "acks");
 }
 
 TEST_F(WindowTest, ReloadingKeepsTheStopAndClosesDialogs) {
@@ -407,7 +417,7 @@ TEST_F(WindowTest, OpensACopiedLinkOfThePage) {
 
     press("Ctrl+V");
 
-    EXPECT_THAT(session().run().head().title.en, HasSubstr("acks=0, 1 or all"));
+    EXPECT_THAT(session().run().head().title.en, HasSubstr("What is a confirmation worth?"));
     EXPECT_EQ(session().run().head().changed_at, at_ms(3'000));
 }
 
@@ -417,7 +427,7 @@ TEST_F(WindowTest, AnExerciseJudgesEachOffer) {
     click("lesson", "offer:0");
     press("End");
     EXPECT_EQ(session().result(),
-              "✕ 4 acknowledged records were lost, also with orders: min.insync.replicas 2 → 3");
+              "✕ 3 acknowledged records were lost, also with orders: min.insync.replicas 2 → 3");
 
     press("Shift+B");
     press("End");

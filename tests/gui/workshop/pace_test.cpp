@@ -137,26 +137,24 @@ TEST(WorkshopLesson, GoesOnPastItsEnd) {
     EXPECT_EQ(bench.difference_from_saved_run(), "");
 }
 
-TEST(WorkshopLesson, EveryLessonOpensOrSaysWhyNot) {
+TEST(WorkshopLesson, EveryLessonOpensAndTakesAGesture) {
     int opened_count = 0;
     for (const auto& file :
          std::filesystem::directory_iterator(GLASSLOG_SOURCE_DIR "/scenarios/lessons")) {
         if (!file.is_regular_file()) continue;
         SCOPED_TRACE(file.path().string());
         const std::string text = lesson_text(file.path().stem().string());
-        if (const auto error = Workshop::error_in(text)) {
-            EXPECT_THAT(error->message(), HasSubstr("only ZooKeeper"));
-            continue;
-        }
         Bench bench(text);
 
         bench->go_to_stop(0);
         EXPECT_TRUE(bench.settle()->is_at_stop());
         bench->leave_lesson();
-        bench.catch_up().make(gestures::SetSetting{{}, "message.max.bytes", "900000"});
+        const bool has_brokers = !bench.catch_up()->model().brokers.empty();
+        bench.make(has_brokers ? Gesture(gestures::SetSetting{{}, "message.max.bytes", "900000"})
+                               : Gesture(gestures::Switch{"z1", false}));
         bench.play(Duration::milliseconds(200));
 
-        EXPECT_THAT(bench.steps(), HasSubstr("set cluster"));
+        EXPECT_THAT(bench.steps(), HasSubstr(has_brokers ? "set cluster" : "crash z1"));
         ++opened_count;
     }
     EXPECT_GE(opened_count, 40);

@@ -109,7 +109,6 @@ TEST(WorkshopText, AGestureThatFitsOnlyAfterAStepOfABlockIsRefused) {
 
 TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
     const std::tuple<const char*, int, const char*> cases[] = {
-        {"seed 2\ncluster ensemble 3\n", 2, "only ZooKeeper"},
         {"cluster brokers b1\n\nuse something\n", 3, "no extensions"},
         {"cluster brokers b1\nbranch at 100000s crash b1\n", 2, "later than"},
         {"cluster brokers b1\ntopic t partitions many\n", 2, "many"},

@@ -51,6 +51,17 @@ TEST(VerdictTest, ChecksAPropertyThatNoLineNames) {
     EXPECT_EQ(result_of(report, property::high_watermark_sound).standing, Standing::violated);
 }
 
+TEST(VerdictTest, ARestartedConsumerReadsInOrderOnlyIfItKeepsItsPosition) {
+    const auto run_with = [](const std::string& load) {
+        return run(one_producer + load +
+                   "\nwhen consumed(c1) >= 5 crash c1 for 100ms\nalways consumed-in-order");
+    };
+
+    EXPECT_EQ(run_with("load c1 consume orders").code, RunCode::holds);
+    EXPECT_THAT(run_with("load c1 consume orders forgetful").verdict,
+                HasSubstr("consumed-in-order violated"));
+}
+
 TEST(VerdictTest, SaysWhatWasBrokenAsKafkaAllows) {
     const RunReport report = run(one_broker +
                                  "disk crash-model lose-unsynced\n"

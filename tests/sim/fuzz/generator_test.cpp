@@ -205,6 +205,8 @@ TEST(GeneratorTest, DrawsEveryStepThatChangesSomething) {
     // These narrate, observe, or end a fault that has no duration.
     const std::vector<Step> passive{SayStep(),
                                     BeatStep(),
+                                    NoteStep(),
+                                    DrawStep(),
                                     AskStep(),
                                     RevealStep(),
                                     HighlightStep(),

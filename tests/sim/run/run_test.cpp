@@ -99,6 +99,25 @@ TEST(RunTest, EmitsTheStepsOfALessonWithTheValuesOfLets) {
                             "Try in the GUI: crash b2 / "));
 }
 
+TEST(RunTest, AStagedLessonUsesTheNamesOfTheStageAndReportsStressesAndDetails) {
+    const Recorded run = record(R"(stage replicas
+actor p1 "Shop" "Loja"
+at 1s let C = c1
+      let P = p1
+      draw values
+      say "{P} and *{C}*"
+      say.pt "*{P}* e {C}"
+      note "This is only for the speaker."
+      hide values
+)");
+
+    EXPECT_THAT(run.narration, ElementsAre("Shop and Controller 1 / Loja e Controlador 1"));
+    EXPECT_THAT(run.of("stressed"), ElementsAre(R"({"en":"Controller 1","pt":"Loja"})"));
+    EXPECT_THAT(run.of("detail_changed"),
+                ElementsAre(R"({"detail":"values","is_drawn":true})",
+                            R"({"detail":"values","is_drawn":false})"));
+}
+
 TEST(RunTest, ABranchChangesNoEventUpToItsTime) {
     const std::string first = lesson + "branch at 1s cut b1 | b2 as b1-b2\n";
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {

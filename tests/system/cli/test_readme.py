@@ -28,3 +28,10 @@ def test_run_has_the_commands_that_the_readme_names(terminal):
     usage = terminal.of(ROOT / "run")("--help", code=None)
 
     assert {"demo", "test"} <= named <= set(re.findall(r"^  (\w+) ", usage, re.M))
+
+
+def test_the_portuguese_readme_has_only_commands_of_the_english_one():
+    def lines_of(page):
+        return {line for _, text in blocks_of(page) for line in text.splitlines()}
+
+    assert lines_of("LEIAME.md") <= lines_of("README.md")

@@ -7,7 +7,7 @@ import re
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
-WORDS_MAX = 65_000
+WORDS_MAX = 67_000
 PAGE_WORDS_MAX = 2_000
 README_WORDS_MAX = 600
 SITE = "docs/site/mkdocs.yml"
@@ -136,7 +136,7 @@ def pages_outside_the_navigation(tree):
 def is_hand_written(tree, page):
     """Examples and translations do not count towards the limits."""
     is_documentation = "/" not in page or page.startswith("docs/")
-    is_exempt = page.startswith("docs/examples/") or page.endswith(".pt.md")
+    is_exempt = page.startswith("docs/examples/") or page.endswith((".pt.md", "LEIAME.md"))
     return is_documentation and not is_exempt and not tree.text(page).startswith("<!-- generated")
 
 

@@ -43,7 +43,8 @@ def use_window(program):
     def press(node):
         node.queryAction().doAction(0)
 
-    window = subprocess.Popen([program, "--lesson", "leader-crash", "--stop", "2", "--lang", "en"])
+    lesson = [program, "--lesson", "leader-crash"]
+    window = subprocess.Popen([*lesson, "--layout", "teach", "--stop", "1", "--lang", "en"])
     try:
         broker = named("broker b1", pyatspi.ROLE_LIST_ITEM)
         assert "state: running" in broker.description, broker.description
@@ -58,7 +59,7 @@ def use_window(program):
         press(named("Sair", pyatspi.ROLE_MENU_ITEM))
         press(named("Descartar", pyatspi.ROLE_PUSH_BUTTON))
         assert window.wait(SECONDS_MAX) == 0
-        window = subprocess.Popen([program, "--lesson", "leader-crash"])
+        window = subprocess.Popen([*lesson, "--layout", "teach"])
         named("Começar (Espaço)", pyatspi.ROLE_PUSH_BUTTON)
         window.kill()
         window.wait()

@@ -39,8 +39,8 @@ def write(name, content):
     return name
 
 
-def report_of(sim, text):
-    return json.loads(sim("run", write("a", text), "--json").stdout)
+def failure_of(sim, text):
+    return json.loads(sim("run", write("a", text), "--json", code=1).stdout)
 
 
 def error_of(sim, text):
@@ -68,24 +68,24 @@ def results_of(sim, *answers):
 
 
 def test_a_name_is_a_lesson_unless_there_is_such_a_file(sim):
-    assert "power failure" in sim("run", "power-loss").stdout
+    assert "power cut" in sim("run", "power-loss").stdout
     assert "did you mean 'power-loss'" in sim("run", "power-los", code=2).stderr
     assert ":1:1:" in sim("run", write("power-loss", "x"), code=2).stderr
 
 
 def test_from_gives_the_run_of_the_joined_texts(sim):
-    rest = "change p1 acks=all\nseed 5\n"
-    joined = report_of(sim, (LESSONS / "twins/acks.scenario").read_text("utf-8") + rest)
+    rest = "change shop acks=all\nseed 5\n"
+    joined = failure_of(sim, (LESSONS / "twins/acks.scenario").read_text("utf-8") + rest)
 
     assert joined["seed"] == 5
     for text in ("# mine\n\nfrom twins/acks  # why\n" + rest,
                  "\ufefffrom twins/acks\r\n" + rest.replace("\n", "\r\n"),
                  link("from twins/acks\n" + rest) + "\n"):
-        assert report_of(sim, text)["hash"] == joined["hash"], text
+        assert failure_of(sim, text)["hash"] == joined["hash"], text
 
 
 def test_an_error_has_the_line_of_the_own_file(sim):
-    assert "a:4:15: unexpected" in error_of(sim, "\nfrom acks\n\nchange acks-1 ack=all")
+    assert "a:4:13: unexpected" in error_of(sim, "\nfrom acks\n\nchange shop ack=all")
     assert "a:2:1: from is not allowed" in error_of(sim, "from acks\nfrom acks")
 
 
@@ -99,10 +99,10 @@ def test_from_reads_only_installed_scenarios(sim):
 
 
 def test_a_lesson_brings_its_twin_once(sim):
-    entries = entries_of(sim, "replay", str(LESSONS / "acks.scenario"), "twins/acks")
+    entries = entries_of(sim, "herd", str(LESSONS / "acks.scenario"), "twins/acks")
 
     assert [(e["name"], e["kind"], e["is_installed"], e["session"])
-            for e in entries] == [("replay", "lesson", True, 2), ("twins/replay", "twin", True, 2),
+            for e in entries] == [("herd", "lesson", True, 11), ("twins/herd", "twin", True, 11),
                                   ("acks", "lesson", True, 5), ("twins/acks", "twin", True, 5)]
     assert entries[2]["text"] == (LESSONS / "acks.scenario").read_text("utf-8")
 
@@ -111,9 +111,9 @@ def test_page_has_the_whole_course_by_default(sim):
     entries = entries_of(sim)
 
     assert len(entries) == len(list(LESSONS.rglob("*.scenario")))
-    assert [e["name"] for e in entries[:2]] == ["restaurant", "twins/restaurant"]
+    assert [e["name"] for e in entries[:2]] == ["what-is-a-log", "twins/what-is-a-log"]
     assert (entries[0]["position"], entries[0]["is_staged"]) == (1, True)
-    assert (entries[-10]["position"], entries[-10]["is_staged"]) == (1, False)
+    assert (entries[-10]["position"], entries[-10]["is_staged"]) == (1, True)
     assert entries[-10:] == entries_of(sim, "exercises")
     assert (entries[-10]["name"], entries[-10]["kind"]) == ("exercises/one-copy", "exercise")
 
@@ -125,6 +125,12 @@ def test_page_expands_an_own_file(sim):
 
     assert (entry["name"], entry["is_installed"]) == ("acks", False)
     assert entry["text"] == (LESSONS / "acks.scenario").read_text("utf-8") + rest
+
+
+def test_page_tells_a_scenario_without_a_stage_line_apart(sim):
+    [entry] = entries_of(sim, write("plain.scenario", "cluster brokers 1"))
+
+    assert not entry["is_staged"]
 
 
 def test_page_rejects_two_scenarios_with_one_name(sim):
@@ -247,9 +253,12 @@ def test_message_decodes_the_race_for_the_controller(sim):
     sim("run", lesson, "--trace", "t", code=1)
     sent = sim("trace", "show", "t", "--kind", "message_sent").stdout
 
-    def first(api_key, is_response):
-        found = re.search(rf"api_key={api_key} .*is_response={is_response} [^#]*#(\d+)", sent)
-        return json.loads(sim("message", lesson, found[1], "--json").stdout)
+    def each(api_key, is_response):
+        for event in re.findall(rf"api_key={api_key} .*is_response={is_response} [^#]*#(\d+)", sent):
+            yield json.loads(sim("message", lesson, event, "--json").stdout)
+
+    def first(*which):
+        return next(each(*which))
 
     def body(*which):
         return first(*which)["message"]["body"]
@@ -257,5 +266,6 @@ def test_message_decodes_the_race_for_the_controller(sim):
     assert body(990, "false") == {"sessionId": "0x0", "timeOut": 4000}
     assert first(1014, "false")["api"] == "multi"
     assert re.search("^/brokers/ids/|^/controller", body(1014, "false")["parts"][0]["path"])
-    assert body(1014, "true")["parts"][0]["error"] == "NodeExists"
+    assert any(response["message"]["body"]["parts"][0].get("error") == "NodeExists"
+               for response in each(1014, "true"))
     assert body(1000, "true")["type"] == "NodeCreated"

@@ -71,7 +71,7 @@ def test_glasslog_has_no_leak(glasslog):
 
 
 def test_a_build_that_does_not_run_is_not_a_success(glasslog):
-    glasslog("sim", "selfcheck", "process-crash", "--against", "/bin/false", code=4)
+    glasslog("sim", "selfcheck", "power-loss", "--against", "/bin/false", code=4)
 
 
 def test_without_a_leak_nothing_is_found(check):

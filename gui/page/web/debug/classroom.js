@@ -9,7 +9,8 @@
 //
 // The window sends JSON objects, with one of these types:
 //   run   the scenario of the lesson or branch that the teacher shows
-//   view  the time in nanoseconds, the speed in thousandths, the mode, the question and its tally
+//   view  the time in nanoseconds, the speed in thousandths, the mode, the question and its tally;
+//         for gui/classroom/voting_page.cpp also the ballot, with its texts
 //   you   the student's vote and the state of the hand-in; it answers each message of the phone
 //   full  there are too many students, and the connection is closed
 //   end   the teacher has ended the class

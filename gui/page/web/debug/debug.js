@@ -1,4 +1,4 @@
-// The layout Debug: it plays the lessons that are not staged, the exercises, and a teacher's class.
+// The layout Debug: it plays any scenario with all its details, and follows a teacher who uses that layout.
 
 import { showFailure, showShare } from "../dialogs.js";
 import { button, el, fill, language, set, tr } from "../dom.js";

@@ -45,7 +45,7 @@ export class Player {
 
     // The line and the message of a scenario's error. The message is empty if it is valid.
     findError(text) {
-        const line = this.#instance.call("find_error", text);
+        const line = this.#instance.call("find_error", text, this.#handle);
         return { line, message: this.#instance.reply };
     }
 

@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::size_t markers_max = 8;  // in one row
 constexpr double pennant_width = 14;
+constexpr double pennant_height = 18;
 constexpr double flag_padding = 16;
 
 // From the longest label of a bookmark to none.
@@ -35,9 +36,9 @@ bool wants_label(const Canvas& canvas, const RowPlan& row, const Marker& marker)
     const std::string id = bookmark_id(row, *marker.bookmark);
     const Surface& surface = canvas.surface;
 
-    return canvas.plan.density.style == RowStyle::shelf || row.partition->bookmarks.size() > 1 ||
-           double(marker.offset.value()) < row.first - 0.5 || surface.focused == id ||
-           surface.hovered == id || surface.hovered == id + "/flag" ||
+    return canvas.plan.density.style == RowStyle::shelf || row.flag_line.height > pennant_height ||
+           row.partition->bookmarks.size() > 1 || double(marker.offset.value()) < row.first - 0.5 ||
+           surface.focused == id || surface.hovered == id || surface.hovered == id + "/flag" ||
            canvas.view.selected == subject_of(row, *marker.bookmark);
 }
 
@@ -57,6 +58,7 @@ std::string label_of_marker(const Canvas& canvas,
                                         wording == FlagWording::short_name ? 52 : 130);
     if (double(marker.offset.value()) < row.first - 0.5)
         return "‹ " + (is_sentence ? tr("%1 is at %2", name, marker.offset) : name);
+    if (is_sentence && !row.flag_line.empty()) return tr("bookmark: %1", name);
     return is_sentence && canvas.plan.density.style == RowStyle::shelf ? tr("%1 is here", name)
                                                                        : name;
 }
@@ -82,6 +84,26 @@ bool line_up(std::vector<Marker>& markers, Box line, const Letters& letters) {
         right = marker->flag.x - 2;
     }
     return right + 2 >= line.x - 0.01;
+}
+
+// `straight` is the x at which the first flag would stand straight on its pole.
+Box line_of_flags(const Canvas& canvas, const RowPlan& row, double straight, double left) {
+    const RowStyle style = canvas.plan.density.style;
+    if (style == RowStyle::story) return row.flag_line;
+    const double right = row.box.right() - 2;
+    if (style != RowStyle::shelf) {
+        const double height = style != RowStyle::beside      ? 24
+                              : row.strip.y - row.box.y > 24 ? 22
+                                                             : 18;
+        return {left, row.strip.y - 1 - height, right - left, height};
+    }
+    // A flag may come close to the title of a shelf. Where that is still in its way, it hangs below
+    // the tiles, unless the user needs the offsets or the label there.
+    if (straight >= left - 7) left = std::min(left, straight);
+    if (straight < left && canvas.view.tools == Tools::playful && row.partition->lost.empty() &&
+        std::ranges::count(row.log->tiles, TileState::doomed, &Tile::state) == 0)
+        return {straight, row.strip.bottom() + 3, right - straight, 22};
+    return {left, row.strip.y - 36, right - left, 24};
 }
 
 // Bookmarks at one place share the height of their pole.
@@ -160,6 +182,10 @@ void add_marker_controls(const Canvas& canvas, const RowPlan& row, const Marker&
 void draw_pole(Scene& scene, const RowPlan& row, const Marker& marker) {
     const Look look = Look::solid(Color::accent, 1.5);
     const Box flag = marker.flag;
+    if (!flag.empty() && flag.y > row.strip.bottom()) {
+        scene.rectangle({marker.x - 1.5, row.strip.y - 1, 3, flag.center().y - row.strip.y}, look);
+        return;
+    }
     double top = flag.empty() ? row.strip.y - 1 : flag.bottom() - 6;
     const double foot =
         flag.empty() ? marker.x : std::clamp(marker.x, flag.x + 1.5, flag.right() - 1.5);
@@ -242,25 +268,34 @@ std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, doub
     }
     std::ranges::stable_sort(markers, {}, &Marker::x);
 
-    const double height = style != RowStyle::beside ? 24 : row.strip.y - row.box.y > 24 ? 22 : 18;
-    const double bottom = row.strip.y - (style == RowStyle::shelf    ? 12
-                                         : style == RowStyle::banner ? 4
-                                                                     : 1);
-    // A flag may come closer to the title of a shelf if it then stands straight on its pole.
-    if (style == RowStyle::shelf && !markers.empty()) {
-        const double straight = markers.front().x - 1.5;
-        if (straight >= labels_left - 7) labels_left = std::min(labels_left, straight);
-    }
-    const Box line{labels_left, bottom - height, row.box.right() - 2 - labels_left, height};
+    if (markers.empty()) return markers;
+
+    const Box line = line_of_flags(canvas, row, markers.front().x - 1.5, labels_left);
     using enum FlagWording;
     for (const FlagWording wording : {sentence, name, short_name, none}) {
         for (Marker& marker : markers)
             marker.label = label_of_marker(canvas, row, marker, wording);
-        if (line_up(markers, line, flag_letters(canvas.plan.density))) return markers;
+        if (!line_up(markers, line, flag_letters(canvas.plan.density))) continue;
+        const auto is_pushed_aside = [](const Marker& one) {
+            return one.x < one.flag.x || one.x > one.flag.right();
+        };
+        if (style != RowStyle::story || wording != sentence ||
+            std::ranges::none_of(markers, is_pushed_aside))
+            return markers;
     }
     for (Marker& marker : markers)
         marker.flag = {};
     return markers;
+}
+
+Box beside_grips(Box tile, const std::vector<Marker>& markers) {
+    for (const Marker& marker : markers) {
+        const Box grip = marker.grip;
+        if (grip.right() <= tile.x || grip.x >= tile.right()) continue;
+        tile = marker.x < tile.center().x ? tile.adjusted(grip.right() - tile.x, 0, 0, 0)
+                                          : tile.adjusted(0, 0, grip.x - tile.right(), 0);
+    }
+    return tile;
 }
 
 void draw_poles(Scene& scene, const RowPlan& row, const std::vector<Marker>& markers) {

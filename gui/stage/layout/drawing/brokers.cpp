@@ -1,19 +1,13 @@
 #include "gui/stage/layout/drawing/parts.hpp"
+#include "gui/stage/layout/plan/columns.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 namespace glasslog::gui::staging {
 namespace {
 
 bool has_doomed_tiles(const StageLog& log) {
     return std::ranges::count(log.tiles, TileState::doomed, &Tile::state) > 0;
-}
-
-// The word must be in lower case.
-bool has_word(const std::string& name, const std::string& word) {
-    const auto lower = [](char one) { return char(std::tolower(static_cast<unsigned char>(one))); };
-    return !std::ranges::search(name, word, {}, lower).empty();
 }
 
 // Draws what there is to say about a broker beside its name. Returns its longest wording.
@@ -59,13 +53,12 @@ std::string draw_broker_state(const Canvas& canvas, const BrokerPlan& card, Box 
         if (moment->kind == MomentKind::switched_on)
             return draw_as({tr("is back")}, Color::good, Weight::semibold);
     }
-    if (!card.rows.empty() || !card.squares.empty()) {
-        // A lesson says what a thing is, unless its name does.
-        const std::string kind = tr("broker");
-        if (canvas.view.tools == Tools::none && !has_word(canvas.name_of(broker.node.name), kind))
-            draw_as({kind}, Color::text_soft, Weight::regular);
-        return {};
-    }
+    const Caption& status = annotation_of(canvas.model, broker.node.id).status;
+    if (!status.empty())
+        return draw_as({canvas.model.cast.text_of(status.text, tr)},
+                       color_of(status.tone),
+                       Weight::semibold);
+    if (!card.rows.empty() || !card.squares.empty()) return {};
     return draw_as({broker.logs.empty() ? tr("has no partition yet") : tr("only holds copies")},
                    Color::text_soft,
                    Weight::regular);
@@ -106,37 +99,10 @@ void draw_broker_header(const Canvas& canvas, const BrokerPlan& card) {
     canvas.reverse_controls(first_tool);
 }
 
-// The name of the broker and the role of its only log stand at the left of the tiles.
-void draw_banner_header(const Canvas& canvas, const BrokerPlan& card) {
-    Scene& scene = canvas.scene;
-    const StageNode& node = card.broker->node;
-    const Point at = card.box.top_left() + Point(30, 44);
-    const Point below = at + Point(0, 34);
-    const double room = canvas.plan.density.label_width - 62;
-    const Color color = node.is_up() ? Color::text : Color::text_soft;
-    draw_icon(scene, canvas.model.cast.icon_of(node.name).value_or(Icon::server), at, color, 26);
-    draw_name(scene, at + Point(22, 0), canvas.name_of(node.name), type::heading.in(color), room);
-    const RowPlan* const row = card.rows.empty() ? nullptr : &card.rows.front();
-    TextRun role = row != nullptr ? role_of(canvas, card, *row) : TextRun();
-    if (!node.is_up()) {
-        role = {canvas.state_of(node), {Color::harm, 19, Weight::semibold}};
-        draw_harm_cross(scene, below, 21);
-    } else if (row != nullptr && row->log->role == ReplicaRole::leader &&
-               row_losing_crown(canvas.plan, *row) == nullptr) {
-        draw_icon(scene, Icon::crown, below, Color::text, 27);
-    }
-    role.letters.pixels = 19;
-    draw_name(scene, below + Point(22, 0), role.text, role.letters, room + 7);
-    canvas.add_node(node, {at.x - 18, at.y - 17, room + 32, 33}, role.text);
-    if (row != nullptr)
-        canvas.surface.add(
-            replica_control(canvas, card, *row, {at.x - 18, below.y - 16, room + 32, 33}));
-}
-
 void draw_square(const Canvas& canvas, const BrokerPlan& card, const RowPlan& square) {
     Look look = Look::framed(Color::wire, 1.3, Color::well, 5);
     Letters letters = type::label.centred();
-    if (!square.log->is_in_sync || has_doomed_tiles(*square.log)) {
+    if (square.log->has_fallen_behind() || has_doomed_tiles(*square.log)) {
         letters.color = has_doomed_tiles(*square.log) ? Color::harm : Color::warning;
         look = {letters.color, 1.3, Dash::dashed, Fill::solid, Color::card, 5};
     }
@@ -185,19 +151,8 @@ void draw_squares(const Canvas& canvas, const BrokerPlan& card) {
 void draw_broker(const Canvas& canvas, const BrokerPlan& card) {
     const std::size_t first = canvas.drawn_count();
     const StageNode& node = card.broker->node;
-    const bool is_banner = canvas.plan.density.style == RowStyle::banner;
-    const bool is_elected = is_banner && !card.rows.empty() && card.rows.front().log->is_new_leader;
-    canvas.draw_node_card(node,
-                          card.box,
-                          is_elected,
-                          is_banner                         ? 16
-                          : canvas.plan.density.header < 36 ? 11
-                                                            : 14);
-    if (is_banner) {
-        draw_banner_header(canvas, card);
-    } else {
-        draw_broker_header(canvas, card);
-    }
+    canvas.draw_node_card(node, card.box, false, canvas.plan.density.header < 36 ? 11 : 14);
+    draw_broker_header(canvas, card);
     for (const RowPlan& row : card.rows) {
         // A new row waits until its card has grown around it.
         if (row.box.bottom() > card.box.bottom() + 4) continue;
@@ -208,6 +163,28 @@ void draw_broker(const Canvas& canvas, const BrokerPlan& card) {
     canvas.add_fold(node.name, card.more_rows);
     draw_squares(canvas, card);
     canvas.fade_in(first, node.name);
+}
+
+// The boards and trays of a lesson take what the button for a broker can spare. Returns the rest.
+Box draw_spare_boards(const Canvas& canvas, Box room) {
+    std::vector<Board> boards = canvas.model.annotations.boards;
+    for (const Anchor& anchor : canvas.anchors) {
+        const std::vector<Tray>& trays = annotation_of(canvas.model, anchor.node->id).trays;
+        if (!trays.empty())
+            boards.push_back({"node/" + anchor.node->name,
+                              {{"%1", {anchor.node->name}}},
+                              Board::Column::brokers,
+                              trays});
+    }
+    for (const Board& board : boards) {
+        if (room.height < inviting_height) break;
+        const Scene face = Sketcher{canvas.model, canvas.tr, 14, 2}.board(board, room.width);
+        const Box rest = room.adjusted(0, face.size().height + 8, 0, 0);
+        if (rest.height < ghost_height) continue;
+        add_sketch(canvas.surface, "board/" + board.id, face, room.top_left());
+        room = rest;
+    }
+    return room;
 }
 
 }  // namespace
@@ -223,7 +200,7 @@ void draw_brokers(const Canvas& canvas) {
     draw_gliding_crowns(canvas);
     canvas.add_ghost(
         {"add-broker",
-         canvas.plan.add_broker,
+         draw_spare_boards(canvas, canvas.plan.add_broker),
          tr("Add a broker"),
          tr("broker"),
          Icon::server,

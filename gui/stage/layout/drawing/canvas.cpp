@@ -15,18 +15,16 @@ Box take_square(Box& line, double size) {
     return {line.right(), line.center().y - size / 2, size, size};
 }
 
+void draw_halo(Scene& scene, Box box, Color color, double corner) {
+    draw_frame(scene, box.grown(3), color, 5, corner + 3);
+    scene.fade(scene.drawables().size() - 1, 0.2);
+}
+
 // A topic and a group may have the name of a node.
 std::string id_of(const Part& part) {
     if (part.kind == Part::Kind::cluster) return "cluster";
     if (part.kind == Part::Kind::topic) return "topic/" + part.name;
     return part.kind == Part::Kind::group ? "group/" + part.name : part.name;
-}
-
-std::string first_character(const std::string& text) {
-    std::size_t size = 1;
-    while (size < text.size() && (static_cast<unsigned char>(text[size]) & 0xC0) == 0x80)
-        ++size;
-    return text.substr(0, size);
 }
 
 }  // namespace
@@ -44,6 +42,7 @@ Canvas::Canvas(Surface& target,
       model(shown),
       view(chosen),
       actions(callbacks),
+      sketcher{shown, target.tr},
       anchors(anchors_of(planned)),
       is_first_frame_(target.easing.of("stage/age", 0, 1) == 0) {}
 
@@ -116,10 +115,14 @@ void Canvas::fade_in(std::size_t first, const std::string& name) const {
 
 void Canvas::draw_node_card(const StageNode& node, Box box, bool is_accented, double corner) const {
     const bool is_selected = view.selected == Subject{Subject::Kind::node, {}, node.name};
+    const bool is_ringed = !view.highlights.empty() && is_highlighted(node_id(node.id));
     const bool is_news = model.moment && model.moment->node == node.name;
     if (!node.is_up()) {
-        const Color edge =
-            node.state == trace::NodeState::paused ? Color::edge_strong : Color::harm;
+        const bool is_meant =
+            node.state == trace::NodeState::paused ||
+            (node.state == trace::NodeState::stopped && view.tools == Tools::none);
+        const Color edge = is_meant ? Color::edge_strong : Color::harm;
+        if (is_ringed) draw_halo(scene, box, edge, corner);
         scene.rectangle(box, {edge, 2, Dash::dashed, Fill::solid, Color::track, corner});
         if (is_selected) draw_frame(scene, box.grown(3), Color::accent, 2.5, corner + 3);
     } else if (is_accented || is_selected || is_news) {
@@ -127,8 +130,13 @@ void Canvas::draw_node_card(const StageNode& node, Box box, bool is_accented, do
     } else {
         draw_card(scene, box, Color::edge, 1, corner);
     }
-    if (!view.highlights.empty() && is_highlighted(node_id(node.id)))
-        draw_highlight_ring(scene, box, corner);
+    if (is_ringed && node.is_up()) draw_highlight_ring(scene, box, corner);
+}
+
+std::string Canvas::draw_status(Point at, const Caption& status, int pixels, double room) const {
+    const std::string text = model.cast.text_of(status.text, tr);
+    draw_name(scene, at, text, {color_of(status.tone), pixels, Weight::medium}, room);
+    return text;
 }
 
 void Canvas::add_node(const StageNode& node, Box box, const std::string& state) const {
@@ -275,29 +283,6 @@ void Canvas::add_heading(const std::string& id, Box box, const std::string& text
     describe(surface, "heading/" + id, box, text, Role::heading);
 }
 
-void draw_record(Scene& scene, Box box, const Content& content, const TileFace& face) {
-    if (face.icon) {
-        Look look = Look::framed(Color::edge, 1, Color::raised);
-        if (face.style == TileStyle::outlined) look.fill = Fill::none;
-        look.corner = std::min(8.0, box.height * 0.3);
-        scene.rectangle(box, look);
-        draw_icon(scene,
-                  *face.icon,
-                  box.center(),
-                  Color::accent,
-                  std::min(box.width, box.height) * 0.72);
-        return;
-    }
-    const Color color = content.is_known ? color_of_key(content.key) : Color::keyless;
-    Letters letters = draw_tile(scene, box, color, face.style, face.pixels);
-    const std::string text = excerpt_of(content.key.empty() ? content.value : content.key);
-    if (!content.is_known || text.empty() || box.height < 17) return;
-    if (box.width >= 34 && !draw_name(scene, box.center(), text, letters, box.width - 3).empty())
-        return;
-    letters.pixels = type::pixels_min;
-    draw_fitting(scene, box.center(), {first_character(text)}, letters, box.width - 2);
-}
-
 std::string words_of(const Content& content, const Translator& tr) {
     if (!content.is_known) return tr("content not known");
     if (content.key.empty()) return tr("no key, value %1", excerpt_of(content.value));
@@ -320,8 +305,7 @@ void draw_selection_ring(Scene& scene, Box tile) {
 }
 
 void draw_highlight_ring(Scene& scene, Box box, double corner) {
-    draw_frame(scene, box.grown(4), Color::accent, 6, corner + 4);
-    scene.fade(scene.drawables().size() - 1, 0.2);
+    draw_halo(scene, box, Color::accent, corner);
     draw_frame(scene, box, Color::accent, 2.5, corner);
 }
 

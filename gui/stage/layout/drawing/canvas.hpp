@@ -4,6 +4,7 @@
 
 #include "gui/controls/widgets.hpp"
 #include "gui/stage/layout/drawing/lettering.hpp"
+#include "gui/stage/layout/drawing/trays.hpp"
 #include "gui/stage/layout/plan/routes.hpp"
 
 namespace glasslog::gui::staging {
@@ -16,13 +17,6 @@ struct Ghost {
     std::string text;  // "broker"
     Icon icon = Icon::plus;
     std::string hint = {};
-};
-
-// How a record looks, wherever it is.
-struct TileFace {
-    std::optional<Icon> icon;  // its topic may have one
-    TileStyle style = TileStyle::solid;
-    int pixels = type::pixels_min;
 };
 
 // A canvas lives for one frame. The controls that it makes refer only to the view.
@@ -74,6 +68,9 @@ public:
     // Draws the card of a node: dashed while it is down, and with a ring if a lesson says so.
     void draw_node_card(const StageNode& node, Box box, bool is_accented, double corner = 14) const;
 
+    // Draws the status of an annotation in one line. Returns its whole text.
+    std::string draw_status(Point at, const Caption& status, int pixels, double room) const;
+
     // Adds the control that selects a node, or chooses it for the scissors.
     void add_node(const StageNode& node, Box box, const std::string& state) const;
 
@@ -102,14 +99,13 @@ public:
     const StageModel& model;
     StageView& view;
     const StageActions& actions;
+    const Sketcher sketcher;
     const std::vector<Anchor> anchors;
     std::string chosen_for_cutting;  // empty if the scissors offer all links
 
 private:
     bool is_first_frame_;
 };
-
-void draw_record(Scene& scene, Box box, const Content& content, const TileFace& face);
 
 // Returns what a screen reader says about a record: "key ana, value 2 pizzas".
 std::string words_of(const Content& content, const Translator& tr);

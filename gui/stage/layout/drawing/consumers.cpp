@@ -28,13 +28,6 @@ std::vector<PartitionName> awaited_by(const StageConsumer& consumer, const Stage
     return awaited;
 }
 
-std::string numbers_of_partitions(const std::vector<PartitionName>& partitions) {
-    std::vector<std::string> numbers;
-    for (const PartitionName& partition : partitions)
-        numbers.push_back(std::to_string(partition.partition.value()));
-    return join(numbers, ", ");
-}
-
 // Draws the card of one consumer.
 class ConsumerCard {
 public:
@@ -75,7 +68,7 @@ private:
     Box add_speed(Box line, bool has_room) const;
     void draw_last_line(Box line) const;
 
-    void draw_plain(bool is_story) const;
+    void draw_plain() const;
     void draw_full() const;
     void draw_compact() const;
     void draw_line() const;
@@ -129,6 +122,8 @@ std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
     };
     const std::vector<PartitionName>& partitions = consumer_.partitions;
     if (!node_.is_up()) return draw_as({canvas_.state_of(node_)}, Color::harm, Weight::semibold);
+    const Caption& status = annotation_of(canvas_.model, node_.id).status;
+    if (!status.empty() && awaited_.empty()) return canvas_.draw_status(at, status, pixels, room);
     if (is_idle())
         return draw_as({tr_("idle: no partition is left"), tr_("idle: no partition"), tr_("idle")},
                        Color::text_soft);
@@ -260,20 +255,13 @@ void ConsumerCard::draw_last_line(Box line) const {
                          Look::solid(consumer_.lag > 1 ? Color::warning_bar : Color::good, 3));
 }
 
-void ConsumerCard::draw_plain(bool is_story) const {
+void ConsumerCard::draw_plain() const {
     const bool has_badge = canvas_.has_room_for_badge(node_, box_);
     const double x = box_.x + (has_badge ? 60 : 14);
-    const double y = box_.y + (is_story ? 24 : 25);
+    const double y = box_.y + 25;
     if (has_badge) draw_badge(scene_, icon(), {box_.x + 32, y + 11});
-    draw_own_name({x, y - 12, box_.right() - 9 - x, 24}, is_story ? 21 : 18);
-    if (is_story)
-        draw_fitting(scene_,
-                     {x, y + 24},
-                     {tr_("consumer")},
-                     {Color::text_soft, 17},
-                     box_.right() - 6 - x);
-    const std::string state = is_story ? draw_progress({box_.x + 16, y + 55}, 17, box_.width - 22)
-                                       : draw_progress({x, y + 23}, 15, box_.right() - 4 - x);
+    draw_own_name({x, y - 12, box_.right() - 9 - x, 24}, 18);
+    const std::string state = draw_progress({x, y + 23}, 15, box_.right() - 4 - x);
     canvas_.add_node(node_, box_, state);
 }
 
@@ -344,15 +332,14 @@ void ConsumerCard::draw_line() const {
 void ConsumerCard::draw() const {
     const std::size_t first = canvas_.drawn_count();
     const ConsumerStyle style = canvas_.plan.consumer_style;
-    const double corner = style == ConsumerStyle::story ? 16 : box_.height < 60 ? 10 : 14;
+    const double corner = box_.height < 60 ? 10 : 14;
     const bool is_marked = canvas_.view.selected == Subject{Subject::Kind::node, {}, node_.name};
     if (is_idle() && !is_marked && canvas_.view.highlights.empty()) {
         scene_.rectangle(box_, Look::framed(Color::edge_strong, 1, Color::well, corner));
     } else {
         canvas_.draw_node_card(node_, box_, false, corner);
     }
-    if (style == ConsumerStyle::story || style == ConsumerStyle::card)
-        draw_plain(style == ConsumerStyle::story);
+    if (style == ConsumerStyle::card) draw_plain();
     if (style == ConsumerStyle::full) draw_full();
     if (style == ConsumerStyle::compact) draw_compact();
     if (style == ConsumerStyle::line) draw_line();
@@ -360,6 +347,13 @@ void ConsumerCard::draw() const {
 }
 
 }  // namespace
+
+std::string numbers_of_partitions(const std::vector<PartitionName>& partitions) {
+    std::vector<std::string> numbers;
+    for (const PartitionName& partition : partitions)
+        numbers.push_back(std::to_string(partition.partition.value()));
+    return join(numbers, ", ");
+}
 
 void draw_consumer(const Canvas& canvas, const StageGroup& group, const ConsumerPlan& card) {
     ConsumerCard(canvas, group, card).draw();

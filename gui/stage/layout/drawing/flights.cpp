@@ -51,7 +51,7 @@ void draw_flying_tile(
                       Look::solid(Color::shadow, 8 + spread));
         sky.fade(sky.drawables().size() - 1, 0.09 * height);
     }
-    draw_record(sky, box, flight.content, face);
+    canvas.sketcher.draw_chip(sky, box, {flight.content}, face);
     if (face.icon) draw_frame(sky, box, Color::accent, 2, 8);
     const RecordId* const selected = canvas.selected_record();
     if (selected != nullptr && *selected == flight.record) draw_selection_ring(sky, box);

@@ -7,9 +7,8 @@
 namespace glasslog::gui::staging {
 namespace {
 
-// Returns the center of the crown of a banner, or of a row whose label is beside its tiles.
+// Returns the center of the crown of a row whose label is beside its tiles.
 Point crown_place(const RowPlan& row, const Density& density) {
-    if (density.style == RowStyle::banner) return row.box.top_left() + Point(30, 78);
     const Point left(row.box.x, row.box.center().y);
     return left + (density.label_width < 120 ? Point(16, 8) : Point(20, 0));
 }
@@ -136,7 +135,7 @@ Box LogLabel::draw_leader() const {
 Box LogLabel::draw_follower() const {
     const Density& density = canvas_.plan.density;
     const bool is_narrow = density.label_width < 120;
-    const bool is_warned = is_up_ && !row_.log->is_in_sync;
+    const bool is_warned = is_up_ && row_.log->has_fallen_behind();
     const Point at(row_.box.x + (!is_narrow ? 38 : is_warned ? 24 : 8), row_.strip.center().y);
     // A full row has no room for the words "out of sync".
     if (is_warned)
@@ -185,7 +184,7 @@ bool is_row_highlighted(const Canvas& canvas, const RowPlan& row) {
 const RowPlan* row_losing_crown(const Plan& plan, const RowPlan& heir) {
     const RowStyle style = plan.density.style;
     if (heir.growth >= 1 || heir.log->role != ReplicaRole::leader) return nullptr;
-    if (style != RowStyle::beside && style != RowStyle::banner) return nullptr;
+    if (style != RowStyle::beside) return nullptr;
     for (const BrokerPlan& card : plan.brokers) {
         for (const RowPlan& row : card.rows) {
             if (row.partition == heir.partition && !row.is_large() && row.growth > 0) return &row;
@@ -196,7 +195,6 @@ const RowPlan* row_losing_crown(const Plan& plan, const RowPlan& heir) {
 
 void draw_gliding_crowns(const Canvas& canvas) {
     const Density& density = canvas.plan.density;
-    const double size = density.style == RowStyle::banner ? 27 : 24;
     for (const BrokerPlan& card : canvas.plan.brokers) {
         for (const RowPlan& row : card.rows) {
             const RowPlan* const former = row_losing_crown(canvas.plan, row);
@@ -205,7 +203,7 @@ void draw_gliding_crowns(const Canvas& canvas) {
             // A row grows fastest at first, but the eye must see the crown set off.
             const double part = ease_in_out(1 - std::cbrt(1 - row.growth));
             const double y = std::lerp(crown_place(*former, density).y, to.y, part);
-            draw_icon(canvas.scene, Icon::crown, {to.x, y}, Color::text, size);
+            draw_icon(canvas.scene, Icon::crown, {to.x, y});
         }
     }
 }
@@ -217,6 +215,7 @@ TextRun role_of(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row
     if (!card.broker->node.is_up() && !row.is_main) return {tr("offline copy"), type::note};
     if (row.log->role == ReplicaRole::follower) {
         if (row.is_main) return {tr("no leader"), special(Color::harm)};
+        if (row.log->is_new_copy) return {tr("copying"), type::note};
         if (!row.log->is_in_sync) return {tr("out of sync"), special(Color::warning)};
         return {tr("follower"), type::note};
     }
@@ -245,11 +244,6 @@ void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row) 
     const Box well = style == RowStyle::shelf ? row.box.adjusted(0, 32, 0, -2) : row.box;
     const double corner = style == RowStyle::shelf ? 12 : style == RowStyle::thin ? 7 : 10;
     double labels_left = row.strip.x - 12;
-    if (style == RowStyle::banner) {
-        if (is_row_highlighted(canvas, row))
-            draw_highlight_ring(canvas.scene, row.strip.adjusted(-8, -28, 2, 6), corner);
-        return draw_tiles(canvas, card, row, labels_left);
-    }
     if (row.is_large() || style == RowStyle::shelf) {
         const bool is_aimed = row.is_main && row.topic->partitions.size() > 1 &&
                               aimed_partition(canvas) == row.partition->name;

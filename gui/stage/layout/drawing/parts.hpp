@@ -9,6 +9,8 @@ namespace glasslog::gui::staging {
 
 void draw_producers(const Canvas& canvas);
 
+std::vector<const LostRecord*> lost_by(const StageModel& model, NodeId producer);
+
 // Draws what lies below the name of the open producer.
 void draw_form(const Canvas& canvas, const ProducerPlan& card);
 
@@ -27,6 +29,9 @@ void draw_tiles(const Canvas& canvas,
                 const BrokerPlan& card,
                 const RowPlan& row,
                 double labels_left);
+
+// Draws the spans and boundaries of a log. Only a shelf has room for their captions.
+void draw_spans(const Canvas& canvas, const RowPlan& row, const LogAnnotation& annotation);
 
 // Returns the row from which the crown is gliding to `heir`, or null.
 const RowPlan* row_losing_crown(const Plan& plan, const RowPlan& heir);
@@ -55,9 +60,15 @@ struct Marker {
 
 std::vector<Marker> place_markers(const Canvas& canvas, const RowPlan& row, double labels_left);
 
+// Returns the part of a tile that the grips of bookmarks leave to it.
+Box beside_grips(Box tile, const std::vector<Marker>& markers);
+
 // The poles are drawn before the tiles, so that a gliding one passes behind them.
 void draw_poles(Scene& scene, const RowPlan& row, const std::vector<Marker>& markers);
 void draw_markers(const Canvas& canvas, const RowPlan& row, const std::vector<Marker>& markers);
+
+// Returns a list such as "0, 2".
+std::string numbers_of_partitions(const std::vector<PartitionName>& partitions);
 
 void draw_groups(const Canvas& canvas);
 void draw_consumer(const Canvas& canvas, const StageGroup& group, const ConsumerPlan& card);

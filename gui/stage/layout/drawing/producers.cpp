@@ -6,24 +6,6 @@
 namespace glasslog::gui::staging {
 namespace {
 
-void draw_check_mark(Scene& scene, Box tile) {
-    const Point center = tile.top_right() + Point(-5, 1);
-    scene.ellipse(Box::around(center, {16, 16}), Look::framed(Color::card, 1.5, Color::good));
-    draw_icon(scene, Icon::check, center, Color::on_accent, 13);
-}
-
-std::vector<const LostRecord*> lost_by(const StageModel& model, NodeId producer) {
-    std::vector<const LostRecord*> records;
-    for (const StageTopic& topic : model.topics) {
-        for (const StagePartition& partition : topic.partitions) {
-            for (const LostRecord& lost : partition.lost)
-                records.push_back(&lost);
-        }
-    }
-    std::erase_if(records, [&](const LostRecord* lost) { return lost->producer != producer; });
-    return records;
-}
-
 // Draws the card of one producer.
 class ProducerCard {
 public:
@@ -40,11 +22,8 @@ private:
     void draw_head(Box head) const;
     std::string draw_status(Point at, int pixels, double room) const;
     void add_control(Box box, const std::string& status) const;
-    void draw_confirmed(Box part) const;
     void draw_lost(Box part) const;
     void draw_queue(Box part) const;
-
-    bool is_story() const { return card_.style == ProducerStyle::story; }
 
     const Canvas& canvas_;
     const Translator& tr_;
@@ -61,19 +40,15 @@ std::string ProducerCard::draw_status(Point at, int pixels, double room) const {
     const StageProducer& one = producer_;
     if (!one.node.is_up())
         return draw_as({canvas_.state_of(one.node)}, Color::harm, Weight::semibold);
+    // Only trouble is more important than the count of its records.
+    const Caption& status = annotation_of(canvas_.model, one.node.id).status;
+    if (status.tone == Tone::harm) return canvas_.draw_status(at, status, pixels, room);
     const std::string waiting = tr_("%1 waiting", one.waiting_count);
-    if (is_story() && canvas_.view.layer != Layer::records &&
-        (card_.confirmed_height > 0 || one.confirmed_count == 0)) {
-        constexpr const char* levels[] = {"acks=0", "acks=1", "acks=all"};
-        const std::string acks = one.acks ? std::string(" · ") + levels[int(*one.acks)] : "";
-        return draw_as({tr_("producer") + acks, tr_("producer")}, Color::text_soft);
-    }
     if (!is_for_building(canvas_.view.tools)) {
         if (!one.queued.empty()) return draw_as({waiting}, Color::warning, Weight::semibold);
         const std::int64_t sent = one.confirmed_count + one.waiting_count + one.failed_count;
         const std::string count = tr_("%1 sent", sent);
-        const std::string full = is_story() ? tr_("producer") + " · " + count : count;
-        draw_as({full, count, std::to_string(sent)}, Color::text_soft);
+        draw_as({count, std::to_string(sent)}, Color::text_soft);
         return count;
     }
     const std::string confirmed = tr_("%1 confirmed", one.confirmed_count);
@@ -108,9 +83,9 @@ void ProducerCard::add_control(Box box, const std::string& status) const {
 void ProducerCard::draw_head(Box head) const {
     const bool is_line = card_.style == ProducerStyle::line;
     const bool has_badge = !is_line && canvas_.has_room_for_badge(producer_.node, head);
-    const double radius = is_story() ? 22 : 19;
-    const double name_y = head.y + (is_line ? 18 : is_story() ? 27 : card_.has_form() ? 24 : 25);
-    const double x = head.x + (!has_badge ? 14 : is_story() ? 72 : 63);
+    const double radius = 19;
+    const double name_y = head.y + (is_line ? 18 : card_.has_form() ? 24 : 25);
+    const double x = head.x + (!has_badge ? 14 : 63);
     const Icon icon = canvas_.model.cast.icon_of(producer_.node.name).value_or(Icon::shop);
     if (has_badge) draw_badge(canvas_.scene, icon, {head.x + radius + 15, name_y + 11}, radius);
 
@@ -122,13 +97,13 @@ void ProducerCard::draw_head(Box head) const {
     line = canvas_.add_node_tool(producer_.node, Part::Kind::producer, line);
 
     const Color color = producer_.node.is_up() ? Color::text : Color::text_soft;
-    const Letters letters{color, is_story() ? 22 : is_line ? 15 : 18, Weight::bold};
+    const Letters letters{color, is_line ? 15 : 18, Weight::bold};
     const Box name = draw_name(canvas_.scene,
                                {x, name_y},
                                canvas_.name_of(producer_.node.name),
                                letters,
                                line.width);
-    const int pixels = is_story() ? 17 : is_for_building(canvas_.view.tools) ? 14 : 15;
+    const int pixels = is_for_building(canvas_.view.tools) ? 14 : 15;
     const std::string status =
         is_line ? draw_status({name.right() + 8, name_y}, 14, line.right() - name.right() - 10)
                 : draw_status({x, name_y + pixels + 8}, pixels, full_width + 4);
@@ -137,57 +112,24 @@ void ProducerCard::draw_head(Box head) const {
     canvas_.reverse_controls(first_tool);
 }
 
-void ProducerCard::draw_confirmed(Box part) const {
-    constexpr double pitch = 43;
-    const std::string count =
-        tr_(plural("%1 record confirmed", "%1 records confirmed", producer_.confirmed_count));
-    draw_fitting(canvas_.scene,
-                 {part.x, part.y + 14},
-                 {count, tr_("%1 confirmed", producer_.confirmed_count)},
-                 {Color::text, 18, Weight::semibold},
-                 part.width);
-    describe(canvas_.surface, "confirmed/" + producer_.node.name, part, count);
-    const auto places = std::size_t((part.width + 4) / pitch);
-    const std::int64_t kept = producer_.confirmed_count - producer_.lost_count;
-    const bool has_more = kept > std::int64_t(places);
-    const std::size_t shown = std::min(producer_.confirmed.size(), places - (has_more ? 1 : 0));
-    Box tile{part.x, part.y + 36, pitch - 4, 36};
-    if (has_more) {
-        draw_fitting(canvas_.scene,
-                     tile.center(),
-                     {"+" + std::to_string(kept - std::int64_t(shown)), "…"},
-                     type::soft.centred(),
-                     tile.width);
-        tile.x += pitch;
-    }
-    for (const Content& content : std::span(producer_.confirmed).last(shown)) {
-        draw_record(canvas_.scene, tile, content, {icon_, TileStyle::outlined, 15});
-        draw_check_mark(canvas_.scene, tile);
-        tile.x += pitch;
-    }
-}
-
 void ProducerCard::draw_lost(Box part) const {
     Scene& scene = canvas_.scene;
     const std::vector<const LostRecord*> records = lost_by(canvas_.model, producer_.node.id);
     const std::string text = tr_(plural("%1 was lost", "%1 were lost", producer_.lost_count));
     const std::string brief = tr_("%1 lost", producer_.lost_count);
-    const Size size = is_story() ? Size{58, 52} : Size{38, 24};
-    const double inset = is_story() ? 8 : 5;
-    const double gap = is_story() ? 10 : 4;
-    const double room = part.width - 2 * inset + gap - (is_story() ? -6 : 78);
+    const Size size{38, 24};
+    const double inset = 5;
+    const double gap = 4;
+    const double room = part.width - 2 * inset + gap - 78;
     const std::size_t shown =
         std::min(records.size(), std::size_t(std::max(room, 0.0) / (size.width + gap)));
     Box frame{part.x,
               part.y + 2,
               double(shown) * (size.width + gap) - gap + 2 * inset,
               size.height + 2 * inset};
-    if (is_story())
-        frame = {part.center().x - frame.width / 2, part.y + 4, frame.width, frame.height + 6};
     Box tile{frame.x + inset, frame.center().y - size.height / 2, size.width, size.height};
     for (const LostRecord* lost : std::span(records).last(shown)) {
-        draw_record(scene, tile, lost->content, {icon_, TileStyle::solid, is_story() ? 19 : 14});
-        if (is_story()) draw_check_mark(scene, tile);
+        canvas_.sketcher.draw_chip(scene, tile, {lost->content}, {icon_});
         const Control& control = canvas_.surface.add(
             canvas_.selecting({.id = fmt::format("lost/{}/{}/{}",
                                                  lost->id.partition.text(),
@@ -201,23 +143,15 @@ void ProducerCard::draw_lost(Box part) const {
         if (control.is_on) draw_selection_ring(scene, tile);
         tile.x += size.width + gap;
     }
-    if (shown > 0) draw_frame(scene, frame, Color::harm, is_story() ? 3.5 : 2.5, inset + 5);
-    const Letters letters{Color::harm, is_story() ? 19 : 14, Weight::bold};
+    if (shown > 0) draw_frame(scene, frame, Color::harm, 2.5, inset + 5);
+    const Letters letters{Color::harm, 14, Weight::bold};
     const Point at(shown > 0 ? frame.right() + 8 : part.x, frame.center().y);
-    if (is_story()) {
-        draw_fitting(scene,
-                     {part.center().x, frame.bottom() + 20},
-                     {text, brief},
-                     letters.centred(),
-                     part.width);
-    } else {
-        draw_fitting(scene, at, {text, brief}, letters, part.right() + 8 - at.x);
-    }
+    draw_fitting(scene, at, {text, brief}, letters, part.right() + 8 - at.x);
 }
 
 void ProducerCard::draw_queue(Box part) const {
     Scene& scene = canvas_.scene;
-    const Size size = is_story() ? Size{39, 34} : Size{icon_ ? 26.0 : 38.0, 24};
+    const Size size{icon_ ? 26.0 : 38.0, 24};
     const double pitch = size.width + 3;
     const std::vector<Content>& queued = producer_.queued;
     const Box box{part.x - 4, part.y - 4, part.width + 8, size.height + 8};
@@ -229,11 +163,10 @@ void ProducerCard::draw_queue(Box part) const {
     draw_icon(scene, Icon::clock, {part.x + 9, box.center().y}, Color::warning, 19);
     Box tile{part.x + 22, part.y, size.width, size.height};
     for (const Content& content : std::span(queued).first(shown)) {
-        draw_record(scene, tile, content, {icon_});
+        canvas_.sketcher.draw_chip(scene, tile, {content}, {icon_});
         tile.x += pitch;
     }
-    const std::int64_t count = std::max(std::int64_t(queued.size()),
-                                        queued.size() == tiles_max ? producer_.waiting_count : 0);
+    const std::int64_t count = producer_.queued_count();
     if (is_full)
         draw_fitting(scene,
                      {tile.x + 2, box.center().y},
@@ -267,26 +200,35 @@ void ProducerCard::draw() const {
     canvas_.draw_node_card(producer_.node,
                            box,
                            card_.has_form() || is_lit || is_hovered,
-                           is_line      ? 10
-                           : is_story() ? 16
-                                        : 14);
+                           is_line ? 10 : 14);
     draw_head({box.x, box.y, box.width, is_line ? 36.0 : card_.has_form() ? 58.0 : 66.0});
     if (card_.has_form()) draw_form(canvas_, card_);
 
-    const double inset = is_story() ? 20 : card_.has_form() ? 18 : 12;
+    const double inset = card_.has_form() ? 18 : 12;
     Box part{box.x + inset, box.y + card_.body_height, box.width - 2 * inset, 0};
     const auto draw_part = [&](double height, void (ProducerCard::*function)(Box) const) {
         part = {part.x, part.bottom(), part.width, height};
         // A part waits until its card has grown around it.
         if (height > 0 && part.bottom() <= box.bottom() + 6) (this->*function)(part);
     };
-    draw_part(card_.confirmed_height, &ProducerCard::draw_confirmed);
     draw_part(card_.lost_height, &ProducerCard::draw_lost);
     draw_part(card_.queue_height, &ProducerCard::draw_queue);
     canvas_.fade_in(first, name);
 }
 
 }  // namespace
+
+std::vector<const LostRecord*> lost_by(const StageModel& model, NodeId producer) {
+    std::vector<const LostRecord*> records;
+    for (const StageTopic& topic : model.topics) {
+        for (const StagePartition& partition : topic.partitions) {
+            for (const LostRecord& lost : partition.lost)
+                records.push_back(&lost);
+        }
+    }
+    std::erase_if(records, [&](const LostRecord* lost) { return lost->producer != producer; });
+    return records;
+}
 
 void draw_producers(const Canvas& canvas) {
     const Translator& tr = canvas.tr;

@@ -20,6 +20,7 @@ struct StageLink {
     const Anchor* other = nullptr;
     bool is_cut = false;
     bool is_highlighted = false;
+    bool is_one_way = false;  // it is cut only from `one` to `other`
 };
 
 // Lists the links to draw. The node that is chosen for the scissors comes first in its links.
@@ -34,17 +35,33 @@ std::vector<StageLink> visible_links(const Canvas& canvas) {
             if (other->node->name == chosen) std::swap(link.one, link.other);
             const bool is_offered = canvas.view.is_cutting && can_talk(*one, *other) &&
                                     (chosen.empty() || link.one->node->name == chosen);
-            if (link.is_cut || link.is_highlighted || is_offered) links.push_back(link);
+            if (is_cut_one_way(canvas.model, link.other->node->id, link.one->node->id))
+                std::swap(link.one, link.other);
+            link.is_one_way =
+                is_cut_one_way(canvas.model, link.one->node->id, link.other->node->id);
+            if ((link.is_cut && can_talk(*one, *other)) || link.is_highlighted || is_offered)
+                links.push_back(link);
         }
     }
     std::ranges::stable_partition(links, &StageLink::is_cut);
     return links;
 }
 
+// Lost answers run below the wire on which the records of a producer still arrive.
+Route route_of_link(const Plan& plan, const StageLink& link) {
+    if (!link.is_one_way || link.other->kind != Anchor::Kind::producer || plan.is_upright)
+        return route_between(plan, *link.one, *link.other);
+    const Point inset(0, 14);
+    return {{Curve::across(link.one->box.bottom_left() - inset,
+                           link.other->box.bottom_right() - inset)}};
+}
+
 // Many links begin at one node, so their handles prefer the far end, where the links have parted.
 Point best_place(const Canvas& canvas, const Route& route) {
-    const bool is_bracket = route.curves.size() > 1;
+    const bool is_bracket = route.curves.size() > 3;
     if (!is_bracket) return route.at(canvas.chosen_for_cutting.empty() ? 0.5 : 0.92);
+    if (canvas.plan.links_width > 0 && route.curves[2].to.y - route.curves[2].from.y > 70)
+        return route.at(0.38);
     const bool is_short = std::abs(route.curves.back().to.y - route.curves.front().from.y) < 70;
     return is_short && !canvas.plan.is_upright ? route.at(0.5) : route.curves[3].at(0.2);
 }
@@ -96,7 +113,7 @@ void add_link_handle(const Canvas& canvas, const StageLink& link, Box box) {
     const bool is_filled = link.is_cut != (canvas.surface.hovered == control.id);
     canvas.scene.ellipse(box, Look::framed(color, 1.8, is_filled ? color : Color::card));
     draw_icon(canvas.scene,
-              link.is_cut ? Icon::cross : Icon::scissors,
+              link.is_cut && canvas.view.tools != Tools::none ? Icon::cross : Icon::scissors,
               box.center(),
               is_filled ? Color::on_accent : color,
               box.width * 0.68);
@@ -145,19 +162,18 @@ void draw_links(const Canvas& canvas, std::size_t first_control) {
         return;
     const std::vector<StageLink> links = visible_links(canvas);
     for (auto link = links.rbegin(); link != links.rend(); ++link) {
-        const Route route = route_between(canvas.plan, *link->one, *link->other);
+        const Route route = route_of_link(canvas.plan, *link);
         if (link->is_highlighted)
             draw_route(canvas.scene, route, Look::stroke(Color::halo, 9), false);
         draw_route(canvas.scene,
                    route,
                    link->is_cut ? Look::stroke(Color::harm, 2, Dash::dashed)
                                 : Look::stroke(Color::edge_strong, 1.6),
-                   false);
+                   link->is_one_way);
     }
     for (const StageLink& link : links) {
         if (!link.is_cut && !canvas.view.is_cutting) continue;
-        const auto place =
-            free_place(canvas, route_between(canvas.plan, *link.one, *link.other), first_control);
+        const auto place = free_place(canvas, route_of_link(canvas.plan, link), first_control);
         if (place) add_link_handle(canvas, link, *place);
     }
 }

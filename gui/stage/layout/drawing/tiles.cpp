@@ -28,6 +28,7 @@ public:
           broker_(card.broker->node),
           row_(row),
           log_(*row.log),
+          annotation_(annotation_of(canvas.model, broker_.id, log_.partition)),
           markers_(place_markers(canvas, row, labels_left)),
           face_{canvas.model.cast.icon_of(row.topic->name),
                 style_of(log_),
@@ -42,6 +43,8 @@ private:
     double visible_part(Offset offset) const;
     Box clipped_place(Offset offset, double part) const;
 
+    void draw_marked(Box place, Chip chip) const;
+    void draw_annotation();
     void draw_one(const Tile& tile);
     void draw_missing(const LostRecord& lost);
     void draw_offset(Offset offset, Box place, bool is_arriving) const;
@@ -62,6 +65,7 @@ private:
     const StageNode& broker_;
     const RowPlan& row_;
     const StageLog& log_;
+    const LogAnnotation& annotation_;
     std::vector<Marker> markers_;
     TileFace face_;
     std::string path_;
@@ -97,7 +101,7 @@ void TileRow::draw_offset(Offset offset, Box place, bool is_arriving) const {
     const int pixels = density_.tile_pixels > 17 ? 16 : 14;
     Letters letters{Color::text_soft, pixels, Weight::medium, Align::centre};
     if (is_arriving) letters = {Color::accent, pixels, Weight::bold, Align::centre};
-    Point at(place.center().x, place.y - (density_.style == RowStyle::banner ? 19 : pixels - 4));
+    Point at(place.center().x, place.y - (pixels - 4));
     if (density_.style == RowStyle::shelf) at.y = place.bottom() + pixels - 2;
     std::string text = std::to_string(offset.value());
     if (text.size() > 3 && letters.width(text) > row_.pitch - 8)
@@ -114,12 +118,7 @@ void TileRow::draw_offset(Offset offset, Box place, bool is_arriving) const {
 // The newest tile is the tab stop of the log, unless another one is selected or has the focus.
 void TileRow::add_tile_control(Control control, const RecordId& record) {
     const Box place = control.box;
-    for (const Marker& marker : markers_) {
-        Box& box = control.box;
-        if (marker.grip.right() <= box.x || marker.grip.x >= box.right()) continue;
-        box = marker.x < box.center().x ? box.adjusted(marker.grip.right() - box.x, 0, 0, 0)
-                                        : box.adjusted(0, 0, marker.grip.x - box.right(), 0);
-    }
+    control.box = beside_grips(place, markers_);
     control.corner = 8;
     control.is_tab_stop = false;
     std::vector<Control>& controls = canvas_.surface.controls;
@@ -130,6 +129,26 @@ void TileRow::add_tile_control(Control control, const RecordId& record) {
         return one.is_on || one.id == canvas_.surface.focused;
     };
     if (!tab_stop_ || !is_held(controls[*tab_stop_])) tab_stop_ = controls.size() - 1;
+}
+
+// Only a shelf has room for badges above its tiles.
+void TileRow::draw_marked(Box place, Chip chip) const {
+    if (density_.style != RowStyle::shelf && chip.mark.form != TileMark::Form::control)
+        chip.mark.badge = {};
+    canvas_.sketcher.draw_chip(scene_, place, chip, face_);
+}
+
+// Draws the marked tiles in the gaps of the log, such as the markers of transactions.
+void TileRow::draw_annotation() {
+    for (const auto& [offset, marked] : annotation_.tiles) {
+        if (offset >= log_.end || visible_part(offset) < 1 ||
+            std::ranges::count(log_.tiles, offset, &Tile::offset) > 0)
+            continue;
+        const Box place = row_.place_of(double(offset.value()));
+        draw_marked(place, {marked.content, marked.mark});
+        draw_offset(offset, place, false);
+        end_x_ = std::max(end_x_, place.right());
+    }
 }
 
 void TileRow::draw_one(const Tile& tile) {
@@ -145,7 +164,10 @@ void TileRow::draw_one(const Tile& tile) {
             place.grown(-0.5),
             {color, 1.5, Dash::dashed, face_.icon ? Fill::none : Fill::solid, Color::card, corner});
     } else {
-        draw_record(scene_, place, tile.content, face_);
+        const auto marked = annotation_.tiles.find(tile.offset);
+        draw_marked(
+            place,
+            {tile.content, marked == annotation_.tiles.end() ? TileMark() : marked->second.mark});
     }
     if (tile.state == TileState::unreadable && row_.is_large()) {
         scene_.rectangle(
@@ -207,10 +229,9 @@ void TileRow::draw_stub() const {
                  box.width + 3);
 }
 
-// A note follows the last tile and the bookmarks, or stands below the tiles of a banner.
+// A note follows the last tile and the bookmarks.
 Box TileRow::note_box() const {
     const Box& strip = row_.strip;
-    if (density_.style == RowStyle::banner) return {strip.x, strip.bottom() + 8, strip.width, 26};
     double x = end_x_;
     for (const Marker& marker : markers_)
         x = std::max(x, marker.x - 3);
@@ -225,11 +246,10 @@ Box TileRow::note_box() const {
 }
 
 void TileRow::draw_losses() const {
-    const bool is_banner = density_.style == RowStyle::banner;
     const Box places = doomed_.empty() ? missing_ : doomed_;
     if (!doomed_.empty()) {
-        const double margin = is_banner ? 5.5 : density_.style == RowStyle::thin ? 1 : 2.5;
-        draw_frame(scene_, doomed_.grown(margin), Color::harm, is_banner ? 3.5 : 2.5, 6 + margin);
+        const double margin = density_.style == RowStyle::thin ? 1 : 2.5;
+        draw_frame(scene_, doomed_.grown(margin), Color::harm, 2.5, 6 + margin);
     }
     const std::string text = doomed_.empty() ? tr_("never arrived") : tr_("existed only here");
     const std::string brief = doomed_.empty() ? tr_("lost") : tr_("only here");
@@ -242,15 +262,7 @@ void TileRow::draw_losses() const {
                      places.width + 20);
         return;
     }
-    if (!is_banner) {
-        draw_note(scene_, note_box(), {text, brief}, {Color::harm, 14, Weight::bold});
-        return;
-    }
-    const Letters letters = doomed_.empty()
-                                ? Letters{Color::harm, 17, Weight::semibold, Align::centre}
-                                : Letters{Color::harm, 19, Weight::bold, Align::centre};
-    const double x = std::min(places.center().x, row_.strip.right() - letters.width(text) / 2);
-    draw_text(scene_, {x, places.bottom() + (doomed_.empty() ? 19 : 24)}, text, letters);
+    draw_note(scene_, note_box(), {text, brief}, {Color::harm, 14, Weight::bold});
 }
 
 void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
@@ -261,12 +273,6 @@ void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
         reason = tr_("not readable yet: %1 has no copy", canvas_.name_of(log_.lacking.front()));
     if (canvas_.view.layer != Layer::records && log_.lacking.size() > 1)
         reason = tr_("not readable yet: %1 copies are missing", log_.lacking.size());
-    if (density_.style == RowStyle::banner) {
-        const double width = std::min(letters.width(reason) + 1, box.width);
-        const double x =
-            std::max(box.x, std::min(unreadable_.center().x - width / 2, box.right() - width));
-        box = box.adjusted(x - box.x, 0, 0, 0);
-    }
     draw_note(scene_,
               box,
               {reason,
@@ -286,7 +292,7 @@ void TileRow::draw_copy_remark(const Flight& copy, Box box, const Letters& lette
                           letters)
                     .empty();
     };
-    const bool is_clear = density_.style == RowStyle::banner || canvas_.surface.easing.is_reduced;
+    const bool is_clear = canvas_.surface.easing.is_reduced;
     const double lane = std::max(canvas_.plan.copy_lane + row_.tile_width / 2 + 4 - box.x, 0.0);
     if (!is_clear && lane < box.width && draw_in(box.adjusted(lane, 0, 0, 0))) return;
     if (is_clear || copy.progress < 0.75) draw_in(box);
@@ -344,6 +350,8 @@ void TileRow::draw_remark() const {
                               {Subject::Kind::record, row_.partition->lost.back().id}));
     } else if (!broker_.is_up() && !row_.is_main && density_.style == RowStyle::beside) {
         draw_note(scene_, box, {tr_("offline copy"), tr_("offline")}, letters);
+    } else if (log_.is_new_copy && density_.style == RowStyle::beside) {
+        draw_note(scene_, box, {tr_("copying")}, letters);
     } else if (!log_.is_in_sync && density_.style == RowStyle::beside) {
         draw_note(scene_, box, {tr_("out of sync"), tr_("behind")}, letters.in(Color::warning));
     } else if (copy != canvas_.model.flights.end()) {
@@ -352,14 +360,23 @@ void TileRow::draw_remark() const {
         draw_note(scene_, box, {"‹ " + tr_("ends at offset %1", log_.end - 1), "‹"}, letters);
     } else if (log_.tiles.empty() && log_.end == log_.start && row_.is_large()) {
         draw_empty_hint();
+    } else if (density_.style == RowStyle::beside && !annotation_.spans.empty() &&
+               annotation_.spans.back().end == log_.end) {
+        const Caption& newest = annotation_.spans.back().caption;
+        draw_note(scene_,
+                  box,
+                  {canvas_.model.cast.text_of(newest.text, tr_)},
+                  letters.in(color_of(newest.tone)));
     }
 }
 
 void TileRow::draw() {
     draw_stub();
+    draw_spans(canvas_, row_, annotation_);
     draw_poles(scene_, row_, markers_);
     for (const Tile& tile : log_.tiles)
         draw_one(tile);
+    draw_annotation();
     if (row_.is_main) {
         // An offset that the new leader has used again shows its new record.
         const Offset free =

@@ -10,7 +10,25 @@ struct StageWire {
     const BrokerPlan* card = nullptr;
     const RowPlan* row = nullptr;
     bool is_accented = false;
+    bool is_written = false;  // by a client of either column
 };
+
+// Producers stay with a stale leader that has taken their records, until the new one takes some.
+StageWire target_of_writes(const Plan& plan, const BrokerPlan& leader, const RowPlan& main) {
+    const std::vector<Tile>& tiles = main.log->tiles;
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            if (row.partition != main.partition || !row.log->is_stale_leader ||
+                row.log->tiles.empty())
+                continue;
+            const Tile& newest = row.log->tiles.back();
+            if (newest.state == TileState::doomed &&
+                (tiles.empty() || tiles.back().epoch <= newest.epoch))
+                return {nullptr, &card, &row};
+        }
+    }
+    return {nullptr, &leader, &main};
+}
 
 // Collects the wires between clients and logs.
 class WireList {
@@ -53,7 +71,11 @@ bool WireList::is_accented(const ProducerPlan& producer, const RowPlan& row) con
 
 void WireList::add(NodeId client, StageWire wire) {
     wire.client = find_anchor(canvas_.anchors, client);
-    if (wire.client == nullptr || is_cut(canvas_.model, client, wire.card->broker->node.id)) return;
+    if (wire.client == nullptr) return;
+    const NodeId broker = wire.card->broker->node.id;
+    const bool still_writes = wire.client->kind == Anchor::Kind::producer &&
+                              is_cut_one_way(canvas_.model, broker, client);
+    if (is_cut(canvas_.model, client, broker) && !still_writes) return;
     const std::string& name = wire.client->node->name;
     if (canvas_.surface.hovered == "node/" + name ||
         canvas_.view.selected == Subject{Subject::Kind::node, {}, name})
@@ -68,9 +90,14 @@ void WireList::add(NodeId client, StageWire wire) {
 
 void WireList::add_wires_of(const BrokerPlan& card, const RowPlan& row) {
     const PartitionName& partition = row.partition->name;
+    StageWire written = target_of_writes(canvas_.plan, card, row);
     for (const ProducerPlan& producer : canvas_.plan.producers) {
-        if (producer.producer->topic == partition.topic)
-            add(producer.producer->node.id, {nullptr, &card, &row, is_accented(producer, row)});
+        written.is_accented = is_accented(producer, *written.row);
+        if (producer.producer->topic == partition.topic) add(producer.producer->node.id, written);
+    }
+    for (const auto& [node, annotation] : canvas_.model.annotations.nodes) {
+        if (std::ranges::count(annotation.writes, partition.topic) > 0)
+            add(node, {nullptr, &card, &row, false, true});
     }
     const bool is_followed = selected_ != nullptr && selected_->partition == partition;
     for (const GroupPlan& frame : canvas_.plan.groups) {
@@ -106,10 +133,12 @@ void draw_wires(const Canvas& canvas) {
     std::ranges::stable_partition(wires, [](const StageWire& wire) { return !wire.is_accented; });
     // Among many wires on one side of the brokers, only those in use stand out.
     const auto is_read = [](const StageWire& wire) {
-        return wire.client->kind == Anchor::Kind::consumer;
+        return wire.client->kind == Anchor::Kind::consumer && !wire.is_written;
     };
     const auto reading = std::size_t(std::ranges::count_if(wires, is_read));
     const double width = wires.size() > 14 ? 1.7 : canvas.plan.is_upright ? 2 : 2.5;
+    const Color color =
+        canvas.plan.density.style == RowStyle::story ? Color::edge_strong : Color::wire;
     for (const StageWire& wire : wires) {
         const bool is_mesh =
             !canvas.plan.is_upright && (is_read(wire) ? reading : wires.size() - reading) > 9;
@@ -117,12 +146,20 @@ void draw_wires(const Canvas& canvas) {
         // The card of a consumer names its partitions, so its idle wires can be left out.
         if (is_idle && is_read(wire)) continue;
         const StageNode& broker = wire.card->broker->node;
-        const bool is_working = wire.client->node->is_up() && broker.is_up() &&
-                                wire.row->log->role == ReplicaRole::leader;
+        const bool is_working =
+            wire.client->node->is_up() && broker.is_up() &&
+            (wire.row->log->role == ReplicaRole::leader || wire.row->log->is_stale_leader);
         Look look = wire.is_accented ? Look::stroke(Color::accent, width + 0.8)
-                                     : Look::stroke(Color::wire, width);
+                                     : Look::stroke(color, width);
         if (!is_working) look = Look::stroke(Color::wire, std::min(width, 2.0), Dash::dashed);
-        const Route route = route_to_log(canvas.plan, *wire.client, *wire.card, *wire.row);
+        if (annotation_of(canvas.model, wire.client->node->id).wire.tone == Tone::harm)
+            look = Look::stroke(Color::harm, 2, Dash::dashed);
+        // What a consumer writes leaves it apart from what it reads.
+        Anchor client = *wire.client;
+        if (wire.is_written && client.kind == Anchor::Kind::consumer)
+            client.y +=
+                std::copysign(std::min(client.box.height / 4, 24.0), wire.row->strip.y - client.y);
+        const Route route = route_to_log(canvas.plan, client, *wire.card, *wire.row);
         const std::size_t first = canvas.drawn_count();
         draw_route(canvas.scene, is_read(wire) ? route.reversed() : route, look, true);
         if (is_idle) canvas.scene.fade(first, 0.22);

@@ -14,7 +14,6 @@ constexpr std::size_t all_rows = 1'000'000;
 // From the largest to the smallest. The columns are those of Density.
 // clang-format off
 constexpr Density densities[] = {
-    {RowStyle::banner,  0, 130,  0,  0, 20, 176, {58, 52}, 66, 19, 22},
     {RowStyle::shelf,  62, 142,  0, 18, 12,   0, {72, 66}, 81, 21, 22},
     {RowStyle::shelf,  56, 124,  0, 16, 12,   0, {58, 52}, 65, 18, 20},
     {RowStyle::shelf,  56, 108,  0, 16, 10,   0, {46, 40}, 52, 14, 20},
@@ -72,12 +71,7 @@ class BrokerColumn {
 public:
     BrokerColumn(Plan& plan, const StageModel& model, const StageView& view, Box column)
         : plan_(plan), model_(model), view_(view), column_(column) {
-        for (const StageBroker& broker : model.brokers)
-            plan.brokers.push_back({&broker});
-        for (const StageTopic* topic : ordered_topics(model)) {
-            for (const StagePartition& partition : topic->partitions)
-                list_replicas(plan.brokers, {topic, &partition}, view.layer);
-        }
+        plan.brokers = list_brokers(model, view.layer);
         for (const BrokerPlan& card : plan.brokers) {
             const auto large = std::size_t(std::ranges::count_if(card.rows, &RowPlan::is_large));
             counts_.push_back({large, card.rows.size() - large});
@@ -103,10 +97,6 @@ private:
     void place_rows(BrokerPlan& card) const;
     void place_squares(BrokerPlan& card) const;
 
-    bool has_one_partition() const {
-        return model_.topics.size() == 1 && model_.topics[0].partitions.size() == 1;
-    }
-
     double square_width() const { return model_.topics.size() > 1 ? 38 : 24; }
 
     bool has_squares_line(std::size_t count) const {
@@ -123,13 +113,11 @@ private:
 };
 
 Density BrokerColumn::adapted(Density density) const {
-    if (plan_.is_upright && density.style != RowStyle::banner)
-        density.header = std::max(density.header, 44.0);
-    // A lesson on a phone has no room for a banner, so there each replica gets a shelf.
-    if (density.style == RowStyle::shelf && plan_.is_upright && view_.tools == Tools::none &&
-        has_one_partition())
-        density.follower_row = density.leader_row;
+    if (plan_.is_upright) density.header = std::max(density.header, 44.0);
     if (density.style == RowStyle::thin && model_.topics.size() > 1) density.label_width += 68;
+    if (density.style == RowStyle::shelf && !model_.annotations.logs.empty())
+        density.span_lane = 24;
+    density.leader_row += density.span_lane;
     if (density.style == RowStyle::beside && column_.width < narrow_card) {
         density.label_width = 92;
         density.tile.width = 38;
@@ -141,13 +129,11 @@ Density BrokerColumn::adapted(Density density) const {
 bool BrokerColumn::is_suitable(const Density& density) const {
     const double width = column_.width;
     switch (density.style) {
-        case RowStyle::banner:
-            return view_.tools == Tools::none && width >= 600 && counts_.size() > 1 &&
-                   has_one_partition();
+        case RowStyle::story:
+            return false;
         case RowStyle::shelf:
             return (width >= 7 * density.pitch || density.tile_pixels == type::pixels_min) &&
-                   (density.follower_row > 0 ||
-                    std::ranges::all_of(counts_, [](const Counts& one) { return one.small == 0; }));
+                   std::ranges::all_of(counts_, [](const Counts& one) { return one.small == 0; });
         case RowStyle::beside:
             return width >= density.label_width + 7.4 * density.pitch ||
                    density.tile_pixels == type::pixels_min;
@@ -161,7 +147,6 @@ bool BrokerColumn::is_suitable(const Density& density) const {
 
 double BrokerColumn::card_height(const Counts& counts, std::size_t cells_max) const {
     const Density& density = plan_.density;
-    if (density.style == RowStyle::banner) return density.leader_row;
     const auto columns = std::size_t(density.columns);
     const std::size_t lines = (std::min(counts.large, cells_max) + columns - 1) / columns;
     double rows = double(lines) * density.leader_row + double(counts.small) * density.follower_row;
@@ -180,8 +165,7 @@ double BrokerColumn::total_height(std::size_t cells_max) const {
 // square.
 void BrokerColumn::stretch() {
     Density& density = plan_.density;
-    if (plan_.is_upright || density.style == RowStyle::banner || density.style == RowStyle::shelf)
-        return;
+    if (plan_.is_upright || density.style == RowStyle::shelf) return;
     for (int step = 0; step < 18; ++step) {
         const Density before = density;
         if (density.tile.height < density.tile.width * 0.88) {
@@ -220,11 +204,6 @@ void BrokerColumn::choose_density() {
 
 void BrokerColumn::place_rows(BrokerPlan& card) const {
     const Density& density = plan_.density;
-    if (density.style == RowStyle::banner) {
-        for (RowPlan& row : card.rows)
-            row.box = card.box;
-        return;
-    }
     const double inset = density.style == RowStyle::shelf ? 14 : 8;
     const double gap = density.columns > 1 ? 4 : 0;
     const double width = (card.box.width - 2 * inset + gap) / density.columns;
@@ -286,7 +265,7 @@ double BrokerColumn::place_cards() {
         BrokerPlan& card = plan_.brokers[i];
         const double height = card_height(counts_[i], cells_shown);
         card.box = {column_.x, y, column_.width, height};
-        if (density.follower_row == 0 && density.style != RowStyle::banner) {
+        if (density.follower_row == 0) {
             const auto small = std::ranges::stable_partition(card.rows, &RowPlan::is_large);
             card.squares.assign(small.begin(), small.end());
             card.rows.erase(small.begin(), small.end());
@@ -301,10 +280,25 @@ double BrokerColumn::place_cards() {
 
 }  // namespace
 
+std::vector<BrokerPlan> list_brokers(const StageModel& model, Layer layer) {
+    std::vector<BrokerPlan> cards;
+    for (const StageBroker& broker : model.brokers)
+        cards.push_back({&broker});
+    for (const StageTopic* topic : ordered_topics(model)) {
+        for (const StagePartition& partition : topic->partitions)
+            list_replicas(cards, {topic, &partition}, layer);
+    }
+    return cards;
+}
+
 double plan_brokers(Plan& plan, const StageModel& model, const StageView& view, Box column) {
     const bool has_ghost = view.tools == Tools::workshop;
     const double ghost = plan.is_upright ? 40 : 34;
-    BrokerColumn cards(plan, model, view, column.adjusted(0, 0, 0, has_ghost ? -ghost - 10 : 0));
+    const double board = plan.is_upright || model.annotations.boards.empty() ? 0 : 80;
+    BrokerColumn cards(plan,
+                       model,
+                       view,
+                       column.adjusted(0, 0, 0, has_ghost ? -board - ghost - 10 : 0));
     cards.choose_density();
     const double end = cards.place_cards();
     if (!has_ghost) return end;
@@ -322,8 +316,8 @@ Box strip_of(const RowPlan& row, const Density& density) {
     const double height = density.tile.height;
     const Box tiles = box.adjusted(density.label_width, 0, -2, 0);
     switch (density.style) {
-        case RowStyle::banner:
-            return {tiles.x, box.y + 36, tiles.width - 8, height};
+        case RowStyle::story:
+            return row.strip;
         case RowStyle::shelf:
             return {box.x + 10, box.y + 40, box.width - 16, height};
         case RowStyle::thin:

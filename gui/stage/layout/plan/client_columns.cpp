@@ -40,17 +40,13 @@ ProducerPlan sized_producer(const StageProducer& producer,
                             const StageModel& model,
                             const StageView& view) {
     ProducerPlan card{&producer, style};
-    const bool is_story = style == ProducerStyle::story;
     if (style != ProducerStyle::line) {
-        // The first layer has not explained yet what a confirmation is.
-        const bool has_confirmed = view.layer != Layer::records && !producer.confirmed.empty();
-        if (is_story && has_confirmed) card.confirmed_height = 82;
-        if (producer.lost_count > 0) card.lost_height = is_story ? 118 : 44;
-        if (shows_queue(producer, model, view)) card.queue_height = is_story ? 48 : 36;
+        if (producer.lost_count > 0) card.lost_height = 44;
+        if (shows_queue(producer, model, view)) card.queue_height = 36;
     }
     const bool has_options = view.tools == Tools::workshop;
     const auto set = [&](double height, double port) {
-        card.box.height = height + card.confirmed_height + card.lost_height + card.queue_height;
+        card.box.height = height + card.lost_height + card.queue_height;
         card.body_height = height;
         card.port = port;
     };
@@ -58,7 +54,6 @@ ProducerPlan sized_producer(const StageProducer& producer,
     if (style == ProducerStyle::short_form) set(has_options ? 220 : 158, 85);
     if (style == ProducerStyle::card) set(72, 36);
     if (style == ProducerStyle::line) set(36, 18);
-    if (is_story) set(78, (78 + card.confirmed_height + card.lost_height) / 2);
     return card;
 }
 
@@ -84,16 +79,13 @@ double size_producers(Plan& plan, const StageModel& model, const StageView& view
     };
 
     using enum ProducerStyle;
-    constexpr Styles ladder[] = {{form, story, 16},
-                                 {form, card, 12},
+    constexpr Styles ladder[] = {{form, card, 12},
                                  {form, line, 6},
                                  {short_form, card, 12},
                                  {short_form, line, 6}};
     const StageProducer* const open = open_producer(model, view);
-    const bool has_stories = view.tools == Tools::none && column.width >= 230 && !plan.is_upright;
     double gap = 0;
     for (const Styles& styles : ladder) {
-        if (styles.others == story && !has_stories) continue;
         if (styles.open == form && plan.is_upright) continue;
         gap = styles.gap;
         plan.producers.clear();
@@ -119,7 +111,6 @@ struct GroupMeasures {
 
 // From the largest to the smallest.
 constexpr GroupMeasures group_measures[] = {
-    {ConsumerStyle::story, 100, 0, 0, 0, 16},
     {ConsumerStyle::card, 72, 0, 0, 0, 12},
     {ConsumerStyle::full, 88, 12, 44, 14, 12, true},
     {ConsumerStyle::full, 88, 8, 40, 10, 8},
@@ -185,10 +176,8 @@ double fold_groups(Plan& plan, const StageView& view, Box column) {
 
 double fit_groups(Plan& plan, const StageModel& model, const StageView& view, Box column) {
     const bool is_plain = has_plain_consumers(model, view);
-    const bool has_stories = view.tools == Tools::none && column.width >= 180 && !plan.is_upright;
     for (const GroupMeasures& measures : group_measures) {
         if (measures.title == 0 && !is_plain) continue;
-        if (measures.style == ConsumerStyle::story && !has_stories) continue;
         plan.consumer_style = measures.style;
         const double end = place_groups(plan, view, measures, column, SIZE_MAX);
         if (end <= column.bottom() || plan.groups.empty()) return end;
@@ -226,14 +215,21 @@ void stretch_groups(Plan& plan, double spare) {
     }
 }
 
-// A card, and the y at which its top would give it straight wires.
-struct Wish {
-    std::size_t index = 0;
-    double top = 0;
-    double height = 0;
-};
+// Returns the mean y of the wires of a topic.
+double level_of(const Plan& plan, const std::string& topic, double otherwise) {
+    std::vector<double> ports;
+    for (const BrokerPlan& card : plan.brokers) {
+        for (const RowPlan& row : card.rows) {
+            if (row.is_main && row.topic->name == topic)
+                ports.push_back(port_of(row, plan.density));
+        }
+    }
+    if (ports.empty()) return otherwise;
+    return std::accumulate(ports.begin(), ports.end(), 0.0) / double(ports.size());
+}
 
-// Grants the wishes as well as possible: cards that would overlap share their mean displacement.
+}  // namespace
+
 void grant(std::vector<Wish>& wishes, Box column) {
     struct Run {
         std::size_t count = 1;
@@ -255,7 +251,9 @@ void grant(std::vector<Wish>& wishes, Box column) {
         for (; !runs.empty() && runs.back().top + runs.back().height > run.top; runs.pop_back()) {
             const Run& above = runs.back();
             const double height = above.height + run.height;
-            const double top = (above.top + run.top - above.height) / 2;
+            const double top =
+                (above.top * double(above.count) + (run.top - above.height) * double(run.count)) /
+                double(above.count + run.count);
             run = {above.count + run.count, kept_inside(top, height), height};
         }
         runs.push_back(run);
@@ -268,22 +266,6 @@ void grant(std::vector<Wish>& wishes, Box column) {
         }
     }
 }
-
-// Returns the mean y of the wires of a topic. Among banners, clients stay in the middle while the
-// leader changes.
-double level_of(const Plan& plan, const std::string& topic, double otherwise) {
-    std::vector<double> ports;
-    for (const BrokerPlan& card : plan.brokers) {
-        for (const RowPlan& row : card.rows) {
-            if ((row.is_main || plan.density.style == RowStyle::banner) && row.topic->name == topic)
-                ports.push_back(port_of(row, plan.density));
-        }
-    }
-    if (ports.empty()) return otherwise;
-    return std::accumulate(ports.begin(), ports.end(), 0.0) / double(ports.size());
-}
-
-}  // namespace
 
 bool has_plain_consumers(const StageModel& model, const StageView& view) {
     return !is_for_building(view.tools) &&

@@ -229,10 +229,30 @@ const StageTopic* chosen_topic(const StageModel& model, const StageView& view) {
     return model.topics.empty() ? nullptr : &model.topics.front();
 }
 
+bool is_cut_one_way(const StageModel& model, NodeId from, NodeId to) {
+    return std::ranges::any_of(model.cuts, [&](const CutLink& cut) {
+        return cut.is_one_way && cut.one == from && cut.other == to;
+    });
+}
+
 bool is_cut(const StageModel& model, NodeId one, NodeId other) {
     return std::ranges::any_of(model.cuts, [&](const CutLink& cut) {
         return (cut.one == one && cut.other == other) || (cut.one == other && cut.other == one);
     });
+}
+
+const NodeAnnotation& annotation_of(const StageModel& model, NodeId node) {
+    static const NodeAnnotation none;
+    const auto found = model.annotations.nodes.find(node);
+    return found == model.annotations.nodes.end() ? none : found->second;
+}
+
+const LogAnnotation& annotation_of(const StageModel& model,
+                                   NodeId broker,
+                                   const PartitionName& partition) {
+    static const LogAnnotation none;
+    const auto found = model.annotations.logs.find({broker, partition});
+    return found == model.annotations.logs.end() ? none : found->second;
 }
 
 Plan make_plan(Box room, const StageModel& model, const StageView& view, const Translator& tr) {

@@ -12,7 +12,7 @@
 namespace glasslog::gui::staging {
 
 enum class RowStyle : std::uint8_t {
-    banner,  // the only log of a broker fills its card, beside the broker's name
+    story,   // for a lesson; gui/stage/layout/story plans and draws it
     shelf,   // a title above a well with tiles and their offsets
     beside,  // a label at the left of the tiles
     thin,    // a number and small tiles without offsets, perhaps in several columns
@@ -32,6 +32,7 @@ struct Density {
     int tile_pixels = 14;
     int name_pixels = 17;
     int columns = 1;
+    double span_lane = 0;  // the part of a shelf that is below its offsets, for annotations
 };
 
 // The place of the button "+ 5 more". Its box is empty if there is room for everything.
@@ -49,7 +50,8 @@ struct RowPlan {
     Box box = {};
 
     // These are set by settle().
-    Box strip = {};  // as high as a tile, and as wide as all tiles and the note after them
+    Box strip = {};      // as high as a tile, and as wide as all tiles and the note after them
+    Box flag_line = {};  // where a story has room for the flags of bookmarks
     double tile_width = 0;
     double pitch = 0;
     double indent = 0;  // the room before the first tile, for the number of hidden ones
@@ -79,7 +81,6 @@ struct BrokerPlan {
 enum class ProducerStyle : std::uint8_t {
     form,
     short_form,  // key, value and Send share a line
-    story,       // for a lesson: large, with the records that were confirmed
     card,
     line,
 };
@@ -95,7 +96,6 @@ struct ProducerPlan {
 
     // The heights of the parts of the card, from the top; 0 for a part that is not shown.
     double body_height = 0;
-    double confirmed_height = 0;
     double lost_height = 0;
     double queue_height = 0;
 
@@ -105,8 +105,7 @@ struct ProducerPlan {
 };
 
 enum class ConsumerStyle : std::uint8_t {
-    story,  // this and `card` stand for a group of one, which has no frame
-    card,
+    card,  // stands for a group of one, which has no frame
     full,  // with a bar for the lag
     compact,
     line,
@@ -151,6 +150,9 @@ struct Plan {
     bool has_producers_abreast = false;
     bool has_consumers_abreast = false;
 
+    // In a story, wires cross this much room at the left of the brokers straight, for cut links.
+    double links_width = 0;
+
     // The x at which copies pass the newest tiles of all logs. It is set by settle().
     double copy_lane = 0;
 
@@ -181,6 +183,15 @@ const StageTopic* chosen_topic(const StageModel& model, const StageView& view);
 
 // True if a link between the two nodes is cut.
 bool is_cut(const StageModel& model, NodeId one, NodeId other);
+
+// True if what `from` sends to `to` is lost, whereas the other direction works.
+bool is_cut_one_way(const StageModel& model, NodeId from, NodeId to);
+
+// These return an empty annotation if the model has none.
+const NodeAnnotation& annotation_of(const StageModel& model, NodeId node);
+const LogAnnotation& annotation_of(const StageModel& model,
+                                   NodeId broker,
+                                   const PartitionName& partition);
 
 Plan make_plan(Box room, const StageModel& model, const StageView& view, const Translator& tr);
 

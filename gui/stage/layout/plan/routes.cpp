@@ -67,10 +67,24 @@ Route bracket_between(const Plan& plan, const Anchor& from, const Anchor& to) {
         (is_downwards ? start : end).y = upper.bottom() - std::min(inset, upper.height / 2);
         (is_downwards ? end : start).y = lower.y + std::min(inset, lower.height / 2);
         const double left = plan.producers.empty() ? 0 : plan.producers.front().box.right();
-        if (is_far) width = std::clamp(upper.x - left - 30, 26.0, 42.0);
+        if (is_far) width = plan.links_width > 0 ? 44 : std::clamp(upper.x - left - 30, 26.0, 42.0);
     }
     const double lane = is_right ? start.x + width : std::min(start.x, end.x) - width;
     return along_lane(start, end, lane, 14);
+}
+
+// Joins a card to a part of a broker where they are nearest, so that most wires are straight and
+// each has its own port.
+Route shortest_across(const Plan& plan, const Anchor& from, Box part) {
+    const bool is_left = from.box.x < part.x;
+    const double reach = std::max(from.box.height / 2 - 26, 0.0);
+    const Point end(is_left ? part.x - 2 : part.right() + 2,
+                    std::clamp(from.y, part.y, part.bottom()));
+    const Point start(side_of(from, is_left).x,
+                      std::clamp(end.y, from.box.center().y - reach, from.box.center().y + reach));
+    if (!is_left || plan.links_width == 0) return {{Curve::across(start, end)}};
+    const Point bend = end - Point(plan.links_width, 0);
+    return {{Curve::across(start, bend), straight(bend, end)}};
 }
 
 double upright_lane(const Plan& plan, bool is_right) {
@@ -112,9 +126,10 @@ std::vector<Anchor> anchors_of(const Plan& plan) {
         anchors.push_back(
             {Anchor::Kind::producer, &card.producer->node, card.box, card.box.y + card.port});
     for (const BrokerPlan& card : plan.brokers) {
-        const double header = plan.density.header > 0 ? plan.density.header : 64;
-        anchors.push_back(
-            {Anchor::Kind::broker, &card.broker->node, card.box, card.box.y + header / 2});
+        anchors.push_back({Anchor::Kind::broker,
+                           &card.broker->node,
+                           card.box,
+                           card.box.y + plan.density.header / 2});
     }
     const QuorumPlan& quorum = plan.quorum;
     for (std::size_t i = 0; i < quorum.voters.size(); ++i) {
@@ -144,10 +159,18 @@ Route route_to_log(const Plan& plan,
                    const BrokerPlan& card,
                    const RowPlan& row) {
     if (is_abreast(plan, client)) return straight_to_card(client, card.box);
+    if (plan.density.style == RowStyle::story && !plan.is_upright) {
+        const double reach =
+            plan.brokers.size() > 1 ? 4 : row.strip.height * (card.rows.size() > 1 ? 0.4 : 0.8);
+        return shortest_across(
+            plan,
+            client,
+            Box::around({card.box.center().x, row.strip.center().y}, {card.box.width, 2 * reach}));
+    }
     const bool is_right = client.kind == Anchor::Kind::consumer;
     // Thin rows are too many for a wire each, so their broker has one for all.
     const bool is_shared = plan.density.style == RowStyle::thin;
-    const Box box = is_shared ? card.box : row.box;
+    const Box box = is_shared || plan.density.style == RowStyle::story ? card.box : row.box;
     const Point end(is_right ? box.right() + 2 : box.x - 2,
                     is_shared ? box.center().y : port_of(row, plan.density));
     if (plan.is_upright)
@@ -169,9 +192,16 @@ Route route_between(const Plan& plan, const Anchor& from, const Anchor& to) {
                           7);
     }
     const bool is_rightwards = from.box.right() < to.box.x;
-    if (is_rightwards || to.box.right() < from.box.x)
-        return {{Curve::across(side_of(from, is_rightwards), side_of(to, !is_rightwards))}};
-    return bracket_between(plan, from, to);
+    if (!is_rightwards && to.box.right() >= from.box.x) return bracket_between(plan, from, to);
+    if (plan.density.style == RowStyle::story) {
+        const auto side = [](Box card) {
+            return card.adjusted(0, card.height / 5, 0, -card.height / 5);
+        };
+        if (to.kind == Anchor::Kind::broker) return shortest_across(plan, from, side(to.box));
+        if (from.kind == Anchor::Kind::broker)
+            return shortest_across(plan, to, side(from.box)).reversed();
+    }
+    return {{Curve::across(side_of(from, is_rightwards), side_of(to, !is_rightwards))}};
 }
 
 }  // namespace glasslog::gui::staging

@@ -46,7 +46,7 @@ void include(Extent& extent, const RowPlan& row) {
 // Returns the width that stays free for a note after the newest tile.
 double note_room(RowStyle style, double strip_width, const Extent& extent) {
     const bool is_wide = strip_width > 340;
-    if (style == RowStyle::thin || style == RowStyle::banner) return 0;
+    if (style == RowStyle::thin) return 0;
     if (extent.is_waiting) return is_wide ? 150 : 80;
     if (style == RowStyle::shelf) return 0;
     return extent.has_trouble ? 80 : 0;

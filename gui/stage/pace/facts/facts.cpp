@@ -160,8 +160,7 @@ bool Facts::has_cut_link(NodeId id) const {
 bool Facts::is_visible(NodeId id) const {
     const NodeFacts* const one = node(id);
     if (one == nullptr || one->is_removed) return false;
-    return one->role != trace::NodeRole::consumer || !one->topic.empty() ||
-           !one->consumer.group.empty();
+    return !one->is_consumer() || !one->topic.empty() || !one->consumer.group.empty();
 }
 
 // --------------------------------------------------------------------------------------- consumers
@@ -199,7 +198,9 @@ std::vector<PartitionName> Facts::assignment_of(const NodeFacts& consumer) const
 
 std::int64_t Facts::lag_of(const NodeFacts& consumer, const PartitionName& name) const {
     const PartitionFacts* const its = partition(name);
-    if (its == nullptr) return 0;
+    if (its == nullptr || consumer.role == trace::NodeRole::registry) return 0;
+    if (const GroupFacts* const own = group(consumer.consumer.group); own && own->is_shared)
+        return 0;
     const auto reading = consumer.consumer.readings.find(name);
     const auto bookmark = its->bookmarks.find(consumer.consumer.group);
     Offset position(0);

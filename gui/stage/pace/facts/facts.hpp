@@ -56,6 +56,7 @@ struct LogFacts {
     LeaderEpoch epoch = no_leader_epoch;
     std::optional<Instant> sync_changed;  // when it last left or joined the in-sync replicas
     std::optional<Instant> truncated;
+    bool was_opened_empty = false;
 };
 
 struct BookmarkFacts {
@@ -127,8 +128,10 @@ struct ProducerFacts {
     std::int64_t confirmed_count = 0;
     std::int64_t waiting_count = 0;
     std::int64_t failed_count = 0;
+    std::int64_t uncertain_count = 0;  // as in StageProducer
     std::int64_t lost_count = 0;
     std::deque<std::pair<RecordId, Content>> confirmed;  // the newest that are not lost
+    std::deque<Content> failed;                          // the newest
     std::optional<Failure> failure;                      // the last one
 };
 
@@ -153,6 +156,16 @@ struct NodeFacts {
 
     bool is_server() const { return trace::is_server(role); }
 
+    // A source connector stands among the producers, and a job or a registry among the consumers.
+    bool is_producer() const {
+        return role == trace::NodeRole::producer || role == trace::NodeRole::connector;
+    }
+
+    bool is_consumer() const {
+        return role == trace::NodeRole::consumer || role == trace::NodeRole::job ||
+               role == trace::NodeRole::registry;
+    }
+
     StageNode node;
     trace::NodeRole role = trace::NodeRole::broker;
     Instant since;  // when its state began
@@ -174,6 +187,7 @@ struct MemberFacts {
 struct GroupFacts {
     NodeId coordinator = no_node;
     std::string topic;
+    bool is_shared = false;  // a share group has no bookmarks, and its members have no lag
     bool is_rebalancing = false;
     Instant since;                               // when `is_rebalancing` last changed
     std::map<std::string, MemberFacts> members;  // by member id

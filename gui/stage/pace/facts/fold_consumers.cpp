@@ -13,7 +13,7 @@ constexpr std::size_t noted_members_max = 256;
 
 NodeFacts* consumer_node(Facts& facts, NodeId id) {
     NodeFacts* const node = facts.node(id);
-    return node != nullptr && node->role == trace::NodeRole::consumer ? node : nullptr;
+    return node != nullptr && node->is_consumer() ? node : nullptr;
 }
 
 GroupFacts* coordinated_group(Facts& facts, Origin at, const std::string& name) {
@@ -59,7 +59,8 @@ bool fold(Facts& facts, Origin at, const kinds::RecordConsumed& k) {
         return false;
     node->topic = k.topic;
     note_reads(partition->second, at, k.from, k.next);
-    if (facts.groups.contains(node->consumer.group)) {
+    if (const GroupFacts* const group = facts.group(node->consumer.group);
+        group && !group->is_shared) {
         const BookmarkFacts first{k.from,
                                   BookmarkFacts::Origin::first_read,
                                   at.time,
@@ -106,6 +107,7 @@ bool fold(Facts& facts, Origin at, const kinds::GroupChanged& k) {
     using enum trace::GroupState;
     GroupFacts* const group = coordinated_group(facts, at, k.group);
     if (group == nullptr) return false;
+    group->is_shared = k.protocol == trace::GroupProtocol::share;
     const bool is_rebalancing =
         k.state.is_one_of(preparing_rebalance, completing_rebalance, assigning, reconciling);
     if (std::exchange(group->is_rebalancing, is_rebalancing) != is_rebalancing)

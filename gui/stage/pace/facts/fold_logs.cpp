@@ -71,7 +71,9 @@ bool fold(Facts& facts, Origin at, const kinds::LogOpened& k) {
     if (!is_sound(k.log_start) || !is_sound(k.log_end)) return false;
     PartitionFacts* const partition = add_replica(facts, partition_in(k), at.node);
     if (partition == nullptr) return false;
-    partition->logs[at.node].spans.open(k.log_start, k.log_end);
+    LogFacts& log = partition->logs[at.node];
+    log.spans.open(k.log_start, k.log_end);
+    log.was_opened_empty = k.log_end == Offset(0);
     return true;
 }
 

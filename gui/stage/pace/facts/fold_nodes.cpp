@@ -18,7 +18,11 @@ constexpr std::string_view auditor_name = "auditor";
 
 bool has_place_on_stage(const Facts& facts, const kinds::NodeStarted& k) {
     if (facts.timing == Timing::simulated && k.name == auditor_name) return false;
-    return trace::is_server(k.role) || k.role.is_one_of(NodeRole::producer, NodeRole::consumer);
+    return trace::is_server(k.role) || k.role.is_one_of(NodeRole::producer,
+                                                        NodeRole::consumer,
+                                                        NodeRole::connector,
+                                                        NodeRole::job,
+                                                        NodeRole::registry);
 }
 
 void follow_plan(NodeFacts& node, const ClientPlan& plan) {
@@ -47,13 +51,15 @@ bool enter_state(Facts& facts, Origin at, NodeState state) {
     if (node == nullptr || node->is_removed || node->node.state == state) return false;
     node->node.state = state;
     node->since = at.time;
+    if (state == NodeState::up) node->node.returned = at.time;
     if (state == NodeState::up || state == NodeState::paused) return true;
 
     // The process has ended, with all that it had in memory.
     node->quorum = {};
     node->producer.offers.clear();
     node->producer.waiting_count = 0;
-    node->consumer.readings.clear();
+    // A consumer without a group stores its own positions.
+    if (!node->consumer.group.empty()) node->consumer.readings.clear();
     if (facts.zookeeper_mode_controller == at.node) facts.zookeeper_mode_controller = no_node;
     return true;
 }
@@ -71,7 +77,7 @@ bool fold(Facts& facts, Origin at, const kinds::NodeStarted& k) {
     const NodeFacts* const known = facts.node(at.node);
     if (known != nullptr && !known->is_removed) return enter_state(facts, at, NodeState::up);
     NodeFacts* const node = add_node(facts, at.node, k);
-    if (node != nullptr) node->since = at.time;
+    if (node != nullptr) node->since = node->node.started = at.time;
     return node != nullptr;
 }
 

@@ -1,5 +1,6 @@
 // The way of a record from its producer into a log, its confirmation, and its loss.
 
+#include "core/protocol/errors.hpp"
 #include "gui/stage/pace/facts/fold.hpp"
 
 #include <algorithm>
@@ -11,7 +12,23 @@ constexpr std::size_t offers_max = 1'024;
 
 NodeFacts* producer_node(Facts& facts, NodeId id) {
     NodeFacts* const node = facts.node(id);
-    return node != nullptr && node->role == trace::NodeRole::producer ? node : nullptr;
+    return node != nullptr && node->is_producer() ? node : nullptr;
+}
+
+// The topic of a job is the one that it reads, and that of a connector is the one with its rows.
+void note_written_topic(NodeFacts& node, const std::string& topic) {
+    if (node.role == trace::NodeRole::producer || node.topic.empty()) node.topic = topic;
+}
+
+// Without a response, and after these two errors, the leader may have appended the records.
+void note_failure(ProducerFacts& producer, Failure failure, std::int64_t count) {
+    using protocol::WireError;
+    const WireError error{failure.error};
+    producer.failure = failure;
+    producer.failed_count += count;
+    if (failure.error < 0 || error == WireError::request_timed_out ||
+        error == WireError::not_enough_replicas_after_append)
+        producer.uncertain_count += count;
 }
 
 Offer* offer_of(Facts& facts, const RecordFacts& record) {
@@ -119,7 +136,7 @@ bool fold(Facts& facts, Origin at, const kinds::RecordProduced& k) {
     if (known == nullptr || known->senders.contains(at.node)) return false;
     if (known->senders.size() == nodes_max) return false;
     facts.edit(partition_in(k))->senders.insert(at.node);
-    if (node != nullptr) node->topic = k.topic;
+    if (node != nullptr) note_written_topic(*node, k.topic);
     return true;
 }
 
@@ -134,7 +151,7 @@ bool fold(Facts& facts, Origin /*at*/, const kinds::RecordStored& k) {
     NodeFacts* const sender = facts.node_named(k.producer);
     if (sender == nullptr) return true;
     record.producer = sender->node.id;
-    sender->topic = k.topic;
+    note_written_topic(*sender, k.topic);
 
     Offer* const offer = offer_of(facts, record);
     if (offer == nullptr) return true;
@@ -155,9 +172,10 @@ bool fold(Facts& facts, Origin at, const kinds::RecordSettled& k) {
     ProducerFacts& producer = node->producer;
     producer.waiting_count = std::max<std::int64_t>(0, producer.waiting_count - 1);
     if (k.error != 0) {
-        ++producer.failed_count;
-        producer.failure = Failure{at.time, k.error};
-        producer.offers.erase(k.number);
+        note_failure(producer, {at.time, k.error}, 1);
+        if (const auto offer = producer.offers.extract(k.number))
+            producer.failed.push_back(offer.mapped().content);
+        if (producer.failed.size() > tiles_max) producer.failed.pop_front();
         return true;
     }
 
@@ -181,7 +199,8 @@ bool fold(Facts& facts, Origin at, const kinds::ProduceAcked& k) {
     NodeFacts* const node = producer_node(facts, at.node);
     if (node == nullptr || node->producer.reports_offers) return false;
     if (k.count <= 0 || k.count > INT32_MAX) return false;
-    node->topic = k.topic;
+    note_written_topic(*node, k.topic);
+    if (node->topic != k.topic) return false;
     node->producer.confirmed_count += k.count;
     if (!is_sound(k.base)) return true;
     const PartitionName name = partition_in(k);
@@ -196,8 +215,9 @@ bool fold(Facts& facts, Origin at, const kinds::ProduceAcked& k) {
 bool fold(Facts& facts, Origin at, const kinds::ProduceFailed& k) {
     NodeFacts* const node = producer_node(facts, at.node);
     if (node == nullptr || node->producer.reports_offers) return false;
-    node->producer.failed_count += std::clamp<std::int64_t>(k.count, 0, INT32_MAX);
-    node->producer.failure = Failure{at.time, k.error};
+    note_failure(node->producer,
+                 {at.time, k.error},
+                 std::clamp<std::int64_t>(k.count, 0, INT32_MAX));
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "gui/stage/pace/plan/narrator.hpp"
 
 #include "core/trace/kinds/lesson.hpp"
+#include "core/trace/kinds/stage.hpp"
 #include "gui/model/question.hpp"
 #include "gui/stage/pace/facts/fold.hpp"
 
@@ -9,8 +10,12 @@
 namespace glasslog::gui::pace {
 namespace {
 
-using NarratedKinds =
-    KindSet<kinds::Said, kinds::Asked, kinds::Revealed, kinds::Highlighted, kinds::Suggested>;
+using NarratedKinds = KindSet<kinds::Said,
+                              kinds::Stressed,
+                              kinds::Asked,
+                              kinds::Revealed,
+                              kinds::Highlighted,
+                              kinds::Suggested>;
 
 void add_sentence(Bilingual& text, const kinds::Said& said) {
     const char* const space = text.en.empty() ? "" : " ";
@@ -29,6 +34,7 @@ bool Narrator::see(const trace::Event& event) {
             if (time_ != time) begin_stop(time);
             add_sentence(stops_.back().text, k);
         },
+        [&](const kinds::Stressed& k) { stop_at(time).stressed = {k.en, k.pt}; },
         [&](const kinds::Asked& k) {
             stop_at(time).question = question_of(k);
             stop_at(time).is_revealed = false;

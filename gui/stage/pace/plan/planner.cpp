@@ -54,6 +54,8 @@ Salience Planner::see(const trace::Event& event) {
         if (++seen_count_ % clock_sweep_period == 0) forget_clocks();
     } else if (const auto znode = trace::decode<kinds::ZnodeChanged>(event)) {
         salience = on(*znode);
+    } else if (const auto work = trace::decode<kinds::WorkReported>(event)) {
+        salience = on(*work);
     } else {
         on_other(event);
     }

@@ -148,6 +148,7 @@ private:
     // planner_groups.cpp
     Salience on(const kinds::RecordConsumed& k);
     Salience on(const kinds::RecordProcessed& k);
+    Salience on(const kinds::WorkReported& k);
     Salience on(const kinds::GroupLoaded& k);
     Salience on(const kinds::GroupChanged& k);
     Salience on(const kinds::MemberJoined& k);

@@ -61,6 +61,15 @@ Salience Planner::on(const kinds::RecordProcessed& k) {
     return Salience::traffic;
 }
 
+// A record reaches the worker of a share group as it reaches any other consumer.
+Salience Planner::on(const kinds::WorkReported& k) {
+    if (!is_sound(k.offset)) return Salience::none;
+    if (k.what == trace::WorkStep::received)
+        return on(kinds::RecordConsumed{k.topic, k.partition, k.offset, 1, k.offset + 1});
+    if (k.what != trace::WorkStep::processed) return Salience::none;
+    return on(kinds::RecordProcessed{k.group, k.topic, k.partition, k.offset});
+}
+
 Salience Planner::on(const kinds::OffsetCommitted& k) {
     if (!is_coordinator(k.group) || !learn(k)) return Salience::none;
     const PartitionName name = partition_in(k);

@@ -246,7 +246,7 @@ Salience Planner::on(const kinds::HighWatermarkMoved& k) {
     const ScreenTime due = after_copies(name, schedule_.earliest());
     cue(due, k);
     const bool has_readers = std::ranges::any_of(facts_.nodes, [&](const NodeFacts& node) {
-        return node.role == trace::NodeRole::consumer && node.is_up() && node.topic == k.topic;
+        return node.is_consumer() && node.is_up() && node.topic == k.topic;
     });
     schedule_.add(has_readers ? due + lag_delay : due, LagMark{name, k.to});
     return Salience::traffic;

@@ -21,6 +21,13 @@ struct Happening {
     trace::AnyKind kind;
 };
 
+// An event for the annotators.
+struct Observation {
+    Origin origin;
+    trace::EventKind number;
+    trace::AnyKind kind;
+};
+
 struct Launch {
     Flight flight;
     ScreenTime start;
@@ -45,7 +52,8 @@ struct LossReview {
 
 struct LessonStop {};
 
-using Cue = std::variant<Happening, Launch, Lingering, LagMark, LossReview, Moment, LessonStop>;
+using Cue = std::
+    variant<Happening, Observation, Launch, Lingering, LagMark, LossReview, Moment, LessonStop>;
 
 // Moves times towards `center` without changing their order.
 struct Squeeze {

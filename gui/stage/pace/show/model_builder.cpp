@@ -14,6 +14,16 @@ Content content_at(const PartitionFacts& partition, Place place) {
     return record == nullptr ? Content() : record->content;
 }
 
+Instant stored_at(const PartitionFacts& partition, NodeId node, Place place) {
+    const RecordFacts* const record = partition.find(place);
+    if (record == nullptr) return {};
+    Instant time = record->appended ? record->appended->time : Instant();
+    for (const Sighting& copy : record->copies) {
+        if (copy.node == node) time = copy.time;
+    }
+    return time;
+}
+
 TileState tile_state(const PartitionFacts& partition, NodeId node, Place place) {
     if (node != partition.leader && partition.is_abandoned(place)) return TileState::doomed;
     return place.offset < partition.high_watermark ? TileState::readable : TileState::unreadable;
@@ -33,10 +43,12 @@ void add_arriving(StageLog& log, NodeId node, const std::vector<Flight>& flights
 }
 
 StageLog stage_log(const PartitionName& name, const PartitionFacts& partition, NodeId node) {
-    const LogSpans& spans = partition.log_on(node)->spans;
+    const LogFacts& known = *partition.log_on(node);
+    const LogSpans& spans = known.spans;
     StageLog log;
     log.partition = name;
     log.is_in_sync = node == partition.leader || partition.is_in_sync(node);
+    log.is_new_copy = !log.is_in_sync && known.was_opened_empty && !known.sync_changed;
     log.start = spans.start();
     log.end = spans.end();
     log.tiles.reserve(tiles_max + 1);
@@ -44,7 +56,8 @@ StageLog stage_log(const PartitionName& name, const PartitionFacts& partition, N
         log.tiles.push_back({place.offset,
                              place.epoch,
                              content_at(partition, place),
-                             tile_state(partition, node, place)});
+                             tile_state(partition, node, place),
+                             stored_at(partition, node, place)});
     }
     if (node != partition.leader) return log;
     log.role = ReplicaRole::leader;
@@ -84,6 +97,8 @@ void add_logs(StageModel& model,
                         : nullptr;
             broker->logs.push_back(kept ? std::move(*kept) : stage_log(name, partition, node));
             if (kept == nullptr) add_arriving(broker->logs.back(), node, model.flights);
+            broker->logs.back().is_stale_leader = log.leader == node && partition.leader != node &&
+                                                  broker->node.is_up() && facts.has_cut_link(node);
         }
     }
 }
@@ -123,7 +138,9 @@ StageProducer stage_producer(const NodeFacts& node) {
     shown.confirmed_count = producer.confirmed_count;
     shown.waiting_count = producer.waiting_count;
     shown.failed_count = producer.failed_count;
+    shown.uncertain_count = producer.uncertain_count;
     shown.lost_count = producer.lost_count;
+    shown.failed.assign(producer.failed.begin(), producer.failed.end());
     for (const auto& [id, content] : producer.confirmed)
         shown.confirmed.push_back(content);
     auto entry = producer.offers.rbegin();
@@ -168,9 +185,9 @@ void add_stage_node(StageModel& model, const Facts& facts, const NodeFacts& node
     if (node.role == broker) {
         model.brokers.push_back(
             {node.node, node.fenced.has_value(), facts.is_controller(node.node.id), {}});
-    } else if (node.role == producer) {
+    } else if (node.is_producer()) {
         model.producers.push_back(stage_producer(node));
-    } else if (node.role == consumer) {
+    } else if (node.is_consumer()) {
         add_consumer(model.groups, facts, node);
     } else {
         model.voters.push_back({node.node, node.role == zookeeper, node.quorum});
@@ -181,8 +198,9 @@ std::vector<CutLink> stage_cuts(const Facts& facts) {
     std::vector<CutLink> cuts;
     for (const auto& [direction, since] : facts.cuts) {
         const auto [from, to] = direction;
-        if (to < from && facts.cuts.contains({to, from})) continue;
-        if (facts.is_visible(from) && facts.is_visible(to)) cuts.push_back({from, to});
+        const bool is_one_way = !facts.cuts.contains({to, from});
+        if (to < from && !is_one_way) continue;
+        if (facts.is_visible(from) && facts.is_visible(to)) cuts.push_back({from, to, is_one_way});
     }
     return cuts;
 }

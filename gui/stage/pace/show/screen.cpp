@@ -25,7 +25,8 @@ bool is_replaced_by(const Moment& last, const Moment& next) {
 
 }  // namespace
 
-Screen::Screen(Cast cast, Timing timing) {
+Screen::Screen(Cast cast, Timing timing, const StageDetails& details)
+    : annotators_(annotators_of(details)) {
     model_.cast = std::move(cast);
     facts_.timing = timing;
 }
@@ -48,15 +49,59 @@ void Screen::show(const Cue& cue, ScreenTime now) {
     };
     std::visit(overloaded{happen,
                           review,
+                          [this](const Observation& observation) { observe(observation); },
                           [this](const Launch& launch) { show_launch(launch.flight); },
                           [this](const Lingering& lingering) { show_lingering(lingering); },
                           [this](const LagMark& mark) { show_lag(mark); },
                           [&](const Moment& moment) { show_moment(moment, now); },
-                          [this](const LessonStop&) { end_moment(); }},
+                          [this](const LessonStop&) { show_stop(); }},
                cue);
 }
 
+bool Screen::observes(trace::EventKind kind) const {
+    return KindSet<kinds::DetailChanged, kinds::FaultInjected, kinds::Said>::contains(kind) ||
+           std::ranges::any_of(annotators_, [kind](const auto& one) { return one->takes(kind); });
+}
+
+void Screen::observe(const Observation& observation) {
+    observation.kind.match(
+        [&](const kinds::Said&) { model_.time = std::max(model_.time, observation.origin.time); });
+    observation.kind.match([this](const kinds::FaultInjected& k) {
+        if (k.sort != trace::FaultSort::disk_replaced) return;
+        for (const std::string& name : k.targets.items()) {
+            if (NodeFacts* const node = facts_.node_named(name)) node->node.has_new_disk = true;
+        }
+        is_stale_ = true;
+    });
+    observation.kind.match([this](const kinds::DetailChanged& k) {
+        const std::optional<StageDetail> detail = k.detail.value();
+        if (!detail) return;
+        model_.details.erase(*detail);
+        if (k.is_drawn) model_.details.insert(*detail);
+        is_stale_ = true;
+    });
+    for (const std::unique_ptr<Annotator>& annotator : annotators_) {
+        if (!annotator->takes(observation.number)) continue;
+        if (annotator->see(facts_, observation.origin, observation.kind)) is_stale_ = true;
+    }
+}
+
+void Screen::annotate() {
+    model_.annotations = {};
+    model_.coordination.reset();
+    for (const std::unique_ptr<Annotator>& annotator : annotators_)
+        annotator->annotate(facts_, model_);
+}
+
+// The news of a stop stays until the next tile flies, or the next moment comes.
+void Screen::show_stop() {
+    model_.previous_stop = std::exchange(last_stop_, model_.time);
+    model_.moment.reset();
+    is_stale_ = true;
+}
+
 void Screen::show_moment(Moment moment, ScreenTime now) {
+    model_.previous_stop = last_stop_;
     if (!moments_.empty() && is_replaced_by(moments_.back(), moment)) moments_.pop_back();
     if (moments_.size() == listed_moments_max) moments_.erase(moments_.begin());
     moments_.push_back(moment);
@@ -72,6 +117,7 @@ void Screen::end_moment() {
 
 void Screen::show_launch(const Flight& flight) {
     if (flight.kind != FlightKind::produce && flight.kind != FlightKind::replicate) return;
+    model_.previous_stop = last_stop_;
     PartitionFacts* const partition = facts_.edit(flight.record.partition);
     if (partition != nullptr && flight.kind == FlightKind::produce)
         send_off(facts_, *partition, {flight.record.offset, flight.record.epoch});
@@ -120,7 +166,10 @@ bool Screen::refresh(std::vector<Launch>& airborne, ScreenTime now) {
             double((now - launch.start).nanoseconds()) / double(length.nanoseconds());
         model_.flights.push_back(launch.flight);
     }
-    if (std::exchange(is_stale_, false)) rebuild_model(model_, facts_, revisions_);
+    if (std::exchange(is_stale_, false)) {
+        rebuild_model(model_, facts_, revisions_);
+        annotate();
+    }
     return true;
 }
 

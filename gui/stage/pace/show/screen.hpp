@@ -2,6 +2,7 @@
 
 // Applies the cues that are due, and keeps the StageModel up to date.
 
+#include "gui/stage/details/annotator.hpp"
 #include "gui/stage/pace/plan/schedule.hpp"
 
 #include <map>
@@ -11,7 +12,10 @@ namespace glasslog::gui::pace {
 
 class Screen {
 public:
-    Screen(Cast cast, Timing timing);
+    Screen(Cast cast, Timing timing, const StageDetails& details);
+
+    // True if it wants events of this kind as Observations.
+    bool observes(trace::EventKind kind) const;
 
     void introduce(const std::string& client, const ClientPlan& plan);
 
@@ -35,16 +39,21 @@ public:
 
 private:
     void show_moment(Moment moment, ScreenTime now);
+    void observe(const Observation& observation);
+    void annotate();
+    void show_stop();
     void show_launch(const Flight& flight);
     void show_lingering(const Lingering& lingering);
     void show_lag(const LagMark& mark);
     void complete(Launch& launch, ScreenTime now) const;
 
     Facts facts_;
+    std::vector<std::unique_ptr<Annotator>> annotators_;
     StageModel model_;
     std::map<PartitionName, std::uint64_t> revisions_;  // what `model_` shows of each log
     std::vector<Moment> moments_;
     ScreenTime moment_end_;
+    Instant last_stop_ = Instant::never();
     bool is_stale_ = false;
 };
 

@@ -3,6 +3,7 @@
 #include "gui/stage/pace/show/why.hpp"
 
 #include "core/protocol/errors.hpp"
+#include "gui/stage/model/terms.hpp"
 #include "gui/stage/pace/show/answer.hpp"
 
 #include <algorithm>
@@ -163,8 +164,8 @@ void explain_node(Answer& a, const NodeFacts& node) {
     if (!a.add_obstacle(node.node.id, no_node))
         a.step(node.since, a.tr("%1 started.", a.name(node.node.id)));
     if (node.role == NodeRole::broker) return explain_broker(a, node);
-    if (node.role == NodeRole::producer) return explain_producer(a, node);
-    if (node.role == NodeRole::consumer) return explain_consumer(a, node);
+    if (node.is_producer()) return explain_producer(a, node);
+    if (node.is_consumer()) return explain_consumer(a, node);
     explain_voter(a, node);
 }
 
@@ -258,6 +259,9 @@ void explain_subject(Answer& a, const Subject& subject) {
             return node ? explain_replica(a, partition, *node) : void();
         case Subject::Kind::node:
             return node ? explain_node(a, *node) : void();
+        case Subject::Kind::term:
+            if (const Term* const term = term_of(subject)) a.result = term->explanation(a.tr);
+            return;
         case Subject::Kind::link:
             a.result.title =
                 a.tr("Link between %1 and %2", a.name(subject.name), a.name(subject.other));

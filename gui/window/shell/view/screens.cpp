@@ -43,6 +43,8 @@ std::optional<Key> app_key_of(const QKeyEvent& event) {
                                                 {Qt::Key_Down, Key::down},
                                                 {Qt::Key_PageDown, Key::forward},
                                                 {Qt::Key_PageUp, Key::backward},
+                                                {Qt::Key_Q, Key::invite},
+                                                {Qt::Key_V, Key::votes},
                                                 {Qt::Key_F5, Key::present},
                                                 {Qt::Key_F11, Key::present}};
     for (const auto& [code, key] : keys) {

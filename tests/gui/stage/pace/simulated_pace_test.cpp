@@ -227,8 +227,8 @@ TEST(SimulatedPace, LosesWhatALeaderHasConfirmedAloneBehindACut) {
     EXPECT_EQ(s.model().producers.at(0).lost_count, lost_count);
 }
 
-TEST(SimulatedPace, FindsTheLostRecordsOfTheLessonOnAcks) {
-    std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/lessons/acks.scenario");
+TEST(SimulatedPace, FindsTheLostRecordsAmongThreeProducers) {
+    std::ifstream file(GLASSLOG_SOURCE_DIR "/tests/gui/stories/acks.scenario");
     Simulation s(std::string(std::istreambuf_iterator<char>(file), {}));
 
     s.until([&] {

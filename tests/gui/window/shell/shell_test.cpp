@@ -7,6 +7,7 @@
 #include "gui/window/paint/painter.hpp"
 #include "gui/window/shell/script.hpp"
 #include "gui/window/shell/view/panel_view.hpp"
+#include "tests/support/web_client.hpp"
 
 #include <QAbstractEventDispatcher>
 #include <QAccessible>
@@ -18,7 +19,10 @@
 #include <QTest>
 #include <QTextBlock>
 #include <QToolTip>
+#include <QUrl>
 #include <gmock/gmock.h>
+
+#include <list>
 
 namespace glasslog::gui {
 namespace {
@@ -339,6 +343,45 @@ TEST_F(ShellTest, ALessonThatEndsInDebugCountsAsFinished) {
 
     EXPECT_EQ(shell_.debug(), nullptr);
     EXPECT_THAT(shell_.load("finished"), HasSubstr("leader-crash"));
+}
+
+TEST_F(ShellTest, AnExerciseCanHaveTheNameOfALesson) {
+    ASSERT_EQ(play("part/14,lesson/exercises/blackout"), "");
+
+    EXPECT_EQ(control("aside/title").name, "First watch what goes wrong. Then comes your task:");
+}
+
+TEST_F(ShellTest, AWholeClassVotesFromOneAddress) {
+    shell_.class_port = 0;
+    screens().act([](App& app) {
+        app.open_scenario(
+            "stage records\ncluster brokers 1\nat 500ms say \"Look.\"\n"
+            "  ask \"Who?\" \"Ana\" \"* Bia\"\nafter 1s say \"Bia.\"\n  reveal\n");
+    });
+    ASSERT_EQ(play("wait=2s,key=Q"), "");
+    const QUrl url(shown(control("invitation/address").name));
+    const std::string path = url.path().toStdString();
+    const auto port = std::uint16_t(url.port());
+
+    std::list<WebClient> phones;
+    for (std::size_t student = 0; student <= address_students_max; ++student) {
+        ASSERT_THAT(WebClient(port, 2).get(path), HasSubstr("new WebSocket"));
+        WebClient& phone = phones.emplace_back(port, 2);
+        ASSERT_TRUE(phone.upgrade(path));
+        phone.send(fmt::format("hello student{:09}", student));
+        phone.send(fmt::format("vote 1 {}", student < 100 ? 0 : 1));
+    }
+    key(Qt::Key_Escape);
+    const auto have_all_voted = [this] {
+        return play("wait=40ms").empty() && control("turnout").name == "Phones: 300 · votes: 300";
+    };
+    ASSERT_TRUE(QTest::qWaitFor(have_all_voted, 60'000));
+    key(Qt::Key_V);
+
+    EXPECT_EQ(control("choice/0").value, "votes: 100");
+    EXPECT_THAT(phones.front().receive_until("Who?"), HasSubstr(R"("right":null)"));
+    ASSERT_EQ(play("invite,invitation/end"), "");
+    EXPECT_EQ(phones.back().receive_until("Who?"), "");
 }
 
 TEST_F(ShellTest, ALinkHasTheWholeScenario) {

@@ -34,6 +34,8 @@ TEST(LessonParserTest, PrintsStepsAsTheyWereWritten) {
           "highlight last-stable(orders-0)",
           "show map logs groups transactions quorum metrics values",
           "try \"this\"\n         try.pt \"isto\"",
+          "note \"more\"\n         note.pt \"mais\"",
+          "draw values last-stable\n         hide values",
           "set orders retention.ms=5 min.insync.replicas=2",
           "set p1 acks=0 rate=50/s",
           "reassign orders-0 to b3 {L}"}) {
@@ -55,6 +57,16 @@ TEST(LessonParserTest, PrintsTheHeadAndTheOptionsOfLoads) {
     EXPECT_EQ(reprinted(printed), printed);
 }
 
+TEST(LessonParserTest, PrintsWordsAndHomeworkAsTheyWereWritten) {
+    for (const std::string lines : {R"(word     "tea" "chá")",
+                                    R"(word     "fraud" icon mask)",
+                                    R"(homework "Who?" "Ana"
+homework "What?" "Tea"
+homework.pt "O quê?" "Chá")"}) {
+        EXPECT_THAT(reprinted(story + lines), HasSubstr("\n" + lines + "\n"));
+    }
+}
+
 TEST(LessonParserTest, SortsBranchesFromAnywhereByTime) {
     const std::string printed = reprinted(
         "branch at 3s heal b1-b2\n" + story +
@@ -73,6 +85,7 @@ TEST(LessonParserTest, ReportsThePlaceOfAnErrorAndAHint) {
     };
 
     const std::string ask = " ask \"q\" \"* a\" \"b\"\n";
+    const std::string translation = "homework.pt \"p\" \"r\"\n";
     const std::vector<Case> cases{
         {R"( ask "q" "a" "b")", "x:7:10: 0 choices have a star", "begin the right choice"},
         {R"( ask "q" "* a" "* b")", "x:7:10: 2 choices have a star", "exactly one"},
@@ -91,6 +104,14 @@ TEST(LessonParserTest, ReportsThePlaceOfAnErrorAndAHint) {
         {" set orders retention.m=1", "x:7:13: ", "did you mean 'retention.ms'?"},
         {" set p1 rate=5", "x:7:9: unexpected word", "200/s"},
         {" set reader acks=1", "x:7:13: unexpected word", "work, batch"},
+        {" draw values segmnts", "x:7:14: unexpected word", "did you mean 'segments'?"},
+        {" hide", "x:7:6: ", "values"},
+        {R"( note.pt "x")", "x:7:2: note.pt without a note step", "directly before"},
+        {"word tea", "x:7:6: unexpected word", "quotes"},
+        {R"(word "tea" icon msk)", "x:7:17: unexpected word", "did you mean 'mask'?"},
+        {R"(homework "Who?")", "x:7:16: ", "quotes"},
+        {translation, "x:7:1: homework.pt without a homework line", "before it"},
+        {"homework \"q\" \"a\"\n" + translation + translation, "x:9:1: homework.pt", "before it"},
         {"course 2", "x:7:8: unexpected word '2'", "1.1"},
         {"branch at 1s crsh b1", "x:7:14: unexpected word", "did you mean 'crash'?"},
         {"branch at 1s say.pt \"x\"", "x:7:14: say.pt without a say step", "directly before"}};

@@ -48,6 +48,7 @@ std::string run_seeds(const std::string& lines, std::uint64_t seed_count = 1) {
 TEST(EcosystemParserTest, PrintsLoadsAsTheyWereWritten) {
     for (const std::string words :
          {"source in positions out rows ana, bia every 1s store-every 2 later",
+          "source in rows tea, cake keys ana, bia every 1s store-every 2",
           "count in writes out store-every 4 offset-only",
           "registry out compatibility full",
           "consume in needs id, price registry r",
@@ -70,7 +71,7 @@ TEST(EcosystemParserTest, ReportsThePlaceOfAnErrorAndAHint) {
         many_rows += ",x";
     const std::vector<Case> cases{
         {"load a sorce in", "x:5:8: unexpected word 'sorce'", "did you mean 'source'?"},
-        {"load a source in rows x", "x:5:18: unexpected word 'rows'", "positions"},
+        {"load a source in out", "x:5:18: unexpected word 'out'", "positions"},
         {"load a source in positions out rows x,", "unexpected end of the line", "a row"},
         {many_rows, "the list is too long", "at most 100"},
         {"load a registry two", "x:5:17: 'two' has several partitions", "one log"},

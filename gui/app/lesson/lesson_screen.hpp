@@ -1,0 +1,81 @@
+#pragma once
+
+// A lesson, a twin or an exercise on the stage, between a header with its steps and a band with
+// the sentence and the question. This class decides what those two say and do.
+
+#include "gui/app/course/course.hpp"
+#include "gui/app/lesson/class_poll.hpp"
+#include "gui/app/lesson/header.hpp"
+#include "gui/app/lesson/lesson_run.hpp"
+#include "gui/app/parts/stage_pane.hpp"
+
+#include <map>
+#include <set>
+
+namespace glasslog::gui {
+
+class LessonScreen final : public Screen {
+public:
+    LessonScreen(Navigator& navigator, Course& course)
+        : navigator_(navigator),
+          course_(course),
+          stage_(navigator, Tools::none),
+          poll_(navigator) {}
+
+    // The screen may be shown only after one of these has succeeded. `name` is that of an entry of
+    // the course, or of its twin.
+    Expected<void, Phrase> open(const std::string& name);
+    Expected<void, Phrase> open_text(const std::string& scenario, const std::string& name = {});
+
+    void go_to(std::size_t step) { run_->go_to(step); }
+
+    // It is empty outside the course.
+    const std::string& name() const { return name_; }
+
+    // A class stays from one lesson to the next.
+    ClassPoll& poll() { return poll_; }
+
+    Progress advance(Duration elapsed) override;
+    void lay_out_bars(Composer& composer) override;
+
+    void lay_out_sheet(Composer& composer) override { stage_.lay_out_why(composer, name_); }
+
+    void lay_out_body(Composer& composer) override;
+    bool key(Key key) override;
+    std::vector<MenuEntry> menu(const Translator& tr) override;
+    std::string announcement(const Translator& tr) const override;
+
+    StagePane& stage() override { return stage_; }
+
+    const Workshop* exportable_run() const override { return run_ ? &run_->workshop() : nullptr; }
+
+private:
+    Expected<void, Phrase> play(const std::string& scenario);
+    void report(const Expected<void, Phrase>& outcome);
+    void go_on();
+    void leave_for_workshop();
+    void toggle_invitation();
+
+    bool is_choosing_offer() const;
+    bool is_solved() const;
+    std::optional<std::size_t> answer() const;
+    BandSentence sentence(const Translator& tr) const;
+    ClassBallot ballot() const;
+    LessonHeader header(const Translator& tr);
+    LessonBand band(const Translator& tr);
+    void put_choices(LessonBand& band, const Translator& tr);
+    void put_aside(LessonBand& band, const Translator& tr) const;
+    std::vector<LessonBand::Command> commands(const Translator& tr);
+
+    Navigator& navigator_;
+    Course& course_;
+    std::string name_;
+    bool has_twin_ = false;
+    std::unique_ptr<LessonRun> run_;
+    std::map<std::string, std::size_t> answers_;  // by the English text of the question
+    std::set<std::size_t> failed_offers_;
+    StagePane stage_;
+    ClassPoll poll_;
+};
+
+}  // namespace glasslog::gui
