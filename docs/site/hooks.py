@@ -58,7 +58,7 @@ def content_of(path):
 
 def linked_outside(pages):
     """Finds the paths that these pages link to, directly or not, and that MkDocs does not have."""
-    found = {path.name for path in ROOT.glob("*.md")} - {"README.md"}
+    found = {path.name for path in ROOT.glob("*.md")} - {"README.md", "LEIAME.md"}
     unread = [*pages, *found]
     while unread:
         page = unread.pop()

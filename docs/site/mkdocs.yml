@@ -69,6 +69,7 @@ nav:
           - how-to/extend-the-simulator.md
           - how-to/use-the-window.md
           - how-to/debug-a-run.md
+          - how-to/give-a-talk.md
           - how-to/hold-a-class.md
           - how-to/*.md
   - Examples:
