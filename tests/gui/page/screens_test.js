@@ -173,12 +173,11 @@ asStudent("a lesson in the layout Debug counts as finished, and Back returns to 
     await student.look("debug");
 
     await student.tab.goBack();
-    await student.tab.goBack();
 
     await student.tab.waitForSelector('#screens:not([hidden]) [data-id="lesson/acks"][aria-description^="finished"]');
     assert.equal(await hashOf(student), "");
     await student.tab.goForward();
-    await student.press("back");
+    await student.tap("screens");
     await student.control("search");
 });
 
