@@ -138,6 +138,7 @@ void MemberProgram::poll() {
         static_cast<std::size_t>(load_.poll_records_max),
         member_poll_timeout,
         gate_.wrap([this](Expected<std::vector<client::ConsumedRecord>, client::ClientError> got) {
+            if (got) give_back_surplus(*got);
             if (got && may_write_)
                 return deserializer_.needs_fields() ? decode(*got) : receive(*got);
             if (got) give_back(*got);
@@ -161,6 +162,12 @@ void MemberProgram::decode(const std::vector<client::ConsumedRecord>& records) {
 void MemberProgram::give_back(const std::vector<client::ConsumedRecord>& records) {
     for (auto record = records.rbegin(); record != records.rend(); ++record)
         consumer_.seek(record->partition, record->offset);
+}
+
+// A poll that was waiting when `batch` was lowered still has the old limit.
+void MemberProgram::give_back_surplus(std::vector<client::ConsumedRecord>& records) {
+    for (; std::ssize(records) > load_.poll_records_max; records.pop_back())
+        consumer_.seek(records.back().partition, records.back().offset);
 }
 
 void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) {

@@ -61,6 +61,7 @@ private:
     void poll();
     void decode(const std::vector<client::ConsumedRecord>& records);
     void give_back(const std::vector<client::ConsumedRecord>& records);
+    void give_back_surplus(std::vector<client::ConsumedRecord>& records);
     void write_results();
     void receive(const std::vector<client::ConsumedRecord>& records);
     void process_next();

@@ -251,6 +251,21 @@ TEST_P(WorkshopStepsTest, WorkChangesAtOnceAndOtherOptionsByARestart) {
     bench.finish();
 }
 
+TEST_P(WorkshopStepsTest, ASmallerBatchAppliesToThePollThatIsWaiting) {
+    Bench bench(GetParam(), "load clerk consume orders group g batch 3\n");
+    bench.wait(7'000);
+
+    bench.steps({"set clerk batch=1", "send shop", "send shop", "send shop"});
+    bench.wait(3'000);
+
+    std::vector<Offset> commits;
+    for (const kinds::CommitAnswered& commit : bench.all<kinds::CommitAnswered>("clerk"))
+        commits.push_back(commit.offset);
+    EXPECT_THAT(commits, ElementsAre(Offset(1), Offset(2), Offset(3)));
+    EXPECT_THAT(bench.processed_by("clerk"), ElementsAre(0, 1, 2));
+    bench.finish();
+}
+
 TEST_P(WorkshopStepsTest, OnlyAReadOnlySettingRestartsABroker) {
     Bench bench(GetParam(), "");
     bench.wait(3'000);
