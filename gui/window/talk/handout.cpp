@@ -63,6 +63,7 @@ public:
 
 private:
     void begin_page();
+    void turn_page_after_tasks();
     void place(Passage passage, double gap = 22);
     Passage illustration(const Storyboard& run, const Slide& slide) const;
     void add_quiz(const Storyboard& run, const Slide& slide);
@@ -116,7 +117,13 @@ void HandoutWriter::add_task(Passage& passage, const Storyboard& run, const Task
     answer.add_numbered(task_count_, task.answer, printed_text);
 }
 
+// A picture can give the answers to earlier questions away, so it is on another page.
+void HandoutWriter::turn_page_after_tasks() {
+    if (task_count_ > 0) begin_page();
+}
+
 void HandoutWriter::add_quiz(const Storyboard& run, const Slide& slide) {
+    turn_page_after_tasks();
     const Quiz& quiz = *slide.quiz;
     const auto reveal = std::ranges::find_if(run.slides, [&](const Slide& other) {
         return other.quiz && other.quiz->is_revealed && other.quiz->text == quiz.text;
@@ -130,13 +137,14 @@ void HandoutWriter::add_quiz(const Storyboard& run, const Slide& slide) {
         passage.add_text(choice_letter(i) + ": " + quiz.choices[i], printed_text, task_indent + 24);
         passage.height -= 4;
     }
-    passage.add_lines(1, tr_("Why?"));
+    passage.add_lines(4, tr_("Why?"));
+    passage.height += 16;
+    passage.add_lines(4, tr_("What happened"));
     place(std::move(passage));
 }
 
-// The last picture can give the answer to a question away, so it is on another page.
 void HandoutWriter::add_homework(const Storyboard& run) {
-    if (task_count_ > 0) begin_page();
+    turn_page_after_tasks();
     Passage passage;
     passage.add_text(tr_("After the lesson"), type::title);
     passage.add_picture(StageCamera(run, tr_).still(run.slides.back()));

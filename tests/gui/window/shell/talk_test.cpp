@@ -245,6 +245,17 @@ TEST_F(TalkTest, OnlyTheLastPageOfAHandoutHasTheAnswers) {
     EXPECT_THAT(pages[2].scene.words(), AllOf(HasSubstr("B: Behind it"), HasSubstr("broker does")));
 }
 
+TEST_F(TalkTest, NoPictureOfAHandoutStandsBesideAnEarlierQuestion) {
+    Storyboard lesson{.title = "Tea", .is_lesson = true};
+    for (const char* const question : {"Is it stored?", "Is it read?"})
+        lesson.slides.emplace_back().quiz = Quiz{question, {"Yes", "No"}, 0};
+
+    const std::vector<PrintedPage> pages = lay_out_handout({{lesson}, {}});
+
+    EXPECT_EQ(pages.at(0).pictures.size(), 1U);
+    EXPECT_THAT(pages.at(1).scene.words(), HasSubstr("Is it read?"));
+}
+
 // The course test checks the pictures.
 TEST_F(TalkTest, TheHandoutOfTheWholeCourseIsLegible) {
     Talk course{{}, Language::portuguese};
