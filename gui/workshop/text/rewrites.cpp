@@ -103,6 +103,15 @@ bool is_claim_about_end(const SplitLine& line) {
            keyword == "sometimes";
 }
 
+// A line with further statements stays, because one of them may affect the run.
+bool is_about_whole_story(const SplitLine& line) {
+    std::string_view keyword = line.word(0);
+    if (keyword.ends_with(".pt")) keyword.remove_suffix(3);
+    if (keyword == "homework" || keyword == "offer") return true;
+    return (keyword == "about" || keyword == "task" || keyword == "twin-of") &&
+           line.word(2).empty();
+}
+
 bool is_part_of_block(const SplitLine& line) {
     const std::string_view keyword = line.word(0);
     return (line.is_indented() && keyword != "branch") || keyword == "at" || keyword == "after" ||
@@ -135,9 +144,10 @@ Expected<Script, InputError> with_first_blocks(const Script& script, std::size_t
         const std::string_view keyword = line.word(0);
         if (keyword == "at" || keyword == "after" || keyword == "when") ++blocks_begun;
         const bool is_late = blocks_begun > block_count && is_part_of_block(line);
-        if (!is_late && !is_claim_about_end(line)) out.append(line.text) += '\n';
+        if (is_late || is_claim_about_end(line) || is_about_whole_story(line)) continue;
+        out.append(line.text) += '\n';
     }
-    return Script::read(out);
+    return Script::read_without_orphans(std::move(out));
 }
 
 }  // namespace glasslog::gui::workshop

@@ -164,6 +164,13 @@ Expected<Script, InputError> Script::read(const std::string& text) {
     return script;
 }
 
+Expected<Script, InputError> Script::read_without_orphans(std::string text) {
+    auto script = read(text);
+    while (!script && erase_orphan(text, script.error().line))
+        script = read(text);
+    return script;
+}
+
 Instant Script::last_move_time() const {
     return moves.empty() ? Instant() : tick_at_or_after(moves.back()->time);
 }
@@ -189,11 +196,9 @@ Script Script::without_orphans() const {
     const auto first_dropped = std::ranges::mismatch(needed, moves).in1;
     if (first_dropped == needed.end()) return *this;
     const std::vector<MovePtr> kept(needed.begin(), first_dropped);
-    std::string rest = text_with_orphans({outline, kept, end}, Instant());
-    auto reread = read(rest);
-    if (reread) return *this;
-    while (!reread && erase_orphan(rest, reread.error().line))
-        reread = read(rest);
+    const std::string rest = text_with_orphans({outline, kept, end}, Instant());
+    if (read(rest)) return *this;
+    const auto reread = read_without_orphans(rest);
     if (!reread) return *this;
     Outline smaller = *reread->outline;
     smaller.needed_moves = kept;

@@ -42,6 +42,9 @@ struct Script {
     // scenario.
     static Expected<Script, InputError> read(const std::string& text);
 
+    // Like read(), but leaves out the `actor` lines and claims about something that is not there.
+    static Expected<Script, InputError> read_without_orphans(std::string text);
+
     const sim::Scenario& scenario() const { return outline->scenario; }
 
     // Returns the first whole millisecond at which all moves have been made.

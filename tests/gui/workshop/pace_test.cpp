@@ -1,4 +1,5 @@
 #include "gui/workshop/limits.hpp"
+#include "gui/workshop/text/rewrites.hpp"
 #include "tests/gui/workshop/bench.hpp"
 
 #include <gmock/gmock.h>
@@ -126,6 +127,28 @@ TEST(WorkshopLesson, LeavingItDropsTheStepsThatHaveNotRunAndKeepsTheHash) {
     }
 }
 
+TEST(WorkshopLesson, EveryFileOfTheCourseCanBeLeftAfterEachBlock) {
+    for (const auto& file :
+         std::filesystem::recursive_directory_iterator(GLASSLOG_SOURCE_DIR "/scenarios/lessons")) {
+        if (!file.is_regular_file()) continue;
+        const std::filesystem::path name =
+            file.path().lexically_relative(GLASSLOG_SOURCE_DIR "/scenarios/lessons");
+        SCOPED_TRACE(name.string());
+        const auto whole = workshop::Script::read(lesson_text(name.parent_path() / name.stem()));
+        ASSERT_TRUE(whole);
+
+        for (std::size_t count = 0; count <= whole->scenario().blocks.size(); ++count) {
+            const auto rest = workshop::with_first_blocks(*whole, count);
+
+            ASSERT_TRUE(rest) << rest.error().text();
+            const sim::Scenario& left = rest->scenario();
+            ASSERT_EQ(left.blocks.size(), count);
+            ASSERT_TRUE(left.offers.empty() && left.homework.empty());
+            ASSERT_EQ(left.task + left.twin_of + left.about + left.about_pt, "");
+        }
+    }
+}
+
 TEST(WorkshopLesson, GoesOnPastItsEnd) {
     Bench bench(short_lesson);
     bench->pass_stops();
@@ -149,6 +172,7 @@ TEST(WorkshopLesson, EveryLessonOpensAndTakesAGesture) {
         bench->go_to_stop(0);
         EXPECT_TRUE(bench.settle()->is_at_stop());
         bench->leave_lesson();
+        EXPECT_EQ(bench->beats().size(), 1U);
         const bool has_brokers = !bench.catch_up()->model().brokers.empty();
         bench.make(has_brokers ? Gesture(gestures::SetSetting{{}, "message.max.bytes", "900000"})
                                : Gesture(gestures::Switch{"z1", false}));
