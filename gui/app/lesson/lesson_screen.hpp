@@ -49,6 +49,8 @@ public:
 
     const Workshop* exportable_run() const override { return run_ ? &run_->workshop() : nullptr; }
 
+    std::size_t step() const override { return run_->step(); }
+
 private:
     Expected<void, Phrase> play(const std::string& scenario);
     void report(const Expected<void, Phrase>& outcome);

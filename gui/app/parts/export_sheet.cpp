@@ -136,7 +136,7 @@ Expected<ExportOrder, Phrase> ExportSheet::order() const {
         wanted.runs.emplace_back(ExportedRun{shown.text(), screen_->stage().view.layer});
     if (is_document() || scope_ == Scope::run) return wanted;
     if (lesson_) {
-        run.stop = shown.narration() == nullptr ? 0 : shown.narration()->index;
+        run.stop = screen_->step();
         wanted.name += "-" + std::to_string(*run.stop + 1);
     } else if (is_picture()) {
         wanted.picture = screen_->stage().picture(exported_stage_size, tr);

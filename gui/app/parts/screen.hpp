@@ -92,6 +92,9 @@ public:
 
     // Returns the run that can be exported for a talk, or null.
     virtual const Workshop* exportable_run() const { return nullptr; }
+
+    // Returns the index of the step of a lesson that is shown. The result counts as a step.
+    virtual std::size_t step() const { return 0; }
 };
 
 }  // namespace glasslog::gui

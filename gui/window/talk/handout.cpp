@@ -11,6 +11,7 @@
 #include <QPdfWriter>
 
 #include <algorithm>
+#include <span>
 
 namespace glasslog::gui::talk {
 namespace {
@@ -66,6 +67,7 @@ private:
     void turn_page_after_tasks();
     void place(Passage passage, double gap = 22);
     Passage illustration(const Storyboard& run, const Slide& slide) const;
+    void add_observation(const Storyboard& run, const Slide& slide);
     void add_quiz(const Storyboard& run, const Slide& slide);
     void add_homework(const Storyboard& run);
     void add_task(Passage& passage, const Storyboard& run, const Task& task);
@@ -117,6 +119,12 @@ void HandoutWriter::add_task(Passage& passage, const Storyboard& run, const Task
     answer.add_numbered(task_count_, task.answer, printed_text);
 }
 
+void HandoutWriter::add_observation(const Storyboard& run, const Slide& slide) {
+    Passage passage = illustration(run, slide);
+    passage.add_lines(2, "", 0);
+    place(std::move(passage));
+}
+
 // A picture can give the answers to earlier questions away, so it is on another page.
 void HandoutWriter::turn_page_after_tasks() {
     if (task_count_ > 0) begin_page();
@@ -128,9 +136,9 @@ void HandoutWriter::add_quiz(const Storyboard& run, const Slide& slide) {
     const auto reveal = std::ranges::find_if(run.slides, [&](const Slide& other) {
         return other.quiz && other.quiz->is_revealed && other.quiz->text == quiz.text;
     });
-    const std::string reason = reveal == run.slides.end() ? "" : reveal->sentence;
+    const std::string reason = reveal == run.slides.end() ? "" : ". " + reveal->sentence;
     Passage passage = illustration(run, slide);
-    add_task(passage, run, {quiz.text, quiz.answer() + ". " + reason});
+    add_task(passage, run, {quiz.text, quiz.answer() + reason});
     for (std::size_t i = 0; i < quiz.choices.size(); ++i) {
         passage.scene.rectangle({task_indent, passage.height + 3, 14, 14},
                                 Look::framed(Color::edge_strong, 1.2, Color::card, 3));
@@ -157,28 +165,33 @@ void HandoutWriter::add_homework(const Storyboard& run) {
     }
 }
 
+// The questions and the homework of a lesson take the place of its story, which would answer them.
 void HandoutWriter::add_run(const Storyboard& run) {
+    const auto has_question = [](const Slide& slide) { return slide.quiz && slide.quiz->right; };
+    const bool tells_story = run.homework.empty() && std::ranges::none_of(run.slides, has_question);
     begin_page();
     task_count_ = 0;
     Passage heading;
     if (!run.part.empty()) heading.add_text(run.part, type::section.in(Color::accent));
     heading.add_text(run.title, type::heading);
+    if (tells_story && !run.about.empty()) heading.add_text(run.about, printed_text);
     heading.add_lines(1, tr_("Name and date:"), 0);
     place(std::move(heading));
 
     std::string asked;
     for (const Slide& slide : run.slides) {
+        if (!slide.quiz && tells_story) add_observation(run, slide);
         if (!slide.quiz || slide.quiz->is_revealed || slide.quiz->text == asked) continue;
         asked = slide.quiz->text;
         add_quiz(run, slide);
     }
     if (!run.homework.empty()) add_homework(run);
-    if (task_count_ > 0) return;
-    for (const Slide& slide : run.slides) {
-        Passage passage = illustration(run, slide);
-        passage.add_lines(2, "", 0);
-        place(std::move(passage));
-    }
+
+    const auto own = std::ranges::find_if(run.slides, &Slide::is_from_workshop);
+    if (tells_story || own == run.slides.end()) return;
+    turn_page_after_tasks();
+    for (const Slide& slide : std::span(own, run.slides.end()))
+        add_observation(run, slide);
 }
 
 std::vector<PrintedPage> HandoutWriter::finish() {

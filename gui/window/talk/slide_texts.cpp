@@ -21,7 +21,7 @@ Slide slide_with(const std::string& title, const std::string& sentence, const st
     return slide;
 }
 
-// Describes the step with which a gesture begins.
+// Describes the step of a gesture that the user has asked for.
 struct GestureWriter {
     std::optional<Slide> operator()(const auto& /*step*/) const { return std::nullopt; }
 
@@ -152,10 +152,20 @@ Slide result_slide(const LessonRun& run, const LessonRun::Result& result, const 
     Slide slide = slide_with(tr("Result"), sentence.text, tr(note));
     slide.stressed = sentence.stressed;
     slide.stress = sentence.stress;
+    if (!is_unsolved) return slide;
+    slide.quiz = Quiz{.text = tr("Which change prevents this?"),
+                      .solution = tr(Bilingual{head.about, head.about_pt})};
+    for (std::size_t i = 0; i < head.offers.size(); ++i)
+        slide.quiz->choices.push_back(tr(run.offer_name(i)));
     return slide;
 }
 
+Slide slide_before_change(const Translator& tr) {
+    return slide_with(tr("The cluster"), tr("This is the cluster before the change."), "");
+}
+
 Slide opening_slide(const StageModel& model, const Translator& tr) {
+    if (model.brokers.empty()) return slide_before_change(tr);
     return slide_with(tr("The cluster"),
                       tr(plural("At first, the cluster has %1 broker.",
                                 "At first, the cluster has %1 brokers.",
@@ -184,7 +194,9 @@ std::optional<Slide> gesture_slide(const workshop::Move& move,
                                    const Workshop& run,
                                    const Translator& tr) {
     if (move.steps.empty()) return std::nullopt;
-    return std::visit(GestureWriter{run.model().cast, tr}, move.steps.front());
+    const bool is_removal = std::holds_alternative<sim::RemoveStep>(move.steps.back());
+    const sim::Step& asked = is_removal ? move.steps.back() : move.steps.front();
+    return std::visit(GestureWriter{run.model().cast, tr}, asked);
 }
 
 }  // namespace glasslog::gui::talk

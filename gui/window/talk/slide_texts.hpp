@@ -11,11 +11,14 @@ namespace glasslog::gui::talk {
 
 Slide stop_slide(const Narration& narration, const sim::Block& block, const Translator& tr);
 
-// The notes explain the result, unless that would solve an exercise.
+// The notes explain the result. An unsolved exercise has its offers as a quiz instead.
 Slide result_slide(const LessonRun& run, const LessonRun::Result& result, const Translator& tr);
 
 // Shows the cluster of a workshop before anything happens to it.
 Slide opening_slide(const StageModel& model, const Translator& tr);
+
+// Opens the film of the last gesture.
+Slide slide_before_change(const Translator& tr);
 
 Slide moment_slide(const Moment& moment, const Workshop& run, const Translator& tr);
 

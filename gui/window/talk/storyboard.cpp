@@ -18,6 +18,9 @@ constexpr std::size_t motion_frames_max = 6'000;
 // The film of one stop begins with the previous one, or a crash would be over in its first frame.
 constexpr std::size_t lead_in_frames = 25;
 
+// This is simulated time. The clicks on a stepper follow each other within it.
+constexpr Duration repeat_interval_max = Duration::seconds(1);
+
 // These are times on the screen. Without motion, a frame can be longer.
 constexpr Duration long_frame_time = frame_time * 5;
 constexpr Duration effect_time = Duration::seconds(4);
@@ -46,6 +49,7 @@ private:
     double share_done() const;
     StageModel picture() const;
     void begin(Slide slide);
+    bool is_repeat(const Slide& slide) const;
     void see_gestures();
     void see_moment();
     void see_stop();
@@ -112,6 +116,7 @@ StageModel Rehearsal::picture() const {
 
 void Rehearsal::begin(Slide slide) {
     slide.stage = picture();
+    slide.is_from_workshop = move_count_ > 0;
     const std::int64_t old_harm = slides_.empty() ? 0 : count_harmed_records(slides_.back().stage);
     if (count_harmed_records(slide.stage) > old_harm) slide.stress = Color::band_harm;
     slides_.push_back(std::move(slide));
@@ -119,11 +124,21 @@ void Rehearsal::begin(Slide slide) {
     has_open_slide_ = true;
 }
 
-// Gestures of one kind in a row, such as clicks on a stepper, share the slide of the last one.
+// True if the newest gesture, which has this slide, says the same as the one before, or corrects it
+// before its effect could be seen.
+bool Rehearsal::is_repeat(const Slide& slide) const {
+    if (move_count_ < 2 || slides_.size() != last_gesture_slide_ + 1) return false;
+    if (slides_.back().sentence == slide.sentence) return true;
+    const Duration interval =
+        script_.moves[move_count_ - 1]->time - script_.moves[move_count_ - 2]->time;
+    return slides_.back().title == slide.title && interval <= repeat_interval_max;
+}
+
+// Repeated gestures share the slide of the last one.
 void Rehearsal::see_gestures() {
     while (move_count_ < script_.moves.size() && script_.moves[move_count_]->time <= run_.now()) {
         std::optional<Slide> slide = gesture_slide(*script_.moves[move_count_++], run_, tr_);
-        if (slide && !slides_.empty() && slides_.back().title == slide->title) {
+        if (slide && is_repeat(*slide)) {
             slide->motion = std::move(slides_.back().motion);
             slides_.pop_back();
         }
@@ -194,7 +209,7 @@ Expected<std::vector<Slide>, Phrase> Rehearsal::excerpt() {
     if (wanted_.stop) slides_.resize(first + 1);
     if (!wanted_.stop && wanted_.is_from_last_gesture && last_gesture_slide_ > 0) {
         first = last_gesture_slide_ - 1;
-        Slide opening = opening_slide(slides_[first].stage, tr_);
+        Slide opening = slide_before_change(tr_);
         opening.stage = std::move(slides_[first].stage);
         slides_[first] = std::move(opening);
     }
@@ -222,7 +237,7 @@ Storyboard cover_of(const sim::Scenario& scenario, const Translator& tr) {
 }  // namespace
 
 std::string Quiz::answer() const {
-    return right < choices.size() ? choice_letter(right) + ": " + choices[right] : "";
+    return right ? choice_letter(*right) + ": " + choices[*right] : solution;
 }
 
 std::string Talk::title() const {

@@ -13,10 +13,11 @@ inline constexpr Duration frame_time = Duration::milliseconds(40);
 struct Quiz {
     std::string text;
     std::vector<std::string> choices;
-    std::size_t right = 0;
+    std::optional<std::size_t> right = {};  // the offers of an exercise have none
     bool is_revealed = false;
+    std::string solution = {};  // of an exercise; only the answers of a hand-out have it
 
-    // Returns "B: It delivers as before".
+    // Returns "B: It delivers as before", or the solution.
     std::string answer() const;
 };
 
@@ -33,6 +34,7 @@ struct Slide {
     StageModel stage = {};
     std::vector<StageModel> motion = {};  // the frames that lead to `stage`
     std::size_t early_frame_count = 0;    // in so many of them, the sentence is not true yet
+    bool is_from_workshop = false;        // it follows a gesture
 };
 
 struct Task {

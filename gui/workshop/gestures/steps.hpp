@@ -20,7 +20,8 @@ inline constexpr const char* usual_groups[] = {tr_later("billing"),
                                                tr_later("audit")};
 
 // The gesture must have no refusal. The first step is what the user has asked for, and the others
-// keep the cluster in the shape that a beginner expects. SetQuorum has no steps.
+// keep the cluster in the shape that a beginner expects. Only the removal of a topic comes last,
+// after that of its groups. SetQuorum has no steps.
 std::vector<std::string> steps_of(const Gesture& gesture, const Inventory& cluster);
 
 // Returns the value of `acks=` in a scenario.

@@ -19,6 +19,9 @@ constexpr int film_width_max = 3840;
 constexpr std::size_t palette_samples_max = 12;
 constexpr std::size_t gliding_frames = 8;
 
+// The film of one step has no other words while it moves, so the dim sentence must be legible.
+constexpr double dim_caption_opacity = 0.65;
+
 // Returns the question that a slide puts to the audience, or "".
 std::string open_question(const Slide& slide) {
     return slide.quiz && !slide.quiz->is_revealed ? slide.quiz->text : "";
@@ -124,7 +127,7 @@ std::vector<QImage> palette_samples(const Talk& talk, Projector& projector) {
             projector.show(camera.still(slide));
             samples.push_back(projector.image());
             if (slide.motion.empty()) continue;
-            projector.begin_slide(run, i, dim_sentence_opacity);
+            projector.begin_slide(run, i, dim_caption_opacity);
             projector.show(camera.next_frame(slide.motion[slide.motion.size() / 2], {}));
             samples.push_back(projector.image());
         }
@@ -146,7 +149,7 @@ Outcome shoot(const Storyboard& run,
     for (std::size_t i = 0; i < run.slides.size(); ++i) {
         const Slide& slide = run.slides[i];
         const std::size_t count = frame_count_of(slide);
-        projector.begin_slide(run, i == 0 ? 0 : i - 1, dim_sentence_opacity);
+        projector.begin_slide(run, i == 0 ? 0 : i - 1, dim_caption_opacity);
         for (std::size_t frame = 0; frame < count; ++frame) {
             TRY(meter.part(i, run.slides.size()).reach(frame, count));
             if (frame == slide.early_frame_count) projector.begin_slide(run, i);

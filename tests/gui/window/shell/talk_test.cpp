@@ -50,6 +50,21 @@ when acked(shop) == 2
 end at 3s
 )";
 
+constexpr const char* tea_exercise = R"(scenario "Tea"
+about "Nothing helps."
+task "Get more tea."
+offer shop acks=1
+stage records
+cluster brokers b1
+topic orders
+load shop produce orders rate 0/s
+at 1s send shop
+when acked(shop) == 1
+    say "One order is stored."
+expect acked(shop) == 2
+end at 2s
+)";
+
 constexpr const char* tea_workshop = R"(scenario "Mine"
 stage replicas
 cluster brokers b1 controllers 1 broker.session.timeout.ms=1000 broker.heartbeat.interval.ms=200
@@ -147,6 +162,13 @@ protected:
         return all;
     }
 
+    static std::string printed_words(const Storyboard& run) {
+        std::string words;
+        for (const PrintedPage& page : lay_out_handout({{run}, {}}))
+            words += page.scene.words() + "\n";
+        return words;
+    }
+
     QString earlier_directory_ = QDir::currentPath();
     QTemporaryDir directory_;
 };
@@ -193,6 +215,34 @@ TEST_F(TalkTest, AWorkshopHasASlideForEachChangeAndItsConsequences) {
                             "Failure noticed"));
     EXPECT_THAT(titles({.scenario = tea_workshop, .is_from_last_gesture = true}),
                 ElementsAre("The cluster", "Broker 1 off", "Failure noticed"));
+}
+
+TEST_F(TalkTest, AChangeThatHadTimeToShowKeepsItsSlide) {
+    EXPECT_THAT(titles({"stage records\ncluster brokers 1\ntopic orders\n"
+                        "branch at 2s grow orders to 2\nbranch at 6s grow orders to 3\n"
+                        "end at 7s\n"}),
+                ElementsAre("The cluster", "More partitions", "More partitions"));
+}
+
+TEST_F(TalkTest, AGestureDoesNotReplaceAStopWithTheSameTitle) {
+    EXPECT_THAT(titles({"stage records\ncluster brokers 1\ntopic orders\n"
+                        "at 1s say \"We need more.\"\n  beat \"More partitions\"\n"
+                        "branch at 1.5s grow orders to 2\nend at 2s\n"}),
+                ElementsAre("More partitions", "More partitions"));
+}
+
+TEST_F(TalkTest, TheSlideOfARemovalNamesTheTopicAndNotItsGroup) {
+    EXPECT_THAT(titles({"stage records\ncluster brokers 1\ntopic orders\n"
+                        "load cook consume orders group kitchen\n"
+                        "branch at 5s remove group kitchen\nbranch at 5s remove topic orders\n"
+                        "end at 6s\n"}),
+                Contains("Orders removed"));
+}
+
+TEST_F(TalkTest, TheFilmOfTheLastChangeDoesNotClaimToShowTheBeginning) {
+    const Storyboard film = storyboard({.scenario = tea_workshop, .is_from_last_gesture = true});
+
+    EXPECT_THAT(film.slides.front().sentence, HasSubstr("before the change"));
 }
 
 TEST_F(TalkTest, TheSlideOfASettingSaysWhatItMeans) {
@@ -254,6 +304,23 @@ TEST_F(TalkTest, NoPictureOfAHandoutStandsBesideAnEarlierQuestion) {
 
     EXPECT_EQ(pages.at(0).pictures.size(), 1U);
     EXPECT_THAT(pages.at(1).scene.words(), HasSubstr("Is it read?"));
+}
+
+TEST_F(TalkTest, TheHandoutOfALessonAlsoHasWhatTheUserDidAfterwards) {
+    const Storyboard run =
+        storyboard({std::string(tea_lesson) + "branch at 2s grow orders to 2\n"});
+
+    EXPECT_THAT(printed_words(run), AllOf(HasSubstr("Where does"), HasSubstr("2 partitions")));
+}
+
+TEST_F(TalkTest, TheHandoutOfAnExerciseHasItsTaskItsStoryItsOffersAndItsSolution) {
+    const Storyboard run = storyboard({tea_exercise});
+
+    EXPECT_THAT(printed_words(run),
+                AllOf(HasSubstr("Get more tea."),
+                      HasSubstr("One order is stored."),
+                      HasSubstr("A: shop: acks all → 1"),
+                      HasSubstr("Answers\nTea\n1\nNothing helps.")));
 }
 
 // The course test checks the pictures.
@@ -359,6 +426,22 @@ TEST_F(TalkTest, TheSheetExportsTheStepOnTheScreen) {
 
     EXPECT_TRUE(QTest::qWaitFor([&] { return screens.control("export/open") != nullptr; }, 60'000));
     EXPECT_TRUE(QFile::exists("tea-cake-2-2.svg"));
+}
+
+TEST_F(TalkTest, TheResultOfAnExerciseIsAStepThatCanBeExported) {
+    CourseFiles course{Simulator(GLASSLOG_BINARY)};
+    course.omit_listing();
+    Settings settings(Memory::transient);
+    Shell shell(course, settings);
+    shell.resize(1366, 768);
+    shell.show();
+    shell.show_screens([](App& app) { app.open_lesson_text(tea_exercise, 1); });
+
+    ASSERT_TRUE(Script(shell, {}).play(
+        {"wait=2s", "export", "export/svg", "export/scope/0", "export/save"}));
+    shell.exporter()->wait();
+
+    EXPECT_EQ(QDir().entryList(QDir::Files).join('|').toStdString(), "tea-2.svg");
 }
 
 TEST_F(TalkTest, ADeckHasTheLessonsThatAreTicked) {
