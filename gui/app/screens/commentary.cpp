@@ -5,6 +5,7 @@
 #include "gui/stage/model/moment_text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::gui {
 namespace {
@@ -18,18 +19,30 @@ bool is_minor_moment(const Moment& moment) {
            moment.kind == MomentKind::removed;
 }
 
+// The presenter has not caused these with a click, so they can wait for their turn.
+bool is_consequence(const Moment& moment) {
+    return moment.kind == MomentKind::detected || moment.kind == MomentKind::elected ||
+           moment.kind == MomentKind::quorum_elected || moment.kind == MomentKind::first_record ||
+           moment.kind == MomentKind::lost;
+}
+
 }  // namespace
 
 Duration Commentary::pace(Duration elapsed) {
     const Duration slow = std::min(elapsed, slow_time_left_);
     slow_time_left_ = slow_time_left_ - slow;
-    return elapsed - slow + slow / slow_motion_factor;
+    return next_ ? Duration() : elapsed - slow + slow / slow_motion_factor;
 }
 
-void Commentary::follow(const StageModel& model) {
-    if (!model.moment || model.moment == last_) return;
-    last_ = model.moment;
+// A gesture makes the Director rush through the moments that stand before its effect. Without the
+// wait, a record that is sent during a fail-over would leave no time to read about the election.
+Progress Commentary::follow(const StageModel& model) {
+    if (model.moment && model.moment != last_) next_ = model.moment;
+    if (!next_) return {};
+    if (is_consequence(*next_) && slow_time_left_ > Duration()) return {false, slow_time_left_};
+    last_ = std::exchange(next_, std::nullopt);
     if (!is_minor_moment(*last_)) slow_time_left_ = Duration::seconds(slow_motion_factor);
+    return {true, Duration()};
 }
 
 std::string Commentary::sentence(const Cast& cast,

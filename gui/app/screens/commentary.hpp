@@ -5,6 +5,7 @@
 
 #include "gui/app/parts/composer.hpp"
 #include "gui/stage/model/stage_model.hpp"
+#include "gui/stage/staged_cluster.hpp"
 
 namespace glasslog::gui {
 
@@ -13,7 +14,8 @@ public:
     // Takes the time of a frame, and returns how much of it the run may play.
     Duration pace(Duration elapsed);
 
-    void follow(const StageModel& model);
+    // Says whether the sentence has changed, and when the next one is due.
+    Progress follow(const StageModel& model);
 
     // Ends the slow motion of the present moment.
     void hurry() { slow_time_left_ = {}; }
@@ -23,6 +25,7 @@ public:
 
 private:
     std::optional<Moment> last_;
+    std::optional<Moment> next_;  // has come too early, so the run stands still
     Duration slow_time_left_;
 };
 

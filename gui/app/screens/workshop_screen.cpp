@@ -112,7 +112,10 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
 // drawn as an icon has only filler for a value.
 void WorkshopScreen::continue_lesson(std::unique_ptr<Workshop> workshop,
                                      const LessonPlace& origin) {
+    // Trying a second step must not push the user's own cluster out of the menu.
+    Work own = back_to_lesson_ ? last_work_ : Work();
     adopt(std::move(workshop));
+    if (!own.scenario.empty()) last_work_ = std::move(own);
     suggestion_ = origin.suggestion;
     back_to_lesson_ = [this, origin] { navigator_.return_to(origin); };
     const StageModel& model = workshop_->model();
@@ -131,8 +134,12 @@ Progress WorkshopScreen::advance(Duration elapsed) {
     const bool was_catching_up = workshop_->catching_up().has_value();
     workshop_->ignore_real_time(navigator_.platform().is_scripted());
     Progress progress = workshop_->advance(commentary_.pace(elapsed));
-    commentary_.follow(workshop_->model());
-    if (was_catching_up || !navigator_.is_presenting()) commentary_ = {};
+    if (was_catching_up || !navigator_.is_presenting()) {
+        commentary_ = {};
+    } else {
+        const Progress told = commentary_.follow(workshop_->model());
+        progress = {progress.has_changed || told.has_changed, std::min(progress.wait, told.wait)};
+    }
     if (was_catching_up) {
         progress.has_changed = true;
         dragged_time_.reset();  // The timeline is gone meanwhile, so its drag has no end.
@@ -176,10 +183,10 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
     if (dragged_time_) return {tr("Go to %1", seconds_text(*dragged_time_, 1, tr)), Color::accent};
     if (workshop_->catching_up()) return {tr("Going to that moment…"), Color::accent};
     if (const std::optional<Moment>& moment = workshop_->model().moment) {
+        if (navigator_.is_presenting())
+            return {commentary_.sentence(workshop_->model().cast, suggestion_, tr), Color::text};
         const std::string sentence = stage_.moment_sentence(tr);
-        return {is_part_of_failover(*moment) && !navigator_.is_presenting()
-                    ? tr("Step by step: %1", sentence)
-                    : sentence,
+        return {is_part_of_failover(*moment) ? tr("Step by step: %1", sentence) : sentence,
                 Color::text};
     }
     if (const auto problem = workshop_->problem()) return {tr(*problem), Color::harm};

@@ -296,6 +296,18 @@ TEST_F(LessonScreenTest, TheWorkshopLeadsBackToTheStopFromWhichItCame) {
     EXPECT_EQ(control("sentence")->name, "The power has failed.");
 }
 
+TEST_F(LessonScreenTest, TryingALessonTwiceKeepsTheUsersOwnClusterInTheMenu) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press_and_rest("add-broker");
+    open(power_failure);
+
+    for (const char* id : {"play-with", "switch/b1", "back", "play-with", "menu", "menu/last"})
+        press_and_rest(id);
+
+    EXPECT_THAT(words(), HasSubstr("Broker 2"));
+}
+
 TEST_F(LessonScreenTest, AProducerThatHasSentItsCountIsOffUntilItGetsANewRate) {
     open(two_wages);
     press_and_rest("play-with");
@@ -319,6 +331,22 @@ TEST_F(LessonScreenTest, AnAudienceHasTimeToReadEachMomentAndTheLastOneStays) {
 
     ASSERT_TRUE(rest());
     EXPECT_THAT(words(), HasSubstr("The controller has"));
+}
+
+TEST_F(LessonScreenTest, ARecordThatIsSentDuringAFailoverDoesNotRushItsSentences) {
+    open(two_wages);
+    for (const char* id : {"stop/2", "play-with", "present"})
+        press_and_rest(id);
+    press("switch/b2");
+    for (int i = 0; i < 2'000 && !control("caption")->name.starts_with("The controller"); ++i)
+        play(frame_time);
+
+    press("send/p1");
+    play(Duration::seconds(3));
+
+    EXPECT_THAT(control("caption")->name, HasSubstr("has noticed"));
+    ASSERT_TRUE(rest());
+    EXPECT_THAT(control("caption")->name, HasSubstr("The producer has found"));
 }
 
 }  // namespace
