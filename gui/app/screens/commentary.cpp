@@ -5,7 +5,6 @@
 #include "gui/stage/model/moment_text.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace glasslog::gui {
 namespace {
@@ -13,42 +12,74 @@ namespace {
 // The Director gives a moment one second, which becomes this many.
 constexpr int slow_motion_factor = 5;
 
-// These have no second of their own, so slow motion would only delay the records.
-bool is_minor_moment(const Moment& moment) {
-    return moment.kind == MomentKind::started || moment.kind == MomentKind::joined ||
-           moment.kind == MomentKind::removed;
-}
+constexpr Duration reading_time_min = Duration::seconds(3);
+constexpr std::size_t untold_moments_max = 3;
 
-// The presenter has not caused these with a click, so they can wait for their turn.
-bool is_consequence(const Moment& moment) {
-    return moment.kind == MomentKind::detected || moment.kind == MomentKind::elected ||
-           moment.kind == MomentKind::quorum_elected || moment.kind == MomentKind::first_record ||
-           moment.kind == MomentKind::lost;
+enum class Significance : std::uint8_t {
+    minor,        // has no second of its own, so slow motion would only delay the records
+    cause,        // answers a click, so its sentence comes at once
+    consequence,  // waits until the sentence before it has been read
+};
+
+Significance significance_of(const Moment& moment) {
+    switch (moment.kind) {
+        case MomentKind::started:
+        case MomentKind::joined:
+        case MomentKind::removed:
+            return Significance::minor;
+        case MomentKind::switched_off:
+        case MomentKind::switched_on:
+        case MomentKind::cut:
+        case MomentKind::healed:
+            return Significance::cause;
+        case MomentKind::detected:
+        case MomentKind::elected:
+        case MomentKind::quorum_elected:
+        case MomentKind::first_record:
+        case MomentKind::lost:
+            break;
+    }
+    return Significance::consequence;
 }
 
 }  // namespace
 
 Duration Commentary::pace(Duration elapsed) {
+    reading_time_left_ = reading_time_left_ - std::min(elapsed, reading_time_left_);
     const Duration slow = std::min(elapsed, slow_time_left_);
     slow_time_left_ = slow_time_left_ - slow;
-    return next_ ? Duration() : elapsed - slow + slow / slow_motion_factor;
+    return elapsed - slow + slow / slow_motion_factor;
 }
 
 // A gesture makes the Director rush through the moments that stand before its effect. Without the
-// wait, a record that is sent during a fail-over would leave no time to read about the election.
+// queue, a record that is sent during a fail-over would leave no time to read about the election.
 Progress Commentary::follow(const StageModel& model) {
-    if (model.moment && model.moment != last_) next_ = model.moment;
-    if (!next_) return {};
-    if (is_consequence(*next_) && slow_time_left_ > Duration()) return {false, slow_time_left_};
-    last_ = std::exchange(next_, std::nullopt);
-    if (!is_minor_moment(*last_)) slow_time_left_ = Duration::seconds(slow_motion_factor);
+    if (model.moment && model.moment != seen_) see(*model.moment);
+    if (untold_.empty()) return {};
+    if (reading_time_left_ > Duration()) return {false, reading_time_left_};
+    told_ = untold_.front();
+    untold_.pop_front();
+    if (significance_of(*told_) != Significance::minor) reading_time_left_ = reading_time_min;
     return {true, Duration()};
+}
+
+void Commentary::see(const Moment& moment) {
+    seen_ = moment;
+    const Significance significance = significance_of(moment);
+    if (significance != Significance::minor)
+        slow_time_left_ = Duration::seconds(slow_motion_factor);
+    if (significance != Significance::consequence) {
+        untold_.clear();
+        reading_time_left_ = {};
+    }
+    if (untold_.size() == untold_moments_max) untold_.pop_front();
+    untold_.push_back(moment);
 }
 
 std::string Commentary::sentence(const Cast& cast,
                                  const Bilingual& suggestion,
                                  const Translator& tr) const {
-    if (last_) return sentence_of(*last_, cast, tr);
+    if (told_) return sentence_of(*told_, cast, tr);
     return suggestion.en.empty() ? tr("What happens if we switch something off?") : tr(suggestion);
 }
 

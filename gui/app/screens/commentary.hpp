@@ -7,6 +7,8 @@
 #include "gui/stage/model/stage_model.hpp"
 #include "gui/stage/staged_cluster.hpp"
 
+#include <deque>
+
 namespace glasslog::gui {
 
 class Commentary {
@@ -17,16 +19,20 @@ public:
     // Says whether the sentence has changed, and when the next one is due.
     Progress follow(const StageModel& model);
 
-    // Ends the slow motion of the present moment.
-    void hurry() { slow_time_left_ = {}; }
+    // Ends the slow motion of the present moment, and the time to read its sentence.
+    void hurry() { slow_time_left_ = reading_time_left_ = {}; }
 
     // Returns the sentence about the last moment, or else the suggestion of how to cause one.
     std::string sentence(const Cast& cast, const Bilingual& suggestion, const Translator& tr) const;
 
 private:
-    std::optional<Moment> last_;
-    std::optional<Moment> next_;  // has come too early, so the run stands still
+    void see(const Moment& moment);
+
+    std::optional<Moment> seen_;  // the last one on the stage
+    std::optional<Moment> told_;  // the one of the present sentence
+    std::deque<Moment> untold_;
     Duration slow_time_left_;
+    Duration reading_time_left_;
 };
 
 // Adds a dark band with one large sentence at the bottom.

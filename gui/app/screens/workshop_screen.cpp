@@ -90,7 +90,7 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
     if (!workshop_)
         last_work_ = stored_work();
     else if (is_restored_ || workshop_->can_undo() || editor_.draft())
-        last_work_ = {workshop_->text(), editor_.draft()};
+        last_work_ = {workshop_->text(), editor_.draft(), bool(back_to_lesson_)};
     is_restored_ = false;
     suggestion_ = {};
     back_to_lesson_ = {};
@@ -113,7 +113,7 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
 void WorkshopScreen::continue_lesson(std::unique_ptr<Workshop> workshop,
                                      const LessonPlace& origin) {
     // Trying a second step must not push the user's own cluster out of the menu.
-    Work own = back_to_lesson_ ? last_work_ : Work();
+    Work own = back_to_lesson_ && !last_work_.is_from_lesson ? last_work_ : Work();
     adopt(std::move(workshop));
     if (!own.scenario.empty()) last_work_ = std::move(own);
     suggestion_ = origin.suggestion;

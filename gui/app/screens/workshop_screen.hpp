@@ -46,6 +46,7 @@ private:
     struct Work {
         std::string scenario;
         std::optional<std::string> draft = {};
+        bool is_from_lesson = false;
     };
 
     void adopt(std::unique_ptr<Workshop> workshop);

@@ -308,6 +308,17 @@ TEST_F(LessonScreenTest, TryingALessonTwiceKeepsTheUsersOwnClusterInTheMenu) {
     EXPECT_THAT(words(), HasSubstr("Broker 2"));
 }
 
+TEST_F(LessonScreenTest, WithoutAClusterOfTheUserTheMenuHasTheLastTrial) {
+    open(power_failure);
+
+    for (const char* id : {"play-with", "switch/b1", "back", "play-with", "add-broker"})
+        press_and_rest(id);
+    for (const char* id : {"back", "play-with", "menu", "menu/last"})
+        press_and_rest(id);
+
+    EXPECT_THAT(words(), HasSubstr("Broker 2"));
+}
+
 TEST_F(LessonScreenTest, AProducerThatHasSentItsCountIsOffUntilItGetsANewRate) {
     open(two_wages);
     press_and_rest("play-with");
@@ -342,9 +353,12 @@ TEST_F(LessonScreenTest, ARecordThatIsSentDuringAFailoverDoesNotRushItsSentences
         play(frame_time);
 
     press("send/p1");
-    play(Duration::seconds(3));
+    play(Duration::seconds(2));
 
     EXPECT_THAT(control("caption")->name, HasSubstr("has noticed"));
+    EXPECT_THAT(words(), HasSubstr("1 waiting"));
+    play(Duration::seconds(2));
+    EXPECT_THAT(control("caption")->name, HasSubstr("has chosen"));
     ASSERT_TRUE(rest());
     EXPECT_THAT(control("caption")->name, HasSubstr("The producer has found"));
 }
