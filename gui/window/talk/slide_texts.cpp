@@ -7,8 +7,13 @@
 
 #include <QString>
 
+#include <functional>
+
 namespace glasslog::gui::talk {
 namespace {
+
+// This is simulated time. The clicks on a stepper follow each other within it.
+constexpr Duration repeat_interval_max = Duration::seconds(1);
 
 std::string with_capital(const std::string& text) {
     const QString all = QString::fromStdString(text);
@@ -116,6 +121,23 @@ Subject subject_of(const Moment& moment) {
     return subject;
 }
 
+// True if both moves begin with this kind of step, and agree in what `target` selects from it.
+template <typename Step>
+bool has_same_target(const workshop::Move& one, const workshop::Move& other, const auto& target) {
+    if (one.steps.empty() || other.steps.empty()) return false;
+    const Step* const first = std::get_if<Step>(&one.steps.front());
+    const Step* const second = std::get_if<Step>(&other.steps.front());
+    return first != nullptr && second != nullptr &&
+           std::invoke(target, *first) == std::invoke(target, *second);
+}
+
+std::vector<std::string> load_and_keys(const sim::SetLoadStep& step) {
+    std::vector<std::string> names{step.load};
+    for (const auto& option : step.options)
+        names.push_back(option.first);
+    return names;
+}
+
 }  // namespace
 
 Slide stop_slide(const Narration& narration, const sim::Block& block, const Translator& tr) {
@@ -165,6 +187,7 @@ Slide slide_before_change(const Translator& tr) {
 }
 
 Slide opening_slide(const StageModel& model, const Translator& tr) {
+    // A lesson about ZooKeeper alone has neither brokers nor producers to introduce.
     if (model.brokers.empty()) return slide_before_change(tr);
     return slide_with(tr("The cluster"),
                       tr(plural("At first, the cluster has %1 broker.",
@@ -197,6 +220,15 @@ std::optional<Slide> gesture_slide(const workshop::Move& move,
     const bool is_removal = std::holds_alternative<sim::RemoveStep>(move.steps.back());
     const sim::Step& asked = is_removal ? move.steps.back() : move.steps.front();
     return std::visit(GestureWriter{run.model().cast, tr}, asked);
+}
+
+bool is_repeat(const workshop::Move& earlier, const workshop::Move& later) {
+    if (has_same_target<sim::SendStep>(earlier, later, &sim::SendStep::producer)) return true;
+    if (later.time - earlier.time > repeat_interval_max) return false;
+    return has_same_target<sim::GrowStep>(earlier, later, &sim::GrowStep::topic) ||
+           has_same_target<sim::SpreadStep>(earlier, later, &sim::SpreadStep::topic) ||
+           has_same_target<sim::SeekStep>(earlier, later, &sim::SeekStep::group) ||
+           has_same_target<sim::SetLoadStep>(earlier, later, load_and_keys);
 }
 
 }  // namespace glasslog::gui::talk

@@ -27,4 +27,8 @@ std::optional<Slide> gesture_slide(const workshop::Move& move,
                                    const Workshop& run,
                                    const Translator& tr);
 
+// True if two gestures in a row need only one slide: a producer sends again, or a stepper, a slider
+// or a bookmark moves on before its effect could be seen.
+bool is_repeat(const workshop::Move& earlier, const workshop::Move& later);
+
 }  // namespace glasslog::gui::talk

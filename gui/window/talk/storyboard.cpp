@@ -18,9 +18,6 @@ constexpr std::size_t motion_frames_max = 6'000;
 // The film of one stop begins with the previous one, or a crash would be over in its first frame.
 constexpr std::size_t lead_in_frames = 25;
 
-// This is simulated time. The clicks on a stepper follow each other within it.
-constexpr Duration repeat_interval_max = Duration::seconds(1);
-
 // These are times on the screen. Without motion, a frame can be longer.
 constexpr Duration long_frame_time = frame_time * 5;
 constexpr Duration effect_time = Duration::seconds(4);
@@ -49,14 +46,13 @@ private:
     double share_done() const;
     StageModel picture() const;
     void begin(Slide slide);
-    bool is_repeat(const Slide& slide) const;
     void see_gestures();
     void see_moment();
     void see_stop();
     void keep_frame();
     bool wants_result() const;
     Outcome add_result(const Meter& meter);
-    Expected<std::vector<Slide>, Phrase> excerpt();
+    Expected<std::vector<Slide>, Phrase> excerpt(std::optional<std::size_t> stop);
 
     const ExportedRun& wanted_;
     const workshop::Script& script_;
@@ -92,8 +88,11 @@ Expected<std::vector<Slide>, Phrase> Rehearsal::play(Motion motion, const Meter&
         if (motion == Motion::kept) keep_frame();
         see_stop();
     }
-    if (wants_result()) TRY(add_result(meter));
-    return excerpt();
+    if (!wants_result()) return excerpt(wanted_.stop);
+    TRY(add_result(meter));
+
+    // On the screen, the result comes after all stops, including those that the run never reached.
+    return excerpt(wanted_.stop == stops_.size() ? slides_.size() - 1 : wanted_.stop);
 }
 
 bool Rehearsal::is_over() const {
@@ -124,21 +123,14 @@ void Rehearsal::begin(Slide slide) {
     has_open_slide_ = true;
 }
 
-// True if the newest gesture, which has this slide, says the same as the one before, or corrects it
-// before its effect could be seen.
-bool Rehearsal::is_repeat(const Slide& slide) const {
-    if (move_count_ < 2 || slides_.size() != last_gesture_slide_ + 1) return false;
-    if (slides_.back().sentence == slide.sentence) return true;
-    const Duration interval =
-        script_.moves[move_count_ - 1]->time - script_.moves[move_count_ - 2]->time;
-    return slides_.back().title == slide.title && interval <= repeat_interval_max;
-}
-
 // Repeated gestures share the slide of the last one.
 void Rehearsal::see_gestures() {
     while (move_count_ < script_.moves.size() && script_.moves[move_count_]->time <= run_.now()) {
-        std::optional<Slide> slide = gesture_slide(*script_.moves[move_count_++], run_, tr_);
-        if (slide && is_repeat(*slide)) {
+        const std::size_t index = move_count_++;
+        std::optional<Slide> slide = gesture_slide(*script_.moves[index], run_, tr_);
+        const bool follows_gesture = index > 0 && slides_.size() == last_gesture_slide_ + 1;
+        if (slide && follows_gesture &&
+            is_repeat(*script_.moves[index - 1], *script_.moves[index])) {
             slide->motion = std::move(slides_.back().motion);
             slides_.pop_back();
         }
@@ -199,15 +191,14 @@ Outcome Rehearsal::add_result(const Meter& meter) {
 }
 
 // The slide before the last gesture stays, because a film has to show what the gesture changes.
-Expected<std::vector<Slide>, Phrase> Rehearsal::excerpt() {
-    if (wanted_.stop.value_or(0) >= slides_.size()) {
-        return Unexpected{phrase("This run has no step %1; it has %2.",
-                                 wanted_.stop.value_or(0) + 1,
-                                 slides_.size())};
+Expected<std::vector<Slide>, Phrase> Rehearsal::excerpt(std::optional<std::size_t> stop) {
+    if (stop.value_or(0) >= slides_.size()) {
+        return Unexpected{
+            phrase("This run has no step %1; it has %2.", stop.value_or(0) + 1, slides_.size())};
     }
-    std::size_t first = wanted_.stop.value_or(0);
-    if (wanted_.stop) slides_.resize(first + 1);
-    if (!wanted_.stop && wanted_.is_from_last_gesture && last_gesture_slide_ > 0) {
+    std::size_t first = stop.value_or(0);
+    if (stop) slides_.resize(first + 1);
+    if (!stop && wanted_.is_from_last_gesture && last_gesture_slide_ > 0) {
         first = last_gesture_slide_ - 1;
         Slide opening = slide_before_change(tr_);
         opening.stage = std::move(slides_[first].stage);

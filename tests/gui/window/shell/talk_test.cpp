@@ -224,6 +224,21 @@ TEST_F(TalkTest, AChangeThatHadTimeToShowKeepsItsSlide) {
                 ElementsAre("The cluster", "More partitions", "More partitions"));
 }
 
+TEST_F(TalkTest, QuickChangesOfTwoTopicsHaveTwoSlides) {
+    EXPECT_THAT(titles({"stage records\ncluster brokers 1\ntopic orders\ntopic sales\n"
+                        "branch at 2s grow orders to 2\nbranch at 2.5s grow sales to 2\n"
+                        "end at 3s\n"}),
+                ElementsAre("The cluster", "More partitions", "More partitions"));
+}
+
+TEST_F(TalkTest, TheResultKeepsItsNumberIfAStopNeverComes) {
+    const std::string stuck = std::string(tea_exercise) +
+                              "when acked(shop) == 2 within 500ms else fail \"no tea\"\n"
+                              "  say \"Two.\"\n";
+
+    EXPECT_EQ(write("a.svg", {.scenario = stuck, .stop = 2}), "a.svg");
+}
+
 TEST_F(TalkTest, AGestureDoesNotReplaceAStopWithTheSameTitle) {
     EXPECT_THAT(titles({"stage records\ncluster brokers 1\ntopic orders\n"
                         "at 1s say \"We need more.\"\n  beat \"More partitions\"\n"
