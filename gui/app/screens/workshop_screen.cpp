@@ -137,8 +137,9 @@ Progress WorkshopScreen::advance(Duration elapsed) {
     if (was_catching_up || !navigator_.is_presenting()) {
         commentary_ = {};
     } else {
-        const Progress told = commentary_.follow(workshop_->model());
-        progress = {progress.has_changed || told.has_changed, std::min(progress.wait, told.wait)};
+        const Progress spoken = commentary_.follow(workshop_->model());
+        progress = {progress.has_changed || spoken.has_changed,
+                    std::min(progress.wait, spoken.wait)};
     }
     if (was_catching_up) {
         progress.has_changed = true;

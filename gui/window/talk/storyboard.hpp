@@ -13,9 +13,9 @@ inline constexpr Duration frame_time = Duration::milliseconds(40);
 struct Quiz {
     std::string text;
     std::vector<std::string> choices;
-    std::optional<std::size_t> right = {};  // the offers of an exercise have none
+    std::optional<std::size_t> right = {};  // An exercise does not name its right offer.
     bool is_revealed = false;
-    std::string solution = {};  // of an exercise; only the answers of a hand-out have it
+    std::string solution = {};  // It explains an exercise among the answers of a hand-out.
 
     // Returns "B: It delivers as before", or the solution.
     std::string answer() const;
