@@ -10,6 +10,7 @@ enum class ExitCode : int {
     unusable = 2,        // invalid command line or input file
     nondeterminism = 3,  // two runs with the same seed differ
     false_green = 4,     // the scenario holds, but has not tested all that it names
+    refused = 5,         // a guest cannot be simulated
     internal = 70,
     interrupted = 130,
 };

@@ -6,6 +6,7 @@
 #include "core/protocol/codec/writer.hpp"
 #include "core/trace/kinds/application.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/stage.hpp"
@@ -35,6 +36,7 @@ using AllFamilies = FamilyList<kinds::NodeKinds,
                                kinds::LessonKinds,
                                kinds::StageKinds,
                                kinds::ApplicationKinds,
+                               kinds::GuestKinds,
                                kinds::QuorumKinds,
                                kinds::GroupKinds,
                                kinds::TransactionKinds,

@@ -1,10 +1,12 @@
 #include "sim/checkers/checkers.hpp"
 
 #include "sim/checkers/basic_checks.hpp"
+#include "sim/checkers/guests/guest_checks.hpp"
 #include "sim/checkers/liveness_checks.hpp"
 #include "sim/checkers/promises/retention_checks.hpp"
 #include "sim/checkers/servers/server_checks.hpp"
 #include "sim/checkers/storage_checks.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 
 #include <utility>
 
@@ -27,7 +29,8 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
 
     // Without the records, neither a condition nor the end of a run can tell what a group skips.
     const bool reads_records = expectations.checks_anything() || history.has_transactions() ||
-                               !scenario.blocks.empty() || !scenario.expects.empty();
+                               !scenario.blocks.empty() || !scenario.expects.empty() ||
+                               has_guests(scenario);
     promises = make<PromiseModel>(cluster, history, reads_records);
     expectations.on_unexcused([this](const Property& property) {
         promises->see_violation(property);
@@ -57,6 +60,8 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
     if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
     add(*owned_.emplace_back(make_basic_client_checks(history, report)));
+    if (has_guests(scenario))
+        add(*owned_.emplace_back(make_guest_checks(cluster, history, *promises, report)));
 }
 
 void Checkers::watch_loads() {

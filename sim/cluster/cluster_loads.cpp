@@ -127,6 +127,7 @@ std::unique_ptr<LoadProgram> producing_program(const runtime::Runtime& runtime,
 }  // namespace
 
 runtime::Runtime ScenarioCluster::runtime_of(const LoadSpec& load, const runtime::Runtime& plain) {
+    if (std::holds_alternative<GuestLoad>(load.work)) return plain;  // It has its own library.
     const runtime::Runtime secured = security_.secured(load.client, plain);
     const VersionLimits limits = version_limits_of(load, scenario_, plain.random);
     if (std::holds_alternative<ConsumeLoad>(load.work) && !can_fetch_by_id(limits))
@@ -260,6 +261,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             [&](const RegistryLoad&) { return model(); },
             [&](const SessionLoad&) { return ensemble_.load_program(load, runtime, rules); },
             [&](const ResourceLoad&) { return ensemble_.load_program(load, runtime, rules); },
+            [&](const GuestLoad&) { return guests_.program(load, runtime); },
             [&](const MisfitLoad&) { return misfit_program(load, runtime); },
             [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },
             [&](const ReassignLoad&) -> Made {

@@ -488,6 +488,7 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
                               [](const RegistryLoad&) { return NodeRole::registry; },
                               [](const SessionLoad&) { return NodeRole::client; },
                               [](const ResourceLoad&) { return NodeRole::resource; },
+                              [](const GuestLoad&) { return NodeRole::guest; },
                               [](const auto&) { return NodeRole::admin; }},
                    load.work);
     world_.add_node(node_config(load.client, role),

@@ -10,6 +10,7 @@
 #include "core/trace/kinds.hpp"
 #include "sim/cluster/machine_checks.hpp"
 #include "sim/cluster/scenario_ensemble.hpp"
+#include "sim/cluster/scenario_guests.hpp"
 #include "sim/cluster/scenario_security.hpp"
 #include "sim/cluster/server_tap.hpp"
 #include "sim/history/history.hpp"
@@ -56,6 +57,8 @@ public:
     const client::ClusterConfig& client_config() const { return client_config_; }
 
     ScenarioEnsemble& ensemble() { return ensemble_; }
+
+    ScenarioGuests& guests() { return guests_; }
 
     ScenarioSecurity& security() { return security_; }
 
@@ -336,6 +339,7 @@ private:
     ScenarioEnsemble ensemble_;
     ScenarioSecurity security_;
     std::map<std::string, std::unique_ptr<LayeredTransport>> load_transports_;  // by name
+    ScenarioGuests guests_{scenario_, world_, history_};
     World world_;  // last, so that it is destroyed first
 };
 

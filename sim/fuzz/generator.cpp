@@ -27,9 +27,33 @@ constexpr GeneratorStage server_stages[]{{"cluster", draw_cluster},
 constexpr GeneratorStage work_stages[]{{"topics", draw_topics},
                                        {"loads", draw_loads},
                                        {"security", draw_security},
-                                       {"steps", draw_steps},
-                                       {"faults", draw_faults},
-                                       {"disasters", draw_disasters}};
+                                       {"steps", draw_steps}};
+
+constexpr GeneratorStage fault_stages[]{{"faults", draw_faults}, {"disasters", draw_disasters}};
+
+// Guests have no credentials for the users that a generated scenario invents.
+Plan draw_plan_for_guests(std::optional<Feature> focus, Dice& dice) {
+    Plan plan = draw_plan(focus, dice);
+    for (int left = 100; !plan.has_brokers && left > 0; --left)
+        plan = draw_plan(focus, dice);
+    plan.features.erase(Feature::security);
+    return plan;
+}
+
+// The steps of the operator leave these topics alone. A checker would blame the programs for the
+// losses that Kafka allows in such a cluster, so only the properties judge.
+void add_guests(const Scenario& given, Scenario& scenario) {
+    const auto broker_count =
+        static_cast<std::int32_t>(scenario.brokers.size() - scenario.late_brokers.size());
+    for (TopicSpec topic : given.topics) {
+        topic.replicas = std::min(topic.replicas, broker_count);
+        scenario.topics.push_back(std::move(topic));
+    }
+    for (const LoadSpec& load : given.loads) {
+        const auto* const guest = std::get_if<GuestLoad>(&load.work);
+        if (guest != nullptr && guest->role != GuestRole::checker) scenario.loads.push_back(load);
+    }
+}
 
 // A single voter leads at once. Several wait for an election timeout, and the brokers need a retry
 // to find the winner. Faults in that time often keep the topics from ever being created, and then
@@ -74,7 +98,7 @@ std::string unused_name(const Scenario& setup, std::string_view prefix) {
 
 Expected<Scenario, InputError> generate(const Recipe& recipe) {
     Dice plan_dice(recipe.seed, "plan");
-    Plan plan = draw_plan(recipe.focus, plan_dice);
+    Plan plan = (recipe.guests ? draw_plan_for_guests : draw_plan)(recipe.focus, plan_dice);
     Scenario scenario;
     scenario.title = title_of(recipe);
     scenario.about = description_of(plan);
@@ -89,7 +113,11 @@ Expected<Scenario, InputError> generate(const Recipe& recipe) {
     scenario.end = plan.end();
     scenario.is_resumed = plan.has_brokers;
     std::ranges::for_each(work_stages, draw);
-    return parse_scenario(print(scenario), fmt::format("seed {}", recipe.seed));
+    if (recipe.guests) add_guests(*recipe.guests, scenario);
+    std::ranges::for_each(fault_stages, draw);
+    scenario = TRY(parse_scenario(print(scenario), fmt::format("seed {}", recipe.seed)));
+    if (recipe.guests) scenario.guest_host = recipe.guests->guest_host;
+    return scenario;
 }
 
 }  // namespace glasslog::sim::fuzz

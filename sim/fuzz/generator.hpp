@@ -10,6 +10,7 @@
 #include "sim/language/scenario.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -20,6 +21,10 @@ struct Recipe {
     std::uint64_t seed = 1;
     std::optional<Feature> focus = {};  // a feature that the scenario must have
     std::string mistake = {};           // a name from sim/mistakes, to test the search itself
+
+    // If this is set, its guests and topics join the scenario, which then has brokers and no
+    // security.
+    std::shared_ptr<const Scenario> guests = {};
 };
 
 // Returns the scenario as the parser reads it from its own text, so that a file with this text

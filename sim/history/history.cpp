@@ -3,6 +3,7 @@
 #include "core/base/random.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/client/client_error.hpp"
+#include "core/protocol/batch/record_batch.hpp"
 
 #include <fmt/format.h>
 
@@ -22,6 +23,17 @@ std::uint64_t hash_with_header(std::uint64_t hash,
                                std::optional<ByteView> value) {
     const std::uint64_t value_hash = value ? StableHash().add(*value).value() : 0;
     return StableHash().add(hash).add(key).add(value_hash).value();
+}
+
+RecordContent content_of(std::string topic, const protocol::RecordView& record) {
+    const auto hash_of_part = [](const std::optional<ByteView>& part) {
+        return part ? StableHash().add(*part).value() : 0;
+    };
+    RecordContent content{std::move(topic), hash_of_part(record.key), hash_of_part(record.value)};
+    protocol::HeaderIterator headers(record);
+    for (protocol::HeaderView header; headers.next(header);)
+        content.headers_hash = hash_with_header(content.headers_hash, header.key, header.value);
+    return content;
 }
 
 namespace {
@@ -151,7 +163,11 @@ void History::sent_unnumbered(const client::NewRecord& record) {
         const auto view = value ? std::optional(value->view()) : std::nullopt;
         headers_hash = hash_with_header(headers_hash, key, view);
     }
-    ++unnumbered_[record.topic][{hash_of(record.value), headers_hash}];
+    sent_unnumbered({record.topic, hash_of(record.key), hash_of(record.value), headers_hash});
+}
+
+void History::sent_unnumbered(const RecordContent& content) {
+    ++unnumbered_[content.topic][{content.value_hash, content.headers_hash}];
 }
 
 // Jepsen's consumers never receive aborted records.

@@ -5,6 +5,7 @@
 
 #include "core/base/uuid.hpp"
 #include "core/client/records.hpp"
+#include "sim/history/guest_history.hpp"
 #include "sim/history/journal.hpp"
 #include "sim/history/operator_history.hpp"
 #include "sim/history/promises.hpp"
@@ -22,6 +23,10 @@
 
 namespace glasslog::client {
 struct ClientError;
+}
+
+namespace glasslog::protocol {
+struct RecordView;
 }
 
 namespace glasslog::sim {
@@ -58,6 +63,8 @@ std::uint64_t hash_of(const std::optional<Bytes>& bytes);
 std::uint64_t hash_with_header(std::uint64_t hash,
                                std::string_view key,
                                std::optional<ByteView> value);
+
+RecordContent content_of(std::string topic, const protocol::RecordView& record);
 
 // Numbers of records, by the hashes of their value and of their headers.
 using ContentCounts = std::map<std::pair<std::uint64_t, std::uint64_t>, std::int64_t>;
@@ -136,6 +143,10 @@ public:
 
     const OperatorHistory& operations() const { return operations_; }
 
+    GuestHistory& guests() { return guests_; }
+
+    const GuestHistory& guests() const { return guests_; }
+
     Promises& promises() { return promises_; }
 
     const Promises& promises() const { return promises_; }
@@ -155,8 +166,9 @@ public:
     void failed(const std::string& name, std::int64_t number);
     void failed(const std::string& name, std::int64_t number, const client::ClientError& error);
 
-    // The workload of an extension has passed the record to a producer. It may send equal ones.
+    // An extension or a guest has passed the record to a producer. It may send equal ones.
     void sent_unnumbered(const client::NewRecord& record);
+    void sent_unnumbered(const RecordContent& content);
 
     const std::map<std::string, ContentCounts>& unnumbered_by_topic() const { return unnumbered_; }
 
@@ -179,7 +191,10 @@ public:
 
     const TransactionHistory& transactions() const { return transactions_; }
 
-    bool has_transactions() const { return !transactions_.clients().empty(); }
+    // Any guest may turn out to use them.
+    bool has_transactions() const {
+        return !transactions_.clients().empty() || guests_.are_declared;
+    }
 
     // A member of a group has received the record with read_committed.
     void received_committed(const std::string& name, const client::ConsumedRecord& record);
@@ -266,6 +281,7 @@ private:
     Journal journal_;
     Promises promises_;
     OperatorHistory operations_;
+    GuestHistory guests_;
     bool is_audited_ = false;
     UniqueFunction<void()> changed_;
 };

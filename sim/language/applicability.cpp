@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/phrase.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 
 #include <algorithm>
@@ -27,11 +28,12 @@ bool is_streams_load(const LoadSpec& load) {
 }
 
 bool is_transactional_load(const LoadSpec& load) {
-    return transactions_of(load) != nullptr;
+    return transactions_of(load) != nullptr || does_work<GuestLoad>(load);
 }
 
 bool is_writing_load(const LoadSpec& load) {
-    return does_work<ProduceLoad, PipelineLoad, SourceLoad, JobLoad, RegistryLoad>(load) ||
+    return does_work<ProduceLoad, PipelineLoad, SourceLoad, JobLoad, RegistryLoad, GuestLoad>(
+               load) ||
            is_transactional_load(load);
 }
 
@@ -76,11 +78,11 @@ std::optional<Lack> lack_of(Need need, const Scenario& setup) {
         case Need::producers:
             return unless(has(is_writing_load), tr_later("no load writes records"), true);
         case Need::consumers:
-            return unless(has(does_work<ConsumeLoad, MemberLoad, JobLoad>),
+            return unless(has(does_work<ConsumeLoad, MemberLoad, JobLoad, GuestLoad>),
                           tr_later("no load consumes"),
                           true);
         case Need::groups:
-            return unless(has(does_work<MemberLoad>),
+            return unless(has(does_work<MemberLoad, GuestLoad>),
                           tr_later("no load is in a consumer group"),
                           true);
         case Need::streams:
@@ -101,6 +103,11 @@ std::optional<Lack> lack_of(Need need, const Scenario& setup) {
             return unless(has(does_session_work<LockWork>), tr_later("no load takes a lock"));
         case Need::watchers:
             return unless(has(does_session_work<WatchWork>), tr_later("no load watches a znode"));
+        case Need::guests:
+            return unless(has_guests(setup), tr_later("the scenario has no guests"));
+        case Need::last_guests:
+            return unless(!guest_names(setup, GuestRole::checker).empty(),
+                          tr_later("no guest has the option last"));
     }
     UNREACHABLE();
 }

@@ -29,7 +29,7 @@ struct Lines {
 bool is_setup(const TokenReader& line) {
     const std::string& word = line.peek().text;
     return word == "cluster" || word == "net" || word == "disk" || word == "topic" ||
-           word == "load" || is_security_line(word);
+           word == "load" || word == "guest" || is_security_line(word);
 }
 
 Read<Lines> split_lines(std::string_view text, const std::string& where) {
@@ -59,7 +59,7 @@ Read<Lines> split_lines(std::string_view text, const std::string& where) {
 // The name by which a change refers to this line; empty if the line cannot be changed.
 std::string name_of(TokenReader line) {
     if (line.skip("cluster")) return "cluster";
-    return line.skip("topic") || line.skip("load") ? line.peek().text : "";
+    return line.skip("topic") || line.skip("load") || line.skip("guest") ? line.peek().text : "";
 }
 
 Read<std::vector<TokenReader>> changed(std::vector<TokenReader> lines,

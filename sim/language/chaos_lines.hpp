@@ -10,6 +10,10 @@ namespace glasslog::sim {
 // After a random fault has ended, its node counts as faulty for this long.
 inline constexpr Duration settling_time = Duration::seconds(1);
 
+// After `chaos on`, these words stand for the sending of a message of one API.
+inline constexpr std::string_view request_word = "request";
+inline constexpr std::string_view response_word = "response";
+
 // One kind of random fault: `crash 0.2/s ..2s`.
 struct ChaosKind {
     const FaultKind* fault = nullptr;
@@ -23,11 +27,13 @@ struct ChaosKind {
 struct Chaos {
     Duration from;
     Duration to = Duration::max();  // without a limit: until the end of the scenario
-    bool is_swarm = false;          // each seed omits some of the kinds
+    bool is_swarm = false;          // each seed omits some kinds, or a line with a message
     bool is_paired = false;         // a fault is often followed by the same one on another node
     bool is_together = false;       // each strike hits `at_most` targets at the same instant
     bool is_varied = false;         // the arguments of each fault are drawn
     std::string event;              // one of event_words(); empty: at random times
+    std::int16_t api_key = -1;      // It counts if `event` is request_word or response_word
+    bool is_once = false;           // a line with a message causes at most one fault
     std::int64_t percent = 0;       // the share of these events that cause a fault
     std::vector<ChaosKind> kinds;
     std::string targets = "servers";  // or "controllers", "brokers", "clients", "members", …

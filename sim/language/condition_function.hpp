@@ -24,6 +24,7 @@ enum class Subject : std::uint8_t {
     pipeline,
     resumer,
     registry,
+    guest,  // A text may follow it: printed(billing, "ready").
     server,
     zookeeper_client,
     znode,

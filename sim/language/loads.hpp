@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/language/ecosystem_loads.hpp"
+#include "sim/language/guest_load.hpp"
 #include "sim/language/tuning.hpp"
 #include "sim/language/worker_load.hpp"
 #include "sim/language/zookeeper_loads.hpp"
@@ -174,7 +175,8 @@ struct LoadSpec {
                  JobLoad,
                  RegistryLoad,
                  SessionLoad,
-                 ResourceLoad>
+                 ResourceLoad,
+                 GuestLoad>
         work;
     TextPlace place;
     TracedValues values = TracedValues::none;

@@ -4,6 +4,7 @@
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/property_parser.hpp"
 #include "sim/language/parser/security_parser.hpp"
@@ -138,6 +139,7 @@ std::string print_work(const LoadSpec& load) {
                 return fmt::format("registry {} compatibility {}", load.topic, r.compatibility);
             },
             [](const SessionLoad& s) { return print(s); },
+            [](const GuestLoad& g) { return print(g); },
             [](const ResourceLoad& r) {
                 return std::string(r.is_fenced ? "resource" : "resource unfenced");
             }},
@@ -244,8 +246,10 @@ std::string print_setup(const Scenario& s) {
                        text(s.crash_model));
     for (const TopicSpec& topic : s.topics)
         out += fmt::format("topic    {}\n", print(topic));
-    for (const LoadSpec& load : s.loads)
-        out += fmt::format("load     {}\n", print(load));
+    for (const LoadSpec& load : s.loads) {
+        const bool is_guest = std::holds_alternative<GuestLoad>(load.work);
+        out += fmt::format("{:9}{}\n", is_guest ? "guest" : "load", print(load));
+    }
     return out + print_security(s);
 }
 
@@ -278,11 +282,14 @@ std::vector<std::string> targets_of(const Chaos& chaos, const Scenario& scenario
     if (chaos.targets == "controllers") return scenario.controllers;
     if (chaos.targets == "ensemble") return scenario.ensemble;
     if (chaos.targets == "members") return vocabulary_of(scenario).members;
+    if (chaos.targets == "guests") return guest_names(scenario, GuestRole::application);
     std::vector<std::string> names;
     if (chaos.targets != "clients") names = all_server_names(scenario);
     if (chaos.targets == "servers") return names;
-    for (const LoadSpec& load : scenario.loads)
-        names.push_back(load.client);
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const guest = std::get_if<GuestLoad>(&load.work);
+        if (guest == nullptr || guest->role == GuestRole::application) names.push_back(load.client);
+    }
     return names;
 }
 

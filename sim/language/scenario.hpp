@@ -136,6 +136,8 @@ struct Scenario {
     std::vector<TimedFault> timed_faults;
     std::vector<Use> uses;
     Extensions extensions;  // what `uses` can name; set by the program, and not printed
+    // Guests run commands, so a scenario has no host for them until its user has asked for that.
+    GuestHostFactory guest_host = nullptr;
     std::span<const ConditionFunction> functions;  // what conditions can call; not printed
 
     // The members above include the changes. `unchanged_setup` is print_setup() without them, so

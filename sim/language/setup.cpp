@@ -16,6 +16,7 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setting_errors.hpp"
 
@@ -279,6 +280,9 @@ Conflict step_conflict(const Scenario& setup, const ZnodeStep& step) {
 }
 
 Conflict step_conflict(const Scenario& setup, const FaultStep& step) {
+    if (!step.nodes.empty() && find_guest(setup, step.nodes.front()) != nullptr &&
+        !can_strike_guest(*step.kind))
+        return phrase("%1 cannot strike a guest, which has no simulated disk", step.kind->name);
     return removed_node(setup, step.nodes);
 }
 
@@ -402,6 +406,8 @@ bool starts_later(const LoadSpec& load) {
         if constexpr (requires { work.starts_later; }) return work.starts_later;
         return false;
     };
+    const auto* const guest = std::get_if<GuestLoad>(&load.work);
+    if (guest != nullptr && guest->role == GuestRole::checker) return true;
     return std::visit(is_late, load.work);
 }
 

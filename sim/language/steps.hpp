@@ -36,6 +36,7 @@ struct Call {
     std::string function;
     std::string argument;
     TextPlace place;
+    std::string text = {};  // the second argument of a function of a guest
 };
 
 using Term = std::variant<Number, Name, Call>;

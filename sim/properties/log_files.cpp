@@ -16,18 +16,6 @@ namespace {
 constexpr std::size_t record_bytes_max = 128U << 20;  // per batch, decompressed
 constexpr std::size_t name_bytes_max = 100;
 
-std::uint64_t hash_of_view(const std::optional<ByteView>& bytes) {
-    return bytes ? StableHash().add(*bytes).value() : 0;
-}
-
-std::uint64_t hash_of_headers(const protocol::RecordView& record) {
-    std::uint64_t hash = 0;
-    protocol::HeaderIterator headers(record);
-    for (protocol::HeaderView header; headers.next(header);)
-        hash = hash_with_header(hash, header.key, header.value);
-    return hash;
-}
-
 // The name of the load is in the value, or in a name_header() if the value is something else. The
 // results of a streams member have no name.
 std::string_view writer_of(const protocol::RecordView& record) {
@@ -50,10 +38,11 @@ Expected<FileBatch, std::string> read_batch(ByteView bytes) {
     protocol::RecordIterator records = section->records();
     while (records.next()) {
         const protocol::RecordView& record = records.record();
+        const RecordContent content = content_of({}, record);
         batch.records.push_back({facts->base_offset + record.offset_delta,
-                                 hash_of_view(record.key),
-                                 hash_of_view(record.value),
-                                 hash_of_headers(record),
+                                 content.key_hash,
+                                 content.value_hash,
+                                 content.headers_hash,
                                  view->timestamp_of(record)});
         if (batch.writer.empty()) batch.writer = writer_of(record);
     }

@@ -1,6 +1,8 @@
 #include "sim/run/chaos.hpp"
 
 #include "core/base/random.hpp"
+#include "core/protocol/api.hpp"
+#include "core/trace/kinds/network.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/fault_parser.hpp"
 #include "sim/language/timeouts.hpp"
@@ -18,6 +20,7 @@ constexpr Duration pair_gap_max = Duration::milliseconds(300);
 
 // Loads talk only to servers, and few of them to controllers.
 std::vector<std::string> peers_of(const Chaos& chaos, const Scenario& scenario) {
+    if (chaos.targets == "guests") return scenario.brokers;
     if (!chaos.is_varied) return targets_of(chaos, scenario);
     const bool are_loads = chaos.targets == "clients" || chaos.targets == "members";
     return are_loads && scenario.ensemble.empty() ? scenario.brokers : all_server_names(scenario);
@@ -38,6 +41,7 @@ std::string name_of(const Chaos& chaos) {
         name += fmt::format("{}{}", name.empty() ? "" : ", ", kind.fault->name);
     name += " on " + chaos.targets;
     if (!chaos.event.empty()) name += " at " + chaos.event;
+    if (chaos.api_key >= 0) name += " " + protocol::api_name(protocol::ApiKey{chaos.api_key});
     if (chaos.from > Duration()) name += " from " + duration_text(chaos.from);
     return name;
 }
@@ -62,7 +66,11 @@ void ChaosPlay::begin(const Scenario& scenario) {
                           .budget = budget_of(chaos),
                           .event = find_event_word(chaos.event),
                           .is_of_rare_events = chaos.event == rare_event_word});
-        if (chaos.event.empty() && !lines_.back().nodes.empty()) choose_kinds(lines_.back());
+        Line& line = lines_.back();
+        if (chaos.event.empty() && !line.nodes.empty()) choose_kinds(line);
+        line.waits_for_message =
+            chaos.api_key >= 0 &&
+            (!chaos.is_swarm || draw(line, "swarm", chaos.kinds.front(), 2) == 0);
     }
     for (const TimedFault& fault : scenario.timed_faults) {
         counts_.injected.try_emplace(name_of(fault));
@@ -166,8 +174,9 @@ void ChaosPlay::plan_second(const Line& line,
 // The fault comes a nanosecond later, so that a `chaos at` line with its time repeats it exactly.
 void ChaosPlay::see(const trace::Event& event) {
     const RatedEvent rated = rarity_ ? rarity_->see(event) : RatedEvent();
-    for (const Line& line : lines_) {
+    for (Line& line : lines_) {
         if (event.time < Instant() + line.chaos.from || event.time >= line.end) continue;
+        if (line.waits_for_message) see_message(line, event);
         if (line.is_of_rare_events && rated.weight > 0) consider(line, event, rated);
         if (line.event == nullptr || !line.event->matches(event)) continue;
         const ChaosKind& kind = line.chaos.kinds.front();
@@ -178,6 +187,28 @@ void ChaosPlay::see(const trace::Event& event) {
         world_.at(event.time + Duration::nanoseconds(1),
                   [this, &line, &kind, target] { strike(line, kind, target); });
     }
+}
+
+// The fault strikes the sender if that is a target, and else the receiver. A fault of a link
+// strikes the link of the message.
+void ChaosPlay::see_message(Line& line, const trace::Event& event) {
+    const auto sent = trace::decode<trace::kinds::MessageSent>(event);
+    if (!sent || sent->api_key != line.chaos.api_key || sent->to == no_node ||
+        sent->is_response != (line.chaos.event == response_word))
+        return;
+    std::string node = world_.name_of(event.node);
+    std::string peer = world_.name_of(sent->to);
+    if (std::ranges::count(line.nodes, node) == 0) std::swap(node, peer);
+    const auto target = std::size_t(std::ranges::find(line.nodes, node) - line.nodes.begin());
+    const ChaosKind& kind = line.chaos.kinds.front();
+    if (target == line.nodes.size() ||
+        std::int64_t(draw(line, "chance", kind, 100)) >= line.chaos.percent)
+        return;
+    line.waits_for_message = !line.chaos.is_once;
+    // A `chaos at` line cannot name a client of the simulator itself.
+    if (peer == node || peer == "admin" || peer == "operator") peer = other_nodes_word;
+    world_.at(event.time + Duration::nanoseconds(1),
+              [this, &line, &kind, target, peer] { strike(line, kind, target, peer); });
 }
 
 // The fault strikes the node of the event or its peer, at once or within a round trip. A message
@@ -237,10 +268,12 @@ bool ChaosPlay::has_room(const Line& line, const ChaosKind& kind, const std::str
     return false;
 }
 
-// Returns the duration of the fault; empty if the budget does not allow it.
+// Returns the duration of the fault; empty if the budget does not allow it. Without a `peer`, the
+// other end of a faulty link is drawn.
 std::optional<Duration> ChaosPlay::strike(const Line& line,
                                           const ChaosKind& kind,
-                                          std::size_t target) {
+                                          std::size_t target,
+                                          const std::string& peer) {
     const std::string& node = line.nodes[target];
     const auto other = std::size_t(draw(line, "other", kind, line.peers.size() + 1));
     const Duration lasting = draw_lasting(line, kind);
@@ -257,6 +290,7 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     }
     if (kind.fault->has_two_nodes() && other < line.peers.size() && line.peers[other] != node)
         step.nodes.back() = line.peers[other];
+    if (kind.fault->has_two_nodes() && !peer.empty()) step.nodes.back() = peer;
     inject(name_of(line.chaos), std::move(step));
     return lasting;
 }

@@ -55,13 +55,18 @@ private:
         Budget* budget = nullptr;
         const EventWord* event = nullptr;
         bool is_of_rare_events = false;
+        bool waits_for_message = false;
     };
 
     void watch_rare_events(const Scenario& scenario);
     Budget* budget_of(const Chaos& chaos);
     void choose_kinds(const Line& line);
     void plan(const Line& line, const ChaosKind& kind, Instant after);
-    std::optional<Duration> strike(const Line& line, const ChaosKind& kind, std::size_t target);
+    void see_message(Line& line, const trace::Event& event);
+    std::optional<Duration> strike(const Line& line,
+                                   const ChaosKind& kind,
+                                   std::size_t target,
+                                   const std::string& peer = {});
     void strike_together(const Line& line, const ChaosKind& kind, std::size_t first);
     Duration draw_lasting(const Line& line, const ChaosKind& kind);
     void plan_second(const Line& line, const ChaosKind& kind, std::size_t first, Duration lasting);

@@ -24,6 +24,8 @@ const char* word(RunCode code) {
             return "diverged";
         case RunCode::false_green:
             return "inconclusive";
+        case RunCode::refused:
+            return "cannot be simulated";
     }
     return "";
 }
@@ -35,6 +37,7 @@ std::string report_text(const RunReport& report, Detail detail) {
                                   report.title.empty() ? "The scenario" : report.title,
                                   report.seed);
     out += fmt::format("  {}: {}\n", word(report.code), report.verdict);
+    if (report.code == RunCode::refused) return out;
     for (std::size_t i = 1; i < report.problems.size(); ++i)
         out += fmt::format("  also: {}\n", report.problems[i]);
     for (const Violation& violation : report.violations) {
@@ -94,7 +97,7 @@ std::string report_json(const RunReport& report) {
         .text("title", report.title)
         .value("seed", report.seed)
         .value("code", static_cast<int>(report.code))
-        .text("outcome", word(report.code))
+        .text("outcome", report.code == RunCode::refused ? "refused" : word(report.code))
         .text("verdict", report.verdict)
         .json("problems", json_array(report.problems, json_string))
         .json("violations", json_array(report.violations, violation_json))

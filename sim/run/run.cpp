@@ -10,6 +10,7 @@
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/language/head.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
@@ -26,6 +27,30 @@
 #include <utility>
 
 namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t reported_guest_lines_max = 10;
+
+GuestSummary summary_of(const Scenario& setup,
+                        const std::string& name,
+                        const GuestActivity& activity) {
+    const GuestLoad* const load = find_guest(setup, name);  // A step may have removed it.
+    GuestSummary guest{name,
+                       load == nullptr ? GuestRole::application : load->role,
+                       activity.wanted_topics,
+                       activity.created_topics,
+                       activity.request_counts};
+    guest.acked = std::ranges::count(activity.records, true, &GuestRecord::is_acked);
+    for (const auto& [partition, reading] : activity.readings)
+        guest.fetched += std::ssize(reading.records);
+    guest.active_at = activity.active_at;
+    const auto lines =
+        std::span(activity.lines).last(std::min(activity.lines.size(), reported_guest_lines_max));
+    guest.last_lines.assign(lines.begin(), lines.end());
+    return guest;
+}
+
+}  // namespace
 
 struct Run::Parts {
     Parts(const Scenario& given, std::uint64_t seed_given, RunOptions options_given)
@@ -47,6 +72,7 @@ struct Run::Parts {
         for (const LoadSpec& load : declared.loads) {
             if (transactions_of(load) != nullptr) declare_transactions(load);
         }
+        history.guests().are_declared = has_guests(scenario);
         checkers.emplace(Checkers::Context{scenario,
                                            cluster,
                                            history,
@@ -66,7 +92,7 @@ struct Run::Parts {
         });
         checkers->start_timers();
         reports_metadata = draws_quorum(scenario);
-        if (scenario.stage) stored_records.emplace(cluster.world());
+        if (scenario.stage) stored_records.emplace(cluster.world(), history.guests());
     }
 
     // The checkers refer to the cluster, whose programs can emit events while they are destroyed.
@@ -118,6 +144,7 @@ struct Run::Parts {
     // True when a state machine broke one of its rules, or after RunOptions::last_event: no further
     // event runs.
     bool is_aborted = false;
+    std::string refusal;     // why a guest has aborted the run
     bool has_ended = false;  // the time of `end at` has passed
     std::size_t next_branch = 0;
 
@@ -127,6 +154,7 @@ struct Run::Parts {
     void see_change(const Step& step);
     void attach_extensions();
     void abort_run(const BrokenRule& rule);
+    void refuse(const std::string& reason);
     bool run_until(UniqueFunction<bool()> finished, Duration limit);
     void run_branch(const Step& step);
     void check_final_state();
@@ -170,6 +198,9 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.steps.on_random_fault(std::move(parts.options.on_random_fault));
     if (parts.checkers->anomalies != nullptr)
         parts.history.journal().begin([&parts] { return parts.cluster.world().now(); });
+    parts.cluster.guests().on_refusal([&parts](const std::string& why) { parts.refuse(why); });
+    if (has_guests(scenario) && scenario.guest_host == nullptr)
+        parts.refuse("guests run commands, which is not allowed here; use glasslog sim run");
     parts.attach_extensions();
     parts.cluster.begin();
     parts.steps.begin();
@@ -308,6 +339,10 @@ void Run::Parts::abort_run(const BrokenRule& rule) {
     world.emit(no_node, expectations.see_broken_rule(rule.invariants, evidence).event());
 }
 
+void Run::Parts::refuse(const std::string& reason) {
+    if (!std::exchange(is_aborted, true)) refusal = reason;
+}
+
 void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
     World& target = world();
     target.at(std::max(when.value_or(target.now()), target.now()),
@@ -350,6 +385,10 @@ const Scenario& Run::setup() const {
 
 bool Run::is_aborted() const {
     return parts_->is_aborted;
+}
+
+const std::string& Run::refusal() const {
+    return parts_->refusal;
 }
 
 const std::vector<Violation>& Run::violations() const {
@@ -434,14 +473,17 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.verdict =
             fmt::format("{} was never exercised, so it was not tested", untested->untested_name());
     }
-    if (!report.problems.empty()) {
+    if (!refusal.empty()) {
+        report.code = RunCode::refused;
+        report.verdict = refusal;
+    } else if (!report.problems.empty()) {
         report.code = RunCode::violated;
         report.verdict = report.problems.front();
     } else if (report.code == RunCode::holds) {
         judge_without_problems(report);
     }
     world.emit(no_node,
-               report.problems.empty()
+               report.code != RunCode::violated
                    ? trace::kinds::Verdict{report.code == RunCode::holds, report.verdict}
                    : expectations.problems().front().verdict());
     report.hash = world.hash();
@@ -481,6 +523,13 @@ void Run::Parts::count_records(RunReport& report) {
             report.consumed += conditions.group_history().application(load.client).processed;
     }
     report.consumed += conditions.share_history().processed_count();
+    for (const auto& [name, activity] : history.guests().guests) {
+        const GuestSummary& guest =
+            report.guests.emplace_back(summary_of(cluster.setup(), name, activity));
+        report.produced += std::ssize(activity.records);
+        report.acked += guest.acked;
+        report.consumed += guest.fetched;
+    }
 }
 
 RunReport run_scenario(const Scenario& scenario, std::uint64_t seed, RunOptions options) {

@@ -15,8 +15,10 @@
 #include "sim/world/world.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,12 +31,26 @@ enum class RunCode : std::uint8_t {
     violated = 1,
     diverged = 3,     // two runs of one seed differed
     false_green = 4,  // it holds, but a fault had no effect, or a named property no comparison
+    refused = 5,      // a guest cannot be simulated, or may not run; the verdict says why
 };
 
 // A `sometimes` line.
 struct Mark {
     std::string text;
     bool is_reached = false;
+};
+
+// What one guest has asked of the brokers.
+struct GuestSummary {
+    std::string name;
+    GuestRole role = GuestRole::application;
+    std::set<std::string> wanted_topics;
+    std::set<std::string> created_topics;
+    std::map<std::int16_t, std::int64_t> request_counts;  // by API key
+    std::int64_t acked = 0;
+    std::int64_t fetched = 0;
+    Instant active_at;  // when it has last printed, written, received or committed something new
+    std::vector<std::string> last_lines;
 };
 
 // The result of a run.
@@ -62,6 +78,7 @@ struct RunReport {
     std::int64_t consumed = 0;
     std::int64_t topics_acked = 0;
     std::int64_t znode_changes = 0;
+    std::vector<GuestSummary> guests;
     std::vector<std::string> unread_trace;  // why the trace could not be written
 };
 
@@ -145,6 +162,9 @@ public:
 
     // True once a state machine has broken one of its rules. No further event runs.
     bool is_aborted() const;
+
+    // Says why a guest cannot be simulated, which also aborts the run. It is usually empty.
+    const std::string& refusal() const;
 
     // The violations of the scenario's properties so far.
     const std::vector<Violation>& violations() const;

@@ -3,8 +3,10 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/run/guest_ending.hpp"
 
 #include <fmt/format.h>
 
@@ -111,6 +113,7 @@ Settling::Settling(Context context)
 std::vector<Problem> Settling::settle() {
     heal();
     wait_for_servers();
+    if (has_guests(context_.scenario)) end_guests();
     wait_for_replicas();
     const bool was_in_sync = cluster_.are_replicas_in_sync();
     const bool had_leader = checkers_.quorum != nullptr && checkers_.quorum->has_common_leader();
@@ -425,6 +428,22 @@ bool Settling::are_records_committed(bool of_internal_topics) const {
 }
 
 // --- clients ------------------------------------------------------------------------------------
+
+// The loads have stopped writing by now. Those that read go on afterwards.
+void Settling::end_guests() {
+    const auto wait_for = [this](const Condition& is_done, Duration limit) {
+        return poll(is_done, limit) && !context_.is_aborted;
+    };
+    const auto obstacle = [this] {
+        const std::string outage = excuse_for(outage_of(Scope::all));
+        return outage.empty() ? obstacle_of_readers() : outage;
+    };
+    const Reporter report = context_.expectations.reporter();
+    GuestEnding ending(
+        {cluster_, context_.conditions, *checkers_.promises, report, wait_for, obstacle});
+    if (!context_.is_aborted) ending.drain_applications();
+    if (!context_.is_aborted) ending.run_checkers();
+}
 
 // A transaction of a stopped producer ends by its timeout.
 void Settling::wait_for_transactions() {

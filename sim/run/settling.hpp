@@ -79,6 +79,7 @@ private:
     void wait_for_responses();
     void wait_for_replicas();
     void wait_for_repairs();
+    void end_guests();
     void wait_for_transactions();
     void wait_for_consumers();
     void resume_producers();

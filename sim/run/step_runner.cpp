@@ -4,6 +4,7 @@
 #include "core/metadata/configs/configs.hpp"
 #include "core/trace/log.hpp"
 #include "sim/checkers/conditions/condition_table.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/step_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
@@ -582,7 +583,7 @@ void StepRunner::end_fault(const Injected& fault) {
 
 void StepRunner::start_again(FaultId after, NodeId node) {
     World& world = cluster_.world();
-    if (cluster_.is_removed(node)) return;
+    if (cluster_.is_removed(node) || cluster_.guests().is_over(node)) return;
     if (cluster_.is_stopping(node)) {
         world.at(world.now() + look_again, [this, after, node] { start_again(after, node); });
     } else if (!world.is_running(node)) {  // no other step has started it
@@ -629,6 +630,8 @@ std::optional<Skip> StepRunner::admit_by_chance(const FaultKind& kind, NodeId no
     World& world = cluster_.world();
     const bool is_at_work = world.is_running(node) && !world.is_paused(node);
     if ((!is_at_work && !kind.is_damage()) || cluster_.is_removed(node)) return Skip::not_running;
+    if (find_guest(scenario_, world.name_of(node)) != nullptr && !can_strike_guest(kind))
+        return Skip::no_target;
     const bool has_demands = !scenario_.always.empty() || !scenario_.expects.empty();
     if (has_demands && is_too_much_(node, kind.harm)) return Skip::data_budget;
     if (kind.operation == FaultOperation::upgrade && cluster_.metadata(node) == nullptr)

@@ -26,7 +26,11 @@ Sequence sequence_of(const protocol::BatchView& batch, const protocol::RecordVie
     return log::sequence_after(batch.base_sequence(), record.offset_delta);
 }
 
-void append_records(const protocol::BatchView& batch, std::vector<StoredRecord>& into) {
+// `guests` knows the writers of the records in `topic` that have no name in them.
+void append_records(const protocol::BatchView& batch,
+                    const GuestHistory& guests,
+                    const std::string& topic,
+                    std::vector<StoredRecord>& into) {
     if (batch.is_control()) return;
     const auto section = protocol::RecordSection::open(batch, unpacked_bytes_max);
     if (!section) return;
@@ -35,6 +39,11 @@ void append_records(const protocol::BatchView& batch, std::vector<StoredRecord>&
         protocol::HeaderView header;
         const bool has_header = protocol::HeaderIterator(record).next(header);
         RecordName name = record_name_in(text_or_empty(has_header ? header.value : record.value));
+        if (!guests.guests.empty()) {
+            const auto writer =
+                guests.writer_of(content_of(topic, record), batch.timestamp_of(record));
+            if (writer) name = {writer->first, writer->second};
+        }
         into.push_back({batch.base_offset() + record.offset_delta,
                         batch.leader_epoch(),
                         text_or_empty(record.key),
@@ -96,7 +105,7 @@ std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string&
         const Bytes bytes =
             *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));
         for (ByteView rest = bytes.view(); const auto batch = protocol::BatchView::read(rest);) {
-            append_records(*batch, records);
+            append_records(*batch, {}, {}, records);
             rest = rest.subspan(batch->size());
         }
     }
@@ -146,7 +155,7 @@ void StoredRecordReporter::see_batch(NodeId node, const trace::kinds::BatchAppen
     own.position += size;
     own.end = batch.last + 1;
     std::vector<StoredRecord> records;
-    append_records(*protocol::BatchView::read(bytes.view()), records);
+    append_records(*protocol::BatchView::read(bytes.view()), guests_, batch.topic, records);
     for (const StoredRecord& record : records) {
         world_.emit(node,
                     trace::kinds::RecordStored{batch.topic,

@@ -4,6 +4,7 @@
 
 #include "core/trace/kinds.hpp"
 #include "core/trace/kinds/partition.hpp"
+#include "sim/history/guest_history.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
@@ -34,7 +35,8 @@ std::vector<StoredRecord> read_records(const DiskImage& disk, const std::string&
 // BatchDamaged for each of their batches that a fault changes.
 class StoredRecordReporter {
 public:
-    explicit StoredRecordReporter(World& world) : world_(world) {}
+    StoredRecordReporter(World& world, const GuestHistory& guests)
+        : world_(world), guests_(guests) {}
 
     // Called as the last thing that an observer does with an event, so that the records directly
     // follow their BatchAppended.
@@ -57,6 +59,7 @@ private:
     void see_disk_fault(NodeId node);
 
     World& world_;
+    const GuestHistory& guests_;
     std::map<std::tuple<NodeId, std::string, PartitionIndex>, Leadership> leaderships_;
     std::set<FaultId> reported_faults_;
 };

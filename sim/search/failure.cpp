@@ -14,8 +14,11 @@ std::optional<Failure> first_failure(const RunReport& report) {
     });
     if (first == report.violations.end())
         first = std::ranges::find(report.violations, false, &Violation::is_expected);
-    if (first != report.violations.end())
-        return Failure{first->property, first->evidence.text, first->at, first->evidence.affected};
+    if (first != report.violations.end()) {
+        const Evidence& evidence = first->evidence;
+        const std::string variant = evidence.variant.empty() ? "" : " (" + evidence.variant + ")";
+        return Failure{first->property + variant, evidence.text, first->at, evidence.affected};
+    }
     const Problem& problem = report.other_problems.front();
     return Failure{problem.name.empty() ? problem.text : problem.name,
                    problem.text_with_line(),

@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/search/simplifications.hpp"
 #include "sim/world/drop_chunks.hpp"
 
@@ -101,15 +102,14 @@ public:
             fault_count(best_) - best_.timed_faults.size() +
             static_cast<std::size_t>(std::ranges::count(trial_.faults, '\n'));
         needs_mistake_ = !best_.mistake.empty() && holds_without_mistake(best_);
+        if (has_guests(best_)) isolate_chaos_line();
         write_faults_down();
         for (std::int64_t before = -1; before != accepted_count_ && !is_stopped_;) {
             before = accepted_count_;
             end_earlier();
             drop_faults();
             drop_lines();
-            shrink_cluster();
-            if (!has_demands(best_)) drop_options();
-            shrink_values();
+            if (!has_guests(best_)) shrink_setup();
             shrink_times();
         }
         return Shrunk{best_,
@@ -138,6 +138,7 @@ private:
         if (!candidate) return false;
         if (options_.is_sensible && !options_.is_sensible(*candidate)) return false;
         candidate->extensions = best_.extensions;
+        candidate->guest_host = best_.guest_host;
         is_stopped_ = options_.may_continue && !options_.may_continue(best_, run_count_);
         if (is_stopped_) return false;
         Trial trial = run(*candidate);
@@ -169,6 +170,20 @@ private:
                             list.erase(first, first + std::ptrdiff_t(count));
                         });
                     });
+    }
+
+    // A fault that is aimed at a request misses it once an earlier fault is removed, because a
+    // `chaos at` line keeps its time. So the lines that aim are first tried on their own.
+    void isolate_chaos_line() {
+        for (std::size_t at = 0; at < best_.chaos.size(); ++at) {
+            if (best_.chaos[at].api_key < 0) continue;
+            const bool is_enough = attempt([at](Scenario& scenario) {
+                scenario.chaos = {scenario.chaos[at]};
+                scenario.chaos.front().is_swarm = false;
+                scenario.timed_faults.clear();
+            });
+            if (is_enough) return;
+        }
     }
 
     // Replaces random faults by `chaos at` lines, so that single faults can be removed. If that
@@ -214,7 +229,7 @@ private:
 
     // An expectation fails trivially without the loads and steps that it is about.
     void drop_lines() {
-        drop_from(&Scenario::always);
+        if (!has_guests(best_)) drop_from(&Scenario::always);
         drop_from(&Scenario::waivers);
         drop_from(&Scenario::expects);
         drop_from(&Scenario::eventually);
@@ -222,8 +237,18 @@ private:
         drop_from(&Scenario::blocks);
         for (std::size_t at = 0; at < best_.blocks.size(); ++at)
             drop_from([at](Scenario& scenario) -> auto& { return scenario.blocks[at].steps; });
-        drop_from(&Scenario::loads);
-        drop_from(&Scenario::topics);
+    }
+
+    // The set-up of a scenario with guests stays. A checker would fail trivially without the
+    // applications and their topics, and each further run would take seconds.
+    void shrink_setup() {
+        if (!is_expectation()) {
+            drop_from(&Scenario::loads);
+            drop_from(&Scenario::topics);
+        }
+        shrink_cluster();
+        if (!has_demands(best_)) drop_options();
+        shrink_values();
     }
 
     void shrink_cluster() {

@@ -4,10 +4,12 @@
 #include "core/timeline/query/event_index.hpp"
 #include "core/timeline/query/explanation.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "core/trace/kinds/quorum.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/search/guest_story.hpp"
 #include "sim/search/happens_before.hpp"
 #include "sim/specification/catalogue.hpp"
 
@@ -221,22 +223,34 @@ std::vector<std::string> story_of(const trace::Timeline& timeline) {
     std::vector<Incident> of_elections =
         election_incidents(timeline, fault == incidents.end() ? Instant() : fault->time, last);
     keep_last(of_elections, Sort::change, story_changes_max);
-    for (const auto* const more : {&of_clients, &of_elections}) {
+    std::vector<Incident> of_guests = guest_incidents(timeline, incidents, last);
+    for (const auto* const more : {&of_clients, &of_elections, &of_guests}) {
         for (const Incident& one : *more) {
             if (std::ranges::count(incidents, one.id, &Incident::id) == 0) incidents.push_back(one);
         }
     }
+    // The exit of a guest has no occasion, and the violation that it causes repeats it.
+    for (const Incident& one : incidents) {
+        if (trace::decode<trace::kinds::GuestExited>(event_of(timeline, one.id)))
+            of_guests.push_back(one);
+    }
+    std::erase_if(incidents, [&](const Incident& one) {
+        return one.time == last.time &&
+               trace::decode<trace::kinds::GuestExited>(event_of(timeline, one.id));
+    });
     std::ranges::stable_sort(incidents, {}, position);
 
     std::vector<std::string> lines;
     for (std::size_t at = 0; at < incidents.size(); ++at) {
         const Incident& one = incidents[at];
         std::string text = one.sentence;
-        if (one.sort != Sort::fault && at > 0) {
+        const bool is_of_guest = std::ranges::count(of_guests, one.id, &Incident::id) > 0;
+        if (one.sort != Sort::fault && at > 0 && !is_of_guest) {
             const bool follows = order.later_than(position(incidents[at - 1]))[position(one)];
             text = continued(follows ? "Then" : "Meanwhile", one);
         }
-        if (one.sort != Sort::fault) text += occasion_of(timeline, event_of(timeline, one.id));
+        if (one.sort != Sort::fault && !is_of_guest)
+            text += occasion_of(timeline, event_of(timeline, one.id));
         lines.push_back(line_of(one, text));
     }
     lines.push_back(line_of(last, last.sentence));

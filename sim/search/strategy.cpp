@@ -33,6 +33,7 @@ struct Trigger {
 
 std::vector<Trigger> triggers_of(const Chaos& chaos, const Scenario& scenario) {
     const bool is_of_quorum = chaos.targets == "controllers" || chaos.targets == "ensemble";
+    if (chaos.targets == "guests") return {};
     if (chaos.targets == "clients" || chaos.targets == "members") {
         if (scenario.ensemble.empty()) return {};
         return {{"lock-won", 30}};

@@ -77,6 +77,7 @@ constexpr std::span<const Property* const> accidents[]{signs_of_lost_records,
 
 std::span<const PropertySubject* const> property_subjects() {
     static constexpr const PropertySubject* subjects[]{&client_subject,
+                                                       &guest_subject,
                                                        &replication_subject,
                                                        &quorum_subject,
                                                        &availability_subject,

@@ -10,6 +10,7 @@
 #include "sim/specification/chores.hpp"
 #include "sim/specification/clients.hpp"
 #include "sim/specification/groups.hpp"
+#include "sim/specification/guests.hpp"
 #include "sim/specification/quorum.hpp"
 #include "sim/specification/replication.hpp"
 #include "sim/specification/servers.hpp"

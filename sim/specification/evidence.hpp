@@ -25,6 +25,10 @@ struct Evidence {
     // Why Kafka allows this, such as "p1 writes with acks=1"; empty if it does not. An excused
     // violation fails only a scenario that names the property.
     std::string excuse = {};
+
+    // Tells apart the reasons for which guests violate one property, such as "stored twice". All
+    // runs that fail for one reason have the same variant.
+    std::string variant = {};
 };
 
 // Keeps the first violation that has no excuse, or else the first one.

@@ -48,6 +48,8 @@ enum class Need : std::uint8_t {
     topic_creators,
     locks,
     watchers,
+    guests,
+    last_guests,
 };
 
 // Each property is a constant in the namespace `property`, and its address identifies it.

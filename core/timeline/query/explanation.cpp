@@ -4,6 +4,7 @@
 #include "core/timeline/query/why.hpp"
 #include "core/timeline/snapshot/zookeeper_picture.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -131,6 +132,7 @@ private:
     bool is_acknowledged_ = false;
     std::set<NodeId> started_;
     std::set<NodeId> admins_;  // they stop when they are done
+    std::set<NodeId> exited_;  // guests, whose nodes stop next
     std::map<ReplicaKey, Offset> log_ends_;
     std::map<PartitionName, NodeId> leaders_;
     std::map<PartitionName, NodeList> isrs_;
@@ -164,7 +166,14 @@ void Chronicle::see_node(const AnyKind& kind) {
             if (!started_.insert(node_).second) note("started again");
         },
         [&](const kinds::NodeStopped&) {
-            if (!admins_.contains(node_)) note("was shut down", Incident::Sort::fault);
+            if (admins_.contains(node_) || exited_.erase(node_) > 0) return;
+            note("was shut down", Incident::Sort::fault);
+        },
+        [&](const kinds::GuestExited& k) {
+            if (k.cause != GuestEnd::stopped) exited_.insert(node_);
+            if (k.cause != GuestEnd::own) return;
+            note(k.signal == 0 ? fmt::format("exited with {}", k.code)
+                               : fmt::format("ended by signal {}", k.signal));
         },
         [&](const kinds::DiskCrashed& k) { see_disk(k); },
         [&](const kinds::DiskFailed& k) {

@@ -17,7 +17,8 @@ enum class NodeRole : std::uint8_t {
     connector,
     job,
     registry,
-    resource
+    resource,
+    guest
 };
 
 constexpr auto spellings(NodeRole) {
@@ -31,7 +32,8 @@ constexpr auto spellings(NodeRole) {
                       tr_later("connector"),
                       tr_later("job"),
                       tr_later("registry"),
-                      tr_later("resource")};
+                      tr_later("resource"),
+                      tr_later("guest")};
 }
 
 inline bool is_server(const Word<NodeRole>& role) {

@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/timeline/snapshot/snapshot.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
@@ -94,7 +95,8 @@ bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
     const bool is_of_group = shares_.see(node, kind) || groups_.see(node, kind);
     const bool is_of_ensemble = ensemble_.see(node, kind);
     return see_server(node, kind) || see_transactions(node, kind) || see_tiers(node, kind) ||
-           see_damage(kind) || is_of_group || is_of_ensemble;
+           see_damage(kind) || is_of_group || is_of_ensemble ||
+           kind.is<trace::kinds::GuestPrinted>();
 }
 
 bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
@@ -285,7 +287,8 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     const auto node = bound.find(call.argument);
     if (node == bound.end())
         return needs_node ? -1 : row->evaluate({*this, call.argument, no_node});
-    return row->evaluate({*this, call.argument, NodeId(static_cast<std::int32_t>(node->second))});
+    const NodeId id(static_cast<std::int32_t>(node->second));
+    return row->evaluate({*this, call.argument, id, call.text});
 }
 
 std::optional<std::int64_t> ConditionEvaluator::value(

@@ -421,6 +421,14 @@ constexpr ConditionRow rows[]{
      "The schemas that it has refused.",
      [](Asked c) -> Answer { return c.run.history().refused_schemas(c.argument); }},
 
+    {{"printed", Subject::guest},
+     "The lines that it has printed. `printed(billing, \"ready\")` counts those with this text.",
+     [](Asked c) -> Answer {
+         const auto& guests = c.run.history().guests().guests;
+         const auto guest = guests.find(c.argument);
+         return guest == guests.end() ? 0 : guest->second.printed(std::string(c.text));
+     }},
+
     {{"led-by", Subject::server},
      "The partitions that it leads, without those of internal topics.",
      [](Asked c) -> Answer { return partition_count(c, is_led_by); }},

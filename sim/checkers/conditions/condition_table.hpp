@@ -22,7 +22,8 @@ class ConditionEvaluator;
 struct ConditionCall {
     const ConditionEvaluator& run;
     const std::string& argument;
-    NodeId node;  // the node that the argument names, if the subject is a node
+    NodeId node;                 // the node that the argument names, if the subject is a node
+    std::string_view text = {};  // follows the argument, if the subject is a guest
 };
 
 // What it means that a comparison is false, if the function is its left side.

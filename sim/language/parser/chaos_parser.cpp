@@ -1,9 +1,12 @@
 #include "sim/language/parser/chaos_parser.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/protocol/api.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/event_words.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/security_parser.hpp"
+#include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -75,7 +78,7 @@ Read<void> take_period(TokenReader& line, Chaos& chaos) {
 
 Read<std::string> take_targets(TokenReader& line) {
     return line.take_one_of(
-        {"controllers", "ensemble", "brokers", "servers", "clients", "members", "all"});
+        {"controllers", "ensemble", "brokers", "servers", "clients", "members", "guests", "all"});
 }
 
 Read<void> take_random_times(TokenReader& line, Chaos& chaos) {
@@ -126,13 +129,32 @@ Read<void> take_kind_of_event(TokenReader& line, Chaos& chaos) {
     return {};
 }
 
+// Parses "event truncation", "request Produce" or "response Produce".
+Read<void> take_occasion(TokenReader& line, Chaos& chaos) {
+    chaos.event =
+        TRY(line.take_one_of({"event", std::string(request_word), std::string(response_word)}));
+    std::vector<std::string> names;
+    if (chaos.event == "event") {
+        names = event_words();
+        names.emplace_back(rare_event_word);
+        chaos.event = TRY(line.take_one_of(names));
+        return {};
+    }
+    for (const protocol::Api& api : protocol::apis())
+        names.emplace_back(api.name);
+    const std::string name = TRY(line.take_name(phrase("an API, such as Produce"), names));
+    const auto api = std::ranges::find(protocol::apis(), name, &protocol::Api::name);
+    chaos.api_key = static_cast<std::int16_t>(api->key);
+    chaos.targets = "clients";
+    return {};
+}
+
 Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
-    TRY(line.take_one_of({"event"}));
-    std::vector<std::string> events = event_words();
-    events.emplace_back(rare_event_word);
-    chaos.event = TRY(line.take_one_of(events));
+    TRY(take_occasion(line, chaos));
     TRY(line.take_one_of({"chance"}));
     chaos.percent = TRY(take_percent(line));
+    chaos.is_once = chaos.api_key >= 0 && line.skip("once");
+    chaos.is_swarm = chaos.api_key >= 0 && line.skip("swarm");
     const bool is_rare = chaos.event == rare_event_word;
     chaos.is_varied = is_rare || line.skip("varied");
     TRY(is_rare ? take_kinds_without_rates(line, chaos) : take_kind_of_event(line, chaos));
@@ -156,11 +178,32 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
                           phrase("one node first, and one node or others second"),
                           phrase("write a line for each node, or a step: at 3s cut …"))};
     }
+    if (const auto conflict = setup_conflict(scenario, Step(step)))
+        return Unexpected{line.error_at(place, *conflict, {}, {})};
     if (step.lasting && step.label.empty()) return TimedFault{time, std::move(step)};
     return Unexpected{line.error_at(place,
                                     phrase("a random fault that does not end by itself"),
                                     phrase("for TIME, and no name"),
                                     phrase("for example %1", "chaos at 3s crash b1 for 1s"))};
+}
+
+Read<void> check_chaos_on_guests(const TokenReader& line,
+                                 TextPlace place,
+                                 const Chaos& chaos,
+                                 const Scenario& scenario) {
+    if (targets_of(chaos, scenario).empty()) {
+        return Unexpected{line.error_at(place,
+                                        phrase("chaos on guests, but no guest can be struck"),
+                                        phrase("a guest line above, without last or service"),
+                                        {})};
+    }
+    for (const ChaosKind& kind : chaos.kinds) {
+        if (can_strike_guest(*kind.fault)) continue;
+        const Wording what =
+            phrase("%1 cannot strike a guest, which has no simulated disk", kind.fault->name);
+        return Unexpected{line.error_at(place, what, {}, {})};
+    }
+    return {};
 }
 
 std::string print_lasting(const ChaosKind& kind) {
@@ -198,6 +241,7 @@ Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
         TRY(require_security(line, *kind.fault, scenario.security));
     if (line.skip("at-most")) chaos.at_most = TRY(line.take_count(1, 100));
     if (chaos.targets == "controllers" && scenario.is_zookeeper_mode) chaos.targets = "ensemble";
+    if (chaos.targets == "guests") TRY(check_chaos_on_guests(line, place, chaos, scenario));
     const bool is_of_loads = chaos.targets == "clients" || chaos.targets == "members";
     const bool is_of_all = chaos.targets == "servers" || chaos.targets == "all";
     if (!is_of_loads && !is_of_all && targets_of(chaos, scenario).empty()) {
@@ -219,6 +263,17 @@ std::string print(const Chaos& chaos) {
             ? ""
             : fmt::format("from {} to {} ", duration_text(chaos.from), duration_text(chaos.to));
     const std::string targets = fmt::format("on {} at-most {}", chaos.targets, chaos.at_most);
+    if (chaos.api_key >= 0) {
+        return fmt::format("chaos    on {} {} chance {}% {}{}{} {}{}",
+                           chaos.event,
+                           protocol::api_name(protocol::ApiKey{chaos.api_key}),
+                           chaos.percent,
+                           chaos.is_once ? "once " : "",
+                           chaos.is_swarm ? "swarm " : "",
+                           print_kinds_of_event(chaos),
+                           period,
+                           targets);
+    }
     if (!chaos.event.empty()) {
         return fmt::format("chaos    on event {} chance {}% {} {}{}",
                            chaos.event,

@@ -35,6 +35,7 @@ constexpr SubjectNames subject_names[]{
     {Subject::pipeline, tr_later("a load that pipelines requests"), &Vocabulary::pipelines},
     {Subject::resumer, tr_later("a source or a job"), &Vocabulary::resumers},
     {Subject::registry, tr_later("a registry"), &Vocabulary::registries},
+    {Subject::guest, tr_later("a guest"), &Vocabulary::guests},
     {Subject::server, tr_later("a broker or controller"), &Vocabulary::servers},
     {Subject::zookeeper_client, tr_later("a client of ZooKeeper"), &Vocabulary::nodes},
     {Subject::znode, tr_later("a znode"), nullptr},
@@ -59,6 +60,23 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
         return "{" + let + "}";
     }
     return line.take_name(phrase(choice.text), words.*choice.names);
+}
+
+// Parses "(billing)" or "(billing, "ready")".
+Expected<Term, InputError> take_call_of_guest(TokenReader& line,
+                                              const Vocabulary& words,
+                                              const std::string& function,
+                                              TextPlace place) {
+    TRY(line.take_sign("("));
+    ::glasslog::sim::Call call{function, TRY(take_subject(line, words, Subject::guest)), place};
+    if (line.skip(",")) call.text = TRY(line.take_text());
+    TRY(line.take_sign(")"));
+    return Term(std::move(call));
+}
+
+std::string print_call(const ::glasslog::sim::Call& call) {
+    if (call.text.empty()) return fmt::format("{}({})", call.function, call.argument);
+    return fmt::format("{}({}, \"{}\")", call.function, call.argument, call.text);
 }
 
 constexpr std::array<std::pair<std::string_view, Relation>, 8> relations{
@@ -152,6 +170,7 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
     if (is_node && !is_call) return Term(Name{word, place});  // "follower" is also a function
     const auto function = std::ranges::find(words.functions, word, &ConditionFunction::name);
     if (function == words.functions.end()) return Term(Name{word, place});
+    if (function->subject == Subject::guest) return take_call_of_guest(line, words, word, place);
     const std::string argument = TRY(take_argument(line, words, function->subject));
     return Term(::glasslog::sim::Call{word, argument, place});
 }
@@ -175,9 +194,7 @@ Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabula
 std::string print(const Term& term) {
     return std::visit(overloaded{[](const Number& n) { return std::to_string(n.value); },
                                  [](const Name& n) { return n.name; },
-                                 [](const ::glasslog::sim::Call& c) {
-                                     return fmt::format("{}({})", c.function, c.argument);
-                                 }},
+                                 [](const ::glasslog::sim::Call& c) { return print_call(c); }},
                       term);
 }
 

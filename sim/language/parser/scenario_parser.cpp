@@ -7,6 +7,7 @@
 #include "sim/language/changes.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/cluster_parser.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/lesson_parser.hpp"
 #include "sim/language/parser/property_parser.hpp"
 #include "sim/language/parser/security_parser.hpp"
@@ -83,10 +84,10 @@ const std::vector<std::string>& header_words() {
 const std::vector<std::string>& openers() {
     static const std::vector<std::string> words = [] {
         std::vector<std::string> all = header_words();
-        for (const char* word : {"cluster",  "net",  "disk",     "topic",       "load",   "actor",
-                                 "security", "user", "login",    "plaintext",   "acl",    "chaos",
-                                 "use",      "at",   "when",     "after",       "branch", "change",
-                                 "offer",    "word", "homework", "homework.pt", "end"})
+        for (const char* word : {"cluster", "net",      "disk", "topic",    "load",        "guest",
+                                 "actor",   "security", "user", "login",    "plaintext",   "acl",
+                                 "chaos",   "use",      "at",   "when",     "after",       "branch",
+                                 "change",  "offer",    "word", "homework", "homework.pt", "end"})
             all.emplace_back(word);
         all.insert(all.end() - 1, property_words().begin(), property_words().end());
         return all;
@@ -127,7 +128,7 @@ public:
 
     Read<Scenario> parse(std::vector<TokenReader> lines, std::int32_t line_count) {
         for (TokenReader line : lines) {
-            if (line.skip("load")) load_names_.insert(line.peek().text);
+            if (line.skip("load") || line.skip("guest")) load_names_.insert(line.peek().text);
         }
         for (TokenReader& line : lines)
             TRY(read_line(line));
@@ -138,6 +139,7 @@ public:
                 {}}.at(where_, line_count + 1, 1)};
         }
         TRY(check_focus());
+        TRY(check_guests(scenario_, where_));
         choose_traced_values(scenario_);
         TRY(read_branches());
         for (TokenReader& line : late_lines_)
@@ -185,6 +187,7 @@ private:
         if (word == "disk") return read_disk(line);
         if (word == "topic") return read_topic(line);
         if (word == "load") return read_load(line);
+        if (word == "guest") return read_guest(line);
         if (is_security_line(word)) return take_security_line(line, word, scenario_);
         if (word == "chaos") return take_chaos(line, scenario_);
         if (word == "use") return read_use(line);
@@ -361,6 +364,15 @@ private:
             TRY((scenario_.brokers.empty() ? take_new_name : take_node_name)(line, names_));
         TRY(take_load(line, scenario_, load));
         if (std::holds_alternative<MemberLoad>(load.work)) TRY(check_session(line, load));
+        scenario_.loads.push_back(std::move(load));
+        return {};
+    }
+
+    Read<void> read_guest(TokenReader& line) {
+        LoadSpec load;
+        load.place = line.place();
+        load.client = TRY(take_node_name(line, names_));
+        load.work = TRY(take_guest(line));
         scenario_.loads.push_back(std::move(load));
         return {};
     }

@@ -27,6 +27,7 @@ struct Vocabulary {
     std::vector<std::string> resumers;  // sources and jobs: they resume at a stored position
     std::vector<std::string> registries;
     std::vector<std::string> pipelines;
+    std::vector<std::string> guests;
     std::vector<std::string> sessions;  // loads with a ZooKeeper session
     std::vector<std::string> groups;
     std::vector<std::string> queues;  // share groups

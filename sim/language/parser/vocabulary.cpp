@@ -36,6 +36,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
                               [&](const TopicsLoad&) { words.creators.push_back(load.client); },
                               [&](const VotersLoad&) { words.changers.push_back(load.client); },
                               [](const MisfitLoad&) {},
+                              [&](const GuestLoad&) { words.guests.push_back(load.client); },
                               [&](const ReassignLoad&) { words.movers.push_back(load.client); },
                               [&](const PipelineLoad&) { words.pipelines.push_back(load.client); },
                               [&](const SourceLoad&) { words.resumers.push_back(load.client); },

@@ -1,0 +1,120 @@
+#include "sim/checkers/guests/guest_checks.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "core/trace/kinds/guest.hpp"
+#include "sim/language/parser/guest_parser.hpp"
+#include "sim/language/setup.hpp"
+#include "sim/properties/guests.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t searched_guest_lines_max = 100;
+constexpr std::size_t variant_words_max = 12;
+
+// These are SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV on Linux.
+constexpr int signals_of_bugs[]{4, 6, 7, 8, 11};
+
+// Returns the line with which the process has explained its end. A checker ends with its verdict,
+// whereas an uncaught error is followed by a stack trace in most languages.
+std::string reason_of_exit(const GuestActivity& guest, bool is_checker) {
+    const auto lines = std::span(guest.lines).subspan(guest.first_line_of_process);
+    std::string last;
+    for (const std::string& line :
+         lines | std::views::reverse | std::views::take(std::ptrdiff_t{searched_guest_lines_max})) {
+        if (trim(line).empty()) continue;
+        const bool is_indented = line.front() == ' ' || line.front() == '\t';
+        const auto has = [&line](const char* word) { return line.find(word) != line.npos; };
+        if (!is_indented && (is_checker || has("Error") || has("Exception") || has("panic")))
+            return line;
+        if (last.empty()) last = trim(line);
+    }
+    return last;
+}
+
+// Counts and ids differ between two runs that fail for one reason, so this keeps only the plain
+// words before the details: "orders were never billed" for "2 of 9 orders were never billed: a7".
+std::string gist_of_reason(std::string_view reason) {
+    std::string gist;
+    std::size_t count = 0;
+    for (const std::string_view word : split_list(reason, ' ')) {
+        const bool is_plain = word.find_first_of("0123456789'\"[{(") == word.npos;
+        if (is_plain && !(gist.empty() && word == "of"))
+            gist += (gist.empty() ? "" : " ") + std::string(word);
+        const bool ends_clause = word.ends_with(':') || word.ends_with(';');
+        if (++count == variant_words_max || (ends_clause && count > 1)) break;
+    }
+    return gist.substr(0, gist.find_last_not_of(":;,.") + 1);
+}
+
+class GuestChecks final : public Checker {
+public:
+    GuestChecks(ScenarioCluster& cluster,
+                const History& history,
+                const PromiseModel& model,
+                Reporter report)
+        : cluster_(cluster), history_(history), model_(model), report_(std::move(report)) {}
+
+    void see(NodeId node, const trace::AnyKind& kind) override {
+        if (const auto* const exit = kind.as<trace::kinds::GuestExited>())
+            see_exit(cluster_.world().name_of(node), *exit);
+    }
+
+    void conclude() override {
+        CommittedLogs logs;
+        for (const auto& [name, partition] : model_.partitions())
+            logs[name] = &partition.records;
+        check_guest_writes(history_, logs, report_);
+        check_guest_reads(history_, logs, report_);
+        for (const auto& entry : history_.guests().commits) {
+            const auto is_member = [&](const LoadSpec& load) {
+                return group_of_load(load) == entry.first;
+            };
+            if (std::ranges::none_of(cluster_.setup().loads, is_member))
+                check_guest_commits(history_, entry.first, report_);
+        }
+    }
+
+private:
+    // Programs answer SIGTERM with all kinds of exit codes, so after it only a crash counts.
+    void see_exit(const std::string& name, const trace::kinds::GuestExited& exit) {
+        const GuestLoad* const guest = find_guest(cluster_.setup(), name);
+        if (guest == nullptr || guest->restart) return;
+        const bool is_checker = guest->role == GuestRole::checker;
+        const Property& property = is_checker ? property::checker_passes : property::guest_survives;
+        const bool has_failed = exit.cause == trace::GuestEnd::own
+                                    ? exit.code != 0 || exit.signal != 0
+                                    : std::ranges::count(signals_of_bugs, exit.signal) > 0;
+        if (!has_failed) return report_.compared(property, 1, name);
+        const std::string reason = reason_of_exit(history_.guests().guests.at(name), is_checker);
+        const std::string how = exit.signal == 0 ? fmt::format("exited with {}", exit.code)
+                                                 : fmt::format("ended by signal {}", exit.signal);
+        const std::string gist = gist_of_reason(reason);
+        report_(property,
+                Evidence{
+                    .text = fmt::format("{} {}{}{}", name, how, reason.empty() ? "" : ": ", reason),
+                    .affected = {.client = name},
+                    .variant = fmt::format("{}: {}", name, gist.empty() ? how : gist)});
+    }
+
+    ScenarioCluster& cluster_;
+    const History& history_;
+    const PromiseModel& model_;
+    Reporter report_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_guest_checks(ScenarioCluster& cluster,
+                                           const History& history,
+                                           const PromiseModel& model,
+                                           Reporter report) {
+    return std::make_unique<GuestChecks>(cluster, history, model, std::move(report));
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,16 @@
+#pragma once
+
+// GuestChecks: judges how guests end, and compares their requests with the committed logs.
+
+#include "sim/checkers/promises/promise_model.hpp"
+
+#include <memory>
+
+namespace glasslog::sim {
+
+std::unique_ptr<Checker> make_guest_checks(ScenarioCluster& cluster,
+                                           const History& history,
+                                           const PromiseModel& model,
+                                           Reporter report);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,298 @@
+#include "sim/properties/guests.hpp"
+
+#include "sim/history/group_record.hpp"
+#include "sim/properties/clients.hpp"
+#include "sim/specification/catalogue.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+struct RecordCopy {
+    TopicPartition partition;
+    Offset offset;
+
+    std::string text() const { return fmt::format("{} offset {}", partition.text(), offset); }
+
+    Affected affecting(const std::string& guest) const {
+        return {.partition = partition.text(), .offset = offset, .client = guest};
+    }
+};
+
+// Says whether the log has this value at this offset. It is empty if that cannot be known, because
+// the offset is not committed yet.
+std::optional<bool> has_value_at(const History& history,
+                                 const CommittedLogs& logs,
+                                 const RecordCopy& place,
+                                 std::uint64_t value_hash) {
+    const auto log = logs.find(place.partition);
+    if (log == logs.end()) return false;
+    const std::span<const CommittedBatch> batches = log->second->from(place.offset);
+    const std::vector<LeaderTerm>& terms = history.promises().of(place.partition).terms;
+    if (batches.empty() && !terms.empty() && place.offset < terms.back().end) return std::nullopt;
+    const FileRecord* const found =
+        find_record(batches.empty() ? nullptr : &batches[0], place.offset);
+    return found != nullptr && found->value_hash == value_hash;
+}
+
+class GuestAudit {
+public:
+    GuestAudit(const History& history, const CommittedLogs& logs) : history_(history), logs_(logs) {
+        for (const auto& [name, guest] : history.guests().guests) {
+            for (const GuestRecord& record : guest.records) {
+                Counts& counts = contents_[record.first.content];
+                ++counts.record_count;
+                counts.restamped_count += record.restamped_count;
+                counts.writer = name;
+            }
+        }
+        for (const auto& [partition, log] : logs)
+            find_copies(partition, *log);
+    }
+
+    std::optional<Evidence> loss(const std::string& name,
+                                 const GuestActivity& guest,
+                                 std::int64_t& compared_count) const {
+        std::optional<Evidence> worst;
+        std::int64_t lost_count = 0;
+        for (const GuestRecord& record : guest.records) {
+            const RecordCopy place{record.partition(), record.offset};
+            if (record.offset == no_offset) continue;
+            const auto is_kept =
+                has_value_at(history_, logs_, place, record.last.content.value_hash);
+            compared_count += is_kept == true ? 1 : 0;
+            if (is_kept != false) continue;
+            const auto reason = history_.promises().why_gone({place.partition,
+                                                              place.offset,
+                                                              record.first.sent_at,
+                                                              record.last.waits_for_commit});
+            if (reason && is_intended(*reason)) continue;
+            ++lost_count;
+            keep_worse(worst,
+                       Evidence{place.text(), place.affecting(name), {}, excuse_for(reason)});
+        }
+        if (!worst) return worst;
+        worst->text = fmt::format("{} acknowledged record{} of {} {} lost; the first was at {}",
+                                  lost_count,
+                                  lost_count == 1 ? "" : "s",
+                                  name,
+                                  lost_count == 1 ? "is" : "are",
+                                  worst->text);
+        worst->affected.lost_count = lost_count;
+        worst->variant = "lost";
+        return worst;
+    }
+
+    // Only a record that its library has retried can be stored more often than it was written. An
+    // application that writes equal records, such as heartbeats, may have given up on one and sent
+    // the next. So for it, a retry with a new timestamp counts as a record of its own.
+    std::optional<Evidence> duplicate(const std::string& name, const GuestActivity& guest) const {
+        std::optional<Evidence> worst;
+        for (const GuestRecord& record : guest.records) {
+            const Counts& counts = contents_.at(record.first.content);
+            const std::int64_t written_count =
+                counts.record_count + (counts.record_count > 1 ? counts.restamped_count : 0);
+            if (record.retry_count == 0 || std::ssize(counts.copies) <= written_count) continue;
+            const RecordCopy& first = counts.copies.end()[-2];
+            const RecordCopy& second = counts.copies.back();
+            const std::string excuse = why_stored_again(name, record, first, second);
+            keep_worse(worst,
+                       Evidence{fmt::format("a record of {} is stored at {} and again at {}{}{}",
+                                            name,
+                                            first.text(),
+                                            second.text(),
+                                            excuse.empty() ? "" : "; ",
+                                            excuse),
+                                second.affecting(name),
+                                phrase("records are stored twice"),
+                                excuse,
+                                "stored twice"});
+        }
+        return worst;
+    }
+
+    // Two producers of one process have no common order. Without idempotence they look alike, so
+    // only a record that was overtaken during its retries counts.
+    std::optional<Evidence> disorder(const std::string& name, const GuestActivity& guest) const {
+        using Stream = std::tuple<std::int64_t, TopicPartition, ProducerId>;
+        std::map<Stream, const GuestRecord*> highest;
+        std::optional<Evidence> worst;
+        for (const GuestRecord& record : guest.records) {
+            if (record.offset == no_offset) continue;
+            const Stream stream{record.process, record.partition(), record.last.sequence.producer};
+            const GuestRecord*& before = highest.try_emplace(stream, &record).first->second;
+            if (record.offset >= before->offset) {
+                before = &record;
+                continue;
+            }
+            if (!record.last.sequence.is_idempotent() && before->retry_count == 0) continue;
+            const RecordCopy late{record.partition(), before->offset};
+            const auto loss = history_.promises().loss_since(late.partition, before->first.sent_at);
+            if (loss && is_intended(*loss)) continue;
+            const std::string excuse =
+                loss ? excuse_for(loss) : why_stored_again(name, *before, {late.partition}, late);
+            keep_worse(worst,
+                       Evidence{fmt::format("{} has sent the record at {} before that at offset {}",
+                                            name,
+                                            late.text(),
+                                            record.offset),
+                                late.affecting(name),
+                                phrase("records are stored out of order"),
+                                excuse,
+                                "out of order"});
+        }
+        return worst;
+    }
+
+    // Headers are left out, because they often have an id of the attempt, as for tracing.
+    void check_written_once(const Reporter& report) const {
+        std::map<RecordContent, std::vector<RecordCopy>> results;
+        for (const auto& [content, counts] : contents_) {
+            if (content.topic.ends_with("-changelog") || content.topic.ends_with("-repartition"))
+                continue;
+            auto& copies = results[{content.topic, content.key_hash, content.value_hash}];
+            copies.insert(copies.end(), counts.copies.begin(), counts.copies.end());
+            if (copies.size() < 2) continue;
+            return report(property::written_once,
+                          Evidence{fmt::format("{} has written the record at {} again at {}",
+                                               counts.writer,
+                                               copies[0].text(),
+                                               copies[1].text()),
+                                   copies[1].affecting(counts.writer)});
+        }
+        report.compared(property::written_once, std::ssize(results));
+    }
+
+private:
+    // What has happened to the records with one content.
+    struct Counts {
+        std::int64_t record_count = 0;
+        std::int64_t restamped_count = 0;
+        std::string writer;
+        std::vector<RecordCopy> copies;  // those that a read_committed consumer receives
+    };
+
+    void find_copies(const TopicPartition& partition, const UncompactedLog& log) {
+        for (const CommittedBatch& batch : log.batches()) {
+            if (!batch.counts()) continue;
+            for (const FileRecord& one : batch.records) {
+                const auto counts = contents_.find(
+                    {partition.topic, one.key_hash, one.value_hash, one.headers_hash});
+                if (counts != contents_.end())
+                    counts->second.copies.push_back({partition, one.offset});
+            }
+        }
+    }
+
+    // Says why Kafka allows that a retry has taken a place of its own.
+    std::string why_stored_again(const std::string& name,
+                                 const GuestRecord& record,
+                                 const RecordCopy& first,
+                                 const RecordCopy& second) const {
+        if (!record.last.sequence.is_idempotent())
+            return "the producer of " + name + " is not idempotent";
+        if (record.first.sequence != record.last.sequence ||
+            record.first.partition != record.last.partition)
+            return name + " has sent it again with a new sequence number";
+        return excuse_for(
+            history_.promises().why_repeated(second.partition, first.offset, second.offset));
+    }
+
+    const History& history_;
+    const CommittedLogs& logs_;
+    std::map<RecordContent, Counts> contents_;
+};
+
+std::optional<Evidence> stray_read(const History& history,
+                                   const CommittedLogs& logs,
+                                   const std::string& name,
+                                   const TopicPartition& partition,
+                                   const FetchedRecord& record) {
+    const RecordCopy place{partition, record.offset};
+    if (has_value_at(history, logs, place, record.value_hash) != false) return std::nullopt;
+    const auto reason = history.promises().why_gone({partition, record.offset, record.at});
+    if (reason && is_intended(*reason)) return std::nullopt;
+    const std::string text =
+        fmt::format("{} received {}, which is not in the log", name, place.text());
+    return Evidence{text, place.affecting(name), {}, excuse_for(reason)};
+}
+
+// Returns the first record in [from, to) that is due, and is in none of the ranges.
+std::optional<Offset> first_unfetched(const Promises& promises,
+                                      const TopicPartition& partition,
+                                      const std::multimap<Offset, Offset>& ranges,
+                                      Offset from,
+                                      Offset to) {
+    for (const auto& [begin, end] : ranges) {
+        if (const auto due = promises.first_due(partition, from, std::min(begin, to), true))
+            return due;
+        from = std::max(from, end);
+    }
+    return promises.first_due(partition, from, to, true);
+}
+
+}  // namespace
+
+void check_guest_writes(const History& history, const CommittedLogs& logs, const Reporter& report) {
+    const GuestAudit audit(history, logs);
+    for (const auto& [name, guest] : history.guests().guests) {
+        std::int64_t compared_count = 0;
+        std::optional<Evidence> worst = audit.loss(name, guest, compared_count);
+        keep_worse(worst, audit.duplicate(name, guest));
+        keep_worse(worst, audit.disorder(name, guest));
+        report.compared(property::acked_records_kept, compared_count, name);
+        if (worst) report(property::acked_records_kept, worst);
+    }
+    audit.check_written_once(report);
+}
+
+void check_guest_reads(const History& history, const CommittedLogs& logs, const Reporter& report) {
+    for (const auto& [name, guest] : history.guests().guests) {
+        std::optional<Evidence> worst;
+        for (const auto& [partition, reading] : guest.readings) {
+            report.compared(property::consumed_in_order, std::ssize(reading.records), name);
+            for (const FetchedRecord& record : reading.records)
+                keep_worse(worst, stray_read(history, logs, name, partition, record));
+        }
+        if (worst) report(property::consumed_in_order, worst);
+    }
+}
+
+void check_guest_commits(const History& history, const std::string& group, const Reporter& report) {
+    const Promises& promises = history.promises();
+    for (const auto& [partition, commits] : history.guests().commits.at(group)) {
+        std::multimap<Offset, Offset> ranges;
+        Offset start = commits.highest;
+        for (const auto& [name, guest] : history.guests().guests) {
+            const auto reading = guest.readings.find(partition);
+            if (!guest.groups.contains(group) || reading == guest.readings.end()) continue;
+            ranges.insert(reading->second.ranges.begin(), reading->second.ranges.end());
+            start = std::min(start, reading->second.start);
+        }
+        const auto loss = promises.loss_since(partition, Instant());
+        if (loss && is_intended(*loss)) continue;
+        report.compared(property::at_least_once, commits.highest - start, partition.text());
+        const auto gap = first_unfetched(promises, partition, ranges, start, commits.highest);
+        if (!gap) continue;
+        std::string excuse = excuse_for(loss ? loss : promises.topic_damage("__consumer_offsets"));
+        if (excuse.empty() && *gap < commits.first)
+            excuse = "the group had no offset yet, so auto.offset.reset has chosen one";
+        report(property::at_least_once,
+               Evidence{fmt::format("the group {} has committed {} offset {}, but has never "
+                                    "fetched offset {}{}{}",
+                                    group,
+                                    partition.text(),
+                                    commits.highest,
+                                    *gap,
+                                    excuse.empty() ? "" : "; ",
+                                    excuse),
+                        {.partition = partition.text(), .offset = *gap, .group = group},
+                        {},
+                        excuse});
+    }
+}
+
+}  // namespace glasslog::sim

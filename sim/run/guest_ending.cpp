@@ -1,0 +1,193 @@
+#include "sim/run/guest_ending.hpp"
+
+#include "sim/language/parser/guest_parser.hpp"
+#include "sim/workloads/guests/guest_program.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr Duration writers_time = Duration::seconds(20);
+
+// Readers that have committed everything are done after this much silence.
+constexpr Duration guest_silence = Duration::seconds(3);
+
+// A reader may print for ever, or never commit its last records. It is done when it has fetched
+// everything, and made no progress for this long. That outlasts the lock of a share group.
+constexpr Duration guest_idleness = Duration::seconds(35);
+
+// A group waits 45 s for a crashed member, and a reader 60 s for a crashed transaction.
+constexpr Duration guest_stall_max = Duration::seconds(180);
+constexpr Duration open_transaction_time_max = Duration::seconds(80);
+
+constexpr Duration readers_time_max = Duration::seconds(1'800);
+constexpr Duration checker_time_max = Duration::seconds(600);
+constexpr Duration dismissal_time = guest_grace_time + Duration::seconds(1);
+
+}  // namespace
+
+GuestEnding::GuestEnding(Context context)
+    : context_(std::move(context)),
+      world_(context_.cluster.world()),
+      history_(context_.conditions.history().guests()),
+      promises_(context_.conditions.history().promises()) {}
+
+void GuestEnding::drain_applications() {
+    const Scenario& setup = context_.cluster.setup();
+    ScenarioGuests& guests = context_.cluster.guests();
+    Instant last_dismissal = world_.now();
+    for (const std::string& name : guest_names(setup)) {
+        const GuestLoad& guest = *find_guest(setup, name);
+        const NodeId node = *world_.find_node(name);
+        const bool is_wanted = !guest.starts_later || history_.guests.contains(name);
+        if (guest.role == GuestRole::checker || !is_wanted || guests.is_over(node)) continue;
+        world_.restart(node);
+        if (!guest.drain) continue;
+        last_dismissal = std::max(last_dismissal, world_.now() + *guest.drain);
+        world_.at(world_.now() + *guest.drain, [&guests, name] { guests.dismiss(name); });
+    }
+    context_.wait([this] { return undismissed(false).empty(); }, writers_time);
+    dismiss(undismissed(false));
+    context_.wait([&] { return world_.now() > last_dismissal; },
+                  last_dismissal - std::min(last_dismissal, world_.now()));
+    drain_readers();
+    dismiss(guest_names(setup, GuestRole::application));
+}
+
+void GuestEnding::drain_readers() {
+    for (const auto& [name, partition] : context_.model.partitions())
+        ends_[name] = partition.records.end();
+    Progress now = progress();
+    Instant progress_at = world_.now();
+    const auto is_done = [&] {
+        const std::int64_t sum_before = std::exchange(now, progress()).sum;
+        if (now.sum > sum_before) progress_at = world_.now();
+        if (now.lag) return world_.now() >= progress_at + guest_stall_max;
+        return (now.is_all_committed && world_.now() >= now.active_at + guest_silence) ||
+               world_.now() >= progress_at + guest_idleness;
+    };
+    const std::size_t reader_count = undismissed(true).size();
+    if (reader_count == 0) return;
+    if (!context_.wait(is_done, readers_time_max)) return;
+    if (now.lag) now.lag->excuse = context_.obstacle();
+    context_.report(property::guest_catches_up, now.lag);
+}
+
+GuestEnding::Progress GuestEnding::progress() const {
+    Progress progress;
+    for (const std::string& name : undismissed(true)) {
+        const GuestActivity& guest = history_.guests.at(name);
+        progress.active_at = std::max(progress.active_at, guest.active_at);
+        progress.is_all_committed &= !guest.reads_queue;
+        for (const std::string& group : guest.groups)
+            add_group(name, group, progress);
+        if (!guest.groups.empty()) continue;
+        for (const auto& [partition, reading] : guest.readings) {
+            const auto end = ends_.find(partition);
+            if (end == ends_.end()) continue;
+            const Offset position = std::clamp(reading.position, Offset(0), end->second);
+            progress.sum += position.value();
+            progress.is_all_committed &=
+                !promises_.first_due(partition, position, end->second, true);
+        }
+    }
+    return progress;
+}
+
+// A guest can also read topics outside its group, as Kafka Streams does to restore its state. So
+// the topics of a group are those for which it has committed, if there are any.
+void GuestEnding::add_group(const std::string& reader,
+                            const std::string& group,
+                            Progress& progress) const {
+    std::set<std::string> topics;
+    std::map<TopicPartition, Offset> committed;
+    if (const auto commits = history_.commits.find(group); commits != history_.commits.end()) {
+        for (const auto& [partition, own] : commits->second) {
+            topics.insert(partition.topic);
+            committed[partition] = own.highest;
+        }
+    }
+    std::map<TopicPartition, Offset> fetched = committed;
+    for (const auto& [name, guest] : history_.guests) {
+        if (!guest.groups.contains(group)) continue;
+        for (const auto& [partition, reading] : guest.readings) {
+            if (committed.empty()) topics.insert(partition.topic);
+            if (!guest.is_over) fetched[partition] = std::max(fetched[partition], reading.position);
+        }
+    }
+    if (topics.empty()) topics = history_.guests.at(reader).wanted_topics;
+    for (const auto& [partition, end] : ends_) {
+        if (!topics.contains(partition.topic)) continue;
+        const Offset commit = std::clamp(committed[partition], Offset(0), end);
+        const Offset position = std::clamp(fetched[partition], Offset(0), end);
+        progress.sum += commit.value() + position.value();
+        progress.is_all_committed &= !promises_.first_due(partition, commit, end, true);
+        const auto due = promises_.first_due(partition, position, end, true);
+        if (!due || progress.lag) continue;
+        progress.lag = {fmt::format("{} of the group {} has not fetched {} offset {} within {}",
+                                    reader,
+                                    group,
+                                    partition.text(),
+                                    *due,
+                                    guest_stall_max),
+                        {partition.text(), *due, group, reader}};
+    }
+}
+
+// A checker with read_committed would stop at the transaction of a killed application.
+void GuestEnding::run_checkers() {
+    const Scenario& setup = context_.cluster.setup();
+    const auto are_stable = [this] {
+        return std::ranges::all_of(context_.conditions.partitions(), [this](const auto& entry) {
+            const PartitionValues log = context_.conditions.partition(entry.first);
+            return log.last_stable() >= log.high_watermark;
+        });
+    };
+    for (const std::string& name : guest_names(setup, GuestRole::checker)) {
+        context_.wait(are_stable, open_transaction_time_max);
+        const Instant deadline = world_.now() + checker_time_max;
+        world_.restart(*world_.find_node(name));
+        if (context_.wait([&] { return are_down({name}); }, checker_time_max)) continue;
+        const std::string excuse = context_.obstacle();
+        if (world_.now() >= deadline || !excuse.empty()) {
+            context_.report(property::checker_passes,
+                            Evidence{.text = name + " has not ended",
+                                     .affected = {.client = name},
+                                     .excuse = excuse,
+                                     .variant = name + " does not end"});
+        }
+        dismiss({name});
+    }
+    dismiss(guest_names(setup, GuestRole::service));
+}
+
+// Returns the applications without a `drain` time that still work, or are about to start again.
+std::vector<std::string> GuestEnding::undismissed(bool are_readers) const {
+    std::vector<std::string> names;
+    for (const auto& [name, activity] : history_.guests) {
+        const GuestLoad* const guest = find_guest(context_.cluster.setup(), name);
+        if (guest != nullptr && guest->role == GuestRole::application && !guest->drain &&
+            !activity.is_over && activity.is_reader() == are_readers)
+            names.push_back(name);
+    }
+    return names;
+}
+
+bool GuestEnding::are_down(const std::vector<std::string>& names) const {
+    return std::ranges::none_of(names, [this](const std::string& name) {
+        return world_.is_running(*world_.find_node(name));
+    });
+}
+
+void GuestEnding::dismiss(const std::vector<std::string>& names) {
+    for (const std::string& name : names)
+        context_.cluster.guests().dismiss(name);
+    context_.wait([&] { return are_down(names); }, dismissal_time);
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,142 @@
+#include "sim/search/guest_story.hpp"
+
+#include "core/protocol/api.hpp"
+#include "core/protocol/messages/groups/offset_commit.hpp"
+#include "core/protocol/messages/partitions/produce.hpp"
+#include "core/protocol/messages/transactions/end_txn.hpp"
+#include "core/protocol/messages/transactions/txn_offset_commit.hpp"
+#include "core/timeline/query/event_index.hpp"
+#include "core/trace/kinds/guest.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t deeds_before_fault = 3;
+constexpr std::size_t deeds_after_start = 2;
+constexpr std::size_t lines_before_failure = 6;
+
+bool changes_something(std::int16_t api_key) {
+    const protocol::ApiKey key{api_key};
+    return key == protocol::ProduceRequest::key || key == protocol::OffsetCommitRequest::key ||
+           key == protocol::TxnOffsetCommitRequest::key || key == protocol::EndTxnRequest::key;
+}
+
+// Continues a sentence that begins with the guest. It is empty for an event without interest.
+std::string deed_of_guest(const trace::Event& event, const trace::Snapshot& names) {
+    if (const auto line = trace::decode<trace::kinds::GuestPrinted>(event))
+        return line->text.empty() ? "" : fmt::format("printed \"{}\"", line->text);
+    if (const auto read = trace::decode<trace::kinds::RecordConsumed>(event)) {
+        return fmt::format("fetched {} of {}-{}",
+                           read->count == 1
+                               ? fmt::format("offset {}", read->from)
+                               : fmt::format("offsets {} to {}", read->from, read->next - 1),
+                           read->topic,
+                           read->partition);
+    }
+    const auto sent = trace::decode<trace::kinds::MessageSent>(event);
+    if (!sent || !changes_something(sent->api_key)) return {};
+    return fmt::format("sent {} to {}",
+                       protocol::api_name(protocol::ApiKey{sent->api_key}),
+                       names.node_name(sent->to));
+}
+
+class GuestChronicle {
+public:
+    explicit GuestChronicle(const trace::Snapshot& names) : names_(names) {}
+
+    void see(const trace::Event& event) {
+        const auto start = trace::decode<trace::kinds::NodeStarted>(event);
+        if (start && start->role == trace::NodeRole::guest) {
+            const bool is_restart = guests_.contains(start->name);
+            guests_[start->name] = {.owed_count = is_restart ? deeds_after_start : 0};
+        }
+        const auto guest = guests_.find(names_.node_name(event.node));
+        if (guest == guests_.end()) return;
+        const auto exit = trace::decode<trace::kinds::GuestExited>(event);
+        if (exit && exit->cause == trace::GuestEnd::own && guest->second.is_struck)
+            keep(guest->second.deeds);
+        const std::string deed = deed_of_guest(event, names_);
+        if (deed.empty()) return;
+        const trace::Incident incident{event.time, event.id, guest->first + " " + deed};
+        Guest& own = guest->second;
+        if (own.owed_count > 0) {
+            --own.owed_count;
+            return found_.push_back(incident);
+        }
+        remember(own.deeds, incident, deeds_before_fault);
+        if (event.kind.value() == trace::kinds::GuestPrinted::kind.number)
+            remember(own.lines, incident, lines_before_failure);
+    }
+
+    void see_fault(const trace::Event& event) {
+        std::vector<std::string> struck{names_.node_name(event.node)};
+        if (const auto fault = trace::decode<trace::kinds::FaultInjected>(event))
+            struck = fault->targets.items();
+        for (auto& [name, guest] : guests_) {
+            if (std::ranges::count(struck, name) == 0) continue;
+            keep(guest.deeds);
+            guest.is_struck = true;
+        }
+    }
+
+    std::vector<trace::Incident> finish(const std::string& failed_guest) && {
+        if (guests_.contains(failed_guest)) keep(guests_[failed_guest].lines);
+        return std::move(found_);
+    }
+
+private:
+    struct Guest {
+        std::deque<trace::Incident> deeds;
+        std::deque<trace::Incident> lines;
+        std::size_t owed_count = 0;  // The first deeds after a restart are shown.
+        bool is_struck = false;      // by a fault that this process has survived
+    };
+
+    static void remember(std::deque<trace::Incident>& last,
+                         const trace::Incident& incident,
+                         std::size_t count) {
+        last.push_back(incident);
+        if (last.size() > count) last.pop_front();
+    }
+
+    void keep(const std::deque<trace::Incident>& incidents) {
+        found_.insert(found_.end(), incidents.begin(), incidents.end());
+    }
+
+    const trace::Snapshot& names_;
+    std::map<std::string, Guest> guests_;
+    std::vector<trace::Incident> found_;
+};
+
+}  // namespace
+
+std::vector<trace::Incident> guest_incidents(const trace::Timeline& timeline,
+                                             const std::vector<trace::Incident>& incidents,
+                                             const trace::Incident& symptom) {
+    const std::size_t end = timeline.find(symptom.id).value();
+    const trace::Snapshot names = timeline.after(end);
+    const auto is_guest = [](const auto& node) {
+        return node.second->role == trace::NodeRole::guest;
+    };
+    if (std::ranges::none_of(*names.nodes, is_guest)) return {};
+    std::set<trace::EventId> faults;
+    for (const trace::Incident& one : incidents) {
+        if (one.sort == trace::Incident::Sort::fault) faults.insert(one.id);
+    }
+    GuestChronicle chronicle(names);
+    for (const trace::Event& event : std::span(timeline.events()).first(end)) {
+        chronicle.see(event);
+        if (faults.contains(event.id)) chronicle.see_fault(event);
+    }
+    const trace::AnyKind violation = trace::decode(timeline.events()[end]);
+    return std::move(chronicle).finish(trace::affected_by(violation).client);
+}
+
+}  // namespace glasslog::sim
