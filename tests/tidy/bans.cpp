@@ -94,7 +94,10 @@ const std::vector<Ban>& word_bans() {
 
 const std::vector<Ban>& include_bans() {
     static const std::vector<std::string> core_and_sim{"core/", "sim/", "cli/"};
-    static const std::vector<std::string> real_world{"core/os/", "cli/", "core/schema/"};
+    static const std::vector<std::string> real_world{"core/os/",
+                                                     "cli/",
+                                                     "core/schema/",
+                                                     "sim/host/"};
     static const std::vector<Ban> list{
         {R"(#include <(thread|mutex|atomic|condition_variable|future)>)"
          R"(|#include <(random|regex|iostream|locale|chrono)>)",
