@@ -69,7 +69,8 @@ Expected<sim::Scenario, InputError> read_tree(const std::string& path) try {
 }
 
 ExitCode run_print(const std::string& path, bool is_json) {
-    const auto scenario = path.ends_with(".json") ? read_tree(path) : read_scenario(path);
+    const auto scenario =
+        path.ends_with(".json") ? read_tree(path) : read_scenario(path, GuestPolicy::inert);
     if (!scenario) return complain("sim print", scenario.error());
     const std::string text = sim::print(*scenario);
     fmt::print("{}", is_json ? to_text(tree_of(text)) + "\n" : text);

@@ -42,10 +42,15 @@ std::vector<std::string> installed_names() {
     return names;
 }
 
-Expected<std::string, InputError> read_text(const std::string& path) {
+Expected<std::string, InputError> read_content(const std::string& path) {
     const auto content = os::read_file(path, scenario_bytes_max);
     if (!content) return Unexpected{unreadable(content.error(), "a readable scenario file")};
-    return scenario_text(as_text(content->view()));
+    return std::string(as_text(content->view()));
+}
+
+std::string_view without_byte_order_mark(std::string_view content) {
+    constexpr std::string_view mark = "\xEF\xBB\xBF";
+    return content.substr(content.starts_with(mark) ? mark.size() : 0);
 }
 
 // Empty if the first statement is not `from`.
@@ -69,7 +74,7 @@ Expected<std::optional<From>, InputError> find_from(std::string_view text,
 }
 
 Expected<ScenarioFile, InputError> expand(const From& from, const std::string& path) {
-    std::string text = TRY(read_text(from.path));
+    std::string text = scenario_text(TRY(read_content(from.path)));
     if (!text.ends_with('\n')) text += '\n';
     const auto line_count = static_cast<std::int32_t>(std::ranges::count(text, '\n'));
     text += from.rest;
@@ -125,20 +130,21 @@ Expected<std::string, InputError> installed_path(const std::string& name) {
 }
 
 std::string scenario_text(std::string_view content) {
-    constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-    if (content.starts_with(byte_order_mark)) content.remove_prefix(byte_order_mark.size());
+    content = without_byte_order_mark(content);
     return scenario_in_link(content).value_or(std::string(content));
 }
 
 Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path) {
-    std::string text = TRY(read_text(path));
+    const std::string content = TRY(read_content(path));
+    const std::string text = scenario_text(content);
     const std::optional<From> from = TRY(find_from(text, path));
-    if (from) return expand(*from, path);
-    sim::Scenario scenario = TRY(sim::parse_scenario(text, path));
-    return ScenarioFile{std::move(text), std::move(scenario)};
+    ScenarioFile file =
+        from ? TRY(expand(*from, path)) : ScenarioFile{text, TRY(sim::parse_scenario(text, path))};
+    file.is_link = text != without_byte_order_mark(content);
+    return file;
 }
 
-Expected<sim::Scenario, InputError> read_scenario(const std::string& given) {
+Expected<sim::Scenario, InputError> read_scenario(const std::string& given, GuestPolicy policy) {
     std::error_code error;
     const bool is_name = given.find('.') == given.npos && !given.starts_with('/') &&
                          (!fs::exists(given, error) || os::is_directory(given));
@@ -149,7 +155,7 @@ Expected<sim::Scenario, InputError> read_scenario(const std::string& given) {
         return Unexpected{InputError{"SCENARIO", unknown.what, unknown.expected, unknown.hint}};
     }
     ScenarioFile file = TRY(read_scenario_file(*path));
-    return std::move(file.scenario);
+    return admit_guests(std::move(file.scenario), {*path, file.is_link}, policy);
 }
 
 }  // namespace glasslog::cli

@@ -4,6 +4,7 @@
 // parser cannot, because it reads no files.
 
 #include "cli/common/messages.hpp"
+#include "cli/sim/guests/admission.hpp"
 #include "core/os/process.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 
@@ -17,8 +18,9 @@ inline constexpr std::size_t scenario_bytes_max = 1 << 20;
 
 // A valid scenario and its text.
 struct ScenarioFile {
-    std::string text;  // with `from` expanded
-    sim::Scenario scenario;
+    std::string text;        // with `from` expanded
+    sim::Scenario scenario;  // without a host for its guests
+    bool is_link = false;
 };
 
 // The root of the source tree, if this program is in its build/PRESET/bin. Above any other program,
@@ -41,6 +43,7 @@ std::string scenario_text(std::string_view content);
 Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path);
 
 // `given` is a path or, if there is no such file, a name as for installed_path().
-Expected<sim::Scenario, InputError> read_scenario(const std::string& given);
+Expected<sim::Scenario, InputError> read_scenario(const std::string& given,
+                                                  GuestPolicy policy = GuestPolicy::refused);
 
 }  // namespace glasslog::cli

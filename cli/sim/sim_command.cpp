@@ -29,6 +29,7 @@ void add_sim_command(CLI::App& app, Action& action) {
     command->footer(
         "Examples:\n"
         "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
+        "  glasslog sim test -- python3 shop.py\n"
         "  glasslog sim fuzz --minutes 5\n"
         "  glasslog sim explore scenarios/regressions --minutes 5\n"
         "  glasslog sim exhibits run unclean-election\n"

@@ -18,7 +18,7 @@ enum class Severity : std::uint8_t { ok, warning, failure };
 
 struct Diagnosis {
     Severity severity = Severity::ok;
-    std::string check;  // "ports", "limits", "disk", "files", "clock", "settings"
+    std::string check;  // "ports", "limits", "disk", "files", "clock", "settings", "guests"
     std::string text;   // what was found; unless it is ok, also what to do
 };
 

@@ -14,6 +14,7 @@
 #include "core/broker/config/node_options.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/os_clock.hpp"
+#include "sim/host/linux_host.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -92,6 +93,21 @@ void examine_clock(const broker::Config& config, Diagnoses& out) {
     diagnose_clock(facts, out);
 }
 
+// A node does not need guests, so their absence is only a warning.
+Diagnosis examine_guests() {
+    const sim::host::HostFacts facts = sim::host::examine_host();
+    if (facts.refusal) {
+        return {Severity::warning,
+                "guests",
+                fmt::format("glasslog sim test cannot run here: a guest {}; {}",
+                            facts.refusal->what,
+                            facts.refusal->way_out)};
+    }
+    const std::string text = "glasslog sim test can run your programs in the simulator";
+    if (facts.can_hide_processor) return {Severity::ok, "guests", text};
+    return {Severity::ok, "guests", text + ", but cannot hide rdrand from their libraries"};
+}
+
 Diagnoses examine_node(const broker::Config& config) {
     Diagnoses all;
     examine_ports(config, all);
@@ -109,6 +125,7 @@ Diagnoses examine_node(const broker::Config& config) {
     for (const std::string& warning : unknown_setting_warnings(config))
         all.push_back({Severity::warning, "settings", warning});
     diagnose_unused_settings(config, all);
+    all.push_back(examine_guests());
     return all;
 }
 
@@ -140,8 +157,9 @@ ExitCode run_doctor(DoctorFlags flags) {
 }  // namespace
 
 void add_doctor_command(CLI::App& app, Action& action) {
-    CLI::App* command =
-        app.add_subcommand("doctor", "Check ports, limits, disk and clock for a node");
+    CLI::App* command = app.add_subcommand(
+        "doctor",
+        "Check ports, limits, disk and clock for a node, and whether guests can run");
     auto flags = std::make_shared<DoctorFlags>();
     add_node_flags(*command, flags->node);
     command->add_flag("--json", flags->is_json, "Print a JSON array");

@@ -20,6 +20,7 @@ auto course_order(const Lesson& lesson) {
 
 Expected<Lesson, InputError> read_lesson(const std::string& path) {
     ScenarioFile file = TRY(read_scenario_file(path));
+    file.scenario = TRY(admit_guests(std::move(file.scenario), {path}, GuestPolicy::refused));
     const fs::path own(path);
     const std::string twin = own.parent_path() / "twins" / own.filename();
     return Lesson{own.stem(),

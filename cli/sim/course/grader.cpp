@@ -126,8 +126,9 @@ const Grade& Grader::run(const Lesson& exercise, const std::string& offer) {
     }
     const sim::RunReport report = sim::run_scenario(*scenario, scenario->seed);
     // The right change can leave a fault without effect, so only the problems count.
-    grade.result = report.problems.empty() ? GradeResult::passed : GradeResult::failed;
-    grade.reason = report.problems.empty() ? "all checks hold" : report.verdict;
+    const bool is_solved = report.problems.empty() && report.code != sim::RunCode::refused;
+    grade.result = is_solved ? GradeResult::passed : GradeResult::failed;
+    grade.reason = is_solved ? "all checks hold" : report.verdict;
     return grade;
 }
 

@@ -14,6 +14,7 @@ namespace glasslog::cli {
 
 void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
     add_run_command(sim, action, extensions);
+    add_test_command(sim, action);
     add_explore_command(sim, action, extensions);
     add_fuzz_command(sim, action);
     add_report_command(sim, action);
@@ -44,7 +45,8 @@ Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
 
 Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& header,
                                                  const std::string& path,
-                                                 const sim::Extensions& extensions) {
+                                                 const sim::Extensions& extensions,
+                                                 GuestPolicy policy) {
     if (!header.scenario) {
         return Unexpected{InputError{path,
                                      "this is not the trace of a scenario",
@@ -53,6 +55,7 @@ Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& heade
     }
     sim::Scenario scenario = TRY(sim::parse_scenario(header.configuration, path + ", scenario"));
     scenario.seed = header.seed;
+    scenario = TRY(admit_guests(std::move(scenario), {path}, policy));
     return with_extensions(std::move(scenario), extensions, path);
 }
 
@@ -92,8 +95,9 @@ CLI::Option* add_strategy_option(CLI::App& command,
 Expected<sim::Scenario, InputError> read_run(const std::string& file,
                                              const std::string& strategy,
                                              std::optional<std::uint64_t> seed,
-                                             const sim::Extensions& extensions) {
-    sim::Scenario scenario = TRY(read_scenario(file));
+                                             const sim::Extensions& extensions,
+                                             GuestPolicy policy) {
+    sim::Scenario scenario = TRY(read_scenario(file, policy));
     scenario = TRY(with_extensions(std::move(scenario), extensions, file));
     const std::uint64_t number = seed.value_or(scenario.seed);
     if (strategy.empty()) {

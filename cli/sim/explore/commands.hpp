@@ -4,6 +4,7 @@
 // (cli/sim/program.hpp).
 
 #include "cli/common/commands.hpp"
+#include "cli/sim/guests/admission.hpp"
 #include "core/trace/file/writer.hpp"
 #include "sim/run/run.hpp"
 
@@ -17,6 +18,7 @@ void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& 
 
 void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_test_command(CLI::App& sim, Action& action);
 void add_fuzz_command(CLI::App& sim, Action& action);
 void add_report_command(CLI::App& sim, Action& action);
 void add_shrink_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
@@ -38,12 +40,14 @@ Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
 Expected<sim::Scenario, InputError> read_run(const std::string& file,
                                              const std::string& strategy,
                                              std::optional<std::uint64_t> seed,
-                                             const sim::Extensions& extensions = {});
+                                             const sim::Extensions& extensions = {},
+                                             GuestPolicy policy = GuestPolicy::refused);
 
 // Returns the scenario and the seed in the header of a simulated run.
 Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& header,
                                                  const std::string& path,
-                                                 const sim::Extensions& extensions = {});
+                                                 const sim::Extensions& extensions = {},
+                                                 GuestPolicy policy = GuestPolicy::refused);
 
 // Fails if the output is the same file as one of the inputs. `option` is its flag, as in "--trace".
 Expected<void, InputError> check_output(const std::string& option,

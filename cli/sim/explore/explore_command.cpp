@@ -25,7 +25,7 @@ Expected<std::vector<NamedScenario>, InputError> read_explored(const std::string
     namespace fs = std::filesystem;
     std::error_code error;
     if (!fs::is_directory(path, error))
-        return std::vector{NamedScenario{path, TRY(read_scenario(path))}};
+        return std::vector{NamedScenario{path, TRY(read_scenario(path, GuestPolicy::unless_link))}};
     std::set<std::string> files;
     for (fs::recursive_directory_iterator at(path, error), end; at != end; at.increment(error)) {
         if (at->path().extension() == ".scenario") files.insert(at->path().string());
@@ -33,7 +33,7 @@ Expected<std::vector<NamedScenario>, InputError> read_explored(const std::string
     if (error) return Unexpected{InputError{path, error.message(), "a readable directory", {}}};
     std::vector<NamedScenario> scenarios;
     for (const std::string& file : files) {
-        sim::Scenario scenario = TRY(read_scenario(file));
+        sim::Scenario scenario = TRY(read_scenario(file, GuestPolicy::unless_link));
         if (!scenario.chaos.empty()) scenarios.push_back({file, std::move(scenario)});
     }
     if (!scenarios.empty()) return scenarios;
@@ -127,8 +127,9 @@ void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& e
         "  glasslog sim explore my.scenario --seeds 200\n"
         "  glasslog sim explore scenarios/regressions --minutes 60 --out results\n"
         "  glasslog sim explore my.scenario --seeds 100000 --part 2/5 --out results\n"
-        "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 4 no run has tested a fault,\n"
-        "a chaos line, a named property or a sometimes mark, 130 interrupted.");
+        "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 3 two runs of one seed differ,\n"
+        "4 no run has tested a fault, a chaos line, a named property or a sometimes mark,\n"
+        "5 a guest cannot be simulated, 130 interrupted.");
     command->callback([flags, &action] { action = [flags] { return run_explore(*flags); }; });
 }
 

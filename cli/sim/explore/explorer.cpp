@@ -1,6 +1,7 @@
 #include "cli/sim/explore/explorer.hpp"
 
 #include "core/base/random.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/run/chaos.hpp"
 #include "sim/search/coverage.hpp"
 #include "sim/search/story.hpp"
@@ -69,8 +70,10 @@ Tally generated_tally(const sim::RunReport& report) {
 }
 
 // Returns the words after `sim` with which the scenarios of this recipe are drawn.
-std::string command_of(const sim::fuzz::Recipe& recipe) {
+std::string command_of(const Exploration& exploration) {
+    const sim::fuzz::Recipe& recipe = *exploration.recipe;
     std::string words = "fuzz";
+    if (recipe.guests) words += " --guests " + exploration.guests_path;
     if (recipe.focus) words += fmt::format(" --focus {}", kind_of(*recipe.focus).name);
     return recipe.mistake.empty() ? words : words + " --mistake " + recipe.mistake;
 }
@@ -118,7 +121,7 @@ private:
         if (exploration_.recipe) {
             return {nullptr,
                     {.key = {build_, hashes_[at], std::string(generated_strategy), seed},
-                     .scenario = command_of(*exploration_.recipe)}};
+                     .scenario = command_of(exploration_)}};
         }
         const std::string strategy(name_of(sim::strategy_of(exploration_.strategy, seed)));
         const NamedScenario& named = exploration_.scenarios[at];
@@ -138,7 +141,7 @@ private:
         for (const sim::Mark& mark : run.report.marks)
             result.marks[mark.text] = mark.is_reached ? 1 : 0;
         result.tally = tally_of(*scenario, run.report);
-        return completed_line(std::move(result), std::move(run));
+        return completed_line(*varied, std::move(result), std::move(run));
     }
 
     // A line has only what the run has reached, because a campaign has 100,000 of them.
@@ -158,14 +161,19 @@ private:
         result.marks = generated_marks(run.report, run.events);
         result.features = sim::fuzz::features_in(*scenario, run.report, run.events);
         result.tally = generated_tally(run.report);
-        return completed_line(std::move(result), std::move(run));
+        return completed_line(*scenario, std::move(result), std::move(run));
     }
 
-    std::string completed_line(RunResult result, RecordedRun run) {
+    std::string completed_line(const sim::Scenario& scenario, RunResult result, RecordedRun run) {
         result.hash = fmt::format("{:016x}", run.report.hash);
         result.simulated_ms = run.report.simulated.milliseconds();
         result.coverage = coverage_.add(run.events);
         result.failure = sim::first_failure(run.report);
+        if (run.report.code == sim::RunCode::refused) result.refusal = run.report.verdict;
+        // A guest may have a source of chance that we do not control, so some runs are repeated.
+        if (sim::has_guests(scenario) &&
+            (result.failure || result.key.seed == exploration_.first_seed))
+            result.is_diverged = sim::run_scenario(scenario, scenario.seed).hash != run.report.hash;
         trace::Timeline timeline;
         if (result.failure && timeline.append(std::move(run.events)))
             result.shape = sim::causal_shape(timeline);
@@ -197,7 +205,9 @@ std::string scenario_hash(const sim::Scenario& scenario) {
 }
 
 std::vector<std::string> scenario_hashes(const Exploration& exploration) {
-    if (exploration.recipe) return {hash_of_text(command_of(*exploration.recipe))};
+    if (const auto& recipe = exploration.recipe)
+        return {
+            hash_of_text(command_of(exploration) + (recipe->guests ? print(*recipe->guests) : ""))};
     std::vector<std::string> hashes;
     for (const NamedScenario& one : exploration.scenarios)
         hashes.push_back(scenario_hash(one.scenario));

@@ -25,6 +25,7 @@ struct Exploration {
     std::vector<NamedScenario> scenarios;
     sim::Strategy strategy = sim::Strategy::portfolio;
     std::optional<sim::fuzz::Recipe> recipe;  // in place of these two: each seed draws a scenario
+    std::string guests_path;                  // the file from which the recipe has its guests
     std::uint64_t first_seed = 1;
     std::uint64_t seed_count = 1'000;  // for each scenario
     Part part;

@@ -4,15 +4,16 @@
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/explore/search.hpp"
 #include "cli/sim/explore/shrinking.hpp"
+#include "cli/sim/scenario_file.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/process.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/mistakes/mistakes.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cctype>
 #include <map>
 #include <memory>
 
@@ -20,12 +21,12 @@ namespace glasslog::cli {
 namespace {
 
 constexpr const char* default_failures_directory = "fuzz-failures";
-constexpr std::size_t failure_name_bytes_max = 60;
 
 struct FuzzFlags {
     SearchFlags search{.run_seconds = 30};
     std::string focus;
     std::string mistake;
+    std::string guests;  // a scenario file
     std::optional<std::uint64_t> printed_seed;
     int shrink_seconds = 60;
     bool must_be_complete = false;
@@ -43,6 +44,15 @@ Expected<sim::fuzz::Recipe, InputError> recipe_of(const FuzzFlags& flags) {
     if (!flags.mistake.empty())
         recipe.mistake =
             TRY(sim::find_mistake(flags.mistake, sim::Simulation::scenario, "--mistake"))->name;
+    if (!flags.guests.empty()) {
+        sim::Scenario guests = TRY(read_scenario(flags.guests, GuestPolicy::unless_link));
+        if (!sim::has_guests(guests))
+            return Unexpected{InputError{"--guests",
+                                         flags.guests + " has no guests",
+                                         "a scenario with a guest line",
+                                         {}}};
+        recipe.guests = std::make_shared<sim::Scenario>(std::move(guests));
+    }
     if (flags.focus.empty()) return recipe;
     if (const sim::fuzz::FeatureKind* const kind = sim::fuzz::find_feature(flags.focus)) {
         recipe.focus = kind->feature;
@@ -66,32 +76,25 @@ ExitCode print_generated(sim::fuzz::Recipe recipe, std::uint64_t seed) {
     return ExitCode::internal;
 }
 
-// Returns a name such as "the-assertion-at-log-cpp-12-seed-7.scenario".
 std::string failure_file_name(const RunResult& run) {
-    std::string name;
-    for (const char c : run.failure->name.substr(0, failure_name_bytes_max) + " ") {
-        if (std::isalnum(static_cast<unsigned char>(c)) != 0) {
-            name += c;
-        } else if (!name.empty() && name.back() != '-') {
-            name += '-';
-        }
-    }
-    return fmt::format("{}seed-{}.scenario", name, run.key.seed);
+    return fmt::format("{}-seed-{}.scenario", file_stem_of(run.failure->name), run.key.seed);
 }
 
 // Returns the whole scenario if there is no time to shrink it.
 std::string failure_file_text(const FuzzFlags& flags,
                               const sim::Scenario& scenario,
-                              const sim::Failure& failure) {
+                              const sim::Failure& failure,
+                              const std::string& path) {
     const os::OsClock clock;
     const Instant deadline = clock.now() + Duration::seconds(flags.shrink_seconds);
     const auto has_time = [&] { return clock.now() < deadline; };
     const Duration cpu_time_max = Duration::seconds(flags.search.run_seconds);
     const auto file = has_time() ? shrink_apart(scenario, has_time, cpu_time_max) : std::nullopt;
-    if (file && file->shrunk.is_minimal) return file->text;
+    if (file && file->shrunk.is_minimal) return file->text_for(path);
     const std::string note =
         "# The time was too short; `glasslog sim shrink` can make this smaller.\n";
-    return note + (file ? file->text : fmt::format("# {}\n\n{}", failure.name, print(scenario)));
+    return note +
+           (file ? file->text_for(path) : fmt::format("# {}\n\n{}", failure.name, print(scenario)));
 }
 
 using FailureFiles = std::map<std::string, std::string>;  // paths, by the names of failures
@@ -110,18 +113,22 @@ Expected<FailureFiles, IoError> write_failures(const FuzzFlags& flags,
         fmt::print(stderr,
                    "shrinking each kind of failure for at most {} s\n",
                    flags.shrink_seconds);
+    const auto path_of = [&](std::uint64_t job) {
+        return directory + "/" + failure_file_name(runs[job]);
+    };
     const auto shrink = [&](std::uint64_t job) {
         sim::fuzz::Recipe own = recipe;
         own.seed = runs[job].key.seed;
         const auto scenario = sim::fuzz::generate(own);
-        return to_line(scenario ? Json(failure_file_text(flags, *scenario, *runs[job].failure))
-                                : Json());
+        return to_line(
+            scenario ? Json(failure_file_text(flags, *scenario, *runs[job].failure, path_of(job)))
+                     : Json());
     };
     Expected<void, IoError> written;
     const auto write = [&](const JobResult& ended) {
         const Json text = Json::parse(ended.line.value_or("null"));
         if (!text.is_string() || !written) return;
-        const std::string path = directory + "/" + failure_file_name(runs[ended.job]);
+        const std::string path = path_of(ended.job);
         written = os::write_file(path, as_bytes(text.get_ref<const std::string&>()));
         files[runs[ended.job].failure->name] = path;
         fmt::print(stderr, "{} of {}: {}\n", files.size(), runs.size(), path);
@@ -142,6 +149,7 @@ ExitCode run_fuzz(const FuzzFlags& flags) {
     if (flags.printed_seed) return print_generated(*recipe, *flags.printed_seed);
     Exploration exploration;
     exploration.recipe = *recipe;
+    exploration.guests_path = flags.guests;
     Summary summary;
     HeldSignals signals;
     std::optional<ExitCode> stop =
@@ -172,6 +180,9 @@ void add_fuzz_command(CLI::App& sim, Action& action) {
     command->add_option("--mistake NAME",
                         flags->mistake,
                         "Plant this mistake, to see whether the search finds it");
+    command->add_option("--guests FILE",
+                        flags->guests,
+                        "Add the guests and topics of this scenario to every run");
     command->add_option("--print SEED", flags->printed_seed, "Only print the scenario of this seed")
         ->check(CLI::Range(1, INT64_MAX));
     command
@@ -190,7 +201,7 @@ void add_fuzz_command(CLI::App& sim, Action& action) {
         "  glasslog sim fuzz --seeds 100000 --part 2/5 --out results\n"
         "  glasslog sim fuzz --print 7 >seven.scenario\n"
         "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 4 no run, or see --complete,\n"
-        "130 interrupted.\n\nSubjects:" +
+        "5 a guest cannot be simulated, 130 interrupted.\n\nSubjects:" +
         word_list("", feature_names()));
     command->callback([flags, &action] { action = [flags] { return run_fuzz(*flags); }; });
 }

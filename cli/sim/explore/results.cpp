@@ -76,6 +76,8 @@ std::string line_of(const RunResult& result) {
               {"sometimes", result.marks},
               {"coverage", result.coverage}};
     if (result.is_unacknowledged) json["is_unacknowledged"] = true;
+    if (result.is_diverged) json["is_diverged"] = true;
+    if (!result.refusal.empty()) json["refusal"] = result.refusal;
     result.tally.write_to(json);
     for (const sim::fuzz::Feature feature : result.features)
         json["features"].push_back(kind_of(feature).name);
@@ -101,6 +103,8 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
     result.is_unacknowledged = json.value("is_unacknowledged", false);
+    result.is_diverged = json.value("is_diverged", false);
+    result.refusal = json.value("refusal", "");
     result.tally = Tally::of(json);
     for (const std::string& name : json.value("features", std::vector<std::string>())) {
         if (const auto* const kind = sim::fuzz::find_feature(name))
@@ -149,7 +153,8 @@ void Summary::Group::add(const RunResult& result) {
 bool Summary::add(const RunResult& result) {
     coverage_.insert(result.coverage.begin(), result.coverage.end());
     const auto [run, is_new] = runs_.try_emplace(result.key, result.hash);
-    if (run->second != result.hash && !diverged_) diverged_ = result;
+    if ((run->second != result.hash || result.is_diverged) && !diverged_) diverged_ = result;
+    if (!result.refusal.empty() && !refused_) refused_ = result;
     if (!is_new) return false;
     const std::string& path =
         paths_.try_emplace(result.key.scenario_hash, result.scenario).first->second;
@@ -252,6 +257,25 @@ std::string Summary::text_of(const Finding& finding) {
            fmt::format("  shrink it: {} sim shrink {}\n", program_name(), arguments_of(first));
 }
 
+std::string Summary::obstacle() const {
+    if (refused_) return fmt::format("{} (seed {})", refused_->refusal, refused_->key.seed);
+    if (!diverged_) return {};
+    if (!diverged_->is_diverged)
+        return fmt::format("two results of {} differ", arguments_of(*diverged_));
+    return fmt::format(
+        "two runs of {} differ, so a guest has a source of chance or a file that changes; "
+        "`sim run --check-determinism` shows the first difference",
+        arguments_of(*diverged_));
+}
+
+std::uint64_t Summary::fault_count() const {
+    std::int64_t sum = 0;
+    const Tally all = total();
+    for (const auto& [line, count] : all.chaos.injected)
+        sum += count;
+    return static_cast<std::uint64_t>(sum);
+}
+
 std::string Summary::text(sim::Detail detail) const {
     std::string text = progress() + "\n";
     std::vector<std::string> strategies;
@@ -266,9 +290,10 @@ std::string Summary::text(sim::Detail detail) const {
     if (!breadth_.is_empty()) text += breadth_.text(total().properties, detail);
     for (const auto& [mark, count] : joined(marks_))
         text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
-    text += untested_text();
-    if (diverged_)
-        text += fmt::format("  diverged: two results of {} differ\n", arguments_of(*diverged_));
+    if (!refused_) text += untested_text();
+    if (diverged_ || refused_)
+        text +=
+            fmt::format("  {}: {}\n", refused_ ? "cannot be simulated" : "diverged", obstacle());
     for (const auto& [name, finding] : findings_)
         text += text_of(finding);
     return text;
@@ -300,6 +325,7 @@ Json Summary::json() const {
               {"sometimes", marks},
               {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
               {"failures", std::move(failures)}};
+    if (refused_) json["refusal"] = obstacle();
     total().write_to(json);
     if (!breadth_.is_empty()) json["generated"] = breadth_.json(total().properties);
     return json;
@@ -313,6 +339,7 @@ std::vector<RunResult> Summary::first_failures() const {
 }
 
 ExitCode Summary::exit_code() const {
+    if (refused_) return ExitCode::refused;
     if (diverged_) return ExitCode::nondeterminism;
     if (!findings_.empty()) return ExitCode::failed;
     return untested_text().empty() ? ExitCode::done : ExitCode::false_green;

@@ -46,7 +46,9 @@ struct RunResult {
     Tally tally;
     sim::fuzz::Features features;  // only for a generated scenario
     std::optional<sim::Failure> failure;
-    std::string shape;  // the causal shape of the failure
+    std::string shape;         // the causal shape of the failure
+    std::string refusal;       // why a guest cannot be simulated
+    bool is_diverged = false;  // a second run with this key had other events
 
     bool is_generated() const { return key.strategy == generated_strategy; }
 };
@@ -77,6 +79,13 @@ public:
     std::string text(sim::Detail detail = sim::Detail::brief) const;
     Json json() const;
     ExitCode exit_code() const;
+
+    // Says why further runs are useless, because a guest is refused or two runs of one seed differ.
+    // Empty if neither has happened.
+    std::string obstacle() const;
+
+    // The random faults that were injected.
+    std::uint64_t fault_count() const;
 
     // Returns the run with the lowest seed for each kind of failure.
     std::vector<RunResult> first_failures() const;
@@ -116,6 +125,7 @@ private:
 
     std::map<RunKey, std::string> runs_;  // their hashes
     std::optional<RunResult> diverged_;   // the first run that has had two hashes
+    std::optional<RunResult> refused_;
     std::set<std::string> builds_;
     std::set<std::uint32_t> coverage_;
     std::int64_t simulated_ms_ = 0;

@@ -8,7 +8,10 @@
 #include "cli/sim/scenario_file.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
+#include "core/trace/kinds/guest.hpp"
+#include "core/trace/kinds/node.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/serve.hpp"
 #include "sim/search/tape.hpp"
@@ -16,6 +19,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -35,6 +39,7 @@ struct SimFlags {
     bool is_json = false;
     bool lists_properties = false;
     bool is_checked = false;  // --check-determinism
+    bool allows_guests = false;
     std::string language = "en";
     sim::Extensions extensions;
 };
@@ -48,7 +53,7 @@ constexpr const char* run_examples =
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
     "run,\n"
     "4 a requested fault had no effect, or a named property was never exercised,\n"
-    "70 an assertion failed.";
+    "5 a guest cannot be simulated, 70 an assertion failed.";
 
 // Lists the names that the steps and checks of a scenario can use.
 std::string scenario_words_help() {
@@ -67,6 +72,24 @@ void narrate(const SimFlags& flags,
              const std::string& portuguese) {
     const bool is_portuguese = flags.language == "pt_BR" && !portuguese.empty();
     fmt::print("{:>9}  {}\n", fmt::format("{}", at), is_portuguese ? portuguese : english);
+}
+
+void show_guest_output(const SimFlags& flags, sim::RunOptions& options) {
+    options.observe = [&flags,
+                       names = std::map<NodeId, std::string>(),
+                       earlier = std::move(options.observe)](const trace::Event& event) mutable {
+        if (earlier) earlier(event);
+        if (const auto start = trace::decode<trace::kinds::NodeStarted>(event))
+            names[event.node] = start->name;
+        if (const auto line = trace::decode<trace::kinds::GuestPrinted>(event))
+            narrate(flags, event.time, fmt::format("{} | {}", names[event.node], line->text), {});
+        if (const auto exit = trace::decode<trace::kinds::GuestExited>(event)) {
+            const std::string how = exit->signal == 0
+                                        ? fmt::format("exits with {}", exit->code)
+                                        : fmt::format("ends by signal {}", exit->signal);
+            narrate(flags, event.time, fmt::format("{} {}", names[event.node], how), {});
+        }
+    };
 }
 
 void suggest_explanation(const SimFlags& flags) {
@@ -107,6 +130,7 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
             narrate(flags, at, "· " + en, "· " + pt);
         };
     }
+    if (!flags.is_json && sim::has_guests(scenario)) show_guest_output(flags, options);
     const std::uint64_t seed = scenario.seed;
     const sim::RunReport report = flags.is_checked
                                       ? sim::check_determinism(scenario, seed)
@@ -124,7 +148,11 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
 }
 
 ExitCode run(const SimFlags& flags) {
-    const auto scenario = read_run(flags.file, flags.strategy, flags.seed, flags.extensions);
+    const auto scenario = read_run(flags.file,
+                                   flags.strategy,
+                                   flags.seed,
+                                   flags.extensions,
+                                   GuestPolicy::unless_link);
     if (!scenario) return complain("sim", scenario.error());
     const bool has_tape = !flags.tape.empty();
     const auto apart = check_output(has_tape ? "--tape" : "--trace",
@@ -142,7 +170,8 @@ ExitCode run(const SimFlags& flags) {
 
 // Reads commands from standard input, and writes the trace to standard output.
 ExitCode serve(const SimFlags& flags) {
-    const auto scenario = read_run(flags.file, "", flags.seed, flags.extensions);
+    const auto scenario =
+        read_run(flags.file, "", flags.seed, flags.extensions, policy_of_flag(flags.allows_guests));
     if (!scenario) {
         // The window shows this in its status bar, which a list of all expected words would fill.
         InputError error = scenario.error();
@@ -228,6 +257,7 @@ void add_serve_command(CLI::App& sim, Action& action, const sim::Extensions& ext
     command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
         ->required();
     command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    add_allow_guests_flag(*command, flags->allows_guests);
     command->footer(
         "Commands: run until 3s | run for 20ms | crash b1 | at 3.2s crash b1 | end\n"
         "Example: printf 'run until 3s\\ncrash b1\\nend\\n' | glasslog sim serve my.scenario "

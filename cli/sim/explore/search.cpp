@@ -133,7 +133,7 @@ void add_summary_flags(CLI::App& command, SummaryFlags& flags) {
     command.add_flag("--json", flags.is_json, "Print the summary as JSON");
 }
 
-void add_search_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds) {
+void add_effort_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds) {
     command.add_option("--seeds N|A..B", flags.seeds, about_seeds);
     command.add_option("--first-seed N", flags.first_seed, "The first of N seeds (default: 1)")
         ->check(CLI::Range(1, INT64_MAX - searched_seeds_max));
@@ -146,12 +146,22 @@ void add_search_options(CLI::App& command, SearchFlags& flags, const std::string
                     fmt::format("A run that computes for longer has failed (default: {})",
                                 flags.run_seconds))
         ->check(CLI::Range(1, 3'000));
+}
+
+void add_search_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds) {
+    add_effort_options(command, flags, about_seeds);
     command.add_option("--part I/N", flags.part, "Run only part I of N, for one of N machines");
     command.add_option("--out DIR",
                        flags.out,
                        "Store the results in DIR, and skip the runs that it has");
     command.add_flag("--first-failure", flags.stops_at_failure, "Stop at the first failure");
     add_summary_flags(command, flags.summary);
+}
+
+Expected<void, InputError> check_search_flags(const SearchFlags& flags) {
+    Exploration unused;
+    TRY(parse_minutes(flags.minutes));
+    return apply_search_flags(flags, unused);
 }
 
 Expected<Part, InputError> parse_part(std::string_view text) {
@@ -183,16 +193,17 @@ std::optional<ExitCode> run_search(const char* command,
     Expected<void, IoError> outcome;
     {
         ProgressLine progress(summary);
-        bool has_failure = false;
+        bool is_over = false;
         exploration.on_result = [&](const RunResult& result) {
-            has_failure |= result.failure.has_value();
+            is_over |= (result.failure && flags.stops_at_failure) || result.is_diverged ||
+                       !result.refusal.empty();
             if (file && outcome)
                 outcome = os::write_all(file.get(), as_bytes(line_of(result) + "\n"));
         };
         exploration.may_continue = [&] {
             progress.update();
             if (progress.elapsed() >= *time_limit) return false;
-            return outcome && !signals.has_arrived() && !(has_failure && flags.stops_at_failure);
+            return outcome && !signals.has_arrived() && !is_over;
         };
         if (auto explored = explore(exploration, summary); !explored) outcome = explored;
     }

@@ -32,7 +32,13 @@ struct SearchFlags {
 };
 
 void add_summary_flags(CLI::App& command, SummaryFlags& flags);
+
+// The first adds only the options that say how long to search; the second adds all.
+void add_effort_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds);
 void add_search_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds);
+
+// run_search() makes the same checks, so this is for a command that has work to do before it.
+Expected<void, InputError> check_search_flags(const SearchFlags& flags);
 
 // Parses "2/5".
 Expected<Part, InputError> parse_part(std::string_view text);

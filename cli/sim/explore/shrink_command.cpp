@@ -45,7 +45,11 @@ void print_outcome(const ShrinkFlags& flags, const sim::Shrunk& shrunk, Duration
 }
 
 ExitCode run_shrink(const ShrinkFlags& flags) {
-    auto scenario = read_run(flags.file, flags.strategy, flags.seed, flags.extensions);
+    auto scenario = read_run(flags.file,
+                             flags.strategy,
+                             flags.seed,
+                             flags.extensions,
+                             GuestPolicy::unless_link);
     if (!scenario) return complain("sim shrink", scenario.error());
     const os::OsClock clock;
     const Instant begin = clock.now();
@@ -61,7 +65,8 @@ ExitCode run_shrink(const ShrinkFlags& flags) {
             flags.file);
         return ExitCode::failed;
     }
-    const auto& [shrunk, story, text] = *file;
+    const auto& [shrunk, story] = *file;
+    const std::string text = file->text_for(flags.out);
     if (!flags.is_json || flags.out != "-") {
         const auto written = write_output(flags.out, text);
         if (!written) return complain("sim shrink", "--out: " + written.error().text());

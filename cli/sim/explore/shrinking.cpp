@@ -1,6 +1,7 @@
 #include "cli/sim/explore/shrinking.hpp"
 
 #include "cli/sim/explore/explorer.hpp"
+#include "cli/sim/guests/admission.hpp"
 #include "cli/sim/workers.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/fuzz/workable.hpp"
@@ -8,11 +9,14 @@
 
 #include <fmt/format.h>
 
+#include <cctype>
 #include <unistd.h>
 #include <utility>
 
 namespace glasslog::cli {
 namespace {
+
+constexpr std::size_t failure_name_bytes_max = 60;
 
 // Runs `work` in another process, which a failed assertion may end. The result is empty if
 // `has_time` has stopped it.
@@ -77,22 +81,36 @@ std::vector<std::string> story_apart(const sim::Shrunk& shrunk, Duration cpu_tim
     return story;
 }
 
-std::string file_of(const sim::Shrunk& shrunk, const std::vector<std::string>& story) {
+}  // namespace
+
+std::string ShrunkFile::text_for(const std::string& path) const {
     std::string text;
     for (const std::string& line : story)
         text += fmt::format("# {}\n", line);
-    return text + "\n" + print(shrunk.scenario);
+    return text + "\n" + print(relative_to_file(shrunk.scenario, path));
 }
 
-}  // namespace
+std::string file_stem_of(const std::string& failure_name) {
+    std::string stem;
+    for (const char c : failure_name.substr(0, failure_name_bytes_max)) {
+        if (std::isalnum(static_cast<unsigned char>(c)) != 0) {
+            stem += c;
+        } else if (!stem.empty() && stem.back() != '-') {
+            stem += '-';
+        }
+    }
+    return stem.substr(0, stem.find_last_not_of('-') + 1);
+}
 
 std::optional<ShrunkFile> shrink_apart(const sim::Scenario& scenario,
                                        const std::function<bool()>& has_time,
-                                       Duration cpu_time_max) {
+                                       Duration cpu_time_max,
+                                       FirstRun first_run) {
     const bool is_terminal = isatty(STDERR_FILENO) != 0;
     sim::ShrinkOptions options;
     options.run = [&](const sim::Scenario& one) {
-        return trial_apart(one, has_time, cpu_time_max);
+        const bool is_limited = std::exchange(first_run, FirstRun::limited) == FirstRun::limited;
+        return trial_apart(one, is_limited ? has_time : nullptr, cpu_time_max);
     };
     options.may_continue = [&](const sim::Scenario& best, std::int64_t run_count) {
         if (is_terminal)
@@ -108,8 +126,7 @@ std::optional<ShrunkFile> shrink_apart(const sim::Scenario& scenario,
     if (!shrunk) return std::nullopt;
     shrunk->is_minimal &= has_time();
     std::vector<std::string> story = story_apart(*shrunk, cpu_time_max);
-    std::string text = file_of(*shrunk, story);
-    return ShrunkFile{std::move(*shrunk), std::move(story), std::move(text)};
+    return ShrunkFile{std::move(*shrunk), std::move(story)};
 }
 
 }  // namespace glasslog::cli

@@ -15,14 +15,22 @@ namespace glasslog::cli {
 struct ShrunkFile {
     sim::Shrunk shrunk;
     std::vector<std::string> story;
-    std::string text;  // the story as comments, and then the scenario
+
+    // Returns the story as comments, and then the scenario, for a file at this path.
+    std::string text_for(const std::string& path) const;
 };
 
-// Returns nothing if the scenario holds, or if `has_time` is false before its first run has ended.
-// A run that computes for longer than `cpu_time_max`, unless that is zero, does not end. Progress
-// is shown if standard error is a terminal.
+enum class FirstRun : std::uint8_t { limited, unlimited };
+
+// Returns a part of a file name, such as "the-assertion-at-log-cpp-12".
+std::string file_stem_of(const std::string& failure_name);
+
+// Returns nothing if the scenario holds, or if `has_time` is false before a limited first run has
+// ended. A run that computes for longer than `cpu_time_max`, unless that is zero, does not end.
+// Progress is shown if standard error is a terminal.
 std::optional<ShrunkFile> shrink_apart(const sim::Scenario& scenario,
                                        const std::function<bool()>& has_time,
-                                       Duration cpu_time_max = {});
+                                       Duration cpu_time_max = {},
+                                       FirstRun first_run = FirstRun::limited);
 
 }  // namespace glasslog::cli

@@ -20,6 +20,7 @@ struct ReplayFlags {
     std::string scenario;
     std::string trace;
     bool is_onward = false;
+    bool allows_guests = false;
     bool is_json = false;
     sim::Extensions extensions;
 };
@@ -64,9 +65,17 @@ ExitCode run_replay(const ReplayFlags& flags) {
     const auto tape = open_tape(flags.file);
     if (!tape) return complain("sim replay", tape.error());
     const trace::TraceHeader& header = tape->trace.header;
-    const auto scenario = flags.scenario.empty()
-                              ? recorded_run(header, flags.file, flags.extensions)
-                              : read_run(flags.scenario, "", header.seed, flags.extensions);
+    const auto scenario =
+        flags.scenario.empty()
+            ? recorded_run(header,
+                           flags.file,
+                           flags.extensions,
+                           policy_of_flag(flags.allows_guests))
+            : read_run(flags.scenario,
+                       "",
+                       header.seed,
+                       flags.extensions,
+                       flags.allows_guests ? GuestPolicy::allowed : GuestPolicy::unless_link);
     if (!scenario) return complain("sim replay", scenario.error());
     const auto apart = check_output("--trace", flags.trace, {flags.file, flags.scenario});
     if (!apart) return complain("sim replay", apart.error());
@@ -104,6 +113,7 @@ void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& ex
         flags->scenario,
         "Run this scenario with the recorded choices, in place of the recorded one");
     command->add_option("--trace FILE", flags->trace, "Write the events of the replay to FILE");
+    add_allow_guests_flag(*command, flags->allows_guests);
     command->add_flag("--json", flags->is_json, "Print the result as JSON");
     command->footer(
         "Examples:\n"

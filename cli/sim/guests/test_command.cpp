@@ -1,0 +1,363 @@
+// glasslog sim test: finds the failures of the user's own programs, without a scenario.
+
+#include "cli/sim/explore/commands.hpp"
+#include "cli/sim/explore/search.hpp"
+#include "cli/sim/explore/shrinking.hpp"
+#include "cli/sim/guests/test_plan.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/os/os_clock.hpp"
+#include "core/os/process.hpp"
+#include "core/os/trace/file_sink.hpp"
+#include "sim/checkers/parse.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <memory>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr const char* test_command_name = "sim test";
+constexpr const char* default_test_seeds = "100";
+constexpr int rehearsals_max = 3;
+
+constexpr const char* test_footer =
+    "The programs run unchanged, and reach the brokers at localhost:9092 or\n"
+    "$KAFKA_BOOTSTRAP_SERVERS. They share files that last for one run. A run fails if a program\n"
+    "fails, if a record is lost, repeated or skipped, or if a checker exits with an error.\n\n"
+    "Examples:\n"
+    "  glasslog sim test -- python3 shop.py\n"
+    "  glasslog sim test --with 'python3 till.py' --check 'python3 audit.py' -- python3 "
+    "billing.py\n"
+    "  glasslog sim test --topic orders:3 --seeds 500 -- java -jar billing.jar\n"
+    "  glasslog sim test --print -- node shop.js >shop.scenario\n"
+    "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 3 two runs of one seed differ,\n"
+    "4 nothing was tested, 5 a program cannot be simulated, 130 interrupted.";
+
+struct TestFlags {
+    std::vector<std::string> words;
+    std::vector<std::string> companions;
+    std::vector<std::string> services;
+    std::vector<std::string> checkers;
+    std::vector<std::string> topics;
+    std::vector<std::string> variables;
+    int duration_seconds = 20;
+    int shrink_seconds = 120;
+    std::string out = "glasslog-failures";
+    bool only_prints = false;
+    TestPlan plan;
+    SearchFlags search{.stops_at_failure = true};
+};
+
+// How a test has ended.
+struct TestOutcome {
+    ExitCode code = ExitCode::done;
+    std::string verdict;
+    std::vector<std::string> story = {};
+    std::uint64_t run_count = 0;
+    std::size_t fault_count = 0;  // in the shrunk scenario
+    std::string scenario_path = {};
+    std::string trace_path = {};
+};
+
+Expected<void, InputError> add_programs(TestPlan& plan,
+                                        const char* option,
+                                        const std::vector<std::string>& commands,
+                                        sim::GuestRole role) {
+    for (const std::string& command : commands) {
+        if (trim(command).empty() || command.find_first_of("\n\r") != command.npos) {
+            return Unexpected{InputError{option,
+                                         "the command is empty, or has several lines",
+                                         "one line",
+                                         "put a longer program into a file"}};
+        }
+        plan.programs.push_back({command, role});
+    }
+    return {};
+}
+
+Expected<TestPlan, InputError> plan_of(const TestFlags& flags) {
+    TestPlan plan = flags.plan;
+    plan.duration_max = Duration::seconds(flags.duration_seconds);
+    TRY(add_programs(plan, "COMMAND", {command_line_of(flags.words)}, sim::GuestRole::application));
+    TRY(add_programs(plan, "--with", flags.companions, sim::GuestRole::application));
+    TRY(add_programs(plan, "--service", flags.services, sim::GuestRole::service));
+    TRY(add_programs(plan, "--check", flags.checkers, sim::GuestRole::checker));
+    for (const std::string& topic : flags.topics) {
+        const std::size_t colon = topic.find(':');
+        const auto count =
+            parse_number<std::int32_t>(colon == topic.npos ? "1" : topic.substr(colon + 1));
+        if (!count || *count < 1 || colon == 0) {
+            return Unexpected{InputError{"--topic",
+                                         fmt::format("'{}' is not a topic", topic),
+                                         "NAME or NAME:PARTITIONS",
+                                         "for example --topic orders:3"}};
+        }
+        plan.topics[topic.substr(0, colon)] = *count;
+    }
+    for (const std::string& variable : flags.variables) {
+        const std::size_t equals = variable.find('=');
+        const std::string name = variable.substr(0, equals);
+        const std::string value =
+            equals == variable.npos ? os::environment(name.c_str()) : variable.substr(equals + 1);
+        if (value.find_first_of("\"\n\r") != value.npos) {
+            return Unexpected{
+                InputError{"--env",
+                           fmt::format("{} has a double quote, or several lines", name),
+                           "a plain value",
+                           "set it in a start script"}};
+        }
+        plan.environment.emplace_back(name, value);
+    }
+    return plan;
+}
+
+// The guests run in the working directory.
+Expected<sim::Scenario, InputError> planned_scenario(const std::string& text) {
+    sim::Scenario scenario = TRY(sim::parse_scenario(text, "the scenario of these options"));
+    return admit_guests(std::move(scenario), {"scenario"}, GuestPolicy::allowed);
+}
+
+std::vector<std::string> last_lines_of(const sim::RunReport& report) {
+    std::vector<std::string> lines;
+    for (const sim::GuestSummary& guest : report.guests) {
+        for (const std::string& line : guest.last_lines)
+            lines.push_back(fmt::format("{} printed: {}", guest.name, line));
+    }
+    return lines;
+}
+
+class ProgramTest {
+public:
+    ProgramTest(const TestFlags& flags, TestPlan plan) : flags_(flags), plan_(std::move(plan)) {}
+
+    // Returns nothing if it has only printed the scenario.
+    Expected<std::optional<TestOutcome>, InputError> run() {
+        fmt::print(stderr, "running without faults, to learn the topics and requests\n");
+        sim::Scenario scenario = TRY(planned_scenario(survey_text(plan_)));
+        sim::RunReport report = sim::run_scenario(scenario, scenario.seed);
+        for (int count = 0; count < rehearsals_max && report.code != sim::RunCode::refused;
+             ++count) {
+            if (!add_wanted_topics(plan_, report.guests) && count > 0) break;
+            scenario = TRY(planned_scenario(rehearsal_text(plan_)));
+            report = sim::run_scenario(scenario, scenario.seed);
+        }
+        if (report.code == sim::RunCode::refused)
+            return std::optional(
+                TestOutcome{ExitCode::refused, report.verdict, last_lines_of(report)});
+        const std::string text = search_text(plan_, report.guests);
+        if (flags_.only_prints) {
+            fmt::print("{}", text);
+            return std::optional<TestOutcome>();
+        }
+        if (report.code == sim::RunCode::violated) return std::optional(TRY(explain(scenario, 1)));
+        if (report.produced + report.consumed == 0) {
+            return std::optional(TestOutcome{ExitCode::false_green,
+                                             "no program has written or read a record; does it use "
+                                             "localhost:9092 or $KAFKA_BOOTSTRAP_SERVERS, and does "
+                                             "it need a producer (--with)?",
+                                             last_lines_of(report)});
+        }
+        fmt::print(stderr,
+                   "it passes, with {} written and {} read; searching with faults\n",
+                   counted(std::uint64_t(report.produced), "record"),
+                   report.consumed);
+        const sim::Scenario with_faults = TRY(planned_scenario(text));
+        return std::optional(TRY(search(with_faults)));
+    }
+
+private:
+    Expected<TestOutcome, InputError> search(const sim::Scenario& scenario) {
+        SearchFlags flags = flags_.search;
+        if (!flags.seeds && flags.minutes.empty()) flags.seeds = default_test_seeds;
+        Summary summary;
+        std::optional<ExitCode> stop;
+        {
+            HeldSignals signals;
+            const Exploration exploration{{{"test", scenario}}, sim::Strategy::uniform};
+            stop = run_search(test_command_name, flags, exploration, signals, summary);
+        }
+        const std::uint64_t count = summary.run_count();
+        if (stop) return TestOutcome{*stop, "the search has stopped early", {}, count};
+        const ExitCode code = summary.exit_code();
+        if (code == ExitCode::refused || code == ExitCode::nondeterminism)
+            return TestOutcome{code, summary.obstacle(), {}, count};
+        if (code == ExitCode::failed) {
+            const std::uint64_t seed = summary.first_failures().front().key.seed;
+            fmt::print(stderr, "seed {} fails; shrinking it\n", seed);
+            return explain(*sim::vary(scenario, sim::Strategy::uniform, seed), count);
+        }
+        if (summary.fault_count() == 0)
+            return TestOutcome{ExitCode::false_green,
+                               "no fault has struck; try more --seeds",
+                               {},
+                               count};
+        return TestOutcome{ExitCode::done,
+                           fmt::format("no failure in {} with {}",
+                                       counted(count, "run"),
+                                       counted(summary.fault_count(), "fault")),
+                           {},
+                           count};
+    }
+
+    // Shrinks the failing run, and saves its scenario and its trace.
+    Expected<TestOutcome, InputError> explain(const sim::Scenario& scenario,
+                                              std::uint64_t run_count) {
+        const os::OsClock clock;
+        const Instant deadline = clock.now() + Duration::seconds(flags_.shrink_seconds);
+        const auto has_time = [&] { return clock.now() < deadline; };
+        const Duration cpu_time_max = Duration::seconds(flags_.search.run_seconds);
+        const auto file = shrink_apart(scenario, has_time, cpu_time_max, FirstRun::unlimited);
+        if (!file)
+            return TestOutcome{ExitCode::nondeterminism,
+                               "the failure has not happened again",
+                               {},
+                               run_count};
+        const sim::Shrunk& shrunk = file->shrunk;
+        const std::string stem = flags_.out + "/" + file_stem_of(shrunk.failure.name);
+        TestOutcome outcome{ExitCode::failed,
+                            shrunk.failure.text,
+                            file->story,
+                            run_count,
+                            sim::fault_count(shrunk.scenario),
+                            stem + ".scenario",
+                            stem + ".trace"};
+        if (const auto saved = save(*file, outcome); !saved)
+            return Unexpected{
+                InputError{"--out", saved.error().text(), "a writable directory", {}}};
+        return outcome;
+    }
+
+    Expected<void, IoError> save(const ShrunkFile& file, const TestOutcome& outcome) const {
+        TRY(os::make_directories(flags_.out));
+        TRY(os::write_file(outcome.scenario_path, as_bytes(file.text_for(outcome.scenario_path))));
+        // The run may end its process, and has then left the trace up to that point.
+        const auto record = [&](std::uint64_t) {
+            const auto sink = os::FileSink::create(outcome.trace_path);
+            sim::RunOptions options;
+            options.sink = sink ? sink->get() : nullptr;
+            sim::run_scenario(file.shrunk.scenario, file.shrunk.scenario.seed, std::move(options));
+            return std::string();
+        };
+        return run_jobs({.run = record, .take = [](const JobResult&) {}});
+    }
+
+    const TestFlags& flags_;
+    TestPlan plan_;
+};
+
+const char* word_of_test(ExitCode code) {
+    if (code == ExitCode::done) return "passed";
+    if (code == ExitCode::failed) return "failed";
+    if (code == ExitCode::refused) return "cannot be simulated";
+    return code == ExitCode::nondeterminism ? "diverged" : "inconclusive";
+}
+
+std::string text_of_test(const TestOutcome& outcome) {
+    std::string text;
+    for (const std::string& line : outcome.story)
+        text += line + "\n";
+    text += fmt::format("{}{}: {}\n",
+                        text.empty() ? "" : "\n",
+                        word_of_test(outcome.code),
+                        outcome.verdict);
+    if (outcome.scenario_path.empty()) return text;
+    return text + fmt::format(
+                      "  it takes {0}\n"
+                      "  repeat it: glasslog sim run {1}\n"
+                      "  watch it:  glasslog-gui --allow-guests {1}\n"
+                      "  debug it:  glasslog-gui {2}\n",
+                      outcome.fault_count == 0 ? "no fault" : counted(outcome.fault_count, "fault"),
+                      outcome.scenario_path,
+                      outcome.trace_path);
+}
+
+Json json_of_test(const TestOutcome& outcome) {
+    Json json{{"code", static_cast<int>(outcome.code)},
+              {"verdict", outcome.verdict},
+              {"runs", outcome.run_count},
+              {"story", outcome.story},
+              {"text", text_of_test(outcome)}};
+    if (outcome.scenario_path.empty()) return json;
+    json.update({{"faults", outcome.fault_count},
+                 {"scenario", outcome.scenario_path},
+                 {"trace", outcome.trace_path}});
+    return json;
+}
+
+ExitCode run_test(const TestFlags& flags) {
+    auto plan = plan_of(flags);
+    if (!plan) return complain(test_command_name, plan.error());
+    if (const auto valid = check_search_flags(flags.search); !valid)
+        return complain(test_command_name, valid.error());
+    const auto outcome = ProgramTest(flags, std::move(*plan)).run();
+    if (!outcome) return complain(test_command_name, outcome.error());
+    if (!*outcome) return ExitCode::done;
+    const bool is_json = flags.search.summary.is_json;
+    fmt::print("{}", is_json ? to_line(json_of_test(**outcome)) + "\n" : text_of_test(**outcome));
+    return (*outcome)->code;
+}
+
+void add_program_options(CLI::App& command, TestFlags& flags) {
+    const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* about) {
+        command.add_option(name, list, about)->one_value_each();
+    };
+    command.add_option("command", flags.words, "The program to test and its arguments, after --")
+        ->required();
+    add_list("--with COMMAND",
+             flags.companions,
+             "A further program, such as a producer; repeatable");
+    add_list("--check COMMAND", flags.checkers, "A checker, which runs last and must exit with 0");
+    add_list("--service COMMAND", flags.services, "A server, such as Redis, which gets no faults");
+    add_list("--topic NAME[:PARTITIONS]",
+             flags.topics,
+             "A topic (default: those that are used, with 1 partition)");
+    add_list("--env NAME[=VALUE]",
+             flags.variables,
+             "A variable for all programs, which inherit hardly any");
+    command.add_flag("--restart",
+                     flags.plan.restarts_after_failure,
+                     "Restart a program that exits with an error, as Kubernetes would");
+    command.add_flag("--exactly-once",
+                     flags.plan.demands_exactly_once,
+                     "Fail if two records of a topic have the same key and value");
+    command.add_flag(
+        "--lenient",
+        flags.plan.is_lenient,
+        "Accept what the clients' settings allow, such as duplicates without idempotence");
+}
+
+}  // namespace
+
+void add_test_command(CLI::App& sim, Action& action) {
+    CLI::App* command =
+        sim.add_subcommand("test", "Search for failures of your own Kafka programs");
+    auto flags = std::make_shared<TestFlags>();
+    add_program_options(*command, *flags);
+    command
+        ->add_option("--duration S",
+                     flags->duration_seconds,
+                     "Simulated seconds with faults, at most (default: 20)")
+        ->check(CLI::Range(1, 86'400));
+    add_effort_options(*command,
+                       flags->search,
+                       "Runs with faults (default: 100; no limit with --minutes)");
+    command
+        ->add_option("--shrink-seconds S",
+                     flags->shrink_seconds,
+                     "Time for shrinking a failure (default: 120)")
+        ->check(CLI::Range(0, 86'400));
+    command->add_option("--out DIR",
+                        flags->out,
+                        "Save a failure in DIR (default: glasslog-failures)");
+    command->add_flag("--print",
+                      flags->only_prints,
+                      "Only print the scenario, for glasslog sim explore");
+    command->add_flag("--json", flags->search.summary.is_json, "Print the result as JSON");
+    command->footer(test_footer);
+    command->callback([flags, &action] { action = [flags] { return run_test(*flags); }; });
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,259 @@
+#include "cli/sim/guests/test_plan.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "core/protocol/api.hpp"
+#include "sim/faults/duration_text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr Duration survey_time = Duration::seconds(6);
+constexpr Duration search_time_min = Duration::seconds(4);
+constexpr std::size_t guest_name_bytes_max = 20;
+
+// The faults begin when the cluster has had time to create the topics.
+constexpr const char* first_fault_time = "500ms";
+
+struct AimedFault {
+    std::string_view api;
+    const char* occasion;
+    const char* fault;
+    const char* targets;
+    const char* question;
+};
+
+constexpr AimedFault aimed_faults[]{
+    {"Produce", "response", "reset node", "guests", "an acknowledgement is lost"},
+    {"Produce", "request", "cut node for 1s..4s", "guests", "a write is delayed"},
+    {"Produce", "response", "crash node for 500ms..1s", "guests", "a program dies after a write"},
+    {"Produce", "response", "crash node for 1s..2s", "brokers", "a leader dies after a write"},
+    {"OffsetCommit", "response", "crash node for 500ms..1s", "guests", "it dies after a commit"},
+    {"OffsetCommit", "request", "reset node", "guests", "a commit is lost"},
+    {"TxnOffsetCommit",
+     "response",
+     "crash node for 500ms..1s",
+     "guests",
+     "it dies in a transaction"},
+    {"EndTxn", "response", "reset node", "guests", "the end of a transaction is in doubt"},
+    {"ShareAcknowledge",
+     "response",
+     "crash node for 500ms..1s",
+     "guests",
+     "it dies after an acknowledgement"}};
+
+// A text of a scenario cannot contain a double quote, so the shell has to make it.
+std::string quoted_for_shell(const std::string& word) {
+    const auto is_plain = [](unsigned char c) {
+        return std::isalnum(c) != 0 ||
+               std::string_view("_-+=.,/:@%").find(char(c)) != std::string::npos;
+    };
+    if (!word.empty() && std::ranges::all_of(word, is_plain)) return word;
+    std::string text = "'";
+    for (const char c : word)
+        text += c == '\'' ? R"('\'')" : c == '"' ? R"('$(printf '\42')')" : std::string(1, c);
+    return text + "'";
+}
+
+// Returns "shop" and "sell" for "python3 -u bin/shop.py sell", and "Billing" for "java -cp lib/*
+// com.example.Billing".
+std::vector<std::string> telling_words(const std::string& command) {
+    constexpr std::string_view
+        launchers[]{"python", "node", "java", "sh", "bash", "env", "ruby", "dotnet"};
+    constexpr std::string_view options_with_path[]{"-cp", "-classpath", "--class-path"};
+    std::vector<std::string> words;
+    std::string_view before;
+    for (const std::string_view word : split_list(command, ' ')) {
+        if (std::ranges::count(options_with_path, std::exchange(before, word)) > 0) continue;
+        if (word.starts_with('-') || word.find('=') != word.npos) continue;
+        const std::filesystem::path path(word);
+        const std::string extension = path.extension();
+        const bool is_class = extension.size() > 1 && std::isupper(std::uint8_t(extension[1])) != 0;
+        std::string name = is_class ? extension.substr(1) : path.stem().string();
+        const std::string unversioned = name.substr(0, name.find_last_not_of("0123456789") + 1);
+        const auto is_odd = [](unsigned char c) {
+            return std::isalnum(c) == 0 && c != '_' && c != '-';
+        };
+        if (name.empty() || std::isalpha(std::uint8_t(name[0])) == 0 ||
+            std::ranges::any_of(name, is_odd) || std::ranges::count(launchers, unversioned) > 0)
+            continue;
+        for (char& c : name)
+            c = c == '_' ? '-' : static_cast<char>(std::tolower(std::uint8_t(c)));
+        words.push_back(name.substr(0, guest_name_bytes_max));
+    }
+    return words;
+}
+
+// A program is named by the first word that tells it from the others.
+std::vector<std::string> names_of_programs(const TestPlan& plan) {
+    std::set<std::string> taken{"b1",
+                                "b2",
+                                "b3",
+                                "c1",
+                                "admin",
+                                "auditor",
+                                "operator",
+                                "others",
+                                "controller",
+                                "follower",
+                                "none"};
+    for (const auto& [topic, partition_count] : plan.topics)
+        taken.insert(topic);
+    std::vector<std::vector<std::string>> words;
+    for (const TestedProgram& program : plan.programs)
+        words.push_back(telling_words(program.command));
+    std::vector<std::string> names;
+    for (const std::vector<std::string>& own : words) {
+        const auto telling = std::ranges::find_if(own, [&](const std::string& word) {
+            const auto has_it = [&](const auto& some) {
+                return std::ranges::count(some, word) > 0;
+            };
+            return !taken.contains(word) && std::ranges::count_if(words, has_it) == 1;
+        });
+        const std::string stem = telling != own.end() ? *telling
+                                 : own.empty()        ? "app"
+                                                      : own.front();
+        std::string name = stem;
+        for (int number = 2; !taken.insert(name).second; ++number)
+            name = fmt::format("{}{}", stem, number);
+        names.push_back(name);
+    }
+    return names;
+}
+
+std::string guest_line(const TestPlan& plan,
+                       const TestedProgram& program,
+                       const std::string& name) {
+    const bool has_quotes = program.command.find('"') != std::string::npos;
+    std::string line =
+        fmt::format("guest    {} \"{}\"",
+                    name,
+                    has_quotes ? "eval " + quoted_for_shell(program.command) : program.command);
+    if (!plan.environment.empty()) line += " env";
+    for (const auto& [variable, value] : plan.environment)
+        line += fmt::format(" {}=\"{}\"", variable, value);
+    if (program.role == sim::GuestRole::checker) return line + " last";
+    if (program.role == sim::GuestRole::service) return line + " service";
+    return plan.restarts_after_failure ? line + " retries 1s" : line;
+}
+
+std::string setup_text(const TestPlan& plan, bool is_survey) {
+    const std::vector<std::string> names = names_of_programs(plan);
+    std::string text = fmt::format(
+        "scenario \"{} under faults\"\n"
+        "cluster  brokers 3   controllers 1   auto.create.topics.enable=true "
+        "default.replication.factor=3 min.insync.replicas=2\n"
+        "stage    replicas\n",
+        names.front());
+    for (const auto& [topic, partition_count] : plan.topics)
+        text += fmt::format("topic    {} partitions {} replicas 3\n", topic, partition_count);
+    for (std::size_t at = 0; at < names.size(); ++at) {
+        const sim::GuestRole role = plan.programs[at].role;
+        if (is_survey && role == sim::GuestRole::checker) continue;
+        text += guest_line(plan, plan.programs[at], names[at]);
+        text += is_survey && role == sim::GuestRole::application ? " drain 10ms\n" : "\n";
+    }
+    return text;
+}
+
+std::int64_t count_requests(std::span<const sim::GuestSummary> guests, std::string_view api) {
+    const protocol::ApiKey key =
+        std::ranges::find(protocol::apis(), api, &protocol::Api::name)->key;
+    std::int64_t sum = 0;
+    for (const sim::GuestSummary& guest : guests) {
+        const auto count = guest.request_counts.find(static_cast<std::int16_t>(key));
+        sum += count == guest.request_counts.end() ? 0 : count->second;
+    }
+    return sum;
+}
+
+// Each line is active in every other run. Its chance lets it strike in most of these, at any of the
+// requests.
+std::string aimed_lines(std::span<const sim::GuestSummary> guests) {
+    std::string text;
+    for (const AimedFault& aim : aimed_faults) {
+        const std::int64_t count = count_requests(guests, aim.api);
+        if (count == 0) continue;
+        text += fmt::format("chaos    on {} {} chance {}% once swarm {} on {}   # {}\n",
+                            aim.occasion,
+                            aim.api,
+                            std::clamp<std::int64_t>(150 / count, 1, 60),
+                            aim.fault,
+                            aim.targets,
+                            aim.question);
+    }
+    return text;
+}
+
+// The rates give about one fault of each line in a run.
+std::string random_lines(Duration end) {
+    const std::int64_t thousandths = std::max<std::int64_t>(400'000 / end.milliseconds(), 1);
+    return fmt::format(
+        "chaos    from {0} to {1} swarm {{ crash {2} ..{3}, stop {2} ..{3}, pause {2} ..{3}, cut "
+        "{2} ..{3} }} on guests\n"
+        "chaos    from {0} to {1} swarm {{ crash {2} ..{3}, stop {2} ..{3}, pause {2} ..{3}, cut "
+        "{2} ..{3} }} on brokers\n",
+        first_fault_time,
+        sim::duration_text(end),
+        fmt::format("0.{:03}/s", thousandths),
+        sim::duration_text(end / 2));
+}
+
+}  // namespace
+
+std::string command_line_of(const std::vector<std::string>& words) {
+    if (words.size() == 1) return words.front();
+    std::vector<std::string> quoted;
+    std::ranges::transform(words, std::back_inserter(quoted), quoted_for_shell);
+    return fmt::format("{}", fmt::join(quoted, " "));
+}
+
+std::string survey_text(const TestPlan& plan) {
+    return setup_text(plan, true) +
+           fmt::format("end      at {}\n", sim::duration_text(survey_time));
+}
+
+bool add_wanted_topics(TestPlan& plan, std::span<const sim::GuestSummary> guests) {
+    const std::size_t count_before = plan.topics.size();
+    for (const sim::GuestSummary& guest : guests) {
+        for (const std::string& topic : guest.wanted_topics) {
+            const auto has_created = [&](const auto& one) {
+                return one.created_topics.contains(topic);
+            };
+            if (!topic.starts_with("__") && std::ranges::none_of(guests, has_created))
+                plan.topics.try_emplace(topic, 1);
+        }
+    }
+    return plan.topics.size() > count_before;
+}
+
+std::string rehearsal_text(const TestPlan& plan) {
+    return setup_text(plan, false) + (plan.demands_exactly_once ? "always   written-once\n" : "") +
+           fmt::format("end      at {}\n", sim::duration_text(plan.duration_max));
+}
+
+std::string search_text(const TestPlan& plan, std::span<const sim::GuestSummary> guests) {
+    Duration end = search_time_min;
+    bool has_acked = false;
+    for (const sim::GuestSummary& guest : guests) {
+        if (guest.role != sim::GuestRole::application) continue;
+        end = std::max(end,
+                       Duration::seconds((guest.active_at - Instant()).milliseconds() / 1'000 + 2));
+        has_acked |= guest.acked > 0;
+    }
+    end = std::min(end, plan.duration_max);
+    const bool has_committed = count_requests(guests, "OffsetCommit") > 0;
+    std::string text = setup_text(plan, false) + aimed_lines(guests) + random_lines(end);
+    if (has_acked && !plan.is_lenient) text += "always   acked-records-kept\n";
+    if (has_committed && !plan.is_lenient) text += "always   at-least-once\n";
+    if (plan.demands_exactly_once) text += "always   written-once\n";
+    return text + fmt::format("end      at {}\n", sim::duration_text(end));
+}
+
+}  // namespace glasslog::cli
