@@ -299,8 +299,8 @@ void App::resume_workshop() {
     parts_->show(Tab::workshop);
 }
 
-void App::open_workshop(const std::string& scenario) {
-    parts_->workshop.open(scenario);
+void App::open_workshop(const std::string& scenario, const GuestConsent& consent) {
+    parts_->workshop.open(scenario, consent);
     parts_->switch_to(parts_->workshop);
 }
 

@@ -6,6 +6,7 @@
 #include "core/base/errors.hpp"
 #include "gui/app/frame.hpp"
 #include "gui/app/platform.hpp"
+#include "gui/workshop/guest_consent.hpp"
 
 namespace glasslog::gui {
 
@@ -60,7 +61,7 @@ public:
     void resume_workshop();
 
     // Shows a scenario in the workshop. One with an error opens in the editor.
-    void open_workshop(const std::string& scenario);
+    void open_workshop(const std::string& scenario, const GuestConsent& consent = {});
 
     // Shows a staged lesson, twin or exercise, at a stop counted from 0, or at its start.
     void open_lesson(const std::string& name, std::optional<std::size_t> stop = {});

@@ -8,6 +8,7 @@
 #include "gui/page/script.hpp"
 #include "gui/page/state.hpp"
 #include "sim/checkers/parse.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/run/run.hpp"
 
 #include <functional>
@@ -53,9 +54,15 @@ InputError shortened(const InputError& error) {
     return parts.at(error.where, error.line, error.column);
 }
 
+Expected<sim::Scenario, InputError> runnable_scenario(std::string_view text) {
+    sim::Scenario scenario = TRY(sim::parse_scenario(text, "scenario"));
+    TRY(sim::check_without_guests(scenario, "scenario", phrase("a browser cannot run guests")));
+    return scenario;
+}
+
 // The reply is the error; empty if the scenario is valid.
 std::optional<sim::Scenario> parse(std::string_view text) {
-    auto scenario = sim::parse_scenario(text, "scenario");
+    auto scenario = runnable_scenario(text);
     reply(scenario ? "" : shortened(scenario.error()).text());
     return scenario ? std::optional(std::move(*scenario)) : std::nullopt;
 }
@@ -197,7 +204,7 @@ bool check_scenario(const char* text, std::size_t size) {
 // scenario is valid.
 [[clang::export_name("find_error")]]
 std::int32_t find_error(const char* text, std::size_t size, Page* page) {
-    const auto scenario = sim::parse_scenario({text, size}, "scenario");
+    const auto scenario = runnable_scenario({text, size});
     const gui::Translator tr = page->player.tr();
     reply(scenario ? "" : tr(wording_of(shortened(scenario.error())).message()));
     return scenario ? 0 : scenario.error().line;

@@ -145,8 +145,9 @@ Workshop::Workshop(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 
 Workshop::~Workshop() = default;
 
-Expected<std::unique_ptr<Workshop>, InputError> Workshop::open(const std::string& scenario) {
-    const workshop::Script script = TRY(workshop::Script::read(scenario));
+Expected<std::unique_ptr<Workshop>, InputError> Workshop::open(const std::string& scenario,
+                                                               const GuestConsent& consent) {
+    const workshop::Script script = TRY(workshop::Script::read(scenario, consent));
     return std::unique_ptr<Workshop>(new Workshop(std::make_unique<Parts>(script)));
 }
 
@@ -322,16 +323,21 @@ std::uint64_t Workshop::revision() const {
 }
 
 Expected<void, InputError> Workshop::replace(const std::string& scenario) {
-    workshop::Script script = TRY(workshop::Script::read(scenario));
+    workshop::Script script = TRY(workshop::Script::read(scenario, consent()));
     const Instant time = script.last_move_time();
     parts_->revise(parts_->history.rewrite({std::move(script), time, time}, now()));
     play(true);
     return {};
 }
 
-std::optional<InputError> Workshop::error_in(const std::string& scenario) {
-    const auto script = workshop::Script::read(scenario);
+std::optional<InputError> Workshop::error_in(const std::string& scenario,
+                                             const GuestConsent& consent) {
+    const auto script = workshop::Script::read(scenario, consent);
     return script ? std::nullopt : std::optional(script.error());
+}
+
+const GuestConsent& Workshop::consent() const {
+    return parts_->history.script().outline->consent;
 }
 
 Layer Workshop::first_layer() const {

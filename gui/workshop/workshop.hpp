@@ -7,6 +7,7 @@
 #include "gui/controls/control.hpp"
 #include "gui/stage/pace/director.hpp"
 #include "gui/stage/staged_cluster.hpp"
+#include "gui/workshop/guest_consent.hpp"
 
 #include <memory>
 
@@ -40,7 +41,8 @@ class Workshop final : public StagedCluster {
 public:
     // A scenario with `branch` lines opens at its last one, and others open once their cluster is
     // ready. It catches up to there first.
-    static Expected<std::unique_ptr<Workshop>, InputError> open(const std::string& scenario);
+    static Expected<std::unique_ptr<Workshop>, InputError> open(const std::string& scenario,
+                                                                const GuestConsent& consent = {});
     ~Workshop() override;
 
     Progress advance(Duration elapsed) override;
@@ -112,7 +114,11 @@ public:
     // changed.
     Expected<void, InputError> replace(const std::string& scenario);
 
-    static std::optional<InputError> error_in(const std::string& scenario);
+    static std::optional<InputError> error_in(const std::string& scenario,
+                                              const GuestConsent& consent = {});
+
+    // That with which it was opened. It also applies to replace().
+    const GuestConsent& consent() const;
 
     // The layer of the `stage` line.
     Layer first_layer() const;

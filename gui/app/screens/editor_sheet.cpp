@@ -29,7 +29,7 @@ void EditorSheet::open() {
 void EditorSheet::edit(const std::string& text) {
     if (text == text_ && revision_) return discard();
     draft_ = text;
-    error_ = Workshop::error_in(text);
+    error_ = Workshop::error_in(text, consent_);
 }
 
 void EditorSheet::discard() {
@@ -41,6 +41,7 @@ void EditorSheet::discard() {
 void EditorSheet::lay_out(Composer& composer, const Workshop& workshop) {
     if (revision_ != workshop.revision()) text_ = workshop.text();
     revision_ = workshop.revision();
+    consent_ = workshop.consent();
     const std::string title = composer.tr()("Scenario");
     add_sheet(
         composer,

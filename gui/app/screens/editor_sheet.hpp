@@ -32,6 +32,7 @@ private:
 
     std::function<void(const std::string&)> run_;
     bool is_open_ = false;
+    GuestConsent consent_;  // It comes from the workshop that was last shown.
     std::string text_;
     std::optional<std::uint64_t> revision_;  // the workshop's revision when `text_` was read
     std::optional<std::string> draft_;

@@ -48,8 +48,8 @@ void WorkshopScreen::prepare() {
     adopt(std::move(*first));
 }
 
-void WorkshopScreen::open(const std::string& scenario) {
-    if (auto opened = Workshop::open(scenario)) return adopt(std::move(*opened));
+void WorkshopScreen::open(const std::string& scenario, const GuestConsent& consent) {
+    if (auto opened = Workshop::open(scenario, consent)) return adopt(std::move(*opened));
     prepare();
     editor_.open();
     editor_.edit(scenario);

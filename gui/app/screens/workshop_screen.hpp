@@ -18,7 +18,7 @@ public:
     void prepare();
 
     // A scenario with an error opens in the editor.
-    void open(const std::string& scenario);
+    void open(const std::string& scenario, const GuestConsent& consent = {});
 
     // Shows what the lesson suggests to try, and the way back, until another cluster is opened.
     void continue_lesson(std::unique_ptr<Workshop> workshop, const LessonPlace& origin);

@@ -184,6 +184,9 @@ manual::Command command_line() {
          "be several, separated by commas."},
         {{"--part"}, "NUMBER", "With --export: all lessons of this part; 1 is the first hour."},
         {{"--workshop"}, "", "Open the workshop, with the scenario INPUT if there is one."},
+        {{"--allow-guests"},
+         "",
+         "Run the commands in the guest lines of INPUT, with all your rights."},
         {{"--cluster"}, "", "Start a cluster of real processes on this computer, and show it."},
         {{"--attach"}, "HOST:PORT", "Follow a running cluster; the addresses of some brokers."},
         {{"--command-config"}, "FILE", "With --attach: Kafka's client settings for TLS and SASL."},
@@ -255,6 +258,7 @@ Expected<Request, QString> read_request(const QCommandLineParser& parser) {
     request.input = input_in(parser);
     if (parser.isSet("lesson")) request.lesson = parser.value("lesson");
     request.is_workshop = parser.isSet("workshop");
+    request.allows_guests = parser.isSet("allow-guests");
     request.is_cluster = parser.isSet("cluster");
     request.debug_option = debug_option_in(parser);
     for (const char* option : {"layout", "class", "stop"}) {

@@ -24,6 +24,7 @@ struct Request {
     std::optional<std::int64_t> part;  // the number of a part of the course
     bool is_workshop = false;
     bool is_cluster = false;
+    bool allows_guests = false;
     QString debug_option;   // one that needs the layout Debug, if there is any
     QString lesson_option;  // one that needs either a lesson on the stage or that layout
 

@@ -1,6 +1,8 @@
 #include "gui/window/shell/launch.hpp"
 
 #include "core/os/network/network_interfaces.hpp"
+#include "core/os/process.hpp"
+#include "core/trace/file/reader.hpp"
 #include "gui/app/lesson/lesson_run.hpp"
 #include "gui/window/class_dialogs.hpp"
 #include "gui/window/live/live_cluster.hpp"
@@ -8,8 +10,10 @@
 #include "gui/window/shell/measurement.hpp"
 #include "gui/window/shell/talk_command.hpp"
 #include "gui/workshop/workshop.hpp"
+#include "sim/host/linux_host.hpp"
 
 #include <QApplication>
+#include <QDir>
 #include <QFileInfo>
 #include <QScreen>
 
@@ -38,10 +42,29 @@ struct InDebug {
 using Opening = std::variant<OnScreens, OnAttachedStage, InDebug>;
 
 // Returns the glasslog command in the directory of this program, or else the one in PATH.
-Simulator find_simulator() {
+Simulator find_simulator(const GuestConsent& consent) {
     const QString beside = QCoreApplication::applicationDirPath() + "/glasslog";
-    return Simulator(QFileInfo::exists(beside) ? beside.toStdString() : "glasslog",
-                     Workshop::error_in);
+    return Simulator(
+        QFileInfo::exists(beside) ? beside.toStdString() : "glasslog",
+        [](const std::string& scenario) { return Workshop::error_in(scenario); },
+        [consent](const std::string& scenario, const std::string& folder) {
+            return consent.covers(scenario, folder);
+        });
+}
+
+// The file is a scenario, or a trace, which has its scenario in its header.
+Expected<GuestConsent, QString> consent_in(const Request& request) {
+    if (!request.allows_guests) return GuestConsent();
+    const QStringList& paths = request.input.paths;
+    if (paths.size() != 1 || is_for_talk(request))
+        return Unexpected{
+            QString("--allow-guests opens one scenario or trace, and exports no talk")};
+    const auto bytes = os::read_file(paths.front().toStdString());
+    if (!bytes) return Unexpected{shown(bytes.error().text())};
+    const auto trace = trace::read_trace(bytes->view());
+    return GuestConsent(trace ? trace->header.configuration : std::string(as_text(bytes->view())),
+                        QFileInfo(paths.front()).absoluteDir().canonicalPath().toStdString(),
+                        sim::host::make_linux_host);
 }
 
 Expected<Opening, QString> in_debug(const Input& input, const Simulator& simulator) {
@@ -50,8 +73,8 @@ Expected<Opening, QString> in_debug(const Input& input, const Simulator& simulat
     return Opening(InDebug{input, std::move(source)});
 }
 
-Opening in_workshop(const std::string& scenario) {
-    return OnScreens{[scenario](App& app) { app.open_workshop(scenario); }};
+Opening in_workshop(const std::string& scenario, const GuestConsent& consent) {
+    return OnScreens{[=](App& app) { app.open_workshop(scenario, consent); }};
 }
 
 QString unknown_stop(std::size_t stop, std::size_t count) {
@@ -100,20 +123,25 @@ Expected<std::string, Phrase> scenario_in(const Input& input, CourseFiles& cours
     return course.read(input.paths.front());
 }
 
-Expected<Opening, QString> file_opening(const Request& request, CourseFiles& course) {
+Expected<Opening, QString> file_opening(const Request& request,
+                                        CourseFiles& course,
+                                        const GuestConsent& consent) {
     const Input& input = request.input;
     const bool is_one_scenario =
         !input.text.empty() || (input.is_scenario() && input.paths.size() == 1);
     if (is_one_scenario && request.debug_option.isEmpty()) {
         const auto scenario = scenario_in(input, course);
-        if (scenario && is_lesson_text(*scenario)) return as_lesson(*scenario, request.stop);
+        if (scenario && is_lesson_text(*scenario) && !request.allows_guests)
+            return as_lesson(*scenario, request.stop);
         if (scenario && has_stage_line(*scenario) && request.lesson_option.isEmpty())
-            return in_workshop(*scenario);
+            return in_workshop(*scenario, consent);
     }
     return in_debug(input, course.simulator());
 }
 
-Expected<Opening, QString> opening_of(const Request& request, CourseFiles& course) {
+Expected<Opening, QString> opening_of(const Request& request,
+                                      CourseFiles& course,
+                                      const GuestConsent& consent) {
     const Input& input = request.input;
     const bool has_files = !input.paths.isEmpty() || !input.text.empty();
     const QString debug_option =
@@ -127,13 +155,13 @@ Expected<Opening, QString> opening_of(const Request& request, CourseFiles& cours
         if (!has_files) return Opening(OnScreens{[](App& app) { app.open_workshop(); }});
         const auto scenario = scenario_in(input, course);
         if (!scenario) return Unexpected{shown(scenario.error().text())};
-        return in_workshop(*scenario);
+        return in_workshop(*scenario, consent);
     }
     if (!has_files && input.address.empty()) {
         if (!request.lesson && debug_option.isEmpty()) return Opening(OnScreens());
         return lesson_opening(request, course);
     }
-    if (has_files) return file_opening(request, course);
+    if (has_files) return file_opening(request, course, consent);
     if (!debug_option.isEmpty() || input.is_zookeeper()) return in_debug(input, course.simulator());
     auto access = read_cluster_access(input.address, input.command_config);
     if (!access) return Unexpected{shown(access.error().text())};
@@ -233,11 +261,12 @@ Success play_script(Shell& shell, const Request& request) {
 }  // namespace
 
 Success launch(const Request& request, bool has_display) {
-    CourseFiles course(find_simulator());
+    const GuestConsent consent = TRY(consent_in(request));
+    CourseFiles course(find_simulator(consent));
     if (is_for_talk(request)) return export_talk(request, course);
     if (request.part || request.is_each_stop)
         return Unexpected{QString("--part and --stop all need --export with a file for a talk")};
-    Opening opening = TRY(opening_of(request, course));
+    Opening opening = TRY(opening_of(request, course, consent));
     if (!has_display && request.is_interactive())
         return Unexpected{QString("no display; use --screenshot out.png")};
     if (request.screenshot.endsWith('/')) course.omit_listing();

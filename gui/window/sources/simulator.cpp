@@ -2,6 +2,8 @@
 
 #include "core/os/process.hpp"
 
+#include <QDir>
+#include <QFileInfo>
 #include <QTemporaryDir>
 
 namespace glasslog::gui {
@@ -14,12 +16,14 @@ constexpr int kill_signal = 9;
 
 // True if `glasslog sim` has ended because its run has reached a verdict.
 bool is_verdict(const os::ExitStatus& status) {
-    return status.signal == 0 && (status.code == 0 || status.code == 1 || status.code == 4);
+    return status.signal == 0 &&
+           (status.code == 0 || status.code == 1 || status.code == 4 || status.code == 5);
 }
 
 class ChildSource final : public ThreadedSource {
 public:
-    explicit ChildSource(Simulator::FindError find_error) : find_error_(find_error) {}
+    ChildSource(Simulator::FindError find_error, Simulator::MayRunGuests may_run_guests)
+        : find_error_(find_error), may_run_guests_(std::move(may_run_guests)) {}
 
     ~ChildSource() override {
         finish();
@@ -45,6 +49,7 @@ public:
         path_ = path;
         std::vector<std::string> arguments{"sim", "serve", path};
         if (seed) arguments.push_back("--seed=" + std::to_string(*seed));
+        if (has_allowed_guests()) arguments.emplace_back("--allow-guests");
         auto child = os::spawn({.program = program,
                                 .arguments = std::move(arguments),
                                 .output_file = path_of("errors"),
@@ -77,6 +82,15 @@ protected:
     }
 
 private:
+    bool has_allowed_guests() const {
+        if (!may_run_guests_) return false;
+        const auto scenario = os::read_file(path_, reread_bytes_max);
+        const QString folder =
+            QFileInfo(QString::fromStdString(path_)).absoluteDir().canonicalPath();
+        return scenario &&
+               may_run_guests_(std::string(as_text(scenario->view())), folder.toStdString());
+    }
+
     // Only the command expands a `from` line, so the two parsers can stop at different errors.
     Wording gist_of(const std::string& problem) const {
         if (find_error_ == nullptr) return {};
@@ -89,6 +103,7 @@ private:
     }
 
     Simulator::FindError find_error_;
+    Simulator::MayRunGuests may_run_guests_;
     std::string path_;
     QTemporaryDir directory_;
     std::optional<os::Spawned> child_;
@@ -99,13 +114,13 @@ private:
 
 std::unique_ptr<Source> Simulator::run_file(const std::string& path,
                                             std::optional<std::uint64_t> seed) const {
-    auto source = std::make_unique<ChildSource>(find_error_);
+    auto source = std::make_unique<ChildSource>(find_error_, may_run_guests_);
     source->start(program_, path, seed);
     return source;
 }
 
 std::unique_ptr<Source> Simulator::run_text(const std::string& scenario) const {
-    auto source = std::make_unique<ChildSource>(find_error_);
+    auto source = std::make_unique<ChildSource>(find_error_, may_run_guests_);
     const std::string path = source->path_of("branch.scenario");
     ignore(os::write_file(path, as_bytes(scenario)), "the simulator reports a missing file");
     source->start(program_, path);

@@ -15,11 +15,18 @@ namespace glasslog::gui {
 class Simulator {
 public:
     using FindError = std::optional<InputError> (*)(const std::string& scenario);
+    using MayRunGuests =
+        std::function<bool(const std::string& scenario, const std::string& folder)>;
 
     // `program` is the glasslog command, which speaks English. `find_error` parses a scenario that
-    // it has refused once more, so that the error can be translated.
-    explicit Simulator(std::string program, FindError find_error = nullptr)
-        : program_(std::move(program)), find_error_(find_error) {}
+    // it has refused once more, so that the error can be translated. Guests run only if
+    // `may_run_guests` is set, and agrees.
+    explicit Simulator(std::string program,
+                       FindError find_error = nullptr,
+                       MayRunGuests may_run_guests = nullptr)
+        : program_(std::move(program)),
+          find_error_(find_error),
+          may_run_guests_(std::move(may_run_guests)) {}
 
     std::unique_ptr<Source> run_file(const std::string& path,
                                      std::optional<std::uint64_t> seed = {}) const;
@@ -33,6 +40,7 @@ public:
 private:
     std::string program_;
     FindError find_error_;
+    MayRunGuests may_run_guests_;
 };
 
 }  // namespace glasslog::gui

@@ -112,7 +112,9 @@ void Simulation::take_stock() {
     const bool has_grown = std::exchange(weighed_count_, stored_count_) != stored_count_;
     const bool is_full = std::max(offered_count_, stored_count_) >= records_max ||
                          (has_grown && disk_bytes() >= disk_bytes_max);
-    if (run_.is_aborted()) {
+    if (!run_.refusal().empty()) {
+        obstacle_ = phrase("A guest cannot be simulated: %1", run_.refusal());
+    } else if (run_.is_aborted()) {
         obstacle_ = phrase(
             "The run has stopped, because a server has broken one of its own rules. "
             "The layout Debug shows which.");

@@ -133,7 +133,7 @@ Expected<Script, InputError> with_quorum(const Script& script, const gestures::S
     for (const MovePtr& move : script.moves) {
         if (!names_vanished(*move, vanished)) kept.moves.push_back(move);
     }
-    return Script::read(rewritten(kept));
+    return Script::read(rewritten(kept), script.outline->consent);
 }
 
 Expected<Script, InputError> with_first_blocks(const Script& script, std::size_t block_count) {
@@ -147,7 +147,7 @@ Expected<Script, InputError> with_first_blocks(const Script& script, std::size_t
         if (is_late || is_claim_about_end(line) || is_about_whole_story(line)) continue;
         out.append(line.text) += '\n';
     }
-    return Script::read_without_orphans(std::move(out));
+    return Script::read_without_orphans(std::move(out), script.outline->consent);
 }
 
 }  // namespace glasslog::gui::workshop

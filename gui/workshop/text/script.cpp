@@ -131,18 +131,19 @@ std::string branch_line(Instant time, const std::string& step) {
     return fmt::format("branch   at {} {}\n", script_time(time), step);
 }
 
-Expected<Script, InputError> Script::read(const std::string& text) {
+Expected<Script, InputError> Script::read(const std::string& text, const GuestConsent& consent) {
     if (text.size() > scenario_bytes_max) {
         const Wording expected = phrase("at most %1 bytes", scenario_bytes_max);
         return Unexpected{
             InputWording{phrase("the text is too long"), expected, {}}.at(script_name, 1, 1)};
     }
     sim::Scenario scenario = TRY(sim::parse_scenario(text, script_name));
+    TRY(consent.admit(scenario, script_name));
     const std::vector<SplitLine> lines = split_lines(text);
     if (auto obstacle = obstacle_to_staging(scenario, lines)) return Unexpected{*obstacle};
     if (!scenario.stage) {
         const auto at = lines[find_statement(lines, "cluster")].text.data() - text.data();
-        return read(std::string(text).insert(std::size_t(at), "stage    replicas\n"));
+        return read(std::string(text).insert(std::size_t(at), "stage    replicas\n"), consent);
     }
 
     ScriptDivider divided(lines);
@@ -159,15 +160,17 @@ Expected<Script, InputError> Script::read(const std::string& text) {
     while (!needed.empty() && std::ranges::none_of(needed.back()->steps, adds_names))
         needed.pop_back();
     script.end = Instant() + scenario.end;
+    divided.outline.consent = consent;
     divided.outline.scenario = std::move(scenario);
     script.outline = std::make_shared<const Outline>(std::move(divided.outline));
     return script;
 }
 
-Expected<Script, InputError> Script::read_without_orphans(std::string text) {
-    auto script = read(text);
+Expected<Script, InputError> Script::read_without_orphans(std::string text,
+                                                          const GuestConsent& consent) {
+    auto script = read(text, consent);
     while (!script && erase_orphan(text, script.error().line))
-        script = read(text);
+        script = read(text, consent);
     return script;
 }
 
@@ -197,8 +200,8 @@ Script Script::without_orphans() const {
     if (first_dropped == needed.end()) return *this;
     const std::vector<MovePtr> kept(needed.begin(), first_dropped);
     const std::string rest = text_with_orphans({outline, kept, end}, Instant());
-    if (read(rest)) return *this;
-    const auto reread = read_without_orphans(rest);
+    if (read(rest, outline->consent)) return *this;
+    const auto reread = read_without_orphans(rest, outline->consent);
     if (!reread) return *this;
     Outline smaller = *reread->outline;
     smaller.needed_moves = kept;

@@ -5,6 +5,7 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "gui/workshop/guest_consent.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <memory>
@@ -29,6 +30,7 @@ std::string branch_line(Instant time, const std::string& step);
 // Everything in a scenario except its moves and the time of its end.
 struct Outline {
     sim::Scenario scenario;  // without branches
+    GuestConsent consent;
     std::string above;       // the lines above the moves
     std::string before_end;  // up to the time of the `end` line
     std::string after_end;
@@ -40,10 +42,12 @@ struct Outline {
 struct Script {
     // Adds a `stage` line if the text has none. It is an error if the stage cannot show the
     // scenario.
-    static Expected<Script, InputError> read(const std::string& text);
+    static Expected<Script, InputError> read(const std::string& text,
+                                             const GuestConsent& consent = {});
 
     // Like read(), but leaves out the `actor` lines and claims about something that is not there.
-    static Expected<Script, InputError> read_without_orphans(std::string text);
+    static Expected<Script, InputError> read_without_orphans(std::string text,
+                                                             const GuestConsent& consent);
 
     const sim::Scenario& scenario() const { return outline->scenario; }
 

@@ -124,6 +124,20 @@ TEST(WorkshopText, WhatCannotBeStagedIsAnErrorAtItsLine) {
     }
 }
 
+TEST(WorkshopText, ConsentCoversOnlyTheCommandsOfItsFile) {
+    const auto with = [](const std::string& guest) {
+        return "cluster brokers b1\nguest " + guest + "\n";
+    };
+    const GuestConsent consent(with("g \"./shop\""), "/shop", nullptr);
+
+    EXPECT_TRUE(Workshop::error_in(with("g \"./shop\"")));
+    EXPECT_FALSE(Workshop::error_in(with("renamed \"./shop\" retries 1s"), consent));
+    for (const char* other :
+         {"g \"./evil\"", "g \"./shop\" in \"..\"", "g \"./shop\" env LD_PRELOAD=evil"})
+        EXPECT_TRUE(Workshop::error_in(with(other), consent)) << other;
+    EXPECT_FALSE(consent.covers(with("g \"./shop\""), "/downloads"));
+}
+
 TEST(WorkshopText, ColorsKeywordsNumbersTextsAndComments) {
     EXPECT_THAT(scenario_colors(R"(branch at 2s send p key "a#" # why)"),
                 ElementsAre(ColoredSpan{0, 6, Color::accent},

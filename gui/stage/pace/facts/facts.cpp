@@ -159,7 +159,7 @@ bool Facts::has_cut_link(NodeId id) const {
 
 bool Facts::is_visible(NodeId id) const {
     const NodeFacts* const one = node(id);
-    if (one == nullptr || one->is_removed) return false;
+    if (one == nullptr || one->is_removed || one->role == trace::NodeRole::guest) return false;
     return !one->is_consumer() || !one->topic.empty() || !one->consumer.group.empty();
 }
 
@@ -217,7 +217,7 @@ std::int64_t Facts::lag_of(const NodeFacts& consumer, const PartitionName& name)
 }
 
 bool Facts::reports_work(const NodeFacts& consumer) const {
-    return timing == Timing::simulated && !consumer.consumer.group.empty();
+    return timing == Timing::simulated && !consumer.is_guest && !consumer.consumer.group.empty();
 }
 
 }  // namespace glasslog::gui::pace

@@ -146,6 +146,7 @@ struct ConsumerFacts {
     bool is_working() const;
 
     std::string group;
+    std::string guest_member;  // The client id of a guest is not its name, so its member id counts.
     std::map<PartitionName, Reading> readings;
     std::int64_t processed_count = 0;
     std::optional<Instant> expelled;  // while it was down
@@ -168,7 +169,8 @@ struct NodeFacts {
 
     StageNode node;
     trace::NodeRole role = trace::NodeRole::broker;
-    Instant since;  // when its state began
+    bool is_guest = false;  // Its requests decide its role, and until then it is hidden.
+    Instant since;          // when its state began
     bool is_removed = false;
     std::optional<Instant> fenced;
     bool is_voter = false;

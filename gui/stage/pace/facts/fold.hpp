@@ -3,6 +3,7 @@
 // How each kind of event changes Facts. Every fold() returns false if it has changed nothing.
 
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "core/trace/kinds/stage.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "gui/stage/pace/facts/facts.hpp"
@@ -33,6 +34,7 @@ using FoldedKinds = KindSet<kinds::NodeStarted,
                             kinds::NodePaused,
                             kinds::NodeResumed,
                             kinds::NodeRemoved,
+                            kinds::GuestRecognized,
                             kinds::LinkChanged,
                             kinds::BrokerFenced,
                             kinds::RoleClaimed,
@@ -91,6 +93,7 @@ bool fold(Facts& facts, Origin at, const kinds::NodeStopped& k);
 bool fold(Facts& facts, Origin at, const kinds::NodePaused& k);
 bool fold(Facts& facts, Origin at, const kinds::NodeResumed& k);
 bool fold(Facts& facts, Origin at, const kinds::NodeRemoved& k);
+bool fold(Facts& facts, Origin at, const kinds::GuestRecognized& k);
 bool fold(Facts& facts, Origin at, const kinds::LinkChanged& k);
 bool fold(Facts& facts, Origin at, const kinds::BrokerFenced& k);
 bool fold(Facts& facts, Origin at, const kinds::RoleClaimed& k);

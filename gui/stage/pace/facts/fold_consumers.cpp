@@ -119,8 +119,12 @@ bool fold(Facts& facts, Origin at, const kinds::GroupChanged& k) {
 bool fold(Facts& facts, Origin at, const kinds::MemberJoined& k) {
     GroupFacts* const group = coordinated_group(facts, at, k.group);
     if (group == nullptr || group->members.size() == noted_members_max) return false;
-    group->members[k.member].client = k.client;
-    if (NodeFacts* const node = facts.node_named(k.client)) {
+    const auto guest = std::ranges::find_if(facts.nodes, [&k](const NodeFacts& node) {
+        return node.is_guest && node.consumer.guest_member == k.member;
+    });
+    const std::string& client = guest == facts.nodes.end() ? k.client : guest->node.name;
+    group->members[k.member].client = client;
+    if (NodeFacts* const node = facts.node_named(client)) {
         node->consumer.group = k.group;
         node->consumer.expelled.reset();
     }

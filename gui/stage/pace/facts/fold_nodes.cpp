@@ -22,7 +22,8 @@ bool has_place_on_stage(const Facts& facts, const kinds::NodeStarted& k) {
                                                         NodeRole::consumer,
                                                         NodeRole::connector,
                                                         NodeRole::job,
-                                                        NodeRole::registry);
+                                                        NodeRole::registry,
+                                                        NodeRole::guest);
 }
 
 void follow_plan(NodeFacts& node, const ClientPlan& plan) {
@@ -41,6 +42,7 @@ NodeFacts* add_node(Facts& facts, NodeId id, const kinds::NodeStarted& k) {
     NodeFacts& node = facts.nodes.emplace_back();
     node.node = {.id = id, .name = k.name};
     node.role = k.role.value().value_or(NodeRole::client);
+    node.is_guest = node.role == NodeRole::guest;
     if (const auto plan = facts.plans.find(k.name); plan != facts.plans.end())
         follow_plan(node, plan->second);
     return &node;
@@ -109,6 +111,23 @@ bool fold(Facts& facts, Origin at, const kinds::NodeRemoved& /*k*/) {
     std::erase_if(facts.cuts, [&](const auto& cut) {
         return cut.first.first == at.node || cut.first.second == at.node;
     });
+    return true;
+}
+
+// A guest that both reads and writes stands among the consumers, as a job does.
+bool fold(Facts& facts, Origin at, const kinds::GuestRecognized& k) {
+    NodeFacts* const node = facts.node(at.node);
+    if (node == nullptr || !node->is_guest) return false;
+    if (k.role == NodeRole::consumer && node->role != NodeRole::consumer) node->topic.clear();
+    if (k.role == NodeRole::consumer) node->role = NodeRole::consumer;
+    if (k.role == NodeRole::producer && node->role == NodeRole::guest)
+        node->role = NodeRole::producer;
+    if (k.group.empty()) return true;
+    node->consumer.group = k.group;
+    node->consumer.guest_member = k.member;
+    const auto group = facts.groups.find(k.group);
+    if (group != facts.groups.end() && group->second.members.contains(k.member))
+        group->second.members[k.member].client = node->node.name;
     return true;
 }
 

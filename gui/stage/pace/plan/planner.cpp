@@ -203,8 +203,15 @@ Salience Planner::on(const kinds::NodeStarted& k) {
     // What the new node reports next must not be shown before the node itself.
     gathering_ = {};
     cue(schedule_.earliest(), k);
-    if (!is_consumer && !is_starting())
+    if (!is_consumer && k.role != NodeRole::guest && !is_starting())
         schedule_.add(schedule_.earliest(), moment_of(MomentKind::started, at_.node));
+    return Salience::news;
+}
+
+Salience Planner::on(const kinds::GuestRecognized& k) {
+    if (!learn(k)) return Salience::none;
+    gathering_ = {};
+    cue(k.group.empty() ? schedule_.earliest() : in_group_order(k.group), k);
     return Salience::news;
 }
 

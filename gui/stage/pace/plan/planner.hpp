@@ -93,6 +93,7 @@ private:
     // planner.cpp
     void on_other(const trace::Event& event);
     Salience on(const kinds::NodeStarted& k);
+    Salience on(const kinds::GuestRecognized& k);
     Salience on(const kinds::NodeCrashed& k);
     Salience on(const kinds::NodeStopped& k);
     Salience on(const kinds::NodePaused& k);
