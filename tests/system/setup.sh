@@ -9,7 +9,7 @@
 #
 # A PART takes minutes or needs another toolchain, so it is installed by the test that needs it:
 # java, kcat, kafkajs, confluent-js, franz-go, franz-go-older, sarama, kafka-go, librdkafka-suite,
-# kafka-python-suite, kafka-store; and for zookeeper/: zookeeper, zookeeper-classes, kafka39, kazoo,
+# kafka-python-suite, kafka-store; for guests/: go-shop, java-shops; and for zookeeper/: zookeeper, zookeeper-classes, kafka39, kazoo,
 # kazoo-suite.
 set -euo pipefail
 part=
@@ -162,6 +162,17 @@ install_kafka_store() {
             "-Dartifact=org.apache.kafka:kafka-storage:$(sed -n 's|.*<kafka.version>\(.*\)<.*|\1|p' "$here/pom.xml"):jar:test"
 }
 
+shops="$here/guests/programs"
+
+install_go_shop() { cd "$shops/go" && CGO_ENABLED=0 go build -buildvcs=false -o "$dir/guests/go-shop" .; }
+
+install_java_shops() {
+    rm -rf "$dir"/guests/{lib,classes} &&
+        mvn -q -B -f "$shops/java/pom.xml" dependency:copy-dependencies "-DoutputDirectory=$dir/guests/lib" &&
+        javac -cp "$dir/guests/lib/*" -d "$dir/guests/classes" "$shops"/java/{,shop/}*.java &&
+        cp "$shops/java/logback.xml" "$dir/guests/classes"
+}
+
 zookeeper_pom="$here/zookeeper/pom.xml"
 
 fetch_profile() {
@@ -197,6 +208,12 @@ if [ -n "$part" ]; then
     kafka-go) once kafka_go "$here"/members/kafka-go/* ;;
     kafka-python-suite) once kafka_python_suite "$here/requirements.txt" ;;
     kafka-store) once kafka_store "$here/pom.xml" ;;
+    go-shop) once go_shop "$shops"/go/* ;;
+    java-shops)
+        need_command javac default-jdk-headless
+        need_command mvn maven
+        once java_shops "$shops"/java/{,shop/}*.*
+        ;;
     zookeeper | kafka39)
         need_command javac default-jdk-headless
         need_command mvn maven

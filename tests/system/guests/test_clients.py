@@ -1,0 +1,76 @@
+"""Real client libraries as guests. `--only` chooses some of them, and `-s` prints the figures of
+tests/results/guests.md."""
+import contextlib
+import subprocess
+
+import pytest
+
+from harness.guests import SHOPS, children_cpu_seconds, report_of, shop
+
+pytestmark = pytest.mark.timeout(3600)
+
+TWO_CRASHES = """when printed(billing, "billed") >= 20 within 60s
+     crash leader(orders-0) for 2s
+after 3s crash billing for 1s
+always acked-records-kept
+expect printed(billing, "billed") >= 100
+end at 40s
+"""
+
+
+@pytest.fixture(params=SHOPS)
+def client(request, options):
+    if options.only and request.param not in options.only:
+        pytest.skip("not in --only")
+    return request.param
+
+
+@contextlib.contextmanager
+def busy_core():
+    with subprocess.Popen(["sh", "-c", "while :; do :; done"]) as loop:
+        try:
+            yield
+        finally:
+            loop.kill()
+
+
+def test_one_seed_has_one_hash_also_beside_a_busy_core(terminal, options, client):
+    scenario = shop(client, orders=100, gap_ms=100) + TWO_CRASHES
+    count = options.count(2, 20)
+    before = children_cpu_seconds()
+    hashes = [report_of(terminal, scenario)["hash"] for _ in range(count // 2)]
+    seconds = (children_cpu_seconds() - before) / len(hashes)
+    with busy_core():
+        hashes += [report_of(terminal, scenario)["hash"] for _ in range(count // 2)]
+    print(f"\n{client}: {hashes.count(hashes[0])} of {count} runs have one hash; {seconds:.1f} CPU-s each")
+    assert len(set(hashes)) == 1
+
+
+@pytest.mark.manual
+@pytest.mark.parametrize("client", [*SHOPS, "own"], indirect=True)
+def test_simulated_seconds_per_cpu_second(terminal, options, client):
+    seconds = options.count(600, 3600)
+    setup = shop(client, orders=seconds, gap_ms=1000) if client != "own" else """
+cluster brokers 3 controllers 1 min.insync.replicas=2
+topic orders partitions 2 replicas 3
+load till produce orders rate 1/s acks=all
+load billing consume orders group billing
+"""
+    before = children_cpu_seconds()
+    report = report_of(terminal, f"""{setup}
+chaos from 5s to {seconds}s {{ crash 0.02/s ..5s, cut 0.02/s ..5s }} on brokers
+end at {seconds}s
+""", code=None)
+    used = children_cpu_seconds() - before
+    print(f"\n{client}: {report['simulated_ms'] / 1000 / used:.0f} simulated s per CPU-s; {report['verdict']}")
+    assert report["code"] in (0, 4) and report["consumed"] >= seconds
+
+
+@pytest.mark.manual
+def test_the_faults_of_sim_fuzz(terminal, options, client):
+    (terminal.folder / "shop.scenario").write_text(shop(client, orders=40, gap_ms=150))
+    before = children_cpu_seconds()
+    done = terminal.run("sim fuzz --guests shop.scenario --run-seconds 300 --shrink-seconds 0 --first-seed",
+                        options.seed, "--seeds", options.count(100, 1000), code=None)
+    print(f"\n{client}: {children_cpu_seconds() - before:.0f} CPU-s\n{done.stdout}")
+    assert done.returncode == 0

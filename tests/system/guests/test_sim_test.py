@@ -1,0 +1,122 @@
+"""`glasslog sim test` and the plugin for pytest, with the shop of docs/examples/guests."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from harness.guests import children_cpu_seconds
+from harness.place import ROOT
+
+pytestmark = pytest.mark.timeout(3600)
+
+# The programs, the place that the audit checks, and the verdict.
+MISTAKES = {
+    "commit_first": (["till.py"], "invoices", "an order is missing in invoices"),
+    "auto_commit": (["till.py"], "invoices", "an order is missing in invoices"),
+    "no_idempotence": ([], "orders", "is not idempotent"),
+    "no_flush": ([], "orders", "an order is missing in orders"),
+    "no_transaction": (["till.py"], "parcels", "an order is repeated in parcels"),
+}
+
+PRODUCER = """import time
+from confluent_kafka import Producer
+producer = Producer({"bootstrap.servers": "localhost:9092", %s})
+for number in range(30):
+    producer.produce("orders", str(number))
+    time.sleep(0.05)
+producer.flush()
+"""
+
+
+@pytest.fixture
+def shop(terminal, monkeypatch):
+    shutil.copytree(ROOT / "docs/examples/guests", terminal.folder, dirs_exist_ok=True)
+    monkeypatch.setenv("PATH", f"{sys.prefix}/bin:{terminal.program.parent}:{os.environ['PATH']}")
+    return terminal
+
+
+def search(shop, program, *words, code):
+    return json.loads(shop.stdout("sim test --json", *words, "--", "python3", program, code=code))
+
+
+@pytest.mark.parametrize("name", [pytest.param(name, marks=[pytest.mark.quick] * (name == "no_flush"))
+                                  for name in MISTAKES])
+def test_a_mistake_is_found_and_shrunk(shop, name):
+    others, place, verdict = MISTAKES[name]
+    before = children_cpu_seconds()
+
+    found = search(shop, f"mistakes/{name}.py", *(f"--with=python3 {one}" for one in others),
+                   f"--check=python3 audit.py {place}", code=1)
+
+    print(f"\n{name}: run {found['runs']}, {found['faults']} faults, {children_cpu_seconds() - before:.0f} CPU-s")
+    assert verdict in found["verdict"] and 1 <= found["faults"] <= 2
+    assert any(" printed " in line for line in found["story"])
+    assert verdict in shop("sim run", found["scenario"], code=1)
+    assert verdict in shop("sim trace why", found["trace"])
+
+
+def test_the_mended_shop_passes(shop, options):
+    seeds = options.count(10, 500)
+
+    result = search(shop, "billing.py", "--with=python3 till.py", "--with=python3 shipping.py",
+                    "--check=python3 audit.py orders invoices parcels", f"--seeds={seeds}", code=0)
+
+    print(f"\n{result['verdict']}")
+    assert result["runs"] == seeds
+
+
+def test_a_lost_record_is_found_without_a_checker(shop):
+    (shop.folder / "hasty.py").write_text(PRODUCER % '"acks": 1, "retries": 0')
+
+    assert "acknowledged record" in search(shop, "hasty.py", code=1)["verdict"]
+    search(shop, "hasty.py", "--lenient", "--seeds=20", code=0)
+
+
+def test_a_mistake_of_the_broker_is_found_through_a_guest(shop):
+    scenario = shop.stdout("sim test --print --lenient -- python3 till.py")
+    (shop.folder / "planted.scenario").write_text(f"mistake retry-stored-twice\n{scenario}")
+
+    assert "a record of till is stored at" in shop("sim explore planted.scenario --seeds 20 --strategy uniform", code=1)
+
+
+def test_exactly_once_is_checked_without_a_checker(shop):
+    found = search(shop, "mistakes/no_transaction.py", "--with=python3 till.py", "--exactly-once", code=1)
+
+    assert "has written the record at parcels-0" in found["verdict"]
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("words", "code", "text"), [
+    (["--", "echo", 'a "b" \'c\''], 4, """printed: a "b" 'c'"""),
+    (["--", 'echo "$HOME$A"'], 4, "no program has written or read a record"),
+    (["--", "no-such-program"], 1, "it takes no fault"),
+    (["--", "getent", "hosts", "example.org"], None, "example.org"),
+    (["--topic=orders:0", "--", "true"], 2, "NAME or NAME:PARTITIONS"),
+    (["--seeds=x", "--", "true"], 2, "neither a count nor a range"),
+    (["--", "sh", "-c", "a\nb"], 2, "put a longer program into a file")])
+def test_it_says_what_is_wrong(terminal, words, code, text):
+    assert text in terminal("sim test", *words, code=code)
+
+
+def test_the_plugin_installs_and_fails_a_test_with_its_story(shop):
+    subprocess.run([sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", "plugin", ROOT / "python"],
+                   cwd=shop.folder, check=True)
+    (shop.folder / "flush.scenario").write_text(shop.stdout(
+        "sim test --print --check 'python3 audit.py orders' -- python3 mistakes/no_flush.py"))
+    (shop.folder / "test_wrong.py").write_text("""
+def test_command(glasslog):
+    glasslog.test(["python3", "mistakes/no_flush.py"], check="python3 audit.py orders")
+
+def test_scenario(glasslog):
+    glasslog.explore("flush.scenario")
+""")
+
+    output = shop.of(sys.executable)("-m pytest -q -p no:cacheprovider test_shop.py test_wrong.py", code=1,
+                                     env=os.environ | {"PYTHONPATH": str(shop.folder / "plugin")})
+
+    assert "2 failed, 1 passed" in output
+    assert output.count("\nfailed: audit exited with 1: an order is missing in orders") == 2
+    assert len(list(shop.folder.glob("glasslog-failures/test_*/*.trace"))) == 2
