@@ -40,12 +40,14 @@ nav:
   - Tutorials:
       - tutorials/first-cluster.md
       - tutorials/first-failing-seed.md
+      - tutorials/first-guest.md
       - tutorials/first-property.md
       - tutorials/first-election-rule.md
       - tutorials/first-lesson.md
       - Em português:
           - tutorials/first-cluster.pt.md
           - tutorials/first-failing-seed.pt.md
+          - tutorials/first-guest.pt.md
           - tutorials/first-property.pt.md
           - tutorials/first-election-rule.pt.md
           - tutorials/first-lesson.pt.md
@@ -91,6 +93,7 @@ nav:
           - reference/scenario-lessons.md
           - reference/scenario-admin.md
           - reference/scenario-workshop.md
+          - reference/guests.md
           - reference/faults.md
           - reference/rare-paths.md
           - reference/conditions.md
@@ -121,6 +124,7 @@ nav:
       - explanation/tiered-storage.md
       - explanation/zookeeper.md
       - explanation/simulation.md
+      - explanation/guests.md
       - explanation/promises.md
       - explanation/trust.md
       - explanation/*.md

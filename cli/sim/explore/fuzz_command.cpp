@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <cctype>
 #include <map>
 #include <memory>
 
@@ -21,6 +22,7 @@ namespace glasslog::cli {
 namespace {
 
 constexpr const char* default_failures_directory = "fuzz-failures";
+constexpr std::size_t failure_name_bytes_max = 60;
 
 struct FuzzFlags {
     SearchFlags search{.run_seconds = 30};
@@ -76,8 +78,17 @@ ExitCode print_generated(sim::fuzz::Recipe recipe, std::uint64_t seed) {
     return ExitCode::internal;
 }
 
+// Returns a name such as "the-assertion-at-log-cpp-12-seed-7.scenario".
 std::string failure_file_name(const RunResult& run) {
-    return fmt::format("{}-seed-{}.scenario", file_stem_of(run.failure->name), run.key.seed);
+    std::string name;
+    for (const char c : run.failure->name.substr(0, failure_name_bytes_max) + " ") {
+        if (std::isalnum(static_cast<unsigned char>(c)) != 0) {
+            name += c;
+        } else if (!name.empty() && name.back() != '-') {
+            name += '-';
+        }
+    }
+    return fmt::format("{}seed-{}.scenario", name, run.key.seed);
 }
 
 // Returns the whole scenario if there is no time to shrink it.

@@ -9,14 +9,11 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <unistd.h>
 #include <utility>
 
 namespace glasslog::cli {
 namespace {
-
-constexpr std::size_t failure_name_bytes_max = 60;
 
 // Runs `work` in another process, which a failed assertion may end. The result is empty if
 // `has_time` has stopped it.
@@ -88,18 +85,6 @@ std::string ShrunkFile::text_for(const std::string& path) const {
     for (const std::string& line : story)
         text += fmt::format("# {}\n", line);
     return text + "\n" + print(relative_to_file(shrunk.scenario, path));
-}
-
-std::string file_stem_of(const std::string& failure_name) {
-    std::string stem;
-    for (const char c : failure_name.substr(0, failure_name_bytes_max)) {
-        if (std::isalnum(static_cast<unsigned char>(c)) != 0) {
-            stem += c;
-        } else if (!stem.empty() && stem.back() != '-') {
-            stem += '-';
-        }
-    }
-    return stem.substr(0, stem.find_last_not_of('-') + 1);
 }
 
 std::optional<ShrunkFile> shrink_apart(const sim::Scenario& scenario,

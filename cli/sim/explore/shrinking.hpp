@@ -22,9 +22,6 @@ struct ShrunkFile {
 
 enum class FirstRun : std::uint8_t { limited, unlimited };
 
-// Returns a part of a file name, such as "the-assertion-at-log-cpp-12".
-std::string file_stem_of(const std::string& failure_name);
-
 // Returns nothing if the scenario holds, or if `has_time` is false before a limited first run has
 // ended. A run that computes for longer than `cpu_time_max`, unless that is zero, does not end.
 // Progress is shown if standard error is a terminal.

@@ -216,7 +216,7 @@ private:
                                {},
                                run_count};
         const sim::Shrunk& shrunk = file->shrunk;
-        const std::string stem = flags_.out + "/" + file_stem_of(shrunk.failure.name);
+        const std::string stem = flags_.out + "/" + scenario.loads.front().client;
         TestOutcome outcome{ExitCode::failed,
                             shrunk.failure.text,
                             file->story,

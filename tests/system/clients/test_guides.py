@@ -8,7 +8,7 @@ from harness.reader import blocks_of
 
 pytestmark = pytest.mark.timeout(700)
 
-TUTORIALS = ["first-cluster", "first-failing-seed", "first-property", "first-election-rule",
+TUTORIALS = ["first-cluster", "first-failing-seed", "first-guest", "first-property", "first-election-rule",
              "first-lesson"]
 
 
@@ -24,6 +24,7 @@ def test_a_translation_has_the_same_blocks(name):
 @pytest.mark.parametrize("name", [
     pytest.param("first-cluster", marks=pytest.mark.quick),
     "first-failing-seed",
+    "first-guest",
     "first-election-rule",
     pytest.param("first-lesson", marks=pytest.mark.quick)])
 def test_a_tutorial_prints_what_it_says(reader, name):

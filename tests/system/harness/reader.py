@@ -65,7 +65,7 @@ def blocks_of(page):
 
 
 def example_files():
-    return [path for pattern in ("*/*.*", "*/src/**/*.java")
+    return [path for pattern in ("*/*.*", "*/src/**/*.java", "guests/mistakes/*.py")
             for path in (ROOT / "docs/examples").glob(pattern) if path.is_file()]
 
 
@@ -109,6 +109,9 @@ class Reader:
         environment = {**os.environ, "TMPDIR": str(self.folder),
                        "XDG_CONFIG_HOME": str(self.folder),
                        "PATH": f"{sys.prefix}/bin:{os.environ['PATH']}",
+                       # This stands in for the installation of the plugin.
+                       "PYTHONPATH": str(ROOT / "python"), "PYTEST_PLUGINS": "pytest_glasslog",
+                       "PYTHONDONTWRITEBYTECODE": "1",
                        "program": str(self.program), "port": str(self.port)}
         with subprocess.Popen(["bash", "-eo", "pipefail", "-c", script], cwd=self.folder, text=True,
                               env=environment, stdin=subprocess.DEVNULL, process_group=0,

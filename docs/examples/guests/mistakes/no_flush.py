@@ -1,0 +1,19 @@
+"""A wrong till.py: it exits while orders may still be on their way."""
+
+import time
+import uuid
+
+from confluent_kafka import Producer
+
+producer = Producer({"bootstrap.servers": "localhost:9092", "enable.idempotence": True})
+orders = []
+for _ in range(20):
+    order = uuid.uuid4().hex[:6]
+    producer.produce("orders", order)
+    orders.append(order)
+    print("sold", order)
+    time.sleep(0.2)
+
+with open("receipts.txt", "a") as receipts:
+    print(*orders, file=receipts)
+print("closed")

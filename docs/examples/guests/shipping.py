@@ -1,0 +1,20 @@
+"""Turns each order into exactly one parcel."""
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+
+producer = Producer({"bootstrap.servers": "localhost:9092", "transactional.id": "shipping"})
+producer.init_transactions()
+consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "shipping",
+                     "auto.offset.reset": "earliest", "session.timeout.ms": 6000,
+                     "enable.auto.commit": False})
+consumer.subscribe(["orders"])
+while True:
+    message = consumer.poll(1)
+    if message is None or message.error():
+        continue
+    producer.begin_transaction()
+    producer.produce("parcels", message.value())
+    position = TopicPartition(message.topic(), message.partition(), message.offset() + 1)
+    producer.send_offsets_to_transaction([position], consumer.consumer_group_metadata())
+    producer.commit_transaction()
+    print("shipped", message.value().decode())

@@ -1,0 +1,2 @@
+def test_every_order_is_billed(glasslog):
+    glasslog.test("python3 billing.py", "python3 till.py", check="python3 audit.py invoices", seeds=10)

@@ -1,0 +1,126 @@
+"""pytest fixtures for Glasslog. docs/how-to/test-your-application.md shows how to use them.
+
+pytest itself stays outside the simulation: the fixtures only call the command `glasslog`.
+"""
+import json
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+FAILURES = "glasslog-failures"
+
+
+def pytest_addoption(parser):
+    add = parser.getgroup("glasslog").addoption
+    add("--glasslog", default="glasslog", metavar="PATH", help="the command (default: from PATH)")
+    add("--glasslog-seeds", metavar="N|A..B", help="the seeds of every search, as for a nightly run")
+
+
+def _command_line(command):
+    return command if isinstance(command, str) else shlex.join(map(str, command))
+
+
+class Glasslog:
+    """Runs `glasslog` in the folder of the test's file. A command is a line for the shell, or a
+    list of words. A failure is saved below `glasslog-failures`, and fails the test with its story.
+    """
+
+    def __init__(self, request):
+        self._program = shutil.which(request.config.getoption("--glasslog"))
+        if self._program is None:
+            pytest.fail("glasslog is not in PATH; add it, or pass --glasslog PATH", pytrace=False)
+        self._program = str(Path(self._program).absolute())
+        self._seeds = request.config.getoption("--glasslog-seeds")
+        self._folder = request.path.parent
+        self._out = self._folder / FAILURES / re.sub(r"[^\w.-]+", "-", request.node.name).strip("-")
+        self._brokers = []
+
+    def broker(self, settings=None):
+        """Starts an empty broker for the rest of the test, and returns its address."""
+        words = [f"--set={key}={value}" for key, value in (settings or {}).items()]
+        process = subprocess.Popen([self._program, "broker", "--temporary", *words],
+                                   stdout=subprocess.PIPE, text=True)
+        self._brokers.append(process)
+        address = process.stdout.readline().strip()
+        if not address:
+            pytest.fail("the broker did not start; see its standard error", pytrace=False)
+        return address
+
+    def test(self, command, *others, check=None, services=(), topics=None, env=None, **options):
+        """Searches for a failure of the programs, as `glasslog sim test` does.
+
+        `topics` maps names to numbers of partitions. Further keywords are options of that command,
+        such as `seeds=20` or `exactly_once=True`. Returns what it prints with --json.
+        """
+        words = [f"--with={_command_line(one)}" for one in others]
+        words += [f"--service={_command_line(one)}" for one in services]
+        words += [f"--check={_command_line(check)}"] if check else []
+        words += [f"--topic={name}:{count}" for name, count in (topics or {}).items()]
+        words += [f"--env={name}={value}" for name, value in (env or {}).items()]
+        result = self._json("test", *words, *self._flags(options), f"--out={self._out}", "--json",
+                            "--", _command_line(command))
+        if result["code"] != 0:
+            pytest.fail(result["text"], pytrace=False)
+        return result
+
+    def explore(self, scenario, **options):
+        """Searches the seeds of a scenario file, as `glasslog sim explore` does, and shrinks the
+        first failure. Keywords are options of that command; the default is `seeds=100`."""
+        words = ["explore", scenario, "--first-failure", *self._flags({"seeds": 100, **options})]
+        result = self._json(*words, "--json")
+        if result["code"] == 1:
+            pytest.fail(self._shrink(result["failures"][0]), pytrace=False)
+        if result["code"] != 0:
+            reason = result.get("refusal") or (
+                f"two runs of {result['diverged']} differ" if result["diverged"]
+                else "inconclusive: a fault or a named property was never tested")
+            pytest.fail(f"{reason}\n  details: glasslog sim {_command_line(words)}", pytrace=False)
+        return result
+
+    def _shrink(self, failure):
+        self._out.mkdir(parents=True, exist_ok=True)
+        scenario, trace = self._out / "failure.scenario", self._out / "failure.trace"
+        shrunk = self._json("shrink", failure["scenario"], f"--strategy={failure['strategy']}",
+                            f"--seed={failure['seed']}", f"--out={scenario}", "--json")
+        self._run("run", scenario, f"--trace={trace}")
+        return "\n".join([*shrunk["story"], "", f"failed: {failure['text']}",
+                          f"  repeat it: glasslog sim run {scenario}",
+                          f"  debug it:  glasslog-gui {trace}"])
+
+    def _flags(self, options):
+        options = {**options, "seeds": self._seeds} if self._seeds else options
+        return [f"--{name.replace('_', '-')}" + ("" if value is True else f"={value}")
+                for name, value in options.items() if value is not False and value is not None]
+
+    def _run(self, *words):
+        return subprocess.run([self._program, "sim", *map(str, words)], cwd=self._folder, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, check=False)
+
+    def _json(self, *words):
+        done = self._run(*words)
+        if not done.stdout:
+            pytest.fail(done.stderr or f"glasslog exited with {done.returncode}", pytrace=False)
+        return json.loads(done.stdout)
+
+    def _close(self):
+        for process in self._brokers:
+            process.terminate()
+            process.communicate()
+
+
+@pytest.fixture
+def glasslog(request):
+    """Tests programs in the simulator with `test` and `explore`, and starts a real `broker`."""
+    tool = Glasslog(request)
+    yield tool
+    tool._close()
+
+
+@pytest.fixture
+def bootstrap_servers(glasslog):
+    """The address of an empty broker, for one test."""
+    return glasslog.broker()
