@@ -33,7 +33,22 @@ constexpr std::pair<const char*, const char*> fixed_variables[]{
 // also after a signal.
 bool is_one_program(std::string_view command) {
     const std::string_view first = command.substr(0, command.find(' '));
-    constexpr std::array builtins{"exit", "exec", ":", "."};
+    constexpr std::array builtins{".",
+                                  ":",
+                                  "cd",
+                                  "command",
+                                  "eval",
+                                  "exec",
+                                  "exit",
+                                  "export",
+                                  "read",
+                                  "set",
+                                  "trap",
+                                  "type",
+                                  "ulimit",
+                                  "umask",
+                                  "unset",
+                                  "wait"};
     if (first.find('=') != first.npos || std::ranges::count(builtins, first) > 0) return false;
     bool is_quoted = false;
     return std::ranges::none_of(command, [&is_quoted](char c) {
@@ -56,7 +71,7 @@ Tracer::Command command_of(const GuestLaunch& launch) {
         brokers.push_back(broker.text());
     variables["KAFKA_BOOTSTRAP_SERVERS"] = fmt::format("{}", fmt::join(brokers, ","));
     for (const auto& [name, value] : launch.guest.environment)
-        variables[name] = value;
+        variables[name] = name == "JAVA_TOOL_OPTIONS" ? variables[name] + " " + value : value;
 
     const std::string_view line = trim(launch.guest.command);
     Tracer::Command command{fmt::format("{}{}", is_one_program(line) ? "exec " : "", line), {}};

@@ -22,11 +22,20 @@ constexpr std::int64_t block_bytes = 4'096;
 // The times of real directories change whenever a file is added, so they are not shown.
 constexpr Nanoseconds time_of_real_directories = 1'700'000'000 * second;
 
-// A search writes these between two runs. A guest that listed them would place its later memory
-// elsewhere, and some libraries order things by their addresses.
-bool is_result_of_search(std::string_view name) {
+// Searches and editors write these between two runs. A guest that listed them would place its later
+// memory elsewhere, and some libraries order things by their addresses.
+bool is_unlisted(std::string_view name) {
     return name.ends_with(".scenario") || name.ends_with(".trace") || name.ends_with(".tape") ||
-           name == "glasslog-failures" || name == ".pytest_cache";
+           name.ends_with(".swp") || name.ends_with('~') || name == "glasslog-failures" ||
+           name == ".pytest_cache";
+}
+
+// A run outside the simulator makes these, and a guest would read them. Python's own libraries keep
+// their caches, without which it starts slowly.
+bool is_hidden(std::string_view directory, std::string_view name) {
+    return name.starts_with("hsperfdata_") ||
+           (name == "__pycache__" && directory.find("/python3") == directory.npos &&
+            directory.find("/site-packages") == directory.npos);
 }
 
 InodePtr real_inode(const std::string& path) {
@@ -86,6 +95,17 @@ std::string Inode::path() const {
 
 FileSystem::FileSystem() : root_(real_inode("/")) {}
 
+// The destructors of a deep tree would overflow the stack.
+FileSystem::~FileSystem() {
+    for (std::vector<InodePtr> rest{root_}; !rest.empty();) {
+        const InodePtr directory = std::move(rest.back());
+        rest.pop_back();
+        for (auto& [name, inode] : std::exchange(directory->entries, {})) {
+            if (inode) rest.push_back(std::move(inode));
+        }
+    }
+}
+
 OrErrno<Place> FileSystem::locate(const Process& process,
                                   InodePtr start,
                                   std::string_view path,
@@ -122,7 +142,7 @@ InodePtr FileSystem::entry(const InodePtr& directory, const std::string& name) {
     if (const auto known = directory->entries.find(name); known != directory->entries.end())
         return known->second;
     const std::string& outer = directory->real_path;
-    if (outer.empty()) return nullptr;
+    if (outer.empty() || is_hidden(outer, name)) return nullptr;
     const InodePtr inode = real_inode(outer + (outer == "/" ? "" : "/") + name);
     if (!inode) return nullptr;
     inode->parent = directory;
@@ -135,7 +155,7 @@ std::vector<std::pair<std::string, InodePtr>> FileSystem::list(const InodePtr& d
     if (DIR* const real = is_known ? nullptr : ::opendir(directory->real_path.c_str())) {
         while (const dirent* const one = ::readdir(real)) {
             const std::string name = one->d_name;
-            if (name != "." && name != ".." && !is_result_of_search(name)) entry(directory, name);
+            if (name != "." && name != ".." && !is_unlisted(name)) entry(directory, name);
         }
         ::closedir(real);
     }
@@ -147,8 +167,10 @@ std::vector<std::pair<std::string, InodePtr>> FileSystem::list(const InodePtr& d
 }
 
 InodePtr FileSystem::make(mode_t mode, Nanoseconds now) {
-    return std::make_shared<Inode>(
+    const auto inode = std::make_shared<Inode>(
         Inode{.mode = mode, .number = ++last_number_, .modified_at = now, .link_count = 0});
+    charge(*inode, 0);
+    return inode;
 }
 
 void FileSystem::link(const Place& place, const InodePtr& inode, Nanoseconds now) {
@@ -161,19 +183,14 @@ void FileSystem::link(const Place& place, const InodePtr& inode, Nanoseconds now
     inode->name = place.name;
 }
 
-// The memory of a file counts until the last descriptor and the last link of it are gone.
 OrErrno<void> FileSystem::make_writable(Inode& file, bool is_emptied) {
     if (file.content) return {};
     os::Descriptor memory(::memfd_create("file", MFD_CLOEXEC));
     if (!memory) return fail(ENOSPC);
-    file.stored_bytes.reset(new std::int64_t{0}, [total = stored_bytes_](const std::int64_t* own) {
-        *total -= *own;
-        delete own;
-    });
     if (!is_emptied && !file.real_path.empty()) {
         const os::Descriptor real(::open(file.real_path.c_str(), O_RDONLY | O_CLOEXEC));
         if (!real) return fail(errno);
-        TRY(reserve(file, file.size));
+        TRY(check_room(file.size));
         for (off_t done = 0; done < file.size;) {
             if (::sendfile(memory.get(), real.get(), &done, std::size_t(file.size - done)) <= 0)
                 break;
@@ -182,15 +199,27 @@ OrErrno<void> FileSystem::make_writable(Inode& file, bool is_emptied) {
     file.size = ::lseek(memory.get(), 0, SEEK_END);
     file.content = std::move(memory);
     file.real_path.clear();
+    recount(file);
     return {};
 }
 
-OrErrno<void> FileSystem::reserve(Inode& file, std::int64_t bytes) {
-    bytes = std::max(bytes, -*file.stored_bytes);
-    if (bytes > disk_bytes_max - *stored_bytes_) return fail(ENOSPC);
-    *stored_bytes_ += bytes;
-    *file.stored_bytes += bytes;
+OrErrno<void> FileSystem::check_room(std::int64_t bytes) const {
+    if (bytes + block_bytes > disk_bytes_max - *stored_bytes_) return fail(ENOSPC);
     return {};
+}
+
+void FileSystem::recount(Inode& file) {
+    struct stat facts{};
+    ::fstat(file.content.get(), &facts);
+    charge(file, std::int64_t{facts.st_blocks} * 512);
+}
+
+// An inode takes a block of its own. It counts until its last descriptor and link are gone.
+void FileSystem::charge(Inode& file, std::int64_t content_bytes) {
+    const std::int64_t bytes = content_bytes + block_bytes;
+    *stored_bytes_ += bytes;
+    file.charge.reset(static_cast<void*>(nullptr),
+                      [total = stored_bytes_, bytes](void*) { *total -= bytes; });
 }
 
 }  // namespace glasslog::sim::host

@@ -40,7 +40,7 @@ struct Inode {
 
     struct stat facts() const;
 
-    // Returns the path of a directory.
+    // Returns the path by which it was last linked.
     std::string path() const;
 
     mode_t mode = 0;
@@ -53,8 +53,8 @@ struct Inode {
     // or written.
     std::string real_path = {};
 
-    os::Descriptor content = {};                      // the memory of a file without a real path
-    std::shared_ptr<std::int64_t> stored_bytes = {};  // They count towards the size of the disk.
+    os::Descriptor content = {};        // the memory of a file without a real path
+    std::shared_ptr<void> charge = {};  // Its end returns the space to the disk.
     std::vector<FileLock> locks = {};
     std::string text = {};  // the target of a link, or the content of a file of the system
     Device device = Device::none;
@@ -80,6 +80,9 @@ struct Place {
 class FileSystem {
 public:
     FileSystem();
+    FileSystem(const FileSystem&) = delete;
+    FileSystem& operator=(const FileSystem&) = delete;
+    ~FileSystem();
 
     const InodePtr& root() const { return root_; }
 
@@ -105,9 +108,14 @@ public:
     OrErrno<void> make_writable(Inode& file, bool is_emptied);
 
     // Fails with ENOSPC if the files of the guests would take too much memory.
-    OrErrno<void> reserve(Inode& file, std::int64_t bytes);
+    OrErrno<void> check_room(std::int64_t bytes) const;
+
+    // Must be called after the content of a file has changed. Its holes take no space.
+    void recount(Inode& file);
 
 private:
+    void charge(Inode& file, std::int64_t content_bytes);
+
     InodePtr root_;
     ino_t last_number_ = 1;
     std::shared_ptr<std::int64_t> stored_bytes_ = std::make_shared<std::int64_t>();

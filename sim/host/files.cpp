@@ -44,7 +44,11 @@ OrErrno<void> InodeFile::open() {
     const bool writes = (flags & O_ACCMODE) != O_RDONLY;
     if ((flags & O_PATH) != 0 || inode_->device != Device::none) return {};
     if (inode_->is_link()) return fail(ELOOP);
-    if (inode_->is_directory()) return writes ? fail(EISDIR) : OrErrno<void>();
+    if (inode_->is_directory()) {
+        const bool is_closed = !inode_->real_path.empty() &&
+                               ::access(inode_->real_path.c_str(), R_OK) != 0 && errno == EACCES;
+        return writes ? fail(EISDIR) : is_closed ? fail(EACCES) : OrErrno<void>();
+    }
     if (!S_ISREG(inode_->mode)) return fail(ENXIO);
     if (writes && (!text_.empty() || (inode_->mode & 0222) == 0) && (flags & O_CREAT) == 0)
         return fail(EACCES);
@@ -87,10 +91,10 @@ Result InodeFile::write(std::string_view bytes) {
     if ((flags & O_APPEND) != 0) position = inode_->size;
     if (position > INT64_MAX - std::ssize(bytes)) return fail(EFBIG);
     const std::int64_t end = position + std::ssize(bytes);
-    TRY(around_.files.reserve(*inode_,
-                              std::clamp<std::int64_t>(end - inode_->size, 0, std::ssize(bytes))));
+    TRY(around_.files.check_room(std::ssize(bytes)));
     if (::pwrite(inode_->content.get(), bytes.data(), bytes.size(), position) != std::ssize(bytes))
         return fail(ENOSPC);
+    around_.files.recount(*inode_);
     position = end;
     inode_->size = std::max(inode_->size, end);
     inode_->modified_at = around_.wall_time();
@@ -101,7 +105,7 @@ Result InodeFile::write(std::string_view bytes) {
 OrErrno<void> InodeFile::resize(std::int64_t size) {
     if (!inode_->content || (flags & O_ACCMODE) == O_RDONLY) return fail(EINVAL);
     if (::ftruncate(inode_->content.get(), size) != 0) return fail(errno);
-    TRY(around_.files.reserve(*inode_, std::min<std::int64_t>(size - inode_->size, 0)));
+    around_.files.recount(*inode_);
     inode_->size = size;
     inode_->modified_at = around_.wall_time();
     return {};
@@ -280,7 +284,10 @@ OrErrno<void> Epoll::change(int operation,
 
 std::vector<epoll_event> Epoll::collect(std::size_t max, bool is_taking) {
     std::vector<epoll_event> ready;
-    for (auto& [descriptor, entry] : entries_) {
+    auto at = entries_.upper_bound(last_reported_);
+    for (std::size_t left = entries_.size(); left > 0; --left, ++at) {
+        if (at == entries_.end()) at = entries_.begin();
+        auto& [descriptor, entry] = *at;
         const auto file = entry.file.lock();
         if (!file || !entry.is_armed || ready.size() == max) continue;
         const unsigned wanted = entry.wanted.events;
@@ -289,6 +296,7 @@ std::vector<epoll_event> Epoll::collect(std::size_t max, bool is_taking) {
         if ((wanted & EPOLLET) != 0 && entry.reported_edge_count == file->edge_count()) continue;
         ready.push_back({present, entry.wanted.data});
         if (!is_taking) continue;
+        if (ready.size() == max) last_reported_ = descriptor;
         entry.reported_edge_count = file->edge_count();
         entry.is_armed = (wanted & EPOLLONESHOT) == 0;
     }

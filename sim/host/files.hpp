@@ -241,6 +241,7 @@ private:
     bool reaches(const File& file) const;
 
     std::map<int, Entry> entries_;
+    int last_reported_ = -1;  // The next wait begins after it, so that no descriptor starves.
 };
 
 // The bytes of a value, as a guest reads them.

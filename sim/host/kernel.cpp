@@ -10,8 +10,10 @@
 
 #include <algorithm>
 #include <elf.h>
-#include <filesystem>
+#include <linux/futex.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 namespace glasslog::sim::host {
 namespace {
@@ -50,6 +52,25 @@ OrErrno<void> rewrite_auxiliary_vector(const Tracee& tracee, std::string_view ra
         if (type == AT_SYSINFO_EHDR) TRY(memory.put(at + sizeof(Word), SharedPages::address));
         if (type == AT_RANDOM) TRY(memory.write(value, random));
     }
+}
+
+// Marks the robust mutexes that the thread holds, as Linux would if they had its real id
+// (set_robust_list(2)). The head has the first entry, and the distance from an entry to its word.
+OrErrno<void> abandon_mutexes(const Thread& thread) {
+    Word head = 0;
+    std::size_t size = 0;
+    if (::syscall(SYS_get_robust_list, thread.tracee.thread, &head, &size) != 0 || head == 0)
+        return {};
+    const Memory memory = thread.tracee.memory();
+    auto [entry, distance] = TRY(memory.get<std::array<Word, 2>>(head));
+    for (int left = ROBUST_LIST_LIMIT; entry != head && left > 0; --left) {
+        const auto word = TRY(memory.get<std::uint32_t>(entry + distance));
+        if ((word & FUTEX_TID_MASK) == unsigned(thread.id))
+            TRY(memory.put(entry + distance,
+                           (word & FUTEX_WAITERS) | std::uint32_t{FUTEX_OWNER_DIED}));
+        entry = TRY(memory.get<Word>(entry));
+    }
+    return {};
 }
 
 }  // namespace
@@ -100,7 +121,7 @@ void Kernel::boot() {
             [this, stream](std::string_view bytes) { observer_.on_output(stream, bytes); })};
     }
     tracer_.pages().clock().monotonic_offset = uptime_at_start;
-    begin_program(threads_.emplace_back(Thread{process, *tracee, first_process_}));
+    begin_program(threads_.emplace_back(Thread{process, *tracee, first_process_}), "/bin/sh");
     is_run_planned_ = false;
     if (is_terminating_) terminate();
     run();
@@ -122,6 +143,9 @@ Unexpected<int> Kernel::refuse(std::string what, std::string way_out) {
 // The sockets close while the node still runs, as they do when a real process ends.
 void Kernel::shut_down() {
     is_alive_ = false;
+    for (const Thread& thread : threads_) {
+        if (!thread.is_gone) ignore(abandon_mutexes(thread), "Linux ignores a damaged list");
+    }
     tracer_.kill_all();
     for (Thread& thread : threads_) {
         thread.is_gone = true;
@@ -229,7 +253,8 @@ Nanoseconds Kernel::review_waits() {
             if (const Result result = thread.wait->attempt(); !result.is(EAGAIN))
                 wake(thread, result);
         }
-        if (thread.wait && thread.wait->deadline <= now()) wake(thread, thread.wait->at_deadline);
+        if (thread.wait && thread.wait->deadline <= now())
+            wake(thread, thread.wait->progress_or(thread.wait->at_deadline));
         interrupt_for_signal(*this, thread);
         if (!thread.wait) {
             ready_.push_back(&thread);
@@ -248,7 +273,10 @@ void Kernel::step(Thread& thread) {
         if (thread.fault == 0) thread.fault = deliver_signal(*this, thread);
         if (!is_alive_ || thread.is_gone) return;
         thread.known_mask.reset();
-        const Stop stop = tracer_.run(thread.tracee, std::exchange(thread.fault, 0));
+        const bool has_pending = !thread.pending.empty() || !thread.process->pending.empty();
+        const int signal = std::exchange(thread.fault, 0);
+        const Stop stop = has_pending ? tracer_.run_to_new_mask(thread.tracee, signal)
+                                      : tracer_.run(thread.tracee, signal);
         const bool takes_time = serve(thread, stop);
         const bool is_looping =
             ++free_call_count_ > free_calls_max || now() > tracer_.pages().clock().limit;
@@ -259,10 +287,15 @@ void Kernel::step(Thread& thread) {
 // Returns true if what the thread has stopped for takes time.
 bool Kernel::serve(Thread& thread, Stop stop) {
     if (stop.sort == Stop::signal) {
-        if (!site_.processor.emulate(thread.tracee, stop.number, sources_))
+        if (site_.processor.emulate(thread.tracee, stop.number, sources_)) {
+            restore_handler(*this, thread, stop.number);
+        } else {
             thread.fault = stop.number;
+            enter_action(*thread.process, stop.number);
+        }
         return false;
     }
+    if (stop.sort == Stop::new_mask) return false;
     if (stop.sort != Stop::call) {
         see_end(thread, stop);
         return true;
@@ -333,7 +366,7 @@ Thread* Kernel::find_thread(int id) {
     return found == threads_.end() ? nullptr : &*found;
 }
 
-void Kernel::begin_program(Thread& thread) {
+void Kernel::begin_program(Thread& thread, const std::string& path) {
     Process& process = *thread.process;
     for (Thread& other : threads_) {
         if (other.process != thread.process || &other == &thread) continue;
@@ -354,11 +387,8 @@ void Kernel::begin_program(Thread& thread) {
         return void(refuse(prepared.error().what, prepared.error().way_out));
     ignore(rewrite_auxiliary_vector(thread.tracee, random_bytes(16)), "Linux has just built it");
     Processor::hide_identity(tracer_, thread.tracee);
-    std::error_code error;
-    const std::string real =
-        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process.real), error);
-    process.program = real.starts_with("/memfd:") ? process.script : real;
-    process.breakpoints = site_.processor.random_instructions(thread.tracee, process.program);
+    process.program = path;
+    process.breakpoints = site_.processor.random_instructions(thread.tracee);
     Tracer::set_breakpoints(thread.tracee, process.breakpoints);
 }
 
@@ -369,6 +399,7 @@ void Kernel::release_vfork_parent(Process& process) {
 
 // The first thread stays stopped instead of ending, because its id names the address space.
 void Kernel::end_thread(Thread& thread, int code) {
+    ignore(abandon_mutexes(thread), "Linux ignores a damaged list");
     if (thread.tracee.thread != thread.process->real) {
         if (const Stop stop = tracer_.run(thread.tracee); stop.sort != Stop::thread_ended)
             return see_end(thread, stop);
@@ -388,19 +419,22 @@ void Kernel::end_thread(Thread& thread, int code) {
 // the script fails, nothing is gained by waiting for that.
 void Kernel::end_process(Process& process, int status) {
     const std::shared_ptr<Process> kept = processes_.at(process.id);
+    for (Thread& thread : threads_) {
+        if (thread.process != kept || std::exchange(thread.is_gone, true)) continue;
+        ignore(abandon_mutexes(thread), "Linux ignores a damaged list");
+        thread.wait.reset();
+    }
     tracer_.kill(process.real);
     process.status = status;
     process.timers.clear();
-    for (Thread& thread : threads_) {
-        if (thread.process != kept) continue;
-        thread.is_gone = true;
-        thread.wait.reset();
-    }
     while (!process.descriptors.empty())
         ignore(process.close(process.descriptors.begin()->first), "it is open");
     release_vfork_parent(process);
     for (const auto& [id, other] : processes_) {
-        if (other->parent == process.id) other->parent = id_of_init;
+        if (other->parent != process.id) continue;
+        other->parent = id_of_init;
+        if (other->orphan_signal != 0)
+            post_signal(*other, signal_from(other->orphan_signal, process.id));
     }
     if (const auto parent = processes_.find(process.parent); parent != processes_.end()) {
         if (!report_to_parent(*parent->second, process)) process.parent = id_of_init;

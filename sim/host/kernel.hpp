@@ -90,7 +90,7 @@ public:
     void yield() { current_ = nullptr; }
 
     // Completes an execve(2) that has succeeded.
-    void begin_program(Thread& thread);
+    void begin_program(Thread& thread, const std::string& path);
 
     // If it is the last one, its process ends with the code.
     void end_thread(Thread& thread, int code);

@@ -54,12 +54,12 @@ struct Process {
     int id = 0;
     int parent = id_of_init;
     int group = 0;
+    int orphan_signal = 0;  // It gets this when its parent ends.
     int address_space = 0;  // Until its execve(2), the child of vfork(2) has that of its parent.
     int vfork_thread = 0;   // This thread of the parent waits until then.
     std::optional<int> status = {};  // as wait(2) reports it, once the process has ended
 
     std::string program = {};
-    std::string script = {};  // the path by which it has started a program that a guest has written
     std::vector<Word> breakpoints = {};
 
     std::map<int, Descriptor> descriptors = {};
@@ -80,6 +80,11 @@ struct Process {
 
 // What a thread waits for in a system call.
 struct Wait {
+    // A transfer that has begun reports its bytes, and not why it has ended early.
+    Result progress_or(const Result& failure) const {
+        return moved_count && *moved_count > 0 ? Result(*moved_count) : failure;
+    }
+
     // Returns the result of the call, or EAGAIN while it must wait. It may be empty.
     std::function<Result()> attempt = {};
 
@@ -88,6 +93,8 @@ struct Wait {
 
     // What the handler of a signal does to the call (signal(7)).
     enum Interruption : std::uint8_t { fails, may_restart, impossible } interruption = fails;
+
+    std::shared_ptr<const std::size_t> moved_count = {};
 
     Word remaining_time_address = 0;       // After an interruption, the time left is stored here.
     Nanoseconds remaining_time_unit = 1;   // Its second field has this unit.

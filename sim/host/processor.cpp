@@ -6,6 +6,7 @@
 #include <asm/prctl.h>
 #include <charconv>
 #include <cpuid.h>
+#include <filesystem>
 #include <sys/syscall.h>
 
 namespace glasslog::sim::host {
@@ -100,11 +101,15 @@ bool Processor::hide_identity(Tracer& tracer, Tracee& tracee) {
 }
 
 // A program has the same addresses at each start, because they are not randomized.
-const std::vector<Word>& Processor::random_instructions(const Tracee& tracee,
-                                                        const std::string& program) {
+const std::vector<Word>& Processor::random_instructions(const Tracee& tracee) {
+    std::error_code error;
+    const std::string program =
+        std::filesystem::read_symlink("/proc/" + std::to_string(tracee.process) + "/exe", error);
     const auto [known, is_new] = random_instructions_.try_emplace(program);
     std::vector<Word>& found = known->second;
-    if (!is_new) return found;
+    // All programs that guests have written have the same real name.
+    if (!is_new && !program.starts_with("/memfd:")) return found;
+    found.clear();
     const std::string maps = memory_map_of(tracee.process);
     for (const std::string_view line : split_list(maps, '\n')) {
         if (!line.ends_with(program) || line.find(" r-xp ") == line.npos) continue;

@@ -29,7 +29,7 @@ public:
     static bool hide_identity(Tracer& tracer, Tracee& tracee);
 
     // Returns where the new program of the process needs breakpoints.
-    const std::vector<Word>& random_instructions(const Tracee& tracee, const std::string& program);
+    const std::vector<Word>& random_instructions(const Tracee& tracee);
 
     // Returns false if the signal has another cause. Otherwise the thread is past the instruction.
     bool emulate(Tracee& tracee, int signal, const Sources& sources);

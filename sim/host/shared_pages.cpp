@@ -95,6 +95,7 @@ namespace {
 constexpr std::size_t code_offset = 0x800;
 constexpr std::size_t clock_offset = 0x1000;
 constexpr std::size_t path_offset = 0x2000;
+constexpr std::size_t scratch_offset = SharedPages::size - SharedPages::scratch_size;
 
 static_assert(offsetof(SharedClock, busy_count) == 40 && SharedPages::report_number == 1'000);
 
@@ -187,8 +188,13 @@ SharedClock& SharedPages::clock() const {
 }
 
 Word SharedPages::put_path(std::string_view path) const {
-    pages_[path_offset + path.copy(pages_ + path_offset, size - path_offset - 1)] = '\0';
+    pages_[path_offset + path.copy(pages_ + path_offset, scratch_offset - path_offset - 1)] = '\0';
     return address + path_offset;
+}
+
+Word SharedPages::put_scratch(std::string_view bytes) const {
+    bytes.copy(pages_ + scratch_offset, scratch_size);
+    return address + scratch_offset;
 }
 
 Word SharedPages::injection_address() {

@@ -28,7 +28,8 @@ class SharedPages {
 public:
     // Linux maps nothing here by itself, and neither do Go, the JVM and the sanitizers.
     static constexpr Word address = 0x7F00'0000'0000;
-    static constexpr std::size_t size = 0x3000;
+    static constexpr std::size_t scratch_size = 1 << 21;
+    static constexpr std::size_t size = 0x3000 + scratch_size;
 
     // No system call has this number. It reports the result of an injected call.
     static constexpr Word report_number = 1'000;
@@ -45,6 +46,9 @@ public:
 
     // Stores a path of less than PATH_MAX bytes in place of the last one, and returns its address.
     Word put_path(std::string_view path) const;
+
+    // Does the same, in another place, for at most scratch_size bytes.
+    Word put_scratch(std::string_view bytes) const;
 
     // Here is a `syscall` instruction that no filter stops. The code at report_address() follows
     // it, and makes the call report_number with the result as its first argument.

@@ -3,6 +3,7 @@
 #include <climits>
 
 #include <algorithm>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -101,6 +102,38 @@ void reset_signals(Process& process) {
     std::erase_if(process.timers, [](const auto& timer) { return timer.first != alarm_timer; });
 }
 
+void enter_action(Process& process, int signal) {
+    SignalAction& action = action_of(process, signal);
+    if ((action.flags & SA_RESETHAND) != 0) action.handler = default_handler;
+}
+
+void restore_handler(Kernel& kernel, Thread& thread, int signal) {
+    const SignalAction& action = action_of(*thread.process, signal);
+    if (action.handler == default_handler) return;
+    const Word place = kernel.tracer().pages().put_scratch(bytes_of(action));
+    const Word old_place = place + sizeof action;
+    const Result result =
+        kernel.tracer().inject(thread.tracee,
+                               SYS_rt_sigaction,
+                               {Word(signal), place, old_place, sizeof(SignalMask)});
+    if (result.is(is_settled)) return kernel.see_end(thread, kernel.tracer().last_stop());
+    const auto old = thread.tracee.memory().get<SignalAction>(old_place);
+    if (old && old->handler != action.handler && action.handler != ignoring_handler)
+        Tracer::block_signals(thread.tracee,
+                              Tracer::blocked_signals(thread.tracee) | mask_of(signal));
+}
+
+void change_action(Kernel& kernel, Process& process, int signal, const SignalAction& action) {
+    action_of(process, signal) = action;
+    if (action.handler != ignoring_handler) return;
+    while (take_signal(process.pending, mask_of(signal))) {
+    }
+    for (Thread& thread : kernel.threads()) {
+        while (thread.process.get() == &process && take_signal(thread.pending, mask_of(signal))) {
+        }
+    }
+}
+
 SignalMask blocked_signals(Thread& thread) {
     if (!thread.known_mask) thread.known_mask = Tracer::blocked_signals(thread.tracee);
     return *thread.known_mask;
@@ -138,7 +171,9 @@ void interrupt_for_signal(Kernel& kernel, Thread& thread) {
     const siginfo_t* const signal = deliverable_signal(thread);
     if (signal == nullptr || !thread.wait) return;
     const Word flags = action_of(*thread.process, signal->si_signo).flags;
-    if (thread.wait->interruption == Wait::may_restart && (flags & SA_RESTART) != 0) {
+    const bool has_progress = thread.wait->moved_count && *thread.wait->moved_count > 0;
+    if (thread.wait->interruption == Wait::may_restart && (flags & SA_RESTART) != 0 &&
+        !has_progress) {
         thread.tracee.repeat_call();
         return thread.wait.reset();
     }
@@ -146,7 +181,7 @@ void interrupt_for_signal(Kernel& kernel, Thread& thread) {
     const timespec time{left / second, left % second / thread.wait->remaining_time_unit};
     ignore(thread.tracee.memory().put(thread.wait->remaining_time_address, time),
            "the call fails anyway");
-    kernel.wake(thread, fail(EINTR));
+    kernel.wake(thread, thread.wait->progress_or(fail(EINTR)));
 }
 
 int deliver_signal(Kernel& kernel, Thread& thread) {
@@ -157,9 +192,8 @@ int deliver_signal(Kernel& kernel, Thread& thread) {
         return 0;
     }
     const siginfo_t signal = *take_signal(thread.pending, ~SignalMask{0});
-    SignalAction& action = action_of(*thread.process, signal.si_signo);
-    if (action.handler != default_handler) {
-        if ((action.flags & SA_RESETHAND) != 0) action.handler = default_handler;
+    if (action_of(*thread.process, signal.si_signo).handler != default_handler) {
+        enter_action(*thread.process, signal.si_signo);
         return kernel.tracer().enter_handler(thread.tracee, signal, mask_after);
     }
     if ((mask_of(signal.si_signo) & stopping_signals) != 0) {

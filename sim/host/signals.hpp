@@ -30,6 +30,17 @@ Nanoseconds fire_timers(Kernel& kernel, Process& process);
 // Does to the handlers and timers what execve(2) does.
 void reset_signals(Process& process);
 
+// Notes what the arrival of a signal does to its action, which with SA_RESETHAND is used up.
+void enter_action(Process& process, int signal);
+
+// Must be called after an instruction was emulated. If the thread blocks or ignores the signal of a
+// fault, as all threads of librdkafka do, Linux unblocks it and removes the action of the process.
+// The next null pointer in Java or Go would then end it.
+void restore_handler(Kernel& kernel, Thread& thread, int signal);
+
+// Sets the action, and drops the waiting signals that are ignored from now on.
+void change_action(Kernel& kernel, Process& process, int signal, const SignalAction& action);
+
 SignalMask blocked_signals(Thread& thread);
 
 // The thread blocks just these signals until its present call has returned.

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <fcntl.h>
 
 namespace glasslog::sim::host {
@@ -24,6 +25,8 @@ constexpr std::pair<const char*, const char*> fixed_texts[]{
     {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
     {"/proc/meminfo", "MemTotal: 4194304 kB\nMemFree: 4194304 kB\nMemAvailable: 4194304 kB\n"},
     {"/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime 1767224600\n"},
+    {"/proc/mounts", "/dev/root / ext4 rw 0 0\n"},
+    {"/proc/self/mounts", "/dev/root / ext4 rw 0 0\n"},
     {"/proc/self/statm", "16384 16384 0 0 0 0 0\n"},
     {"/sys/devices/system/cpu/online", "0\n"},
     {"/sys/devices/system/cpu/possible", "0\n"}};
@@ -84,9 +87,7 @@ void list_descriptors(Inode& directory, const Process& process) {
     directory.entries.clear();
     for (const auto& [number, descriptor] : process.descriptors) {
         directory.entries[std::to_string(number)] = std::make_shared<Inode>(
-            Inode{.mode = descriptor.file->facts().st_mode & ~mode_t{S_IFDIR},
-                  .number = 1,
-                  .descriptor = number});
+            Inode{.mode = S_IFREG | 0600, .number = 1, .descriptor = number});
     }
 }
 
@@ -102,8 +103,14 @@ void add_process_files(FileSystem& files) {
     add("/proc/self/maps", S_IFREG | 0444, [](const Process& one) {
         return memory_map_of(one.real);
     });
-    add(written_program_path, S_IFLNK | 0777, [](const Process& one) { return one.script; });
     put_system_file(files, "/proc/self/fd", S_IFDIR | 0500).refresh = list_descriptors;
+
+    // A process finds itself by its id, but no other.
+    FileSystem::entry(files.root(), "proc")->refresh = [](Inode& directory, const Process& one) {
+        std::erase_if(directory.entries,
+                      [](const auto& entry) { return entry.first.front() <= '9'; });
+        directory.entries[std::to_string(one.id)] = directory.entries["self"];
+    };
 }
 
 }  // namespace
@@ -159,6 +166,18 @@ std::string memory_map_of(int real_process) {
                             line.substr(name));
     }
     return text;
+}
+
+bool is_in_shared_memory(int real_process, Word address) {
+    const std::string map = memory_map_of(real_process);
+    for (const std::string_view line : split_list(map, '\n')) {
+        Word end = 0;
+        const char* const after =
+            std::from_chars(line.data() + line.find('-') + 1, line.end(), end, 16).ptr;
+        if (address < end)
+            return line.substr(std::size_t(after - line.data())).substr(4).starts_with('s');
+    }
+    return false;
 }
 
 }  // namespace glasslog::sim::host

@@ -13,10 +13,6 @@ namespace glasslog::sim::host {
 
 inline constexpr std::uint64_t guest_memory_bytes = std::uint64_t{4} << 30;
 
-// A program that a guest has written is started by this real path, so a script is opened by it.
-inline constexpr int real_program_descriptor = 99;
-inline constexpr const char* written_program_path = "/proc/thread-self/fd/99";
-
 // `launch` is that of any guest of the run.
 void add_system_files(FileSystem& files, const GuestLaunch& launch);
 
@@ -26,5 +22,7 @@ std::optional<std::string> host_at(const std::vector<std::string>& hosts, std::u
 
 // Returns /proc/PID/maps of a real process, without the devices and inodes of its files.
 std::string memory_map_of(int real_process);
+
+bool is_in_shared_memory(int real_process, Word address);
 
 }  // namespace glasslog::sim::host

@@ -10,6 +10,7 @@
 #include "sim/host/files.hpp"
 
 #include <netinet/in.h>
+#include <optional>
 
 namespace glasslog::sim::host {
 
@@ -44,6 +45,7 @@ public:
     const runtime::Endpoint& remote() const { return connection_->peer(); }
 
     std::uint16_t port = 0;
+    std::optional<in_addr> bound_address;
     sockaddr_in peer{};  // as the guest knows it
 
 private:

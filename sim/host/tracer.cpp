@@ -25,6 +25,7 @@ namespace {
 // A guest never sees its real descriptors, so this one stays open across all its programs.
 constexpr int pages_descriptor = 3;
 
+constexpr int call_boundary_signal = SIGTRAP | 0x80;
 constexpr Word syscall_instruction_size = 2;
 constexpr Word code_segment_of_64_bits = 0x33;
 
@@ -190,7 +191,8 @@ Expected<Tracee, GuestRefusal> Tracer::launch(const Command& command) {
     ::ptrace(PTRACE_SETOPTIONS,
              child,
              nullptr,
-             long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC});
+             long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
+                  PTRACE_O_TRACESYSGOOD});
     Tracee tracee{child, child};
     Stop stop = run(tracee);
     while (stop.sort == Stop::call)
@@ -228,6 +230,18 @@ Expected<void, GuestRefusal> Tracer::prepare_image(Tracee& tracee) {
 
 Stop Tracer::run(Tracee& tracee, int signal) {
     return resume(tracee, PTRACE_CONT, signal);
+}
+
+// The calls that change the mask pass the filter, so every call is watched as it begins and ends.
+Stop Tracer::run_to_new_mask(Tracee& tracee, int signal) {
+    const SignalMask before = blocked_signals(tracee);
+    Stop stop = resume(tracee, PTRACE_SYSCALL, signal);
+    while (stop.sort == Stop::signal && stop.number == call_boundary_signal) {
+        const bool is_entry = static_cast<std::int64_t>(tracee.registers.rax) == -ENOSYS;
+        if (!is_entry && blocked_signals(tracee) != before) return last_stop_ = {Stop::new_mask};
+        stop = resume(tracee, PTRACE_SYSCALL, 0);
+    }
+    return stop;
 }
 
 Stop Tracer::resume(Tracee& tracee, int request, int signal) {
@@ -344,14 +358,18 @@ void Tracer::watch(pid_t process) {
     event.sigev_signo = SIGRTMIN;
     event._sigev_un._tid = ::gettid();
     clockid_t clock{};
-    timer_t& timer = watchdogs_[process];
+    timer_t timer{};
     const itimerspec every_second{{1, 0}, {1, 0}};
-    if (::clock_getcpuclockid(process, &clock) == 0 && ::timer_create(clock, &event, &timer) == 0)
-        ::timer_settime(timer, 0, &every_second, nullptr);
+    watchdogs_[process].reset();
+    if (::clock_getcpuclockid(process, &clock) != 0 || ::timer_create(clock, &event, &timer) != 0)
+        return;
+    ::timer_settime(timer, 0, &every_second, nullptr);
+    watchdogs_[process] = timer;
 }
 
 void Tracer::forget(pid_t process) {
-    if (const auto watchdog = watchdogs_.extract(process)) ::timer_delete(watchdog.mapped());
+    const auto watchdog = watchdogs_.extract(process);
+    if (watchdog && watchdog.mapped()) ::timer_delete(*watchdog.mapped());
 }
 
 // Only a process that is not collected yet is signalled, because its id cannot be used again.

@@ -14,6 +14,7 @@
 #include <csignal>
 #include <ctime>
 #include <map>
+#include <optional>
 #include <set>
 #include <sys/user.h>
 
@@ -42,6 +43,7 @@ struct Stop {
     enum Sort : std::uint8_t {
         call,
         signal,    // the thread is about to receive `number`
+        new_mask,  // it blocks other signals now, and is between two calls
         executed,  // it has a new program
         thread_ended,
         process_ended,  // `number` is the status of wait(2)
@@ -82,6 +84,9 @@ public:
     // Runs the thread to its next stop. `signal` answers a Stop::signal, and 0 suppresses it.
     Stop run(Tracee& tracee, int signal = 0);
 
+    // Like run(), but slower, and also stops when the thread has changed its mask of signals.
+    Stop run_to_new_mask(Tracee& tracee, int signal);
+
     // Lets the thread make a real system call. Its registers are as before afterwards. The error is
     // `is_settled` if the call has not returned, and last_stop() then says why.
     Result inject(Tracee& tracee, Word number, const Arguments& arguments);
@@ -112,9 +117,9 @@ private:
     void forget(pid_t process);
 
     SharedPages pages_;
-    pid_t group_ = 0;                     // All processes stay in the real group of the first.
-    std::map<pid_t, timer_t> watchdogs_;  // for each living process
-    std::set<pid_t> early_children_;      // They have stopped before their parent.
+    pid_t group_ = 0;  // All processes stay in the real group of the first.
+    std::map<pid_t, std::optional<timer_t>> watchdogs_;  // for each living process
+    std::set<pid_t> early_children_;                     // They have stopped before their parent.
     Stop last_stop_;
 };
 

@@ -132,6 +132,8 @@ OrErrno<Place> place_of(const Call& call, int start, std::string_view path, bool
 // Gives the real process a real descriptor of a regular file. `access` is O_RDONLY or O_RDWR.
 OrErrno<int> open_really(const Call& call, const Inode& file, int access);
 
+Result execute(Call& call);
+
 // Answers fcntl(2) and flock(2) for the locks of files.
 Result lock_range(Call& call);
 Result lock_file(Call& call);

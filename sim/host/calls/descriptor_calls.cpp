@@ -1,6 +1,7 @@
 // The calls that read, write, duplicate and close descriptors of any sort.
 
 #include "sim/host/calls/call.hpp"
+#include "sim/host/calls/interfaces.hpp"
 #include "sim/host/signals.hpp"
 
 #include <climits>
@@ -26,25 +27,52 @@ std::size_t size_of(const std::vector<Buffer>& buffers, std::size_t limit) {
     return size;
 }
 
-Result scatter(const Memory& memory, const std::vector<Buffer>& buffers, std::string_view bytes) {
-    const std::size_t size = bytes.size();
+// Calls `move` with the address and the size of each piece of the range that begins at `offset`.
+OrErrno<void> for_each_piece(const std::vector<Buffer>& buffers,
+                             std::size_t offset,
+                             std::size_t size,
+                             const auto& move) {
     for (const Buffer& buffer : buffers) {
-        const std::string_view piece = bytes.substr(0, buffer.size);
-        TRY(memory.write(buffer.address, piece));
-        bytes.remove_prefix(piece.size());
+        const std::size_t skipped = std::min<Word>(offset, buffer.size);
+        const std::size_t count = std::min<Word>(size, buffer.size - skipped);
+        TRY(move(buffer.address + skipped, count));
+        offset -= skipped;
+        size -= count;
     }
-    return size;
+    return {};
 }
 
+// A read or a write.
+struct Transfer {
+    // Moves some bytes after those that are done, and returns their number.
+    std::function<Result(std::size_t done)> step;
+
+    std::size_t size = 0;
+    bool wants_all = false;
+    int timeout_option = 0;
+};
+
 // A call on a stream waits unless it is asked not to. With a timeout, no handler restarts it.
-Result try_or_wait(
-    const Call& call, const File& file, int flags, int option, std::function<Result()> attempt) {
-    if (file.is_nonblocking() || (flags & MSG_DONTWAIT) != 0) return attempt();
-    const Nanoseconds deadline = deadline_of_socket(call, file, option);
-    return call.wait({std::move(attempt),
+Result carry_out(const Call& call, const File& file, int flags, Transfer transfer) {
+    const bool may_wait = !file.is_nonblocking() && (flags & MSG_DONTWAIT) == 0;
+    const auto done = std::make_shared<std::size_t>();
+    const auto attempt = [=]() -> Result {
+        while (true) {
+            const Result moved = transfer.step(*done);
+            if (!moved && (*done == 0 || moved.is(EAGAIN))) return moved;
+            if (!moved) return *done;
+            *done += static_cast<std::size_t>(*moved);
+            if (*moved == 0 || *done == transfer.size || !transfer.wants_all || !may_wait)
+                return *done;
+        }
+    };
+    if (!may_wait) return attempt();
+    const Nanoseconds deadline = deadline_of_socket(call, file, transfer.timeout_option);
+    return call.wait({attempt,
                       deadline,
                       fail(EAGAIN),
-                      deadline == never ? Wait::may_restart : Wait::fails});
+                      deadline == never ? Wait::may_restart : Wait::fails,
+                      done});
 }
 
 // Answers pread(2) and its relatives, which leave the position as it is.
@@ -147,7 +175,7 @@ Result control_device(Call& call) {
             call.process.descriptors.at(call.integer(0)).closes_on_exec = request == FIOCLEX;
             return 0;
         default:
-            return fail(ENOTTY);
+            return describe_interfaces(call);
     }
 }
 
@@ -253,41 +281,42 @@ Result read_into(Call& call, std::vector<Buffer> buffers, int flags) {
     const std::size_t size = size_of(buffers, transfer_bytes_max);
     if (size == 0) return 0;
     const bool is_peek = (flags & MSG_PEEK) != 0;
-    const bool wants_all = (flags & MSG_WAITALL) != 0 && !is_peek && !file->is_nonblocking() &&
-                           (flags & MSG_DONTWAIT) == 0;
-    auto attempt = [=, memory = call.memory, all = std::string()]() mutable -> Result {
-        while (all.size() < size) {
-            const auto bytes = file->read(size - all.size(), is_peek);
-            if (!bytes && (all.empty() || bytes.error() == EAGAIN)) return fail(bytes.error());
-            if (bytes) all += *bytes;
-            if (!bytes || bytes->empty() || !wants_all) break;
-        }
-        return scatter(memory, buffers, all);
+    const auto step = [=, memory = call.memory](std::size_t done) -> Result {
+        const std::string bytes = TRY(file->read(size - done, is_peek));
+        std::size_t at = 0;
+        TRY(for_each_piece(buffers, done, bytes.size(), [&](Word address, std::size_t count) {
+            return memory.write(
+                address,
+                std::string_view(bytes).substr(std::exchange(at, at + count), count));
+        }));
+        return bytes.size();
     };
-    return try_or_wait(call, *file, flags, SO_RCVTIMEO, std::move(attempt));
+    return carry_out(call,
+                     *file,
+                     flags,
+                     {step, size, (flags & MSG_WAITALL) != 0 && !is_peek, SO_RCVTIMEO});
 }
 
+// A stream gets the bytes in pieces, so that it never holds much more than its buffer.
 Result write_from(Call& call, const std::vector<Buffer>& buffers, int flags) {
     const auto file = TRY(call.file(0));
     call.takes_time = !file->is_always_ready();
-    const bool may_wait = !file->is_nonblocking() && (flags & MSG_DONTWAIT) == 0;
     const bool is_stream = dynamic_cast<Stream*>(file.get()) != nullptr;
-    std::string bytes(
-        size_of(buffers, may_wait || !is_stream ? transfer_bytes_max : buffer_bytes_max),
-        '\0');
-    std::size_t at = 0;
-    for (const Buffer& buffer : buffers) {
-        const std::size_t size = std::min<Word>(buffer.size, bytes.size() - at);
-        TRY(call.memory.read(buffer.address, bytes.data() + at, size));
-        at += size;
-    }
-    auto attempt = [file, flags, &thread = call.thread, bytes = std::move(bytes)] {
+    const std::size_t size = size_of(buffers, is_stream ? INT_MAX : transfer_bytes_max);
+    const auto step = [=, memory = call.memory, &thread = call.thread](std::size_t done) -> Result {
+        const bool is_full = (file->events() & (EPOLLOUT | EPOLLERR | EPOLLHUP)) == 0;
+        const std::size_t room = !is_stream ? size : is_full ? 1 : buffer_bytes_max;
+        std::string bytes(std::min(size - done, room), '\0');
+        std::size_t at = 0;
+        TRY(for_each_piece(buffers, done, bytes.size(), [&](Word address, std::size_t count) {
+            return memory.read(address, bytes.data() + std::exchange(at, at + count), count);
+        }));
         const Result result = file->write(bytes);
         if (result.is(EPIPE) && (flags & MSG_NOSIGNAL) == 0)
             post_signal(thread, signal_from(SIGPIPE, thread.process->id));
         return result;
     };
-    return try_or_wait(call, *file, flags, SO_SNDTIMEO, std::move(attempt));
+    return carry_out(call, *file, flags, {step, size, is_stream, SO_SNDTIMEO});
 }
 
 }  // namespace glasslog::sim::host

@@ -35,9 +35,15 @@ OrErrno<Place> entry_at(const Call& call, std::size_t first) {
     return place_of(call, call.integer(first), path, false);
 }
 
+OrErrno<void> check_new_entry(const Call& call, const Place& place) {
+    if (place.directory->link_count == 0) return fail(ENOENT);
+    return call.kernel.site().files.check_room(0);
+}
+
 OrErrno<Place> new_entry_at(const Call& call, std::size_t first) {
     Place place = TRY(entry_at(call, first));
     if (place.inode) return fail(EEXIST);
+    TRY(check_new_entry(call, place));
     return place;
 }
 
@@ -67,10 +73,14 @@ Result open_at(const Call& call) {
     const Place place = TRY(place_at(call, 0, !must_be_new && (flags & O_NOFOLLOW) == 0));
     InodePtr inode = place.inode;
     if (inode && must_be_new) return fail(EEXIST);
-    if (inode && inode->descriptor >= 0)
-        return call.process.add(TRY(call.process.file(inode->descriptor)),
-                                (flags & O_CLOEXEC) != 0);
+    if (inode && inode->descriptor >= 0) {
+        const std::shared_ptr<File> open = TRY(call.process.file(inode->descriptor));
+        const auto* const stored = dynamic_cast<const InodeFile*>(open.get());
+        if (stored == nullptr) return call.process.add(open, (flags & O_CLOEXEC) != 0);
+        inode = stored->inode();
+    }
     if (!inode && (flags & O_CREAT) == 0) return fail(ENOENT);
+    if (!inode) TRY(check_new_entry(call, place));
     if (inode && (flags & O_DIRECTORY) != 0 && !inode->is_directory()) return fail(ENOTDIR);
     const bool is_unnamed = (flags & O_TMPFILE) == O_TMPFILE;
     if (!inode || is_unnamed) inode = make_inode(call, S_IFREG, call.word(3));
@@ -136,8 +146,11 @@ Result check_access(const Call& call) {
 
 Result read_link_at(const Call& call) {
     const InodePtr inode = TRY(inode_at(call, AT_SYMLINK_NOFOLLOW));
-    if (!inode || !inode->is_link()) return fail(EINVAL);
-    const std::string_view target = std::string_view(inode->text).substr(0, call.word(3));
+    const InodePtr opened = inode && inode->descriptor >= 0
+                                ? TRY(inode_at(call.with({Word(inode->descriptor)}), 0))
+                                : nullptr;
+    if (!opened && (!inode || !inode->is_link())) return fail(EINVAL);
+    const std::string target = (opened ? opened->path() : inode->text).substr(0, call.word(3));
     TRY(call.memory.write(call.word(2), target));
     return target.size();
 }

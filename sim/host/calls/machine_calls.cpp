@@ -48,7 +48,8 @@ Result change_limit(const Call& call) {
     const rlimit before = limit;
     if (call.word(2) != 0) {
         const auto wanted = TRY(call.memory.get<rlimit>(call.word(2)));
-        if (resource == RLIMIT_NOFILE && wanted.rlim_max > usual.rlim_max) return fail(EPERM);
+        if (resource != RLIMIT_CORE && std::max(wanted.rlim_cur, wanted.rlim_max) > usual.rlim_max)
+            return fail(EPERM);
         limit = wanted;
     }
     return call.memory.put(call.word(3), before);

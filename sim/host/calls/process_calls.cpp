@@ -7,7 +7,6 @@
 #include <climits>
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <linux/futex.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -18,6 +17,7 @@ namespace {
 
 constexpr std::size_t threads_max = 2'000;  // for each guest
 constexpr std::size_t processes_max = 500;
+constexpr Nanoseconds shared_futex_interval = 20 * millisecond;
 
 // The Kernel does what these ask for, because the ids are its own, and Linux must not let a parent
 // wait.
@@ -33,7 +33,7 @@ std::shared_ptr<Process> child_of(const Process& parent, const Tracee& real, int
     child->real = real.process;
     child->id = id;
     child->parent = parent.id;
-    child->vfork_thread = 0;
+    child->vfork_thread = child->orphan_signal = 0;
     if ((flags & CLONE_VM) == 0) child->address_space = id;
     child->lock_owner = std::make_shared<char>();
     child->pending.clear();
@@ -79,42 +79,6 @@ Result clone_thread(const Call& call) {
     if ((flags & CLONE_VFORK) == 0) return id;
     process->vfork_thread = call.thread.id;
     return call.wait({.interruption = Wait::impossible});
-}
-
-// Linux gives a script the path by which it was started, and start scripts find their files by it.
-// So the path keeps its links, if it means the same on the real machine.
-OrErrno<std::string> real_path_of_program(const Call& call,
-                                          const Inode& program,
-                                          const std::string& path) {
-    if (!program.content) {
-        std::error_code error;
-        return std::filesystem::equivalent(path, program.real_path, error) ? path
-                                                                           : program.real_path;
-    }
-    const auto opened = static_cast<Word>(TRY(open_really(call, program, O_RDONLY)));
-    TRY(call.inject(SYS_dup2, {opened, real_program_descriptor}));
-    TRY(call.inject(SYS_close, {opened}));
-    call.process.script = path;
-    return std::string(written_program_path);
-}
-
-Result execute(Call& call) {
-    std::string path = TRY(call.memory.text(call.word(0)));
-    const InodePtr program = TRY(place_of(call, AT_FDCWD, path, true)).inode;
-    if (!program) return fail(ENOENT);
-    if (!S_ISREG(program->mode) || (program->mode & 0111) == 0) return fail(EACCES);
-    if (!path.starts_with('/')) path.insert(0, call.process.directory->path() + "/");
-    Tracer& tracer = call.kernel.tracer();
-    const Word real = tracer.pages().put_path(TRY(real_path_of_program(call, *program, path)));
-    const Result failure =
-        tracer.inject(call.thread.tracee, SYS_execve, {real, call.word(1), call.word(2)});
-    if (!failure.is(is_settled)) return failure;
-    if (tracer.last_stop().sort == Stop::executed) {
-        call.kernel.begin_program(call.thread);
-    } else {
-        call.kernel.see_end(call.thread, tracer.last_stop());
-    }
-    return failure;
 }
 
 // `which` is a process, or -1 for any child, or else a negated group, with 0 for the own one.
@@ -203,12 +167,18 @@ Result wait_for_futex(const Call& call, int command) {
         const int clock = call.has_flag(1, FUTEX_CLOCK_REALTIME) ? CLOCK_REALTIME : CLOCK_MONOTONIC;
         deadline = command == FUTEX_WAIT ? call.kernel.now() + time : call.deadline_on(clock, time);
     }
-    return call.wait({.deadline = deadline,
-                      .at_deadline = fail(ETIMEDOUT),
+    // Another guest, or the end of an owner, wakes nobody here. So such a wait ends early, which
+    // futex(2) allows, and its caller looks again.
+    const bool is_shared = !call.has_flag(1, FUTEX_PRIVATE_FLAG);
+    const Nanoseconds next_look = is_shared && is_in_shared_memory(call.process.real, call.word(0))
+                                      ? call.kernel.now() + shared_futex_interval
+                                      : never;
+    return call.wait({.deadline = std::min(deadline, next_look),
+                      .at_deadline = next_look < deadline ? Result(0) : Result(fail(ETIMEDOUT)),
                       .interruption = deadline == never ? Wait::may_restart : Wait::fails,
                       .futex = call.word(0),
                       .futex_bits = command == FUTEX_WAIT ? ~0U : unsigned(call.word(5)),
-                      .is_futex_shared = !call.has_flag(1, FUTEX_PRIVATE_FLAG)});
+                      .is_futex_shared = is_shared});
 }
 
 // A waiter that would be moved to another futex is woken instead, and then waits there itself.
@@ -240,9 +210,13 @@ Result control_process(Call& call) {
     const int option = call.integer(0);
     if (option == PR_SET_NAME || option == PR_GET_NAME)
         return call.inject(SYS_prctl, call.arguments());
-    const bool has_no_effect = option == PR_SET_PDEATHSIG || option == PR_SET_DUMPABLE ||
-                               option == PR_SET_NO_NEW_PRIVS || option == PR_SET_TIMERSLACK ||
-                               option == PR_SET_THP_DISABLE || option == PR_SET_PTRACER;
+    if (option == PR_SET_PDEATHSIG && call.word(1) < NSIG) {
+        call.process.orphan_signal = call.integer(1);
+        return 0;
+    }
+    const bool has_no_effect = option == PR_SET_DUMPABLE || option == PR_SET_NO_NEW_PRIVS ||
+                               option == PR_SET_TIMERSLACK || option == PR_SET_THP_DISABLE ||
+                               option == PR_SET_PTRACER;
     return has_no_effect ? Result(0) : Result(fail(EINVAL));
 }
 

@@ -54,12 +54,11 @@ private:
 Result set_action(Call& call) {
     const int number = call.integer(0);
     if (number < 1 || number >= NSIG) return fail(EINVAL);
-    SignalAction& action = call.process.actions.at(std::size_t(number));
-    const SignalAction before = action;
+    const SignalAction before = call.process.actions.at(std::size_t(number));
     if (call.word(1) != 0) {
         const auto wanted = TRY(call.memory.get<SignalAction>(call.word(1)));
         TRY(call.inject(SYS_rt_sigaction, {call.word(0), call.word(1), 0, call.word(3)}));
-        action = wanted;
+        change_action(call.kernel, call.process, number, wanted);
     }
     return call.memory.put(call.word(2), before);
 }

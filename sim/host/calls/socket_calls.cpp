@@ -1,12 +1,14 @@
 // The calls for sockets. Only TCP over IPv4 reaches the simulated network.
 
 #include "sim/host/calls/call.hpp"
+#include "sim/host/calls/interfaces.hpp"
 #include "sim/host/system_files.hpp"
 #include "sim/host/tcp_socket.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <linux/netlink.h>
 #include <sys/socket.h>
 
 namespace glasslog::sim::host {
@@ -72,7 +74,9 @@ public:
                 "turn off what uses it, such as the reporting of metrics");
         }
         const std::string name = name_in_query(bytes);
-        if (name.empty()) return fail(ECONNREFUSED);
+        // Go reads /etc/hosts only every five seconds, so it can ask about a node that is new.
+        if (name.empty() || std::ranges::count(kernel_.launch().hosts(), name) > 0)
+            return fail(ECONNREFUSED);
         return kernel_.refuse(
             fmt::format("looks up the host {}, which is outside the simulation", name),
             stay_inside);
@@ -101,18 +105,26 @@ OrErrno<std::shared_ptr<Stream>> socket_of(const Call& call) {
     return stream;
 }
 
+// The address of a socket that is not one of the Internet, which is also that of its peer.
+std::string local_name_of(const Stream& socket) {
+    return socket.domain == AF_NETLINK ? bytes_of(sockaddr_nl{.nl_family = AF_NETLINK})
+                                       : bytes_of(sa_family_t{AF_UNIX});
+}
+
 Result make_socket(Call& call) {
     const int domain = call.integer(0);
     const int type = call.integer(1) & socket_type_bits;
-    if (domain != AF_INET && domain != AF_UNIX) return fail(EAFNOSUPPORT);
+    const bool is_route = domain == AF_NETLINK && call.integer(2) == NETLINK_ROUTE;
+    if (domain != AF_INET && domain != AF_UNIX && !is_route) return fail(EAFNOSUPPORT);
     if (domain == AF_INET && type == SOCK_STREAM) {
         const auto changed = [&kernel = call.kernel] { kernel.notify(); };
         return add_file(call, std::make_shared<TcpSocket>(changed), call.integer(1));
     }
-    const auto dead_end = std::make_shared<DeadEnd>(call.kernel);
-    dead_end->domain = domain;
-    dead_end->type = type;
-    return add_file(call, dead_end, call.integer(1));
+    const std::shared_ptr<Stream> other =
+        is_route ? make_route_socket(call) : std::make_shared<DeadEnd>(call.kernel);
+    other->domain = domain;
+    other->type = type;
+    return add_file(call, other, call.integer(1));
 }
 
 Result make_socket_pair(Call& call) {
@@ -151,7 +163,7 @@ Result connect_socket(Call& call) {
     const auto address = TRY(call.memory.get<sockaddr_in>(call.word(1)));
     const auto socket = std::dynamic_pointer_cast<TcpSocket>(stream);
     if (!socket) {
-        dynamic_cast<DeadEnd&>(*stream).peer = address;
+        if (auto* const dead_end = dynamic_cast<DeadEnd*>(stream.get())) dead_end->peer = address;
         return 0;
     }
     if (socket->state() == TcpSocket::State::fresh) {
@@ -184,13 +196,22 @@ Result bind_socket(Call& call) {
     if (stream->domain == AF_UNIX)
         return call.kernel.refuse("binds a Unix socket, which is not simulated",
                                   "let it listen on a TCP port");
-    const std::uint16_t port = ntohs(TRY(call.memory.get<sockaddr_in>(call.word(1))).sin_port);
-    if (auto* const socket = dynamic_cast<TcpSocket*>(stream.get())) {
-        socket->port =
-            port != 0
-                ? port
-                : std::uint16_t(first_free_port + ++call.kernel.site().last_id % free_port_count);
+    const auto socket = std::dynamic_pointer_cast<TcpSocket>(stream);
+    if (!socket) return 0;
+    const auto address = TRY(call.memory.get<sockaddr_in>(call.word(1)));
+    const int port = address.sin_port != 0
+                         ? ntohs(address.sin_port)
+                         : first_free_port + ++call.kernel.site().last_id % free_port_count;
+    for (const auto& [id, process] : call.kernel.processes()) {
+        const auto listens_there = [port](const auto& entry) {
+            const auto* const other = dynamic_cast<const TcpSocket*>(entry.second.file.get());
+            return other != nullptr && other->port == port &&
+                   other->state() == TcpSocket::State::listening;
+        };
+        if (std::ranges::any_of(process->descriptors, listens_there)) return fail(EADDRINUSE);
     }
+    socket->port = static_cast<std::uint16_t>(port);
+    socket->bound_address = address.sin_addr;
     return 0;
 }
 
@@ -222,13 +243,17 @@ Result accept_connection(Call& call) {
 Result name_of_socket(Call& call) {
     const auto stream = TRY(socket_of(call));
     const auto* const socket = dynamic_cast<const TcpSocket*>(stream.get());
-    std::string name = bytes_of(sa_family_t{AF_UNIX});
+    std::string name = local_name_of(*stream);
     if (call.number() == SYS_getpeername && stream->domain == AF_INET) {
         if (socket == nullptr || socket->state() != TcpSocket::State::open) return fail(ENOTCONN);
         name = bytes_of(socket->peer);
     } else if (stream->domain == AF_INET) {
-        name = bytes_of(
-            address_of_node(call, call.kernel.launch().name, socket == nullptr ? 0 : socket->port));
+        sockaddr_in own =
+            address_of_node(call, call.kernel.launch().name, socket == nullptr ? 0 : socket->port);
+        if (socket != nullptr && socket->bound_address) own.sin_addr = *socket->bound_address;
+        if (socket != nullptr && socket->peer.sin_addr.s_addr == htonl(INADDR_LOOPBACK))
+            own.sin_addr = socket->peer.sin_addr;
+        name = bytes_of(own);
     }
     return put_sized(call.memory, call.word(1), call.word(2), name);
 }
@@ -284,9 +309,13 @@ Result send_message(Call& call) {
 }
 
 Result receive_message(Call& call) {
-    TRY(socket_of(call));
+    const auto socket = TRY(socket_of(call));
     auto message = TRY(call.memory.get<msghdr>(call.word(1)));
-    message.msg_namelen = 0;
+    const bool has_sender = socket->domain == AF_NETLINK && message.msg_name != nullptr;
+    const std::string sender =
+        local_name_of(*socket).substr(0, has_sender ? message.msg_namelen : 0);
+    TRY(call.memory.write(reinterpret_cast<Word>(message.msg_name), sender));
+    message.msg_namelen = static_cast<socklen_t>(sender.size());
     message.msg_controllen = 0;
     message.msg_flags = 0;
     TRY(call.memory.put(call.word(1), message));
@@ -296,8 +325,9 @@ Result receive_message(Call& call) {
 }
 
 Result receive_from(Call& call) {
-    TRY(socket_of(call));
-    if (call.word(4) != 0) TRY(call.memory.put(call.word(5), socklen_t{0}));
+    const auto socket = TRY(socket_of(call));
+    const std::string sender = socket->domain == AF_NETLINK ? local_name_of(*socket) : "";
+    TRY(put_sized(call.memory, call.word(4), call.word(5), sender));
     return read_into(call, {{call.word(1), call.word(2)}}, call.integer(3));
 }
 
