@@ -69,6 +69,7 @@ struct StageNode {
     Instant started = {};   // for the first time
     Instant returned = {};  // from its last crash or pause
     bool has_new_disk = false;
+    bool is_guest = false;  // a program of the user, which the stage can only switch off and on
 
     bool is_up() const { return state == trace::NodeState::up; }
 };

@@ -192,7 +192,7 @@ Box ConsumerCard::draw_lag(Point right, int pixels) const {
 
 // Adds the button at the left end of the line, and returns the rest of the line.
 Box ConsumerCard::add_speed(Box line, bool has_room) const {
-    if (!canvas_.is_workshop()) return line;
+    if (!canvas_.is_workshop() || node_.is_guest) return line;
     const bool is_slow = consumer_.work.value_or(fast_work) >= slow_work_min;
     const Color color = is_slow ? Color::warning : Color::text_soft;
     const Letters letters{color, 14, is_slow ? Weight::semibold : Weight::medium};

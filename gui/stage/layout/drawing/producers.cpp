@@ -70,7 +70,8 @@ void ProducerCard::add_control(Box box, const std::string& status) const {
         control.name = tr_("Send a record from %1", canvas_.name_of(name));
         const gestures::Send send{name, icon_ ? std::string() : Draft().key, {}};
         canvas_.surface.add(canvas_.doing(std::move(control), send));
-    } else if (canvas_.is_workshop() && !card_.has_form() && !canvas_.view.is_cutting) {
+    } else if (canvas_.is_workshop() && !card_.has_form() && !canvas_.view.is_cutting &&
+               !producer_.node.is_guest) {
         control.id = "open/" + name;
         control.name = tr_("Open the form of %1", canvas_.name_of(name));
         control.press = [&open = canvas_.view.open_producer, name] { open = name; };

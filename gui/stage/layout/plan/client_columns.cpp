@@ -20,10 +20,13 @@ Box box_abreast(Box column, std::size_t index, std::size_t count) {
 const StageProducer* open_producer(const StageModel& model, const StageView& view) {
     if (!is_for_building(view.tools)) return nullptr;
     const bool is_real = view.tools == Tools::real;
+    const StageProducer* first = nullptr;
     for (const StageProducer& producer : model.producers) {
+        if (producer.node.is_guest) continue;
         if (producer.node.name == (is_real ? own_producer : view.open_producer)) return &producer;
+        if (first == nullptr) first = &producer;
     }
-    return is_real || model.producers.empty() ? nullptr : &model.producers.front();
+    return is_real ? nullptr : first;
 }
 
 // In a healthy workshop a record waits only for a moment, and its card must not twitch for that.

@@ -217,7 +217,8 @@ std::int64_t Facts::lag_of(const NodeFacts& consumer, const PartitionName& name)
 }
 
 bool Facts::reports_work(const NodeFacts& consumer) const {
-    return timing == Timing::simulated && !consumer.is_guest && !consumer.consumer.group.empty();
+    return timing == Timing::simulated && !consumer.node.is_guest &&
+           !consumer.consumer.group.empty();
 }
 
 }  // namespace glasslog::gui::pace

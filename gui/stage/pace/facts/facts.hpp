@@ -169,8 +169,7 @@ struct NodeFacts {
 
     StageNode node;
     trace::NodeRole role = trace::NodeRole::broker;
-    bool is_guest = false;  // Its requests decide its role, and until then it is hidden.
-    Instant since;          // when its state began
+    Instant since;  // when its state began
     bool is_removed = false;
     std::optional<Instant> fenced;
     bool is_voter = false;

@@ -120,7 +120,7 @@ bool fold(Facts& facts, Origin at, const kinds::MemberJoined& k) {
     GroupFacts* const group = coordinated_group(facts, at, k.group);
     if (group == nullptr || group->members.size() == noted_members_max) return false;
     const auto guest = std::ranges::find_if(facts.nodes, [&k](const NodeFacts& node) {
-        return node.is_guest && node.consumer.guest_member == k.member;
+        return node.node.is_guest && node.consumer.guest_member == k.member;
     });
     const std::string& client = guest == facts.nodes.end() ? k.client : guest->node.name;
     group->members[k.member].client = client;

@@ -42,7 +42,7 @@ NodeFacts* add_node(Facts& facts, NodeId id, const kinds::NodeStarted& k) {
     NodeFacts& node = facts.nodes.emplace_back();
     node.node = {.id = id, .name = k.name};
     node.role = k.role.value().value_or(NodeRole::client);
-    node.is_guest = node.role == NodeRole::guest;
+    node.node.is_guest = node.role == NodeRole::guest;
     if (const auto plan = facts.plans.find(k.name); plan != facts.plans.end())
         follow_plan(node, plan->second);
     return &node;
@@ -114,10 +114,11 @@ bool fold(Facts& facts, Origin at, const kinds::NodeRemoved& /*k*/) {
     return true;
 }
 
-// A guest that both reads and writes stands among the consumers, as a job does.
+// A guest is hidden until its requests show its role. One that both reads and writes stands among
+// the consumers, as a job does.
 bool fold(Facts& facts, Origin at, const kinds::GuestRecognized& k) {
     NodeFacts* const node = facts.node(at.node);
-    if (node == nullptr || !node->is_guest) return false;
+    if (node == nullptr || !node->node.is_guest) return false;
     if (k.role == NodeRole::consumer && node->role != NodeRole::consumer) node->topic.clear();
     if (k.role == NodeRole::consumer) node->role = NodeRole::consumer;
     if (k.role == NodeRole::producer && node->role == NodeRole::guest)
