@@ -36,7 +36,8 @@ class Glasslog:
         self._program = str(Path(self._program).absolute())
         self._seeds = request.config.getoption("--glasslog-seeds")
         self._folder = request.path.parent
-        self._out = self._folder / FAILURES / re.sub(r"[^\w.-]+", "-", request.node.name).strip("-")
+        name = request.node.nodeid.rpartition(request.path.name)[2]
+        self._out = self._folder / FAILURES / request.path.stem / re.sub(r"[^\w.-]+", "-", name).strip("-")
         self._brokers = []
 
     def broker(self, settings=None):
@@ -64,7 +65,7 @@ class Glasslog:
         result = self._json("test", *words, *self._flags(options), f"--out={self._out}", "--json",
                             "--", _command_line(command))
         if result["code"] != 0:
-            pytest.fail(result["text"], pytrace=False)
+            pytest.fail(f"{result['verdict']}\n\n{result['text']}", pytrace=False)
         return result
 
     def explore(self, scenario, **options):
@@ -87,9 +88,9 @@ class Glasslog:
         shrunk = self._json("shrink", failure["scenario"], f"--strategy={failure['strategy']}",
                             f"--seed={failure['seed']}", f"--out={scenario}", "--json")
         self._run("run", scenario, f"--trace={trace}")
-        return "\n".join([*shrunk["story"], "", f"failed: {failure['text']}",
-                          f"  repeat it: glasslog sim run {scenario}",
-                          f"  debug it:  glasslog-gui {trace}"])
+        return "\n".join([failure["text"], "", *shrunk["story"], "", f"failed: {failure['text']}",
+                          f"  repeat it: glasslog sim run {shlex.quote(str(scenario))}",
+                          f"  debug it:  glasslog-gui {shlex.quote(str(trace))}"])
 
     def _flags(self, options):
         options = {**options, "seeds": self._seeds} if self._seeds else options

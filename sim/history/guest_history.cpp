@@ -14,6 +14,7 @@ constexpr std::size_t searched_guest_records_max = 2'000;
 void GuestActivity::begin_process() {
     ++process_count;
     is_over = false;
+    own_exit_code.reset();
     first_line_of_process = lines.size();
     sequenced_.clear();
     doubtful_.clear();

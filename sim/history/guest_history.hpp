@@ -71,9 +71,10 @@ struct FetchedRecord {
 
 // What a guest has fetched from one partition, in all its processes.
 struct GuestReading {
-    Offset start{INT64_MAX};          // the lowest offset that it has asked for
-    Offset position = no_offset;      // the last one that its present process has asked for
-    std::map<Offset, Offset> ranges;  // from the first offset of a response to its end
+    Offset start{INT64_MAX};           // the lowest offset that it has asked for
+    Offset position = no_offset;       // the last one that its present process has asked for
+    std::map<Offset, Offset> ranges;   // from the first offset of a response to its end
+    std::map<Offset, Offset> skipped;  // from a position to the later start of its response
     std::vector<FetchedRecord> records;
 };
 
@@ -114,6 +115,7 @@ public:
     std::int64_t process_count = 0;
     bool is_over = false;  // it has done its work or is dismissed, so no fault starts it again
     Instant active_at;     // when it has last printed, written, received or committed something new
+    std::optional<int> own_exit_code;  // if its last process has ended by itself, without a signal
     std::vector<std::string> lines;
     std::size_t first_line_of_process = 0;
     std::vector<GuestRecord> records;
@@ -148,6 +150,7 @@ struct GuestHistory {
 
     bool are_declared = false;                    // the scenario has guests
     std::map<std::string, GuestActivity> guests;  // those that have started
+    std::set<std::string> joined_groups;  // In any other group, guests choose their partitions.
     std::map<std::string, std::map<TopicPartition, GuestCommits>> commits;  // by group
 };
 

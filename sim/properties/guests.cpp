@@ -265,11 +265,13 @@ void check_guest_commits(const History& history, const std::string& group, const
     const Promises& promises = history.promises();
     for (const auto& [partition, commits] : history.guests().commits.at(group)) {
         std::multimap<Offset, Offset> ranges;
+        std::multimap<Offset, Offset> skipped;
         Offset start = commits.highest;
         for (const auto& [name, guest] : history.guests().guests) {
             const auto reading = guest.readings.find(partition);
             if (!guest.groups.contains(group) || reading == guest.readings.end()) continue;
             ranges.insert(reading->second.ranges.begin(), reading->second.ranges.end());
+            skipped.insert(reading->second.skipped.begin(), reading->second.skipped.end());
             start = std::min(start, reading->second.start);
         }
         const auto loss = promises.loss_since(partition, Instant());
@@ -280,6 +282,12 @@ void check_guest_commits(const History& history, const std::string& group, const
         std::string excuse = excuse_for(loss ? loss : promises.topic_damage("__consumer_offsets"));
         if (excuse.empty() && *gap < commits.first)
             excuse = "the group had no offset yet, so auto.offset.reset has chosen one";
+        // A consumer may seek, and commit any offset. But a broker must begin where it is asked to.
+        const auto has_gap = [&gap](const auto& range) {
+            return range.first <= *gap && *gap < range.second;
+        };
+        if (excuse.empty() && std::ranges::none_of(skipped, has_gap))
+            excuse = "no member has asked for it";
         report(property::at_least_once,
                Evidence{fmt::format("the group {} has committed {} offset {}, but has never "
                                     "fetched offset {}{}{}",

@@ -98,6 +98,12 @@ std::optional<Evidence> only_transactions_are_hidden(const History& history,
         const Instant sent_at = history.sent_at(record.producer, record.number);
         return !history.promises().why_gone({partition, record.offset, sent_at});
     };
+    // The history has no transactions of guests, so for their records the markers decide.
+    const auto is_of_transaction = [&](const AuditedRecord& record) {
+        return history.transactions().find(record.producer, record.number) != nullptr ||
+               (history.guests().are_declared &&
+                history.promises().of(partition).facts_at(record.offset).is_aborted);
+    };
     const auto evidence = [&](const AuditedRecord& record, std::string_view what) {
         return Evidence{fmt::format("{} offset {} is {}", partition.text(), record.offset, what),
                         {.partition = partition.text(), .offset = record.offset}};
@@ -105,8 +111,7 @@ std::optional<Evidence> only_transactions_are_hidden(const History& history,
     auto next = log.begin();
     for (const AuditedRecord& record : visible) {
         for (; next != log.end() && next->offset < record.offset; ++next) {
-            if (history.transactions().find(next->producer, next->number) == nullptr &&
-                is_due(*next))
+            if (!is_of_transaction(*next) && is_due(*next))
                 return evidence(*next, "in no transaction, but hidden");
         }
         if (is_after_audit(history, partition, record.offset)) continue;

@@ -17,12 +17,17 @@ constexpr Duration writers_time = Duration::seconds(20);
 // Readers that have committed everything are done after this much silence.
 constexpr Duration guest_silence = Duration::seconds(3);
 
-// A reader may print for ever, or never commit its last records. It is done when it has fetched
-// everything, and made no progress for this long. That outlasts the lock of a share group.
+// A reader may never commit its last records. It is done when it has fetched everything, and made
+// no progress for this long. That outlasts the lock of a share group. One that still prints may be
+// working through what it has fetched, or may print for ever.
 constexpr Duration guest_idleness = Duration::seconds(35);
+constexpr Duration guest_chatter_max = Duration::seconds(120);
 
-// A group waits 45 s for a crashed member, and a reader 60 s for a crashed transaction.
-constexpr Duration guest_stall_max = Duration::seconds(180);
+// A JoinGroup that a power failure has swallowed ends only after max.poll.interval.ms, which is five
+// minutes by default.
+constexpr Duration guest_stall_max = Duration::seconds(360);
+
+// The default transaction.timeout.ms is a minute.
 constexpr Duration open_transaction_time_max = Duration::seconds(80);
 
 constexpr Duration readers_time_max = Duration::seconds(1'800);
@@ -41,6 +46,7 @@ void GuestEnding::drain_applications() {
     const Scenario& setup = context_.cluster.setup();
     ScenarioGuests& guests = context_.cluster.guests();
     Instant last_dismissal = world_.now();
+    std::vector<std::string> draining;
     for (const std::string& name : guest_names(setup)) {
         const GuestLoad& guest = *find_guest(setup, name);
         const NodeId node = *world_.find_node(name);
@@ -48,12 +54,16 @@ void GuestEnding::drain_applications() {
         if (guest.role == GuestRole::checker || !is_wanted || guests.is_over(node)) continue;
         world_.restart(node);
         if (!guest.drain) continue;
+        draining.push_back(name);
         last_dismissal = std::max(last_dismissal, world_.now() + *guest.drain);
         world_.at(world_.now() + *guest.drain, [&guests, name] { guests.dismiss(name); });
     }
     context_.wait([this] { return undismissed(false).empty(); }, writers_time);
     dismiss(undismissed(false));
-    context_.wait([&] { return world_.now() > last_dismissal; },
+    const auto is_over = [&](const std::string& name) {
+        return guests.is_over(*world_.find_node(name));
+    };
+    context_.wait([&] { return std::ranges::all_of(draining, is_over); },
                   last_dismissal - std::min(last_dismissal, world_.now()));
     drain_readers();
     dismiss(guest_names(setup, GuestRole::application));
@@ -68,8 +78,9 @@ void GuestEnding::drain_readers() {
         const std::int64_t sum_before = std::exchange(now, progress()).sum;
         if (now.sum > sum_before) progress_at = world_.now();
         if (now.lag) return world_.now() >= progress_at + guest_stall_max;
-        return (now.is_all_committed && world_.now() >= now.active_at + guest_silence) ||
-               world_.now() >= progress_at + guest_idleness;
+        const bool is_silent = world_.now() >= now.active_at + guest_silence;
+        const Duration patience = is_silent ? guest_idleness : guest_chatter_max;
+        return (now.is_all_committed && is_silent) || world_.now() >= progress_at + patience;
     };
     const std::size_t reader_count = undismissed(true).size();
     if (reader_count == 0) return;
@@ -87,13 +98,12 @@ GuestEnding::Progress GuestEnding::progress() const {
         for (const std::string& group : guest.groups)
             add_group(name, group, progress);
         if (!guest.groups.empty()) continue;
+        progress.is_all_committed = false;
         for (const auto& [partition, reading] : guest.readings) {
             const auto end = ends_.find(partition);
             if (end == ends_.end()) continue;
             const Offset position = std::clamp(reading.position, Offset(0), end->second);
             progress.sum += position.value();
-            progress.is_all_committed &=
-                !promises_.first_due(partition, position, end->second, true);
         }
     }
     return progress;
@@ -122,7 +132,9 @@ void GuestEnding::add_group(const std::string& reader,
     }
     if (topics.empty()) topics = history_.guests.at(reader).wanted_topics;
     for (const auto& [partition, end] : ends_) {
-        if (!topics.contains(partition.topic)) continue;
+        const bool is_assigned =
+            history_.joined_groups.contains(group) || fetched.contains(partition);
+        if (!topics.contains(partition.topic) || !is_assigned) continue;
         const Offset commit = std::clamp(committed[partition], Offset(0), end);
         const Offset position = std::clamp(fetched[partition], Offset(0), end);
         progress.sum += commit.value() + position.value();

@@ -9,7 +9,7 @@
 // 4. The `last` guests run, one after the other.
 // 5. The services get SIGTERM.
 //
-// An application with a `drain` time gets SIGTERM after just that time.
+// An application with a `drain` time gets SIGTERM after just that time, unless it has ended.
 
 #include "sim/checkers/checkers.hpp"
 

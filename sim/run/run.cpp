@@ -44,6 +44,8 @@ GuestSummary summary_of(const Scenario& setup,
     for (const auto& [partition, reading] : activity.readings)
         guest.fetched += std::ssize(reading.records);
     guest.active_at = activity.active_at;
+    guest.is_reader = activity.is_reader();
+    guest.own_exit_code = activity.own_exit_code;
     const auto lines =
         std::span(activity.lines).last(std::min(activity.lines.size(), reported_guest_lines_max));
     guest.last_lines.assign(lines.begin(), lines.end());

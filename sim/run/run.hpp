@@ -50,6 +50,8 @@ struct GuestSummary {
     std::int64_t acked = 0;
     std::int64_t fetched = 0;
     Instant active_at;  // when it has last printed, written, received or committed something new
+    bool is_reader = false;
+    std::optional<int> own_exit_code;
     std::vector<std::string> last_lines;
 };
 

@@ -62,6 +62,9 @@ public:
         const auto exit = trace::decode<trace::kinds::GuestExited>(event);
         if (exit && exit->cause == trace::GuestEnd::own && guest->second.is_struck)
             keep(guest->second.deeds);
+        if (exit && exit->cause == trace::GuestEnd::dismissed)
+            found_.push_back(
+                {event.time, event.id, guest->first + " was stopped, because the run was over"});
         const std::string deed = deed_of_guest(event, names_);
         if (deed.empty()) return;
         const trace::Incident incident{event.time, event.id, guest->first + " " + deed};

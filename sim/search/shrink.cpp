@@ -98,9 +98,7 @@ public:
     std::optional<Shrunk> shrink() {
         if (!trial_.failure && forbid_expected_violations(best_)) trial_ = run(best_);
         if (!trial_.failure) return std::nullopt;
-        const std::size_t count_before =
-            fault_count(best_) - best_.timed_faults.size() +
-            static_cast<std::size_t>(std::ranges::count(trial_.faults, '\n'));
+        const std::size_t count_before = injected_count();
         needs_mistake_ = !best_.mistake.empty() && holds_without_mistake(best_);
         if (has_guests(best_)) isolate_chaos_line();
         write_faults_down();
@@ -117,10 +115,16 @@ public:
                       run_count_,
                       count_before,
                       !is_stopped_,
-                      is_expectation()};
+                      is_expectation(),
+                      best_.chaos.empty() ? fault_count(best_) : injected_count()};
     }
 
 private:
+    std::size_t injected_count() const {
+        return fault_count(best_) - best_.timed_faults.size() +
+               static_cast<std::size_t>(std::ranges::count(trial_.faults, '\n'));
+    }
+
     Trial run(const Scenario& scenario) {
         ++run_count_;
         return options_.run(scenario);

@@ -46,6 +46,9 @@ struct Shrunk {
 
     // The failure is that of an `expect`, `when` or `check` line, so steps and loads have stayed.
     bool keeps_steps = false;
+
+    // This includes the faults of any `chaos` lines that have stayed.
+    std::size_t fault_count = 0;
 };
 
 // Empty if the scenario does not fail. If it holds, an expected violation counts as a failure. If

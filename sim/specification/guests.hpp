@@ -27,7 +27,7 @@ inline constexpr Property guest_catches_up{
     .needs = Need::guests,
     .statement =
         "After the faults are healed, the guests in a consumer group fetch all records of its "
-        "topics. They may make no progress for three minutes.",
+        "topics. They may make no progress for six minutes.",
     .violated = tr_later("a program has stopped reading")};
 
 inline constexpr Property written_once{

@@ -24,7 +24,7 @@ struct ShrinkFlags {
 };
 
 void print_outcome(const ShrinkFlags& flags, const sim::Shrunk& shrunk, Duration elapsed) {
-    const std::size_t count = sim::fault_count(shrunk.scenario);
+    const std::size_t count = shrunk.fault_count;
     const char* const minimal = shrunk.keeps_steps
                                     ? "its steps and loads stay, because it is an expectation"
                                     : "nothing more can be removed";
@@ -75,7 +75,7 @@ ExitCode run_shrink(const ShrinkFlags& flags) {
         fmt::print("{}\n",
                    to_line({{"failure", shrunk.failure.name},
                             {"faults_before", shrunk.fault_count_before},
-                            {"faults", sim::fault_count(shrunk.scenario)},
+                            {"faults", shrunk.fault_count},
                             {"is_minimal", shrunk.is_minimal},
                             {"runs", shrunk.run_count},
                             {"ms", (clock.now() - begin).milliseconds()},

@@ -4,11 +4,13 @@
 #include "cli/sim/guests/admission.hpp"
 #include "cli/sim/workers.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/base/text/printable.hpp"
 #include "sim/fuzz/workable.hpp"
 #include "sim/search/story.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <unistd.h>
 #include <utility>
 
@@ -75,6 +77,8 @@ std::vector<std::string> story_apart(const sim::Shrunk& shrunk, Duration cpu_tim
     if (result.line) Json::parse(*result.line).get_to(story);
     if (story.empty())
         story.push_back(fmt::format("{}: {}", shrunk.failure.name, shrunk.failure.text));
+    // A guest chooses the names of its groups, and a line break would end the comment in the file.
+    std::ranges::transform(story, story.begin(), printable_line);
     return story;
 }
 

@@ -1,5 +1,6 @@
 #include "cli/sim/guests/admission.hpp"
 
+#include "core/base/text/printable.hpp"
 #include "sim/host/linux_host.hpp"
 #include "sim/language/parser/guest_parser.hpp"
 
@@ -36,7 +37,14 @@ Expected<sim::Scenario, InputError> admit_guests(sim::Scenario scenario,
     if (policy == GuestPolicy::inert || !sim::has_guests(scenario)) return scenario;
     if (const auto objection = objection_to_guests(origin, policy))
         TRY(sim::check_without_guests(scenario, origin.path, Wording::verbatim(*objection)));
-    sim::give_host(scenario, sim::host::make_linux_host, folder_of_file(origin.path));
+    const std::string folder = folder_of_file(origin.path);
+    if (folder.find('"') != folder.npos || printable_line(folder) != folder) {
+        return Unexpected{InputError{printable_line(folder),
+                                     "a scenario or trace could not name this directory",
+                                     "a path without double quotes and control characters",
+                                     {}}};
+    }
+    sim::give_host(scenario, sim::host::make_linux_host, folder);
     return scenario;
 }
 

@@ -5,6 +5,7 @@
 #include "cli/sim/explore/shrinking.hpp"
 #include "cli/sim/guests/test_plan.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/base/text/printable.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
@@ -14,6 +15,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <memory>
 
 namespace glasslog::cli {
@@ -58,6 +60,7 @@ struct TestOutcome {
     std::vector<std::string> story = {};
     std::uint64_t run_count = 0;
     std::size_t fault_count = 0;  // in the shrunk scenario
+    bool is_shrunk = false;
     std::string scenario_path = {};
     std::string trace_path = {};
 };
@@ -67,7 +70,7 @@ Expected<void, InputError> add_programs(TestPlan& plan,
                                         const std::vector<std::string>& commands,
                                         sim::GuestRole role) {
     for (const std::string& command : commands) {
-        if (trim(command).empty() || command.find_first_of("\n\r") != command.npos) {
+        if (trim(command).empty() || printable_line(command) != command) {
             return Unexpected{InputError{option,
                                          "the command is empty, or has several lines",
                                          "one line",
@@ -89,7 +92,7 @@ Expected<TestPlan, InputError> plan_of(const TestFlags& flags) {
         const std::size_t colon = topic.find(':');
         const auto count =
             parse_number<std::int32_t>(colon == topic.npos ? "1" : topic.substr(colon + 1));
-        if (!count || *count < 1 || colon == 0) {
+        if (!count || *count < 1 || !can_declare_topic(topic.substr(0, colon))) {
             return Unexpected{InputError{"--topic",
                                          fmt::format("'{}' is not a topic", topic),
                                          "NAME or NAME:PARTITIONS",
@@ -102,7 +105,15 @@ Expected<TestPlan, InputError> plan_of(const TestFlags& flags) {
         const std::string name = variable.substr(0, equals);
         const std::string value =
             equals == variable.npos ? os::environment(name.c_str()) : variable.substr(equals + 1);
-        if (value.find_first_of("\"\n\r") != value.npos) {
+        const auto is_odd = [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; };
+        if (name.empty() || std::isdigit(std::uint8_t(name[0])) != 0 ||
+            std::ranges::any_of(name, is_odd))
+            return Unexpected{InputError{"--env",
+                                         fmt::format("'{}' is not a variable", name),
+                                         "NAME or NAME=VALUE",
+                                         {}}};
+        if (equals == variable.npos && value.empty()) continue;
+        if (value.find('"') != value.npos || printable_line(value) != value) {
             return Unexpected{
                 InputError{"--env",
                            fmt::format("{} has a double quote, or several lines", name),
@@ -129,6 +140,39 @@ std::vector<std::string> last_lines_of(const sim::RunReport& report) {
     return lines;
 }
 
+// A run without faults must show that the programs exist, and that the first one uses Kafka.
+std::optional<TestOutcome> objection_to(const sim::RunReport& rehearsal,
+                                        const std::string& tested) {
+    const auto outcome = [&](ExitCode code, std::string verdict) {
+        return TestOutcome{code, std::move(verdict), last_lines_of(rehearsal)};
+    };
+    if (rehearsal.code == sim::RunCode::refused)
+        return outcome(ExitCode::refused, rehearsal.verdict);
+    for (const sim::GuestSummary& guest : rehearsal.guests) {
+        // A shell exits with these if it cannot start a command.
+        if (guest.own_exit_code == 126 || guest.own_exit_code == 127)
+            return outcome(ExitCode::unusable,
+                           fmt::format("the command of {} cannot be started", guest.name));
+    }
+    if (rehearsal.code == sim::RunCode::violated) return std::nullopt;
+    for (const sim::GuestSummary& guest : rehearsal.guests) {
+        if (guest.role != sim::GuestRole::application || guest.acked + guest.fetched > 0) continue;
+        const std::string idleness = fmt::format(
+            "{} has not written or read any record; {}",
+            guest.name,
+            guest.request_counts.empty()
+                ? "does it connect to localhost:9092 or $KAFKA_BOOTSTRAP_SERVERS?"
+            : guest.is_reader
+                ? fmt::format(
+                      "does a producer (--with) write to {}, and is auto.offset.reset earliest?",
+                      fmt::join(guest.wanted_topics, ", "))
+                : "does it ignore the errors of its producer?");
+        if (guest.name == tested) return outcome(ExitCode::false_green, idleness);
+        fmt::print(stderr, "warning: {}\n", idleness);
+    }
+    return std::nullopt;
+}
+
 class ProgramTest {
 public:
     ProgramTest(const TestFlags& flags, TestPlan plan) : flags_(flags), plan_(std::move(plan)) {}
@@ -144,25 +188,18 @@ public:
             scenario = TRY(planned_scenario(rehearsal_text(plan_)));
             report = sim::run_scenario(scenario, scenario.seed);
         }
-        if (report.code == sim::RunCode::refused)
-            return std::optional(
-                TestOutcome{ExitCode::refused, report.verdict, last_lines_of(report)});
-        const std::string text = search_text(plan_, report.guests);
+        const std::string& tested = scenario.loads.front().client;
+        stem_ = flags_.out + "/" + tested;
+        if (auto objection = objection_to(report, tested)) return objection;
+        if (report.code == sim::RunCode::violated) return std::optional(TRY(explain(scenario, 1)));
+        const std::string text = search_text(plan_, report);
         if (flags_.only_prints) {
             fmt::print("{}", text);
             return std::optional<TestOutcome>();
         }
-        if (report.code == sim::RunCode::violated) return std::optional(TRY(explain(scenario, 1)));
-        if (report.produced + report.consumed == 0) {
-            return std::optional(TestOutcome{ExitCode::false_green,
-                                             "no program has written or read a record; does it use "
-                                             "localhost:9092 or $KAFKA_BOOTSTRAP_SERVERS, and does "
-                                             "it need a producer (--with)?",
-                                             last_lines_of(report)});
-        }
         fmt::print(stderr,
                    "it passes, with {} written and {} read; searching with faults\n",
-                   counted(std::uint64_t(report.produced), "record"),
+                   counted(std::uint64_t(report.acked), "record"),
                    report.consumed);
         const sim::Scenario with_faults = TRY(planned_scenario(text));
         return std::optional(TRY(search(with_faults)));
@@ -176,19 +213,22 @@ private:
         std::optional<ExitCode> stop;
         {
             HeldSignals signals;
-            const Exploration exploration{{{"test", scenario}}, sim::Strategy::uniform};
+            const Exploration exploration{{{stem_ + ".scenario", scenario}},
+                                          sim::Strategy::uniform};
             stop = run_search(test_command_name, flags, exploration, signals, summary);
         }
         const std::uint64_t count = summary.run_count();
         if (stop) return TestOutcome{*stop, "the search has stopped early", {}, count};
         const ExitCode code = summary.exit_code();
-        if (code == ExitCode::refused || code == ExitCode::nondeterminism)
+        if (code == ExitCode::refused || code == ExitCode::nondeterminism) {
+            TRY(save({{scenario}, {}}));
             return TestOutcome{code, summary.obstacle(), {}, count};
+        }
         if (code == ExitCode::failed) {
             const std::uint64_t seed = summary.first_failures().front().key.seed;
-            fmt::print(stderr, "seed {} fails; shrinking it\n", seed);
             return explain(*sim::vary(scenario, sim::Strategy::uniform, seed), count);
         }
+        // Some lines strike in only a few runs, so a short search need not have used them all.
         if (summary.fault_count() == 0)
             return TestOutcome{ExitCode::false_green,
                                "no fault has struck; try more --seeds",
@@ -202,9 +242,11 @@ private:
                            count};
     }
 
-    // Shrinks the failing run, and saves its scenario and its trace.
+    // Shrinks the failing run. It is saved before that as well, because the user may interrupt it.
     Expected<TestOutcome, InputError> explain(const sim::Scenario& scenario,
                                               std::uint64_t run_count) {
+        TRY(save({{scenario}, {}}));
+        fmt::print(stderr, "seed {} fails; shrinking {}.scenario\n", scenario.seed, stem_);
         const os::OsClock clock;
         const Instant deadline = clock.now() + Duration::seconds(flags_.shrink_seconds);
         const auto has_time = [&] { return clock.now() < deadline; };
@@ -215,42 +257,54 @@ private:
                                "the failure has not happened again",
                                {},
                                run_count};
-        const sim::Shrunk& shrunk = file->shrunk;
-        const std::string stem = flags_.out + "/" + scenario.loads.front().client;
-        TestOutcome outcome{ExitCode::failed,
-                            shrunk.failure.text,
-                            file->story,
-                            run_count,
-                            sim::fault_count(shrunk.scenario),
-                            stem + ".scenario",
-                            stem + ".trace"};
-        if (const auto saved = save(*file, outcome); !saved)
-            return Unexpected{
-                InputError{"--out", saved.error().text(), "a writable directory", {}}};
-        return outcome;
+        TRY(save(*file));
+        record_trace(file->shrunk.scenario);
+        return TestOutcome{ExitCode::failed,
+                           file->shrunk.failure.text,
+                           file->story,
+                           run_count,
+                           file->shrunk.fault_count,
+                           file->shrunk.is_minimal,
+                           stem_ + ".scenario",
+                           stem_ + ".trace"};
     }
 
-    Expected<void, IoError> save(const ShrunkFile& file, const TestOutcome& outcome) const {
-        TRY(os::make_directories(flags_.out));
-        TRY(os::write_file(outcome.scenario_path, as_bytes(file.text_for(outcome.scenario_path))));
-        // The run may end its process, and has then left the trace up to that point.
+    Expected<void, InputError> save(const ShrunkFile& file) const {
+        const std::string path = stem_ + ".scenario";
+        auto saved = os::make_directories(flags_.out);
+        if (saved) saved = os::write_file(path, as_bytes(file.text_for(path)));
+        if (saved) return {};
+        return Unexpected{InputError{"--out", saved.error().text(), "a writable directory", {}}};
+    }
+
+    // The run may end its process, and has then left the trace up to that point.
+    void record_trace(const sim::Scenario& scenario) const {
         const auto record = [&](std::uint64_t) {
-            const auto sink = os::FileSink::create(outcome.trace_path);
+            const auto sink = os::FileSink::create(stem_ + ".trace");
+            if (!sink) return sink.error().text();
             sim::RunOptions options;
-            options.sink = sink ? sink->get() : nullptr;
-            sim::run_scenario(file.shrunk.scenario, file.shrunk.scenario.seed, std::move(options));
+            options.sink = sink->get();
+            sim::run_scenario(scenario, scenario.seed, std::move(options));
             return std::string();
         };
-        return run_jobs({.run = record, .take = [](const JobResult&) {}});
+        const auto warn = [](const std::string& problem) {
+            if (!problem.empty()) fmt::print(stderr, "warning: there is no trace: {}\n", problem);
+        };
+        const auto ran = run_jobs({.run = record, .take = [&](const JobResult& ended) {
+                                       warn(ended.line.value_or(""));
+                                   }});
+        if (!ran) warn(ran.error().text());
     }
 
     const TestFlags& flags_;
     TestPlan plan_;
+    std::string stem_;  // the path of the saved files, without an extension
 };
 
 const char* word_of_test(ExitCode code) {
     if (code == ExitCode::done) return "passed";
     if (code == ExitCode::failed) return "failed";
+    if (code == ExitCode::unusable) return "invalid";
     if (code == ExitCode::refused) return "cannot be simulated";
     return code == ExitCode::nondeterminism ? "diverged" : "inconclusive";
 }
@@ -262,16 +316,17 @@ std::string text_of_test(const TestOutcome& outcome) {
     text += fmt::format("{}{}: {}\n",
                         text.empty() ? "" : "\n",
                         word_of_test(outcome.code),
-                        outcome.verdict);
+                        printable_line(outcome.verdict));
     if (outcome.scenario_path.empty()) return text;
     return text + fmt::format(
-                      "  it takes {0}\n"
+                      "  it takes {0}{3}\n"
                       "  repeat it: glasslog sim run {1}\n"
                       "  watch it:  glasslog-gui --allow-guests {1}\n"
                       "  debug it:  glasslog-gui {2}\n",
                       outcome.fault_count == 0 ? "no fault" : counted(outcome.fault_count, "fault"),
-                      outcome.scenario_path,
-                      outcome.trace_path);
+                      quoted_for_shell(outcome.scenario_path),
+                      quoted_for_shell(outcome.trace_path),
+                      outcome.is_shrunk ? "" : "; with more --shrink-seconds it may take fewer");
 }
 
 Json json_of_test(const TestOutcome& outcome) {
@@ -282,6 +337,7 @@ Json json_of_test(const TestOutcome& outcome) {
               {"text", text_of_test(outcome)}};
     if (outcome.scenario_path.empty()) return json;
     json.update({{"faults", outcome.fault_count},
+                 {"is_minimal", outcome.is_shrunk},
                  {"scenario", outcome.scenario_path},
                  {"trace", outcome.trace_path}});
     return json;
@@ -355,7 +411,8 @@ void add_test_command(CLI::App& sim, Action& action) {
     command->add_flag("--print",
                       flags->only_prints,
                       "Only print the scenario, for glasslog sim explore");
-    command->add_flag("--json", flags->search.summary.is_json, "Print the result as JSON");
+    command->add_flag("--json", flags->search.summary.is_json, "Print the result as JSON")
+        ->excludes("--print");
     command->footer(test_footer);
     command->callback([flags, &action] { action = [flags] { return run_test(*flags); }; });
 }

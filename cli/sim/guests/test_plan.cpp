@@ -1,8 +1,12 @@
 #include "cli/sim/guests/test_plan.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/api.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/setup.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,6 +18,7 @@
 namespace glasslog::cli {
 namespace {
 
+constexpr const char* tested_cluster = "cluster  brokers 3   controllers 1";
 constexpr Duration survey_time = Duration::seconds(6);
 constexpr Duration search_time_min = Duration::seconds(4);
 constexpr std::size_t guest_name_bytes_max = 20;
@@ -48,19 +53,6 @@ constexpr AimedFault aimed_faults[]{
      "guests",
      "it dies after an acknowledgement"}};
 
-// A text of a scenario cannot contain a double quote, so the shell has to make it.
-std::string quoted_for_shell(const std::string& word) {
-    const auto is_plain = [](unsigned char c) {
-        return std::isalnum(c) != 0 ||
-               std::string_view("_-+=.,/:@%").find(char(c)) != std::string::npos;
-    };
-    if (!word.empty() && std::ranges::all_of(word, is_plain)) return word;
-    std::string text = "'";
-    for (const char c : word)
-        text += c == '\'' ? R"('\'')" : c == '"' ? R"('$(printf '\42')')" : std::string(1, c);
-    return text + "'";
-}
-
 // Returns "shop" and "sell" for "python3 -u bin/shop.py sell", and "Billing" for "java -cp lib/*
 // com.example.Billing".
 std::vector<std::string> telling_words(const std::string& command) {
@@ -92,17 +84,8 @@ std::vector<std::string> telling_words(const std::string& command) {
 
 // A program is named by the first word that tells it from the others.
 std::vector<std::string> names_of_programs(const TestPlan& plan) {
-    std::set<std::string> taken{"b1",
-                                "b2",
-                                "b3",
-                                "c1",
-                                "admin",
-                                "auditor",
-                                "operator",
-                                "others",
-                                "controller",
-                                "follower",
-                                "none"};
+    const sim::Scenario cluster = *sim::parse_scenario(tested_cluster, "cluster");
+    std::set<std::string> taken{"others"};
     for (const auto& [topic, partition_count] : plan.topics)
         taken.insert(topic);
     std::vector<std::vector<std::string>> words;
@@ -114,13 +97,15 @@ std::vector<std::string> names_of_programs(const TestPlan& plan) {
             const auto has_it = [&](const auto& some) {
                 return std::ranges::count(some, word) > 0;
             };
-            return !taken.contains(word) && std::ranges::count_if(words, has_it) == 1;
+            return !taken.contains(word) && !sim::is_name_used(cluster, word) &&
+                   std::ranges::count_if(words, has_it) == 1;
         });
         const std::string stem = telling != own.end() ? *telling
                                  : own.empty()        ? "app"
                                                       : own.front();
         std::string name = stem;
-        for (int number = 2; !taken.insert(name).second; ++number)
+        for (int number = 2; sim::is_name_used(cluster, name) || !taken.insert(name).second;
+             ++number)
             name = fmt::format("{}{}", stem, number);
         names.push_back(name);
     }
@@ -140,24 +125,25 @@ std::string guest_line(const TestPlan& plan,
         line += fmt::format(" {}=\"{}\"", variable, value);
     if (program.role == sim::GuestRole::checker) return line + " last";
     if (program.role == sim::GuestRole::service) return line + " service";
-    return plan.restarts_after_failure ? line + " retries 1s" : line;
+    return line;
 }
 
-std::string setup_text(const TestPlan& plan, bool is_survey) {
+// `options_of` returns what follows the command of the application with a name.
+std::string setup_text(const TestPlan& plan,
+                       const std::function<std::string(const std::string&)>& options_of) {
     const std::vector<std::string> names = names_of_programs(plan);
     std::string text = fmt::format(
         "scenario \"{} under faults\"\n"
-        "cluster  brokers 3   controllers 1   auto.create.topics.enable=true "
-        "default.replication.factor=3 min.insync.replicas=2\n"
+        "{}   auto.create.topics.enable=true default.replication.factor=3 min.insync.replicas=2\n"
         "stage    replicas\n",
-        names.front());
+        names.front(),
+        tested_cluster);
     for (const auto& [topic, partition_count] : plan.topics)
         text += fmt::format("topic    {} partitions {} replicas 3\n", topic, partition_count);
     for (std::size_t at = 0; at < names.size(); ++at) {
-        const sim::GuestRole role = plan.programs[at].role;
-        if (is_survey && role == sim::GuestRole::checker) continue;
-        text += guest_line(plan, plan.programs[at], names[at]);
-        text += is_survey && role == sim::GuestRole::application ? " drain 10ms\n" : "\n";
+        const bool is_application = plan.programs[at].role == sim::GuestRole::application;
+        text += guest_line(plan, plan.programs[at], names[at]) +
+                (is_application ? options_of(names[at]) : "") + "\n";
     }
     return text;
 }
@@ -207,6 +193,26 @@ std::string random_lines(Duration end) {
 
 }  // namespace
 
+// A text of a scenario cannot contain a double quote, so the shell has to make it.
+std::string quoted_for_shell(const std::string& word) {
+    const auto is_plain = [](unsigned char c) {
+        return std::isalnum(c) != 0 ||
+               std::string_view("_-+=.,/:@%").find(char(c)) != std::string::npos;
+    };
+    if (!word.empty() && std::ranges::all_of(word, is_plain)) return word;
+    std::string text = "'";
+    for (const char c : word)
+        text += c == '\'' ? R"('\'')" : c == '"' ? R"('$(printf '\42')')" : std::string(1, c);
+    return text + "'";
+}
+
+bool can_declare_topic(const std::string& name) {
+    const auto scenario =
+        sim::parse_scenario(fmt::format("{}\ntopic {}\n", tested_cluster, name), "topic");
+    return !metadata::topic_name_complaint(name) && scenario && !scenario->topics.empty() &&
+           scenario->topics.front().name == name;
+}
+
 std::string command_line_of(const std::vector<std::string>& words) {
     if (words.size() == 1) return words.front();
     std::vector<std::string> quoted;
@@ -214,8 +220,10 @@ std::string command_line_of(const std::vector<std::string>& words) {
     return fmt::format("{}", fmt::join(quoted, " "));
 }
 
-std::string survey_text(const TestPlan& plan) {
-    return setup_text(plan, true) +
+std::string survey_text(TestPlan plan) {
+    std::erase_if(plan.programs,
+                  [](const TestedProgram& one) { return one.role == sim::GuestRole::checker; });
+    return setup_text(plan, [](const std::string&) { return " drain 10ms"; }) +
            fmt::format("end      at {}\n", sim::duration_text(survey_time));
 }
 
@@ -226,7 +234,8 @@ bool add_wanted_topics(TestPlan& plan, std::span<const sim::GuestSummary> guests
             const auto has_created = [&](const auto& one) {
                 return one.created_topics.contains(topic);
             };
-            if (!topic.starts_with("__") && std::ranges::none_of(guests, has_created))
+            if (!topic.starts_with("__") && can_declare_topic(topic) &&
+                std::ranges::none_of(guests, has_created))
                 plan.topics.try_emplace(topic, 1);
         }
     }
@@ -234,11 +243,13 @@ bool add_wanted_topics(TestPlan& plan, std::span<const sim::GuestSummary> guests
 }
 
 std::string rehearsal_text(const TestPlan& plan) {
-    return setup_text(plan, false) + (plan.demands_exactly_once ? "always   written-once\n" : "") +
+    return setup_text(plan, [](const std::string&) { return ""; }) +
+           (plan.demands_exactly_once ? "always   written-once\n" : "") +
            fmt::format("end      at {}\n", sim::duration_text(plan.duration_max));
 }
 
-std::string search_text(const TestPlan& plan, std::span<const sim::GuestSummary> guests) {
+std::string search_text(const TestPlan& plan, const sim::RunReport& rehearsal) {
+    const std::span<const sim::GuestSummary> guests = rehearsal.guests;
     Duration end = search_time_min;
     bool has_acked = false;
     for (const sim::GuestSummary& guest : guests) {
@@ -248,10 +259,23 @@ std::string search_text(const TestPlan& plan, std::span<const sim::GuestSummary>
         has_acked |= guest.acked > 0;
     }
     end = std::min(end, plan.duration_max);
-    const bool has_committed = count_requests(guests, "OffsetCommit") > 0;
-    std::string text = setup_text(plan, false) + aimed_lines(guests) + random_lines(end);
+    // Faults delay a writer that ends by itself, and a checker would miss the rest of its work.
+    const auto options_of = [&](const std::string& name) {
+        const auto guest = std::ranges::find(guests, name, &sim::GuestSummary::name);
+        const bool is_finite = guest != guests.end() && !guest->is_reader && guest->own_exit_code;
+        return fmt::format("{}{}",
+                           plan.restarts_after_failure ? " retries 1s" : "",
+                           is_finite ? " drain 10min" : "");
+    };
+    // A program that skips records without any fault means to do so.
+    const bool reads_everything =
+        std::ranges::any_of(rehearsal.properties, [](const sim::PropertyResult& one) {
+            return one.property == &sim::property::at_least_once &&
+                   one.standing == sim::Standing::held;
+        });
+    std::string text = setup_text(plan, options_of) + aimed_lines(guests) + random_lines(end);
     if (has_acked && !plan.is_lenient) text += "always   acked-records-kept\n";
-    if (has_committed && !plan.is_lenient) text += "always   at-least-once\n";
+    if (reads_everything && !plan.is_lenient) text += "always   at-least-once\n";
     if (plan.demands_exactly_once) text += "always   written-once\n";
     return text + fmt::format("end      at {}\n", sim::duration_text(end));
 }

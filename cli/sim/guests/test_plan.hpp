@@ -31,16 +31,22 @@ struct TestPlan {
 // Returns a command that passes these words unchanged. A single word is taken for a command line.
 std::string command_line_of(const std::vector<std::string>& words);
 
+// Returns the word as it must be typed in a shell.
+std::string quoted_for_shell(const std::string& word);
+
+// True if a scenario can have a topic with this name.
+bool can_declare_topic(const std::string& name);
+
 // A short run without checkers, which only shows the topics that the programs ask for.
-std::string survey_text(const TestPlan& plan);
+std::string survey_text(TestPlan plan);
 
 // Adds the topics that the guests have asked for, but not created. Returns false if there are none.
 bool add_wanted_topics(TestPlan& plan, std::span<const sim::GuestSummary> guests);
 
-// A whole run without faults.
+// A whole run without faults. No program starts again in it, so one that always fails is noticed.
 std::string rehearsal_text(const TestPlan& plan);
 
-// The run with faults. `guests` are those of the rehearsal.
-std::string search_text(const TestPlan& plan, std::span<const sim::GuestSummary> guests);
+// The run with faults.
+std::string search_text(const TestPlan& plan, const sim::RunReport& rehearsal);
 
 }  // namespace glasslog::cli

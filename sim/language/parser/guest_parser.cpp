@@ -1,12 +1,14 @@
 #include "sim/language/parser/guest_parser.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/base/text/printable.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace glasslog::sim {
 namespace {
@@ -25,10 +27,16 @@ bool is_variable_name(std::string_view name) {
     return !name.empty() && is_letter(name.front()) && std::ranges::all_of(name, fits);
 }
 
-// The system would cut such a text short, and run something else than the file shows.
+// The file must show what runs. So it has no control character, and none that reverses the text.
 Expected<std::string, InputError> take_text_for_system(TokenReader& line) {
-    if (line.peek().text.find('\0') != std::string::npos)
-        return Unexpected{line.error(phrase("a text without a null character"))};
+    const std::string& text = line.peek().text;
+    constexpr std::array
+        reversing{"\u202A", "\u202B", "\u202D", "\u202E", "\u2066", "\u2067", "\u2068"};
+    if (printable_line(text) != text || std::ranges::any_of(reversing, [&](const char* one) {
+            return text.find(one) != text.npos;
+        }))
+        return Unexpected{
+            line.error_at(line.place(), phrase("the line has a control character"), {}, {})};
     return line.take_text();
 }
 

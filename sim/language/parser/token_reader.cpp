@@ -75,6 +75,13 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
     TokenReader out;
     out.where_ = where;
     out.is_indented_ = !line.empty() && is_blank(line.front());
+    // With these, a terminal would hide a guest from the user who reads a file before running it.
+    if (const std::size_t hiding = line.find_first_of("\b\x1b"); hiding != line.npos) {
+        return Unexpected{out.error_at({number, static_cast<std::int32_t>(hiding) + 1},
+                                       phrase("the line has a control character"),
+                                       {},
+                                       {})};
+    }
     std::size_t at = 0;
     while (at < line.size()) {
         if (is_blank(line[at])) {

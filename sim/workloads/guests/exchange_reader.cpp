@@ -1,14 +1,19 @@
 #include "sim/workloads/guests/exchange_reader.hpp"
 
 #include "core/log/batch_facts.hpp"
+#include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/messages/groups/consumer_group_heartbeat.hpp"
+#include "core/protocol/messages/groups/delete_groups.hpp"
 #include "core/protocol/messages/groups/join_group.hpp"
 #include "core/protocol/messages/groups/offset_commit.hpp"
+#include "core/protocol/messages/groups/offset_delete.hpp"
+#include "core/protocol/messages/partitions/delete_records.hpp"
 #include "core/protocol/messages/share/share_group_heartbeat.hpp"
 #include "core/protocol/messages/streams/streams_group_heartbeat.hpp"
 #include "core/protocol/messages/topics/create_topics.hpp"
+#include "core/protocol/messages/topics/delete_topics.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/trace/kinds/guest.hpp"
@@ -93,15 +98,53 @@ OpenExchange ExchangeReader::see_request(const protocol::RequestFrame& request) 
         see_member(heartbeat->group_id, heartbeat->member_id);
     if (request.header.request_api_key == protocol::ShareGroupHeartbeatRequest::key)
         activity_.reads_queue = true;
+    see_administration(request);
+    return exchange;
+}
+
+// What a guest deletes is not lost.
+void ExchangeReader::see_administration(const protocol::RequestFrame& request) {
+    const TappedBody body{request.header, request.body};
     if (const auto metadata = body.as<protocol::MetadataRequest>(); metadata && metadata->topics) {
         for (const auto& topic : *metadata->topics)
-            activity_.wanted_topics.insert(topic.name.value_or(""));
+            want_topic(topic.name.value_or(""));
+    }
+    if (const auto heartbeat = body.as<protocol::ConsumerGroupHeartbeatRequest>()) {
+        for (const std::string& name :
+             heartbeat->subscribed_topic_names.value_or(std::vector<std::string>()))
+            want_topic(name);
     }
     if (const auto creation = body.as<protocol::CreateTopicsRequest>()) {
         for (const auto& topic : creation->topics)
             activity_.created_topics.insert(topic.name);
     }
-    return exchange;
+    if (const auto deletion = body.as<protocol::DeleteTopicsRequest>()) {
+        std::vector<std::string> names = deletion->topic_names;
+        for (const auto& topic : deletion->topics)
+            names.push_back(partition_named(topic.name.value_or(""), topic.topic_id, {}).topic);
+        for (const std::string& name : names)
+            history_.promises().edit_topic(name).may_be_deleted = true;
+    }
+    if (const auto deletion = body.as<protocol::DeleteRecordsRequest>()) {
+        for (const auto& topic : deletion->topics) {
+            for (const auto& one : topic.partitions)
+                history_.operations().deleting_records({topic.name, one.partition_index},
+                                                       one.offset);
+        }
+    }
+    if (const auto deletion = body.as<protocol::DeleteGroupsRequest>()) {
+        for (const std::string& group : deletion->groups_names)
+            history_.operations().changing_offsets({group});
+    }
+    if (const auto deletion = body.as<protocol::OffsetDeleteRequest>()) {
+        for (const auto& topic : deletion->topics)
+            history_.operations().changing_offsets({deletion->group_id, topic.name});
+    }
+}
+
+// The name can be any bytes, and ends up in a scenario.
+void ExchangeReader::want_topic(const std::string& name) {
+    if (!metadata::topic_name_complaint(name)) activity_.wanted_topics.insert(name);
 }
 
 void ExchangeReader::see_response(const OpenExchange& exchange, const Bytes& frame) {
@@ -260,6 +303,8 @@ void ExchangeReader::see_fetched(const TopicPartition& partition,
     const Bytes batches = fetched.records->flatten();
     const auto first = protocol::BatchView::read(batches.view());
     if (!first) return;
+    if (reading.position != no_offset && first->base_offset() > reading.position)
+        reading.skipped.emplace(reading.position, first->base_offset());
     const std::size_t count_before = reading.records.size();
     AbortedBatches aborted(fetched);
     Offset& end = reading.ranges.try_emplace(first->base_offset(), Offset(0)).first->second;
@@ -292,6 +337,7 @@ void ExchangeReader::see_fetched(const TopicPartition& partition,
 void ExchangeReader::see_member(const std::string& group, const std::string& member) {
     if (group.empty()) return;
     activity_.groups.insert(group);
+    history_.guests().joined_groups.insert(group);
     if (member.empty() || !members_[group].insert(member).second) return;
     roles_.insert(trace::NodeRole::consumer);
     trace::emit(sink_, trace::kinds::GuestRecognized{trace::NodeRole::consumer, group, member});

@@ -60,6 +60,8 @@ private:
     void see_commit(const auto& request, OpenExchange& exchange);
     void see_committed(const auto& response, const OpenExchange& exchange);
     void see_member(const std::string& group, const std::string& member);
+    void see_administration(const protocol::RequestFrame& request);
+    void want_topic(const std::string& name);
     void recognize(trace::NodeRole role);
     TopicPartition partition_named(const std::string& name, const Uuid& id, PartitionIndex index);
 

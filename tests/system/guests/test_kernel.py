@@ -9,8 +9,6 @@ import pytest
 
 from harness.guests import PROGRAMS, report_of
 
-pytestmark = pytest.mark.quick
-
 PYTHON = f"{sys.executable} -S"
 
 
@@ -32,14 +30,16 @@ def lines_of(output):
 @pytest.fixture(scope="module")
 def machine(tmp_path_factory):
     path = tmp_path_factory.mktemp("machine") / "machine"
-    subprocess.run(["cc", "-mrdrnd", "-o", path, PROGRAMS / "machine.c"], check=True)
+    subprocess.run(["cc", "-pthread", "-mrdrnd", "-o", path, PROGRAMS / "machine.c"], check=True)
     return path
 
 
+@pytest.mark.quick
 def test_doctor_says_that_guests_can_run(terminal):
     assert re.search(r"^ok +guests ", terminal("doctor --data data", code=None), re.M)
 
 
+@pytest.mark.quick
 def test_instructions_and_addresses_depend_only_on_the_seed(terminal, machine):
     command = f"{machine} rdrand" if " rdrand" in Path("/proc/cpuinfo").read_text() else machine
 
@@ -48,6 +48,7 @@ def test_instructions_and_addresses_depend_only_on_the_seed(terminal, machine):
     assert first == again != other
 
 
+@pytest.mark.quick
 def test_files_ids_and_chance_depend_only_on_the_seed(terminal):
     source = """
         import os, random, tempfile, time
@@ -64,6 +65,7 @@ def test_files_ids_and_chance_depend_only_on_the_seed(terminal):
     assert first == again and len(first) == 3
 
 
+@pytest.mark.quick
 def test_the_seed_decides_the_order_of_threads(terminal):
     source = """
         import os, threading
@@ -83,6 +85,7 @@ def test_the_seed_decides_the_order_of_threads(terminal):
     assert first == again != other
 
 
+@pytest.mark.quick
 def test_files_survive_a_crash_but_not_the_run(terminal):
     (terminal.folder / "log").write_text("real\n")
 
@@ -92,6 +95,7 @@ def test_files_survive_a_crash_but_not_the_run(terminal):
     assert (terminal.folder / "log").read_text() == "real\n" and (terminal.folder / "g.scenario").exists()
 
 
+@pytest.mark.quick
 def test_start_scripts_and_child_processes_work(terminal):
     output = python(terminal, """
         import multiprocessing, subprocess
@@ -104,6 +108,7 @@ def test_start_scripts_and_child_processes_work(terminal):
     assert lines_of(output) == ["{'args': None, 'returncode': 7, 'stdout': b'321', 'stderr': b''}", "[1, 2, 3]"]
 
 
+@pytest.mark.quick
 def test_timers_and_timeouts_follow_the_simulated_clock(terminal):
     output = python(terminal, """
         import signal, socket, time
@@ -120,6 +125,7 @@ def test_timers_and_timeouts_follow_the_simulated_clock(terminal):
     assert lines_of(output) == ["alarm 2", "timeout 3"]
 
 
+@pytest.mark.quick
 def test_stop_pause_and_clock_skew_reach_the_program(terminal):
     output = python(terminal, """
         import signal, sys, time
@@ -136,6 +142,7 @@ def test_stop_pause_and_clock_skew_reach_the_program(terminal):
     assert lines_of(output) == ["paused", "skewed", "terminated", "terminated"]
 
 
+@pytest.mark.quick
 def test_guests_reach_a_service_and_a_checker_runs_last(terminal):
     (terminal.folder / "server.py").write_text(
         "import socket\nserver = socket.create_server(('', 6379))\n"
@@ -151,6 +158,44 @@ def test_guests_reach_a_service_and_a_checker_runs_last(terminal):
     assert "checker-passes violated" in output and "check exited with 3: hello" in output
 
 
+@pytest.mark.quick
+@pytest.mark.parametrize("case", ["blocked-fault", "unblocked-signal", "ignored-signal", "robust-mutex", "partial-read",
+                                  "large-write", "fair-epoll", "orphan", "interfaces", "bind"])
+def test_a_corner_of_linux_is_as_on_the_real_machine(terminal, machine, case):
+    real = subprocess.run([machine, case], capture_output=True, text=True, check=True).stdout
+
+    assert lines_of(run(terminal, f"{machine} {case}")) == real.splitlines() != []
+
+
+@pytest.mark.quick
+def test_a_start_script_can_be_unpacked_and_made_executable(terminal):
+    (terminal.folder / "start").write_text('#!/bin/sh -e\necho "$0" "$@"\n')
+
+    output = run(terminal, "chmod +x start; ./start a; mkdir bin; cp start /bin/echo bin; bin/start b; bin/echo c")
+
+    assert lines_of(output) == ["./start a", "bin/start b", "c"]
+
+
+@pytest.mark.quick
+def test_a_run_outside_the_simulator_does_not_change_a_seed(terminal):
+    (terminal.folder / "part.py").write_text("things = [object() for _ in range(9)]")
+    source = "import part\nprint([id(thing) for thing in part.things])"
+    before = lines_of(python(terminal, source))
+
+    subprocess.run([sys.executable, "-m", "py_compile", "part.py"], cwd=terminal.folder, check=True)
+
+    assert lines_of(python(terminal, source)) == before
+
+
+def test_a_deep_tree_does_not_harm_the_simulator(terminal):
+    python(terminal, "import os\nfor _ in range(200_000):\n    os.mkdir('d')\n    os.chdir('d')")
+
+
+def test_a_thread_that_spins_is_refused(terminal, machine):
+    assert "computes for 10 s without a system call" in run(terminal, f"{machine} spin", code=5)
+
+
+@pytest.mark.quick
 def test_an_error_fails_the_run_unless_the_guest_restarts(terminal):
     source = "import os\nif not os.path.exists('tried'):\n    open('tried', 'w')\n    raise KeyError('order')"
 
@@ -158,6 +203,7 @@ def test_an_error_fails_the_run_unless_the_guest_restarts(terminal):
     assert "g exits with 0" in python(terminal, source, "retries 1s")
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("source", "reason"), [
     ("socket.create_connection(('93.184.216.34', 80))", "connects to 93.184.216.34:80"),
     ("socket.gethostbyname('example.org')", "looks up the host example.org"),
@@ -168,12 +214,14 @@ def test_what_cannot_be_simulated_has_its_own_exit_code(terminal, source, reason
     assert reason in terminal("sim explore g.scenario", code=5)
 
 
+@pytest.mark.quick
 def test_a_loop_that_polls_the_clock_ends(terminal):
     output = python(terminal, "import time\nend = time.time() + 2\nwhile time.time() < end: pass\nprint('done')")
 
     assert lines_of(output) == ["done"]
 
 
+@pytest.mark.quick
 def test_explore_notices_a_guest_that_is_not_deterministic(terminal):
     """A real process changes a file that the guest prints."""
     scenario = 'cluster brokers 1\nguest g "cat changing"\nend at 1s\n'

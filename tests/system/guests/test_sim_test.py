@@ -75,6 +75,80 @@ def test_a_lost_record_is_found_without_a_checker(shop):
     search(shop, "hasty.py", "--lenient", "--seeds=20", code=0)
 
 
+PRELUDE = """import time
+from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic
+BROKER = {"bootstrap.servers": "localhost:9092"}
+def messages(consumer):
+    while True:
+        message = consumer.poll(1)
+        if message and not message.error():
+            yield message
+def reader(settings={}):
+    return Consumer(BROKER | {"group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False} | settings)
+"""
+
+# Unusual programs, and the further options of their tests.
+CORRECT = {
+    "abort": ("""p = Producer(BROKER | {"transactional.id": "t"})
+p.init_transactions()
+for end in (p.abort_transaction, p.commit_transaction):
+    p.begin_transaction(); p.produce("parcels", "a"); p.flush(); end()""", []),
+    "kip-848": ("""c = reader({"group.protocol": "consumer"})
+c.subscribe(["orders"])
+for message in messages(c): c.commit(message)""", []),
+    "one-of-two-partitions": ("""c = reader()
+c.assign([TopicPartition("orders", 0)])
+for message in messages(c): c.commit(message)""", ["--topic=orders:2"]),
+    "slow-and-silent": ("""c = reader()
+c.assign([TopicPartition("orders", 0)])
+for count, message in enumerate(messages(c)):
+    time.sleep(1)
+    open(f"seen-{count}", "w")""", ["--check=test -e seen-19"]),
+    "long-writer": ("""p = Producer(BROKER | {"enable.idempotence": True})
+for number in range(35):
+    p.produce("parcels", str(number)); p.flush(); time.sleep(1)
+open("done", "w")""", ["--check=test -e done"]),
+    "skips-a-backlog": ("""c = reader()
+for offset in (0, 19):
+    c.assign([TopicPartition("orders", 0, offset)])
+    c.commit(next(messages(c)), asynchronous=False)
+    c.unassign(); time.sleep(4)""", ["--restart"]),
+    "deletes-its-topic": ("""admin = AdminClient(BROKER)
+admin.create_topics([NewTopic("scratch")])["scratch"].exception()
+p = Producer(BROKER | {"enable.idempotence": True}); p.produce("scratch", "a"); p.flush(); del p
+admin.delete_topics(["scratch"])["scratch"].exception()""", []),
+}
+
+
+@pytest.mark.parametrize("name", CORRECT)
+def test_an_unusual_program_is_no_false_alarm(shop, name):
+    source, words = CORRECT[name]
+    (shop.folder / "unusual.py").write_text(PRELUDE + source)
+
+    search(shop, "unusual.py", "--with=python3 till.py", "--seeds=4", "--shrink-seconds=0", *words, code=0)
+
+
+def test_a_program_that_does_nothing_does_not_pass(shop):
+    (shop.folder / "typo.py").write_text(PRELUDE + "c = reader(); c.subscribe(['odrers']); next(messages(c))")
+
+    assert "write to odrers" in search(shop, "typo.py", "--with=python3 till.py", code=4)["verdict"]
+
+
+def test_a_name_that_a_guest_chooses_cannot_add_a_line_to_a_scenario(shop):
+    (shop.folder / "names.py").write_text(PRELUDE + r"""
+name = 'x\nguest evil "echo INJECTED" #'
+p = Producer(BROKER); p.produce(name, "v"); p.flush(1)
+c = reader({"group.id": name}); c.assign([TopicPartition("orders", 0)])
+c.commit(next(messages(c)), asynchronous=False)
+c.commit(offsets=[TopicPartition("orders", 0, 99)], asynchronous=False)
+raise SystemExit(name)""")
+
+    found = search(shop, "names.py", "--with=python3 till.py", code=1)
+
+    assert "guest    evil" not in shop("sim print", found["scenario"])
+
+
 def test_a_mistake_of_the_broker_is_found_through_a_guest(shop):
     scenario = shop.stdout("sim test --print --lenient -- python3 till.py")
     (shop.folder / "planted.scenario").write_text(f"mistake retry-stored-twice\n{scenario}")
@@ -91,8 +165,13 @@ def test_exactly_once_is_checked_without_a_checker(shop):
 @pytest.mark.quick
 @pytest.mark.parametrize(("words", "code", "text"), [
     (["--", "echo", 'a "b" \'c\''], 4, """printed: a "b" 'c'"""),
-    (["--", 'echo "$HOME$A"'], 4, "no program has written or read a record"),
-    (["--", "no-such-program"], 1, "it takes no fault"),
+    (["--", 'echo "$HOME$A"'], 4, "has not written or read any record; does it connect"),
+    (["--", "no-such-program"], 2, "the command of no-such-program cannot be started"),
+    (["--restart", "--", "false", "leader"], 1, "it takes no fault"),
+    (["--out=a b", "--", "sh", "-c", "false"], 1, "glasslog sim run 'a b/false.scenario'"),
+    (["--", "sh", "leader.sh"], None, "leader2"),
+    (["--env=A B=1", "--", "true"], 2, "'A B' is not a variable"),
+    (["--topic=a b", "--", "true"], 2, "'a b' is not a topic"),
     (["--", "getent", "hosts", "example.org"], None, "example.org"),
     (["--topic=orders:0", "--", "true"], 2, "NAME or NAME:PARTITIONS"),
     (["--seeds=x", "--", "true"], 2, "neither a count nor a range"),
@@ -119,4 +198,4 @@ def test_scenario(glasslog):
 
     assert "2 failed, 1 passed" in output
     assert output.count("\nfailed: audit exited with 1: an order is missing in orders") == 2
-    assert len(list(shop.folder.glob("glasslog-failures/test_*/*.trace"))) == 2
+    assert len(list(shop.folder.glob("glasslog-failures/test_wrong/test_*/*.trace"))) == 2

@@ -44,6 +44,8 @@ TEST(GuestParserTest, RefusesWhatCannotWork) {
 
     EXPECT_THAT(guest_error_in("guest g true"), HasSubstr("a command in double quotes"));
     EXPECT_THAT(guest_error_in(guest + " last retries 1s"), HasSubstr("contradicts"));
+    EXPECT_THAT(guest_error_in("guest g \"a\rb\""), HasSubstr("control character"));
+    EXPECT_THAT(guest_error_in(guest + " # \x1b[2K"), HasSubstr("control character"));
     EXPECT_THAT(guest_error_in(guest + " env 1=2"), HasSubstr("a variable"));
     EXPECT_THAT(guest_error_in(guest + "\nat 1s power-loss g"), HasSubstr("no simulated disk"));
     EXPECT_THAT(guest_error_in("security tls\n" + guest), HasSubstr("cannot use TLS"));
