@@ -57,6 +57,8 @@ class Glasslog:
         `topics` maps names to numbers of partitions. Further keywords are options of that command,
         such as `seeds=20` or `exactly_once=True`. Returns what it prints with --json.
         """
+        if not all(isinstance(one, dict) for one in (topics or {}, env or {})):
+            raise TypeError('topics and env are dicts, such as {"orders": 3} and {"LEVEL": "debug"}')
         words = [f"--with={_command_line(one)}" for one in others]
         words += [f"--service={_command_line(one)}" for one in services]
         words += [f"--check={_command_line(check)}"] if check else []
@@ -90,7 +92,7 @@ class Glasslog:
         self._run("run", scenario, f"--trace={trace}")
         return "\n".join([failure["text"], "", *shrunk["story"], "", f"failed: {failure['text']}",
                           f"  repeat it: glasslog sim run {shlex.quote(str(scenario))}",
-                          f"  debug it:  glasslog-gui {shlex.quote(str(trace))}"])
+                          f"  see its causes: glasslog-gui {shlex.quote(str(trace))}"])
 
     def _flags(self, options):
         options = {**options, "seeds": self._seeds} if self._seeds else options

@@ -28,6 +28,9 @@ struct Site {
     Processor processor;
     int last_id = 99;  // Processes and threads share these ids.
     std::map<std::uint16_t, std::set<std::string>> listeners;  // the guests that have used a port
+
+    // These guests have reached a port as localhost. Redis, for one, refuses any other client.
+    std::set<std::pair<std::string, std::uint16_t>> loopback_clients;
 };
 
 class Kernel final : public GuestProcesses {

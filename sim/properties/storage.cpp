@@ -455,7 +455,8 @@ std::optional<Evidence> sequences_contiguous(const UncompactedLog& log) {
         const log::BatchFacts& facts = batch.facts;
         unseen_count += facts.base_offset.value() - end.value();
         end = facts.last_offset + 1;
-        if (facts.base_sequence == no_sequence) continue;
+        // Without a producer id a sequence number means nothing (KIP-98), and kafkajs sends 0.
+        if (facts.base_sequence == no_sequence || facts.producer_id == no_producer_id) continue;
         // A leader that has forgotten a producer also accepts an earlier epoch (KIP-360). The later
         // ones then begin at 0 again.
         if (batch.is_unrecognized)

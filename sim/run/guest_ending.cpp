@@ -14,6 +14,9 @@ namespace {
 
 constexpr Duration writers_time = Duration::seconds(20);
 
+// A reader that has just started again may have work in its own files, which we do not see.
+constexpr Duration recovery_time = Duration::seconds(5);
+
 // Readers that have committed everything are done after this much silence.
 constexpr Duration guest_silence = Duration::seconds(3);
 
@@ -23,8 +26,8 @@ constexpr Duration guest_silence = Duration::seconds(3);
 constexpr Duration guest_idleness = Duration::seconds(35);
 constexpr Duration guest_chatter_max = Duration::seconds(120);
 
-// A JoinGroup that a power failure has swallowed ends only after max.poll.interval.ms, which is five
-// minutes by default.
+// A JoinGroup that a power failure has swallowed ends only after max.poll.interval.ms, which is
+// five minutes by default.
 constexpr Duration guest_stall_max = Duration::seconds(360);
 
 // The default transaction.timeout.ms is a minute.
@@ -73,11 +76,13 @@ void GuestEnding::drain_readers() {
     for (const auto& [name, partition] : context_.model.partitions())
         ends_[name] = partition.records.end();
     Progress now = progress();
-    Instant progress_at = world_.now();
+    const Instant begin = world_.now();
+    Instant progress_at = begin;
     const auto is_done = [&] {
         const std::int64_t sum_before = std::exchange(now, progress()).sum;
         if (now.sum > sum_before) progress_at = world_.now();
         if (now.lag) return world_.now() >= progress_at + guest_stall_max;
+        if (world_.now() < begin + recovery_time) return false;
         const bool is_silent = world_.now() >= now.active_at + guest_silence;
         const Duration patience = is_silent ? guest_idleness : guest_chatter_max;
         return (now.is_all_committed && is_silent) || world_.now() >= progress_at + patience;
@@ -141,7 +146,7 @@ void GuestEnding::add_group(const std::string& reader,
         progress.is_all_committed &= !promises_.first_due(partition, commit, end, true);
         const auto due = promises_.first_due(partition, position, end, true);
         if (!due || progress.lag) continue;
-        progress.lag = {fmt::format("{} of the group {} has not fetched {} offset {} within {}",
+        progress.lag = {fmt::format("{} of the group {} has not got past {} offset {} within {}",
                                     reader,
                                     group,
                                     partition.text(),

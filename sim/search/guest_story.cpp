@@ -1,11 +1,13 @@
 #include "sim/search/guest_story.hpp"
 
+#include "core/base/text/parse.hpp"
 #include "core/protocol/api.hpp"
 #include "core/protocol/messages/groups/offset_commit.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/transactions/end_txn.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/timeline/query/event_index.hpp"
+#include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/guest.hpp"
 
 #include <fmt/format.h>
@@ -18,8 +20,8 @@
 namespace glasslog::sim {
 namespace {
 
-constexpr std::size_t deeds_before_fault = 3;
-constexpr std::size_t deeds_after_start = 2;
+constexpr std::size_t deeds_before_fault = 4;
+constexpr std::size_t deeds_after_start = 3;
 constexpr std::size_t lines_before_failure = 6;
 
 bool changes_something(std::int16_t api_key) {
@@ -28,10 +30,18 @@ bool changes_something(std::int16_t api_key) {
            key == protocol::TxnOffsetCommitRequest::key || key == protocol::EndTxnRequest::key;
 }
 
+// The frames of a stack trace would crowd out its message.
+std::string deed_of_line(const std::string& line) {
+    const std::string_view text = trim(line);
+    if (text.empty() || (text.starts_with("at ") && !line.starts_with("at "))) return {};
+    const std::string shown = fmt::format("{:.160}", line);
+    return fmt::format("printed \"{}{}\"", shown, shown == line ? "" : "…");
+}
+
 // Continues a sentence that begins with the guest. It is empty for an event without interest.
 std::string deed_of_guest(const trace::Event& event, const trace::Snapshot& names) {
     if (const auto line = trace::decode<trace::kinds::GuestPrinted>(event))
-        return line->text.empty() ? "" : fmt::format("printed \"{}\"", line->text);
+        return deed_of_line(line->text);
     if (const auto read = trace::decode<trace::kinds::RecordConsumed>(event)) {
         return fmt::format("fetched {} of {}-{}",
                            read->count == 1
@@ -57,25 +67,23 @@ public:
             const bool is_restart = guests_.contains(start->name);
             guests_[start->name] = {.owed_count = is_restart ? deeds_after_start : 0};
         }
-        const auto guest = guests_.find(names_.node_name(event.node));
-        if (guest == guests_.end()) return;
-        const auto exit = trace::decode<trace::kinds::GuestExited>(event);
-        if (exit && exit->cause == trace::GuestEnd::own && guest->second.is_struck)
-            keep(guest->second.deeds);
-        if (exit && exit->cause == trace::GuestEnd::dismissed)
-            found_.push_back(
-                {event.time, event.id, guest->first + " was stopped, because the run was over"});
-        const std::string deed = deed_of_guest(event, names_);
-        if (deed.empty()) return;
-        const trace::Incident incident{event.time, event.id, guest->first + " " + deed};
-        Guest& own = guest->second;
-        if (own.owed_count > 0) {
-            --own.owed_count;
-            return found_.push_back(incident);
+        const std::string name = names_.node_name(event.node);
+        if (const auto role = trace::decode<trace::kinds::GuestRecognized>(event);
+            role && !role->member.empty())
+            members_[role->member] = name;
+        if (const auto commit = trace::decode<trace::kinds::OffsetCommitted>(event);
+            commit && members_.contains(commit->member)) {
+            note(members_[commit->member],
+                 event,
+                 fmt::format("committed that it goes on at offset {} of {}-{}",
+                             commit->offset,
+                             commit->topic,
+                             commit->partition));
         }
-        remember(own.deeds, incident, deeds_before_fault);
-        if (event.kind.value() == trace::kinds::GuestPrinted::kind.number)
-            remember(own.lines, incident, lines_before_failure);
+        if (!guests_.contains(name)) return;
+        if (const auto exit = trace::decode<trace::kinds::GuestExited>(event))
+            see_exit(name, event, exit->cause);
+        note(name, event, deed_of_guest(event, names_));
     }
 
     void see_fault(const trace::Event& event) {
@@ -102,6 +110,30 @@ private:
         bool is_struck = false;      // by a fault that this process has survived
     };
 
+    void note(const std::string& name, const trace::Event& event, const std::string& deed) {
+        if (deed.empty()) return;
+        const trace::Incident incident{event.time, event.id, name + " " + deed};
+        Guest& own = guests_[name];
+        if (own.owed_count > 0) {
+            --own.owed_count;
+            return found_.push_back(incident);
+        }
+        remember(own.deeds, incident, deeds_before_fault);
+        if (event.kind.value() == trace::kinds::GuestPrinted::kind.number)
+            remember(own.lines, incident, lines_before_failure);
+    }
+
+    // The time of its last deed shows whether a guest was still at work, or stuck.
+    void see_exit(const std::string& name,
+                  const trace::Event& event,
+                  trace::Word<trace::GuestEnd> cause) {
+        const Guest& own = guests_[name];
+        if (cause == trace::GuestEnd::own && own.is_struck) keep(own.deeds);
+        if (cause != trace::GuestEnd::dismissed) return;
+        if (!own.deeds.empty()) found_.push_back(own.deeds.back());
+        found_.push_back({event.time, event.id, name + " was stopped, because the run was over"});
+    }
+
     static void remember(std::deque<trace::Incident>& last,
                          const trace::Incident& incident,
                          std::size_t count) {
@@ -115,6 +147,7 @@ private:
 
     const trace::Snapshot& names_;
     std::map<std::string, Guest> guests_;
+    std::map<std::string, std::string> members_;  // the guest of each member id
     std::vector<trace::Incident> found_;
 };
 

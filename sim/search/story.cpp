@@ -224,6 +224,8 @@ std::vector<std::string> story_of(const trace::Timeline& timeline) {
         election_incidents(timeline, fault == incidents.end() ? Instant() : fault->time, last);
     keep_last(of_elections, Sort::change, story_changes_max);
     std::vector<Incident> of_guests = guest_incidents(timeline, incidents, last);
+    // With guests, the mistake is seldom that of a broker.
+    if (!of_guests.empty()) keep_last(incidents, Sort::change, story_changes_max / 3);
     for (const auto* const more : {&of_clients, &of_elections, &of_guests}) {
         for (const Incident& one : *more) {
             if (std::ranges::count(incidents, one.id, &Incident::id) == 0) incidents.push_back(one);

@@ -19,8 +19,9 @@ namespace {
 // Rewrites one line on a terminal, and otherwise prints a line every ten seconds.
 class ProgressLine {
 public:
-    explicit ProgressLine(const Summary& summary)
-        : summary_(summary), count_before_(summary.run_count()) {}
+    // `brief_total` is the number of runs in a brief line, or 0 for a full one.
+    ProgressLine(const Summary& summary, std::uint64_t brief_total)
+        : summary_(summary), brief_total_(brief_total), count_before_(summary.run_count()) {}
 
     ~ProgressLine() {
         if (is_terminal_) fmt::print(stderr, "\r\033[K");
@@ -35,16 +36,28 @@ public:
         shown_at_ = elapsed();
         const auto count = static_cast<double>(summary_.run_count() - count_before_);
         const std::string line =
-            fmt::format("{:.1f} seeds/s, {}",
-                        count * 1'000 / static_cast<double>(shown_at_.milliseconds()),
-                        summary_.progress());
+            brief_total_ > 0
+                ? brief_line()
+                : fmt::format("{:.1f} seeds/s, {}",
+                              count * 1'000 / static_cast<double>(shown_at_.milliseconds()),
+                              summary_.progress());
         // A line that is wider than the terminal must not wrap.
         if (is_terminal_) return fmt::print(stderr, "\r\033[K\033[?7l{}\033[?7h", line);
         fmt::print(stderr, "{}\n", line);
     }
 
 private:
+    std::string brief_line() const {
+        const std::uint64_t count = summary_.run_count();
+        if (brief_total_ >= std::uint64_t{searched_seeds_max}) return counted(count, "run");
+        const std::string runs = fmt::format("{} of {} runs", count, brief_total_);
+        if (count == 0) return runs;
+        const std::uint64_t each_ms = std::uint64_t(shown_at_.milliseconds()) / count;
+        return fmt::format("{}, about {} s left", runs, each_ms * (brief_total_ - count) / 1'000);
+    }
+
     const Summary& summary_;
+    std::uint64_t brief_total_;
     std::uint64_t count_before_;
     os::OsClock clock_;
     Instant begin_ = clock_.now();
@@ -192,7 +205,7 @@ std::optional<ExitCode> run_search(const char* command,
     }
     Expected<void, IoError> outcome;
     {
-        ProgressLine progress(summary);
+        ProgressLine progress(summary, flags.has_brief_progress ? exploration.seed_count : 0);
         bool is_over = false;
         exploration.on_result = [&](const RunResult& result) {
             is_over |= (result.failure && flags.stops_at_failure) || result.is_diverged ||

@@ -28,6 +28,7 @@ struct SearchFlags {
     std::string part = "1/1";
     std::string out;
     bool stops_at_failure = false;
+    bool has_brief_progress = false;  // It shows only the runs, and the time that is left.
     SummaryFlags summary;
 };
 

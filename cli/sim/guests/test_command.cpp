@@ -50,7 +50,7 @@ struct TestFlags {
     std::string out = "glasslog-failures";
     bool only_prints = false;
     TestPlan plan;
-    SearchFlags search{.stops_at_failure = true};
+    SearchFlags search{.stops_at_failure = true, .has_brief_progress = true};
 };
 
 // How a test has ended.
@@ -60,7 +60,7 @@ struct TestOutcome {
     std::vector<std::string> story = {};
     std::uint64_t run_count = 0;
     std::size_t fault_count = 0;  // in the shrunk scenario
-    bool is_shrunk = false;
+    bool is_shrunk = false;       // More time would hardly remove a further fault.
     std::string scenario_path = {};
     std::string trace_path = {};
 };
@@ -191,16 +191,24 @@ public:
         const std::string& tested = scenario.loads.front().client;
         stem_ = flags_.out + "/" + tested;
         if (auto objection = objection_to(report, tested)) return objection;
-        if (report.code == sim::RunCode::violated) return std::optional(TRY(explain(scenario, 1)));
+        if (report.code == sim::RunCode::violated) {
+            fmt::print(stderr,
+                       "it fails even without faults: {}\n",
+                       printable_line(report.verdict));
+            return std::optional(TRY(explain(scenario, 1)));
+        }
         const std::string text = search_text(plan_, report);
         if (flags_.only_prints) {
             fmt::print("{}", text);
             return std::optional<TestOutcome>();
         }
+        std::int64_t fetched = 0;
+        for (const sim::GuestSummary& guest : report.guests)
+            fetched += guest.role == sim::GuestRole::application ? guest.fetched : 0;
         fmt::print(stderr,
                    "it passes, with {} written and {} read; searching with faults\n",
                    counted(std::uint64_t(report.acked), "record"),
-                   report.consumed);
+                   fetched);
         const sim::Scenario with_faults = TRY(planned_scenario(text));
         return std::optional(TRY(search(with_faults)));
     }
@@ -246,10 +254,12 @@ private:
     Expected<TestOutcome, InputError> explain(const sim::Scenario& scenario,
                                               std::uint64_t run_count) {
         TRY(save({{scenario}, {}}));
-        fmt::print(stderr, "seed {} fails; shrinking {}.scenario\n", scenario.seed, stem_);
+        const bool has_faults = !scenario.chaos.empty();
+        if (has_faults)
+            fmt::print(stderr, "seed {} fails; shrinking {}.scenario\n", scenario.seed, stem_);
         const os::OsClock clock;
         const Instant deadline = clock.now() + Duration::seconds(flags_.shrink_seconds);
-        const auto has_time = [&] { return clock.now() < deadline; };
+        const auto has_time = [&] { return has_faults && clock.now() < deadline; };
         const Duration cpu_time_max = Duration::seconds(flags_.search.run_seconds);
         const auto file = shrink_apart(scenario, has_time, cpu_time_max, FirstRun::unlimited);
         if (!file)
@@ -264,7 +274,7 @@ private:
                            file->story,
                            run_count,
                            file->shrunk.fault_count,
-                           file->shrunk.is_minimal,
+                           file->shrunk.is_minimal || file->shrunk.fault_count <= 1,
                            stem_ + ".scenario",
                            stem_ + ".trace"};
     }
@@ -320,9 +330,9 @@ std::string text_of_test(const TestOutcome& outcome) {
     if (outcome.scenario_path.empty()) return text;
     return text + fmt::format(
                       "  it takes {0}{3}\n"
-                      "  repeat it: glasslog sim run {1}\n"
-                      "  watch it:  glasslog-gui --allow-guests {1}\n"
-                      "  debug it:  glasslog-gui {2}\n",
+                      "  repeat it:         glasslog sim run {1}\n"
+                      "  see its causes:    glasslog-gui {2}\n"
+                      "  watch its records: glasslog-gui --allow-guests {1}\n",
                       outcome.fault_count == 0 ? "no fault" : counted(outcome.fault_count, "fault"),
                       quoted_for_shell(outcome.scenario_path),
                       quoted_for_shell(outcome.trace_path),
@@ -337,7 +347,7 @@ Json json_of_test(const TestOutcome& outcome) {
               {"text", text_of_test(outcome)}};
     if (outcome.scenario_path.empty()) return json;
     json.update({{"faults", outcome.fault_count},
-                 {"is_minimal", outcome.is_shrunk},
+
                  {"scenario", outcome.scenario_path},
                  {"trace", outcome.trace_path}});
     return json;
@@ -405,9 +415,10 @@ void add_test_command(CLI::App& sim, Action& action) {
                      flags->shrink_seconds,
                      "Time for shrinking a failure (default: 120)")
         ->check(CLI::Range(0, 86'400));
-    command->add_option("--out DIR",
-                        flags->out,
-                        "Save a failure in DIR (default: glasslog-failures)");
+    command->add_option(
+        "--out DIR",
+        flags->out,
+        "Save the last failure of each program in DIR (default: glasslog-failures)");
     command->add_flag("--print",
                       flags->only_prints,
                       "Only print the scenario, for glasslog sim explore");

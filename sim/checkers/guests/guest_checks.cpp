@@ -25,13 +25,15 @@ constexpr int signals_of_bugs[]{4, 6, 7, 8, 11};
 std::string reason_of_exit(const GuestActivity& guest, bool is_checker) {
     const auto lines = std::span(guest.lines).subspan(guest.first_line_of_process);
     std::string last;
+    bool is_above_frame = false;
     for (const std::string& line :
          lines | std::views::reverse | std::views::take(std::ptrdiff_t{searched_guest_lines_max})) {
         if (trim(line).empty()) continue;
         const bool is_indented = line.front() == ' ' || line.front() == '\t';
         const auto has = [&line](const char* word) { return line.find(word) != line.npos; };
-        if (!is_indented && (is_checker || has("Error") || has("Exception") || has("panic")))
-            return line;
+        const bool is_error = has("Error") || has("Exception") || has("panic");
+        if (!is_indented && is_error && (!is_checker || is_above_frame)) return line;
+        is_above_frame = is_indented && trim(line).starts_with("at ");
         if (last.empty()) last = trim(line);
     }
     return last;
@@ -91,7 +93,8 @@ private:
                                     ? exit.code != 0 || exit.signal != 0
                                     : std::ranges::count(signals_of_bugs, exit.signal) > 0;
         if (!has_failed) return report_.compared(property, 1, name);
-        const std::string reason = reason_of_exit(history_.guests().guests.at(name), is_checker);
+        const std::string reason =
+            fmt::format("{:.300}", reason_of_exit(history_.guests().guests.at(name), is_checker));
         const std::string how = exit.signal == 0 ? fmt::format("exited with {}", exit.code)
                                                  : fmt::format("ended by signal {}", exit.signal);
         const std::string gist = gist_of_reason(reason);

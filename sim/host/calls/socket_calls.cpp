@@ -153,6 +153,7 @@ OrErrno<runtime::Endpoint> endpoint_at(const Call& call, const sockaddr_in& addr
     }
     const std::set<std::string>& listeners = call.kernel.site().listeners[port];
     if (listeners.empty() && is_for_kafka) return launch.bootstrap.front();
+    call.kernel.site().loopback_clients.emplace(launch.name, port);
     const bool is_own = listeners.empty() || listeners.contains(launch.name);
     return runtime::Endpoint{is_own ? launch.name : *listeners.begin(), port};
 }
@@ -230,7 +231,7 @@ Result accept_connection(Call& call) {
     const auto attempt = [call, socket]() -> Result {
         const std::shared_ptr<TcpSocket> accepted = TRY(socket->accept());
         accepted->peer = address_of_node(call, accepted->remote().host, accepted->remote().port);
-        if (accepted->remote().host == call.kernel.launch().name)
+        if (call.kernel.site().loopback_clients.contains({accepted->remote().host, socket->port}))
             accepted->peer.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
         TRY(put_sized(call.memory, call.word(1), call.word(2), bytes_of(accepted->peer)));
         return add_file(call, accepted, call.number() == SYS_accept4 ? call.integer(3) : 0);

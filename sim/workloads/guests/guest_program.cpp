@@ -25,6 +25,7 @@ GuestProgram::GuestProgram(const runtime::Runtime& runtime, Setup setup)
       reader_(setup_.launch.name, setup_.history, runtime.trace, setup_.reporter),
       tap_(runtime.transport, reader_, *this) {
     activity_.begin_process();
+    activity_.active_at = setup_.history.promises().now();
 }
 
 void GuestProgram::start() {

@@ -146,16 +146,16 @@ def test_stop_pause_and_clock_skew_reach_the_program(terminal):
 def test_guests_reach_a_service_and_a_checker_runs_last(terminal):
     (terminal.folder / "server.py").write_text(
         "import socket\nserver = socket.create_server(('', 6379))\n"
-        "while True:\n    server.accept()[0].sendall(b'hello')\n")
+        "while True:\n    connection, peer = server.accept()\n    connection.sendall(peer[0][:4].encode() + b'x')\n")
 
     output = python(terminal, """
         import socket
-        for host in ("localhost", "cache"):
+        for host in ("cache", "localhost"):
             print(socket.create_connection((host, 6379)).makefile().read(5), file=open("seen", "a"))
         """, f'\nguest cache "{PYTHON} server.py" service\nguest check "cat seen; exit 3" last', code=1)
 
-    assert lines_of(output) == ["hello", "hello"]
-    assert "checker-passes violated" in output and "check exited with 3: hello" in output
+    assert lines_of(output) == ["10.0x", "127.x"]
+    assert "checker-passes violated" in output and "check exited with 3: 127.x" in output
 
 
 @pytest.mark.quick
@@ -193,6 +193,13 @@ def test_a_deep_tree_does_not_harm_the_simulator(terminal):
 
 def test_a_thread_that_spins_is_refused(terminal, machine):
     assert "computes for 10 s without a system call" in run(terminal, f"{machine} spin", code=5)
+
+
+@pytest.mark.quick
+def test_the_reason_of_a_failure_is_above_its_stack_trace(terminal):
+    output = run(terminal, "printf 'Error: lost\\n  at f\\n\\nNode.js v20\\n'; exit 1", "last", code=1)
+
+    assert "g exited with 1: Error: lost" in output
 
 
 @pytest.mark.quick

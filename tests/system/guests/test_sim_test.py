@@ -8,7 +8,7 @@ import sys
 import pytest
 
 from harness.guests import children_cpu_seconds
-from harness.place import ROOT
+from harness.place import ROOT, install, node_modules
 
 pytestmark = pytest.mark.timeout(3600)
 
@@ -127,6 +127,36 @@ def test_an_unusual_program_is_no_false_alarm(shop, name):
     (shop.folder / "unusual.py").write_text(PRELUDE + source)
 
     search(shop, "unusual.py", "--with=python3 till.py", "--seeds=4", "--shrink-seconds=0", *words, code=0)
+
+
+def test_a_reader_that_starts_again_at_the_end_has_time_to_recover(shop):
+    (shop.folder / "spool.py").write_text(PRELUDE + """import os
+if os.path.exists("spool"):
+    time.sleep(2); os.rename("spool", "done")
+c = reader(); c.assign([TopicPartition("orders", 0)])
+for message in messages(c):
+    open("spool", "w"); c.commit(message)""")
+    (shop.folder / "spool.scenario").write_text("""cluster brokers 1
+topic orders
+guest till "python3 till.py"
+guest spool "python3 spool.py"
+guest audit "test -e done" last
+at 9s crash spool
+""")
+
+    shop("sim run spool.scenario")
+
+
+def test_sequence_numbers_without_a_producer_id_are_no_false_alarm(shop):
+    install("kafkajs")
+    (shop.folder / "plain.js").write_text("""(async () => {
+  const producer = new (require("kafkajs").Kafka)({ brokers: ["localhost:9092"] }).producer();
+  await producer.connect();
+  for (const value of "ab") await producer.send({ topic: "orders", messages: [{ value }] });
+  await producer.disconnect();
+})();""")
+
+    shop("sim test --print", f"--env=NODE_PATH={node_modules()}", "--", "node", "plain.js")
 
 
 def test_a_program_that_does_nothing_does_not_pass(shop):
