@@ -44,11 +44,11 @@ glasslog_bundle(bundle_broker core_coordinator core_broker)
 glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper core_metadata core_zookeeper_mode
     core_replication)
 glasslog_bundle(bundle_sim sim_faults sim_world sim_specification sim_mistakes sim_language sim_workloads sim_cluster
-    sim_run sim_search sim_fuzz)
+    sim_run sim_search sim_fuzz sim_host)
 glasslog_bundle(bundle_checks sim_history sim_properties sim_direct sim_lab sim_checkers)
 glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_schema)
 glasslog_bundle(bundle_protocol core_base core_runtime core_protocol core_config)
-glasslog_bundle(bundle_os core_os core_os_settings core_os_http sim_host)
+glasslog_bundle(bundle_os core_os core_os_settings core_os_http)
 set(never_catching bundle_broker bundle_cluster bundle_sim bundle_checks bundle_client bundle_protocol)
 if(GLASSLOG_GUI)
     glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_controls gui_stage gui_workshop gui_app
