@@ -13,11 +13,11 @@ glasslog_test(os_cost_test LABEL fast
     SOURCES cost_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp
     DEPENDS core_os)
 
-# It reads every archive of core and sim but those of os and schema.
+# It reads every archive of core and sim but those of os, schema and the host of guests.
 glasslog_test(symbols_test LABEL fast SOURCES symbols_test.cpp DEPENDS core_os)
 set(archives)
 file(STRINGS ${PROJECT_SOURCE_DIR}/cmake/rows.txt folders REGEX "^(core|sim)/")
-list(FILTER folders EXCLUDE REGEX "^core/(os|schema|shard)")
+list(FILTER folders EXCLUDE REGEX "^(core/(os|schema|shard)|sim/host)")
 list(TRANSFORM folders REPLACE "^([a-z]+)/([a-z_]+).*" "\\1_\\2")
 foreach(library ${folders})
     list(APPEND archives $<TARGET_FILE:${library}>)

@@ -3,11 +3,13 @@
 #include "sim/fuzz/generator.hpp"
 
 #include "core/runtime/rare_paths.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/fuzz/setting_rules.hpp"
 #include "sim/fuzz/stages.hpp"
 #include "sim/fuzz/workable.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/load_options.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
@@ -250,12 +252,30 @@ TEST(GeneratorTest, DrawsEveryKindOfLoadAndVariesEachOption) {
         }
     }
 
-    EXPECT_EQ(kinds.size(), std::variant_size_v<decltype(LoadSpec::work)>);
+    // Only a user can bring a guest, which the next test does.
+    EXPECT_EQ(kinds.size(), std::variant_size_v<decltype(LoadSpec::work)> - 1);
     EXPECT_EQ(session_kinds.size(), std::variant_size_v<decltype(SessionLoad::work)>);
     for (const auto& [option, drawn] : values)
         EXPECT_TRUE(drawn.size() > 1 || fixed.contains(option.second)) << option.second;
     for (const TuningOption& option : tuning_options())
         EXPECT_NE(tunings.find(fmt::format(" {}=", option.key)), tunings.npos) << option.key;
+}
+
+TEST(GeneratorTest, AddsTheApplicationsAndTopicsOfAUser) {
+    const auto given = parse_scenario(
+        "cluster brokers 3 controllers 1\ntopic orders replicas 3\n"
+        "guest till \"./till\"\nguest audit \"./audit\" last\n",
+        "given");
+
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+        const auto scenario =
+            generate({.seed = seed, .guests = std::make_shared<Scenario>(*given)});
+
+        ASSERT_TRUE(scenario) << scenario.error().text();
+        EXPECT_EQ(guest_names(*scenario), std::vector<std::string>{"till"});
+        EXPECT_NE(find_topic(*scenario, "orders"), nullptr);
+        EXPECT_FALSE(scenario->security.is_given);
+    }
 }
 
 TEST(GeneratorTest, WritesEveryWordOfALoadLineOrSaysWhyNot) {
