@@ -59,4 +59,4 @@ def test_the_window_runs_guests_only_on_request(terminal, programs, files, name,
 
     window("--at 1s --export shown.trace", name, *flags, code=None, env=os.environ | {"QT_QPA_PLATFORM": "offscreen"})
 
-    assert ("prints: 42" in terminal("sim trace show shown.trace", code=None)) == prints
+    assert ("guest_printed" in terminal("sim trace show shown.trace", code=None)) == prints

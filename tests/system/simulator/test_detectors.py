@@ -5,6 +5,7 @@ a row in one of the tables below.
 """
 import json
 import re
+import sys
 import runpy
 
 import pytest
@@ -94,6 +95,16 @@ BY_MUTANTS = {"acls-respected"} | {
 SEED_COUNT_MAX = 100
 DIRECT_SEED_COUNT_MAX = 10_000
 
+# These properties are about the programs of users, so the mistake is a program: its options, and its source.
+GUESTS = {
+    "guest-survives": ("", "raise KeyError()"),
+    "checker-passes": ("last", "raise KeyError()"),
+    "written-once": ("\nalways written-once", "p = Producer(broker); p.produce('t', 'a'); p.produce('t', 'a'); p.flush()"),
+    "guest-catches-up": ("\nload p produce t", """c = Consumer(broker | {"group.id": "g"})
+c.subscribe(["t"], on_assign=lambda c, _: c.assign([]))
+while True: c.poll(1)"""),
+}
+
 
 def reports(terminal, line, *words, seeds):
     done = terminal.stdout(f"{line} --json --seeds {seeds[0]}..{seeds[-1]}", *words, code=None)
@@ -124,7 +135,7 @@ def test_each_property_has_a_mistake(terminal):
     exhibits = (ROOT / "scenarios/exhibits/catalogue.json").read_text()
 
     found = {name for row in DIRECT + FULL + UNPROMISED for name in row[2].split()}
-    found |= set(re.findall(r'"detector": "([^"]+)"', exhibits)) | BY_MUTANTS
+    found |= set(re.findall(r'"detector": "([^"]+)"', exhibits)) | BY_MUTANTS | set(GUESTS)
 
     assert properties - found == set()
 
@@ -156,3 +167,14 @@ def test_a_search_breaks_what_kafka_does_not_promise(terminal, file, words, name
 @pytest.mark.parametrize("file", sorted(path.name for path in (ROOT / SEARCHES).iterdir()))
 def test_a_search_finds_nothing_without_its_mistake(terminal, file):
     terminal("sim run --seeds 1..10", ROOT / SEARCHES / file)
+
+
+@pytest.mark.parametrize("name", GUESTS)
+def test_a_wrong_guest_breaks_the_property(terminal, name):
+    options, source = GUESTS[name]
+    (terminal.folder / "g.py").write_text(
+        f"from confluent_kafka import *\nbroker = {{'bootstrap.servers': 'localhost:9092'}}\n{source}")
+    (terminal.folder / "g.scenario").write_text(
+        f'cluster brokers 1\ntopic t\nguest g "{sys.executable} g.py" {options}\nend at 2s\n')
+
+    assert f"violated: {name} " in terminal("sim run g.scenario", code=1)
