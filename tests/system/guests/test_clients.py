@@ -62,7 +62,7 @@ chaos from 5s to {seconds}s {{ crash 0.02/s ..5s, cut 0.02/s ..5s }} on brokers
 end at {seconds}s
 """, code=None)
     used = children_cpu_seconds() - before
-    print(f"\n{client}: {report['simulated_ms'] / 1000 / used:.0f} simulated s per CPU-s; {report['verdict']}")
+    print(f"\n{client}: {report['simulated_ns'] / 1e9 / used:.0f} simulated s per CPU-s; {report['verdict']}")
     assert report["code"] in (0, 4) and report["consumed"] >= seconds
 
 

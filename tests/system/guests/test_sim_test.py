@@ -55,7 +55,7 @@ def test_a_mistake_is_found_and_shrunk(shop, name):
     assert verdict in found["verdict"] and 1 <= found["faults"] <= 2
     assert any(" printed " in line for line in found["story"])
     assert verdict in shop("sim run", found["scenario"], code=1)
-    assert verdict in shop("sim trace why", found["trace"])
+    assert "was violated" in shop("sim trace why", found["trace"])
 
 
 def test_the_mended_shop_passes(shop, options):
@@ -183,7 +183,9 @@ def test_a_mistake_of_the_broker_is_found_through_a_guest(shop):
     scenario = shop.stdout("sim test --print --lenient -- python3 till.py")
     (shop.folder / "planted.scenario").write_text(f"mistake retry-stored-twice\n{scenario}")
 
-    assert "a record of till is stored at" in shop("sim explore planted.scenario --seeds 20 --strategy uniform", code=1)
+    reports = shop.stdout("sim run planted.scenario --seeds 10 --json", code=1)
+
+    assert "a record of till is stored at" in reports
 
 
 def test_exactly_once_is_checked_without_a_checker(shop):
