@@ -5,8 +5,8 @@ a row in one of the tables below.
 """
 import json
 import re
-import sys
 import runpy
+import sys
 
 import pytest
 
@@ -99,7 +99,10 @@ DIRECT_SEED_COUNT_MAX = 10_000
 GUESTS = {
     "guest-survives": ("", "raise KeyError()"),
     "checker-passes": ("last", "raise KeyError()"),
-    "written-once": ("\nalways written-once", "p = Producer(broker); p.produce('t', 'a'); p.produce('t', 'a'); p.flush()"),
+    "written-once": ("\nalways written-once", """p = Producer(broker)
+p.produce("t", "a")
+p.produce("t", "a")
+p.flush()"""),
     "guest-catches-up": ("\nload p produce t", """c = Consumer(broker | {"group.id": "g"})
 c.subscribe(["t"], on_assign=lambda c, _: c.assign([]))
 while True: c.poll(1)"""),
