@@ -22,6 +22,10 @@ struct RecordCopy {
     }
 };
 
+RecordContent stored_content(const std::string& topic, const FileRecord& record) {
+    return {topic, record.key_hash, record.value_hash, record.headers_hash};
+}
+
 // Says whether the log has this value at this offset. It is empty if that cannot be known, because
 // the offset is not committed yet.
 std::optional<bool> has_value_at(const History& history,
@@ -57,6 +61,7 @@ public:
                                  const GuestActivity& guest,
                                  std::int64_t& compared_count) const {
         std::optional<Evidence> worst;
+        std::optional<Evidence> self_inflicted;  // It must not hide a loss by a broker.
         std::int64_t lost_count = 0;
         for (const GuestRecord& record : guest.records) {
             const RecordCopy place{record.partition(), record.offset};
@@ -71,9 +76,17 @@ public:
                                                               record.last.waits_for_commit});
             if (reason && is_intended(*reason)) continue;
             ++lost_count;
-            keep_worse(worst,
-                       Evidence{place.text(), place.affecting(name), {}, excuse_for(reason)});
+            Evidence lost{place.text(), place.affecting(name), {}, excuse_for(reason), "lost"};
+            const bool is_reused = has_reused_sequence(record);
+            if (is_reused) {
+                lost.text +=
+                    ", and its client library had given its sequence number to another record, so "
+                    "the leader took it for a retry";
+                lost.variant = "sequence number reused";
+            }
+            keep_worse(is_reused ? self_inflicted : worst, std::move(lost));
         }
+        keep_worse(worst, std::move(self_inflicted));
         if (!worst) return worst;
         worst->text = fmt::format("{} acknowledged record{} of {} {} lost; the first was at {}",
                                   lost_count,
@@ -82,7 +95,6 @@ public:
                                   lost_count == 1 ? "is" : "are",
                                   worst->text);
         worst->affected.lost_count = lost_count;
-        worst->variant = "lost";
         return worst;
     }
 
@@ -179,12 +191,29 @@ private:
         for (const CommittedBatch& batch : log.batches()) {
             if (!batch.counts()) continue;
             for (const FileRecord& one : batch.records) {
-                const auto counts = contents_.find(
-                    {partition.topic, one.key_hash, one.value_hash, one.headers_hash});
+                const auto counts = contents_.find(stored_content(partition.topic, one));
                 if (counts != contents_.end())
                     counts->second.copies.push_back({partition, one.offset});
             }
         }
+    }
+
+    // True if the offset of the record has another record of a guest, with the same sequence
+    // number. kafkajs 2.2 takes back the numbers of a failed request, which may have been stored.
+    bool has_reused_sequence(const GuestRecord& record) const {
+        const auto found = logs_.find(record.partition());
+        if (found == logs_.end() || !record.last.sequence.is_idempotent()) return false;
+        const std::span<const CommittedBatch> batches = found->second->from(record.offset);
+        const FileRecord* const other =
+            find_record(batches.empty() ? nullptr : &batches[0], record.offset);
+        if (other == nullptr || batches[0].facts.base_sequence == no_sequence) return false;
+        const log::BatchFacts& facts = batches[0].facts;
+        const auto delta = static_cast<std::int32_t>(record.offset - facts.base_offset);
+        const RecordSequence stored{facts.producer_id,
+                                    facts.producer_epoch,
+                                    log::sequence_after(facts.base_sequence, delta)};
+        return stored == record.last.sequence &&
+               contents_.contains(stored_content(record.last.content.topic, *other));
     }
 
     // Says why Kafka allows that a retry has taken a place of its own.

@@ -1,6 +1,7 @@
 """Real client libraries as guests. `--only` chooses some of them, and `-s` prints the figures of
 tests/results/guest-*.tsv."""
 import contextlib
+import json
 import subprocess
 
 import pytest
@@ -16,6 +17,10 @@ always acked-records-kept
 expect printed(billing, "billed") >= 100
 end at 40s
 """
+
+# After a failed request, kafkajs 2.2.4 takes its sequence numbers back (src/producer/sendMessages.js), and may send
+# the retry to another partition. If the request was stored, a leader must take the next record for a duplicate.
+LIBRARY_BUGS = {"kafkajs": {"acked-records-kept (sequence number reused)"}}
 
 
 @pytest.fixture(params=SHOPS)
@@ -67,10 +72,14 @@ end at {seconds}s
 
 
 @pytest.mark.manual
+@pytest.mark.timeout(0)
 def test_the_faults_of_sim_fuzz(terminal, options, client):
     (terminal.folder / "shop.scenario").write_text(shop(client, orders=40, gap_ms=150))
     before = children_cpu_seconds()
-    done = terminal.run("sim fuzz --guests shop.scenario --run-seconds 300 --shrink-seconds 0 --first-seed",
-                        options.seed, "--seeds", options.count(100, 1000), code=None)
-    print(f"\n{client}: {children_cpu_seconds() - before:.0f} CPU-s\n{done.stdout}")
-    assert done.returncode == 0
+    summary = json.loads(terminal.stdout(
+        "sim fuzz --guests shop.scenario --json --out results --run-seconds 300 --shrink-seconds 0 --first-seed",
+        options.seed, "--seeds", options.count(100, 1000), code=None))
+    failures = {failure["name"]: failure["seeds"] for failure in summary["failures"]}
+    print(f"\n{client}: {summary['runs']} runs, {summary['chaos']['injected']['generated']} random faults, "
+          f"{children_cpu_seconds() - before:.0f} CPU-s; failures: {failures}")
+    assert summary["code"] in (0, 1) and set(failures) <= LIBRARY_BUGS.get(client, set())

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from harness.guests import children_cpu_seconds
+from harness.guests import children_cpu_seconds, report_of
 from harness.place import ROOT, install, node_modules
 
 pytestmark = pytest.mark.timeout(3600)
@@ -157,6 +157,26 @@ def test_sequence_numbers_without_a_producer_id_are_no_false_alarm(shop):
 })();""")
 
     shop("sim test --print", f"--env=NODE_PATH={node_modules()}", "--", "node", "plain.js")
+
+
+def test_a_loss_is_traced_to_a_library_that_uses_a_sequence_number_twice(shop):
+    install("kafkajs")
+    (shop.folder / "reuse.js").write_text("""(async () => {
+  const kafka = new (require("kafkajs").Kafka)({ brokers: ["localhost:9092"] });
+  const producer = kafka.producer({ idempotent: true, retry: { retries: 1 } });
+  await producer.connect();
+  for (const value of "abcd") await producer.send({ topic: "orders", messages: [{ value }] });
+  await producer.disconnect();
+})();""")
+
+    report = report_of(shop, f"""cluster brokers 1 controllers 1
+topic orders partitions 2 replicas 1
+guest till "node reuse.js" env NODE_PATH={node_modules()}
+chaos on response Produce chance 100% once reset node on guests
+end at 5s
+""", code=1)
+
+    assert "had given its sequence number to another record" in report["verdict"]
 
 
 def test_a_program_that_does_nothing_does_not_pass(shop):
