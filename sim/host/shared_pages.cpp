@@ -153,7 +153,7 @@ VdsoTables vdso_tables() {
     tables.dynamic[2] = {DT_STRTAB, {offsetof(VdsoTables, names)}};
     tables.dynamic[3] = {DT_SYMTAB, {offsetof(VdsoTables, symbols)}};
     constexpr Elf64_Half index = 2;
-    constexpr Elf64_Word hash_of_version = 0x3AE'75F6;
+    constexpr Elf64_Word hash_of_version = 0x3AE75F6;
     tables.version = {VER_DEF_CURRENT, 0, index, 1, hash_of_version, sizeof(Elf64_Verdef), 0};
     tables.version_name = {add_name("LINUX_2.6"), 0};
     std::ranges::fill(tables.symbol_versions, index);

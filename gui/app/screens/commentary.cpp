@@ -26,12 +26,14 @@ Significance significance_of(const Moment& moment) {
         case MomentKind::started:
         case MomentKind::joined:
         case MomentKind::removed:
+        case MomentKind::finished:
             return Significance::minor;
         case MomentKind::switched_off:
         case MomentKind::switched_on:
         case MomentKind::cut:
         case MomentKind::healed:
             return Significance::cause;
+        case MomentKind::failed:
         case MomentKind::detected:
         case MomentKind::elected:
         case MomentKind::quorum_elected:

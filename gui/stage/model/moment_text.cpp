@@ -24,6 +24,10 @@ std::string label_of(const Moment& moment, const Cast& cast, const Translator& t
             return tr("%1 on", node);
         case MomentKind::removed:
             return tr("%1 removed", node);
+        case MomentKind::finished:
+            return tr("%1 finished", node);
+        case MomentKind::failed:
+            return tr("%1 ended in error", node);
         case MomentKind::detected:
             return tr("failure noticed");
         case MomentKind::elected:
@@ -56,6 +60,10 @@ std::string sentence_of(const Moment& moment, const Cast& cast, const Translator
             return tr("%1 is running again.", node);
         case MomentKind::removed:
             return tr("%1 has been removed.", node);
+        case MomentKind::finished:
+            return tr("%1 has finished its work.", node);
+        case MomentKind::failed:
+            return tr("%1 has exited with an error.", node);
         case MomentKind::detected:
             return moment.role == NodeRole::consumer
                        ? tr("The group %1 has noticed that %2 is gone.", other, node)
@@ -87,6 +95,7 @@ std::string sentence_of(const Moment& moment, const Cast& cast, const Translator
 Color color_of(const Moment& moment) {
     switch (moment.kind) {
         case MomentKind::switched_off:
+        case MomentKind::failed:
         case MomentKind::lost:
         case MomentKind::cut:
             return Color::harm;

@@ -62,6 +62,9 @@ struct StageLog {
     bool has_fallen_behind() const { return !is_in_sync && !is_new_copy; }
 };
 
+// How the program of a guest has ended by itself.
+enum class GuestOutcome : std::uint8_t { none, finished, failed };
+
 struct StageNode {
     NodeId id = no_node;
     std::string name;  // as in the scenario; see Cast
@@ -70,6 +73,7 @@ struct StageNode {
     Instant returned = {};  // from its last crash or pause
     bool has_new_disk = false;
     bool is_guest = false;  // a program of the user, which the stage can only switch off and on
+    GuestOutcome outcome = GuestOutcome::none;
 
     bool is_up() const { return state == trace::NodeState::up; }
 };
@@ -186,6 +190,8 @@ enum class MomentKind : std::uint8_t {
     switched_off,  // or has crashed
     switched_on,
     removed,
+    finished,      // the guest `node` has exited with 0
+    failed,        // the guest `node` has exited with an error
     detected,      // the controller or the coordinator has noticed that `node` is gone
     elected,       // `node` is the new leader of `partition`, and perhaps of others
     first_record,  // the new leader `node` has stored its first record

@@ -66,6 +66,8 @@ std::string Canvas::name_of_group(const std::string& group) const {
 }
 
 std::string Canvas::state_of(const StageNode& node) const {
+    if (node.outcome == GuestOutcome::finished) return tr.in_context("guest", "finished");
+    if (node.outcome == GuestOutcome::failed) return tr.in_context("guest", "failed");
     if (node.state == trace::NodeState::paused) return tr("paused");
     if (node.state == trace::NodeState::unknown) return tr("no answer");
     if (node.state == trace::NodeState::lost_power) return tr("no power");
@@ -118,9 +120,11 @@ void Canvas::draw_node_card(const StageNode& node, Box box, bool is_accented, do
     const bool is_ringed = !view.highlights.empty() && is_highlighted(node_id(node.id));
     const bool is_news = model.moment && model.moment->node == node.name;
     if (!node.is_up()) {
-        const bool is_meant =
-            node.state == trace::NodeState::paused ||
-            (node.state == trace::NodeState::stopped && view.tools == Tools::none);
+        const bool is_planned_stop = node.state == trace::NodeState::stopped &&
+                                     node.outcome != GuestOutcome::failed &&
+                                     view.tools == Tools::none;
+        const bool is_meant = is_planned_stop || node.state == trace::NodeState::paused ||
+                              node.outcome == GuestOutcome::finished;
         const Color edge = is_meant ? Color::edge_strong : Color::harm;
         if (is_ringed) draw_halo(scene, box, edge, corner);
         scene.rectangle(box, {edge, 2, Dash::dashed, Fill::solid, Color::track, corner});
@@ -288,6 +292,10 @@ std::string words_of(const Content& content, const Translator& tr) {
     if (content.key.empty()) return tr("no key, value %1", excerpt_of(content.value));
     if (content.value.empty()) return tr("key %1", excerpt_of(content.key));
     return tr("key %1, value %2", excerpt_of(content.key), excerpt_of(content.value));
+}
+
+Color color_of_state(const StageNode& node) {
+    return node.outcome == GuestOutcome::finished ? Color::text_soft : Color::harm;
 }
 
 void draw_frame(Scene& scene, Box box, Color color, double width, double corner) {

@@ -35,7 +35,7 @@ public:
     // A group of one is called as its consumer is, if only that has a name in the cast.
     std::string name_of_group(const std::string& group) const;
 
-    // Returns "off", "crashed" or "paused" for a node that is not up.
+    // Returns a word such as "off", "crashed" or "paused" for a node that is not up.
     std::string state_of(const StageNode& node) const;
 
     // Returns the height of a small button: larger where fingers are likely.
@@ -109,6 +109,9 @@ private:
 
 // Returns what a screen reader says about a record: "key ana, value 2 pizzas".
 std::string words_of(const Content& content, const Translator& tr);
+
+// Returns the color for the state of a client that is not up.
+Color color_of_state(const StageNode& node);
 
 // Draws a line around a box.
 void draw_frame(Scene& scene, Box box, Color color, double width, double corner);

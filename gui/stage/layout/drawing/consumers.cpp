@@ -121,7 +121,8 @@ std::string ConsumerCard::draw_task(Point at, int pixels, double room) const {
         return *wordings.begin();
     };
     const std::vector<PartitionName>& partitions = consumer_.partitions;
-    if (!node_.is_up()) return draw_as({canvas_.state_of(node_)}, Color::harm, Weight::semibold);
+    if (!node_.is_up())
+        return draw_as({canvas_.state_of(node_)}, color_of_state(node_), Weight::semibold);
     const Caption& status = annotation_of(canvas_.model, node_.id).status;
     if (!status.empty() && awaited_.empty()) return canvas_.draw_status(at, status, pixels, room);
     if (is_idle())

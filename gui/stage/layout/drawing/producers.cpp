@@ -39,7 +39,7 @@ std::string ProducerCard::draw_status(Point at, int pixels, double room) const {
     };
     const StageProducer& one = producer_;
     if (!one.node.is_up())
-        return draw_as({canvas_.state_of(one.node)}, Color::harm, Weight::semibold);
+        return draw_as({canvas_.state_of(one.node)}, color_of_state(one.node), Weight::semibold);
     // Only trouble is more important than the count of its records.
     const Caption& status = annotation_of(canvas_.model, one.node.id).status;
     if (status.tone == Tone::harm) return canvas_.draw_status(at, status, pixels, room);

@@ -35,6 +35,7 @@ using FoldedKinds = KindSet<kinds::NodeStarted,
                             kinds::NodeResumed,
                             kinds::NodeRemoved,
                             kinds::GuestRecognized,
+                            kinds::GuestExited,
                             kinds::LinkChanged,
                             kinds::BrokerFenced,
                             kinds::RoleClaimed,
@@ -94,6 +95,7 @@ bool fold(Facts& facts, Origin at, const kinds::NodePaused& k);
 bool fold(Facts& facts, Origin at, const kinds::NodeResumed& k);
 bool fold(Facts& facts, Origin at, const kinds::NodeRemoved& k);
 bool fold(Facts& facts, Origin at, const kinds::GuestRecognized& k);
+bool fold(Facts& facts, Origin at, const kinds::GuestExited& k);
 bool fold(Facts& facts, Origin at, const kinds::LinkChanged& k);
 bool fold(Facts& facts, Origin at, const kinds::BrokerFenced& k);
 bool fold(Facts& facts, Origin at, const kinds::RoleClaimed& k);

@@ -53,7 +53,10 @@ bool enter_state(Facts& facts, Origin at, NodeState state) {
     if (node == nullptr || node->is_removed || node->node.state == state) return false;
     node->node.state = state;
     node->since = at.time;
-    if (state == NodeState::up) node->node.returned = at.time;
+    if (state == NodeState::up) {
+        node->node.returned = at.time;
+        node->node.outcome = GuestOutcome::none;
+    }
     if (state == NodeState::up || state == NodeState::paused) return true;
 
     // The process has ended, with all that it had in memory.
@@ -129,6 +132,14 @@ bool fold(Facts& facts, Origin at, const kinds::GuestRecognized& k) {
     const auto group = facts.groups.find(k.group);
     if (group != facts.groups.end() && group->second.members.contains(k.member))
         group->second.members[k.member].client = node->node.name;
+    return true;
+}
+
+bool fold(Facts& facts, Origin at, const kinds::GuestExited& k) {
+    NodeFacts* const node = facts.node(at.node);
+    if (node == nullptr || k.cause != trace::GuestEnd::own) return false;
+    const bool is_success = k.code == 0 && k.signal == 0;
+    node->node.outcome = is_success ? GuestOutcome::finished : GuestOutcome::failed;
     return true;
 }
 

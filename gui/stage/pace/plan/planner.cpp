@@ -215,12 +215,27 @@ Salience Planner::on(const kinds::GuestRecognized& k) {
     return Salience::news;
 }
 
+// Its node stops next, which makes the moment.
+Salience Planner::on(const kinds::GuestExited& k) {
+    if (learn(k)) cue(schedule_.earliest(), k);
+    return Salience::none;
+}
+
 Salience Planner::on(const kinds::NodeCrashed& k) {
     return learn(k) ? change_state(k, MomentKind::switched_off, moment_length) : Salience::none;
 }
 
 Salience Planner::on(const kinds::NodeStopped& k) {
-    return learn(k) ? change_state(k, MomentKind::switched_off, {}) : Salience::none;
+    if (!learn(k)) return Salience::none;
+    switch (facts_.node(at_.node)->node.outcome) {
+        case GuestOutcome::finished:
+            return change_state(k, MomentKind::finished, {});
+        case GuestOutcome::failed:
+            return change_state(k, MomentKind::failed, moment_length);
+        case GuestOutcome::none:
+            break;
+    }
+    return change_state(k, MomentKind::switched_off, {});
 }
 
 Salience Planner::on(const kinds::NodePaused& k) {

@@ -94,6 +94,7 @@ private:
     void on_other(const trace::Event& event);
     Salience on(const kinds::NodeStarted& k);
     Salience on(const kinds::GuestRecognized& k);
+    Salience on(const kinds::GuestExited& k);
     Salience on(const kinds::NodeCrashed& k);
     Salience on(const kinds::NodeStopped& k);
     Salience on(const kinds::NodePaused& k);

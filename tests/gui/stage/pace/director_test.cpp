@@ -1,6 +1,7 @@
 // The Director with events that are written by hand.
 
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/stage.hpp"
 #include "gui/stage/model/moment_text.hpp"
@@ -352,6 +353,30 @@ TEST(Director, RemovesANodeWithoutCallingItSwitchedOff) {
     EXPECT_EQ(s.model().brokers.size(), 1U);
     EXPECT_TRUE(s.model().topics.empty());
     EXPECT_THAT(s.moment_kinds(), ElementsAre(MomentKind::removed));
+}
+
+TEST(Director, TellsAGuestThatEndsFromOneThatIsSwitchedOff) {
+    constexpr NodeId till{9};
+    Script s;
+    std::int64_t time_ms = 0;
+    for (const kinds::GuestExited exit : {kinds::GuestExited{trace::GuestEnd::own, 1},
+                                          kinds::GuestExited{trace::GuestEnd::stopped, 0},
+                                          kinds::GuestExited{trace::GuestEnd::own, 0}}) {
+        s.add(time_ms += 10'000, till, kinds::NodeStarted{"till", NodeRole::guest, 1});
+        s.add(time_ms, till, kinds::GuestRecognized{NodeRole::producer});
+        s.add(time_ms += 10'000, till, exit);
+        s.add(time_ms, till, kinds::NodeStopped{});
+    }
+
+    s.until_rest();
+
+    EXPECT_THAT(s.moment_kinds(),
+                ElementsAre(MomentKind::failed,
+                            MomentKind::switched_on,
+                            MomentKind::switched_off,
+                            MomentKind::switched_on,
+                            MomentKind::finished));
+    EXPECT_EQ(s.model().producers.back().node.outcome, GuestOutcome::finished);
 }
 
 // ---------------------------------------------------------------------------------------------
