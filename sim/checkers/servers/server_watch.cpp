@@ -56,6 +56,13 @@ bool begins_bare_tokens(const protocol::RequestHeader& header) {
            header.request_api_version == protocol::Version(0);
 }
 
+bool is_to_controller(const broker::Reactor& reactor, const ServerLine& line) {
+    const auto is_own = [&line](const broker::ListenerAddress& one) {
+        return one.bind.name == line.listener;
+    };
+    return std::ranges::any_of(reactor.config().quorum.listeners, is_own);
+}
+
 }  // namespace
 
 // -------------------------------------------------------------------------- requests and responses
@@ -192,12 +199,7 @@ void ServerWatch::look_at_waits() {
 // No quota applies to the listeners of a controller.
 void ServerWatch::note_quota(Conversation& conversation) const {
     const ServerLine& line = conversation.line;
-    const auto is_own = [&](const broker::ListenerAddress& one) {
-        return one.bind.name == line.listener;
-    };
-    if (conversation.has_had_quota ||
-        std::ranges::any_of(view_.program.reactor(0).config().quorum.listeners, is_own))
-        return;
+    if (conversation.has_had_quota || is_to_controller(view_.program.reactor(0), line)) return;
     const metadata::ImagePtr image = view_.program.image_at(line.reactor, line.listener);
     conversation.has_had_quota = may_have_quota(*image, conversation.client_id);
 }
@@ -216,10 +218,14 @@ void ServerWatch::judge_wait(Conversation& conversation) {
     const Instant now = view_.world.now();
     const Unanswered request = first_open(conversation);
     conversation.is_watched = true;
+    broker::Reactor& reactor =
+        view_.program.reactor(static_cast<std::size_t>(conversation.line.reactor.value()));
     // A reactor reads no larger request while others use all of queued.max.request.bytes (KIP-72).
-    const auto reactor = static_cast<std::size_t>(conversation.line.reactor.value());
-    const bool lacks_memory = view_.program.reactor(reactor).server().memory_bytes_left() == 0;
-    if (lacks_memory || asked.rules->may_wait(request)) {
+    const bool lacks_memory = reactor.server().memory_bytes_left() == 0;
+    // A broker answers nothing until it has registered and caught up (KIP-631). Most clients then
+    // wait in ApiVersions, but kafkajs asks for the versions only on its first connection.
+    const bool is_starting = !reactor.is_ready() && !is_to_controller(reactor, conversation.line);
+    if (lacks_memory || is_starting || asked.rules->may_wait(request)) {
         conversation.due_since.reset();
     } else if (!conversation.due_since) {
         conversation.due_since = now;

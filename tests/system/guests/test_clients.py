@@ -74,7 +74,9 @@ end at {seconds}s
 @pytest.mark.manual
 @pytest.mark.timeout(0)
 def test_the_faults_of_sim_fuzz(terminal, options, client):
-    (terminal.folder / "shop.scenario").write_text(shop(client, orders=40, gap_ms=150))
+    # kafkajs cannot read the lz4, snappy or zstd with which some generated brokers compress all topics.
+    settings = "compression.type=producer" if client == "kafkajs" else ""
+    (terminal.folder / "shop.scenario").write_text(shop(client, orders=40, gap_ms=150, topic_settings=settings))
     before = children_cpu_seconds()
     summary = json.loads(terminal.stdout(
         "sim fuzz --guests shop.scenario --json --out results --run-seconds 300 --shrink-seconds 0 --first-seed",

@@ -179,6 +179,23 @@ end at 5s
     assert "had given its sequence number to another record" in report["verdict"]
 
 
+def test_a_request_that_waits_for_the_start_of_a_broker_is_no_false_alarm(shop):
+    (shop.folder / "early.py").write_text("""import socket, struct
+with socket.create_connection(("localhost", 9092)) as broker:
+    broker.sendall(struct.pack(">ihhihi", 14, 3, 1, 7, -1, 0))  # Metadata, without ApiVersions before it
+    broker.recv(1)
+print("answered")""")
+
+    report_of(shop, """cluster brokers b1 controllers c1
+topic orders partitions 1 replicas 1
+guest early "sleep 2; python3 early.py"
+at 1s crash c1 for 5s
+at 1s crash b1 for 100ms
+expect printed(early, "answered") == 1
+end at 20s
+""")
+
+
 def test_a_program_that_does_nothing_does_not_pass(shop):
     (shop.folder / "typo.py").write_text(PRELUDE + "c = reader(); c.subscribe(['odrers']); next(messages(c))")
 

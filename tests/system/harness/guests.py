@@ -34,11 +34,11 @@ SHOPS = {
 }
 
 
-def shop(client, orders, gap_ms):
+def shop(client, orders, gap_ms, topic_settings=""):
     """The lines of a cluster with a till and a billing, which start again after an error."""
     command = SHOPS[client]()
     return f"""cluster brokers 3 controllers 1 min.insync.replicas=2 default.replication.factor=3
-topic orders partitions 2 replicas 3
+topic orders partitions 2 replicas 3 {topic_settings}
 guest till "{command} sell" env ORDERS={orders} GAP_MS={gap_ms} retries 1s
 guest billing "{command} bill" retries 1s
 """
