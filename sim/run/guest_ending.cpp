@@ -37,6 +37,19 @@ constexpr Duration readers_time_max = Duration::seconds(1'800);
 constexpr Duration checker_time_max = Duration::seconds(600);
 constexpr Duration dismissal_time = guest_grace_time + Duration::seconds(1);
 
+// A connection outlives the fault that has misdirected it, and its broker answers every Metadata
+// request correctly. So nothing tells the client to open another one.
+void mention_wrong_hosts(const World& world, Evidence& lag) {
+    const auto has_misdirected = [](const FaultReport& report) {
+        return std::holds_alternative<WrongHost>(report.fault) && report.effects > 0;
+    };
+    if (std::ranges::none_of(world.faults(), has_misdirected)) return;
+    lag.text +=
+        "; wrong-host may have led it to the wrong broker, which clients notice only from Kafka "
+        "4.4 on (KIP-1242)";
+    lag.variant = "after wrong-host";
+}
+
 }  // namespace
 
 GuestEnding::GuestEnding(Context context)
@@ -90,7 +103,10 @@ void GuestEnding::drain_readers() {
     const std::size_t reader_count = undismissed(true).size();
     if (reader_count == 0) return;
     if (!context_.wait(is_done, readers_time_max)) return;
-    if (now.lag) now.lag->excuse = context_.obstacle();
+    if (now.lag) {
+        now.lag->excuse = context_.obstacle();
+        mention_wrong_hosts(world_, *now.lag);
+    }
     context_.report(property::guest_catches_up, now.lag);
 }
 

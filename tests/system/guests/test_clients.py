@@ -20,7 +20,13 @@ end at 40s
 
 # After a failed request, kafkajs 2.2.4 takes its sequence numbers back (src/producer/sendMessages.js), and may send
 # the retry to another partition. If the request was stored, a leader must take the next record for a duplicate.
-LIBRARY_BUGS = {"kafkajs": {"acked-records-kept (sequence number reused)"}}
+REUSED_SEQUENCE = "acked-records-kept (sequence number reused)"
+
+# Kafka's Java client before 4.4 keeps a connection that a stale address has led to the wrong broker (KIP-1242).
+MISDIRECTED = "guest-catches-up (after wrong-host)"
+
+LIBRARY_BUGS = {"kafkajs": {REUSED_SEQUENCE}, "java": {MISDIRECTED}, "kafka-streams": {MISDIRECTED},
+                "spring-kafka": {MISDIRECTED}}
 
 
 @pytest.fixture(params=SHOPS)

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from harness.guests import children_cpu_seconds, report_of
+from harness.guests import SHOPS, children_cpu_seconds, report_of
 from harness.place import ROOT, install, node_modules
 
 pytestmark = pytest.mark.timeout(3600)
@@ -194,6 +194,19 @@ at 1s crash b1 for 100ms
 expect printed(early, "answered") == 1
 end at 20s
 """)
+
+
+def test_a_reader_that_stays_connected_to_the_wrong_broker_is_explained(shop):
+    report = report_of(shop, f"""cluster brokers b1 b2 controllers c1
+topic orders partitions 2 replicas 1
+load till produce orders rate 2/s keys 8
+guest billing "{SHOPS["java"]()} bill" later
+at 1s wrong-host b2 -> b1 for 6s
+at 2s restart billing
+end at 8s
+""", code=1)
+
+    assert "wrong-host may have led it to the wrong broker" in report["verdict"]
 
 
 def test_a_program_that_does_nothing_does_not_pass(shop):
