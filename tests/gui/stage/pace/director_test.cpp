@@ -359,9 +359,9 @@ TEST(Director, TellsAGuestThatEndsFromOneThatIsSwitchedOff) {
     constexpr NodeId till{9};
     Script s;
     std::int64_t time_ms = 0;
-    for (const kinds::GuestExited exit : {kinds::GuestExited{trace::GuestEnd::own, 1},
-                                          kinds::GuestExited{trace::GuestEnd::stopped, 0},
-                                          kinds::GuestExited{trace::GuestEnd::own, 0}}) {
+    for (const kinds::GuestExited& exit : {kinds::GuestExited{trace::GuestEnd::own, 1},
+                                           kinds::GuestExited{trace::GuestEnd::stopped, 0},
+                                           kinds::GuestExited{trace::GuestEnd::own, 0}}) {
         s.add(time_ms += 10'000, till, kinds::NodeStarted{"till", NodeRole::guest, 1});
         s.add(time_ms, till, kinds::GuestRecognized{NodeRole::producer});
         s.add(time_ms += 10'000, till, exit);
