@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes docs/reference/results.md from the tables in this folder.
+"""Writes docs/reference/results.md from the tables in this folder and its inner folders.
 
 A table is a file of tab-separated values. It begins with one line `# key: value` for each of KEYS,
 followed by the names of the columns. To record a result, edit or add a table and run this script.
@@ -44,7 +44,7 @@ def parse(name, text):
 
 
 def read(path):
-    return parse(path.name, path.read_text(encoding="utf-8"))
+    return parse(path.relative_to(HERE).as_posix(), path.read_text(encoding="utf-8"))
 
 
 def markdown(table):
@@ -60,7 +60,7 @@ def markdown(table):
 
 
 def page():
-    tables = [read(path) for path in sorted(HERE.glob("*.tsv"))]
+    tables = [read(path) for path in sorted(HERE.rglob("*.tsv"))]
     parts = [INTRODUCTION]
     for section in SECTIONS:
         parts.append(f"## {section}\n")

@@ -1,5 +1,5 @@
 """Real client libraries as guests. `--only` chooses some of them, and `-s` prints the figures of
-tests/results/guest-*.tsv."""
+tests/results/guests."""
 import contextlib
 import json
 import subprocess
