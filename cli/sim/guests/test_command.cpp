@@ -347,7 +347,6 @@ Json json_of_test(const TestOutcome& outcome) {
               {"text", text_of_test(outcome)}};
     if (outcome.scenario_path.empty()) return json;
     json.update({{"faults", outcome.fault_count},
-
                  {"scenario", outcome.scenario_path},
                  {"trace", outcome.trace_path}});
     return json;
