@@ -45,9 +45,9 @@ Expected<DecodedMessage, DecodeError> decode_message(const sim::SentMessage& mes
     }
     if (message.event.is_response) {
         const auto response = TRY(protocol::decode_response_frame(key, version, frame));
-        return DecodedMessage{
-            JsonObject().value("correlation_id", response.correlation_id).done(),
-            TRY(protocol::describe(key, version, protocol::Side::response, response.body))};
+        auto body = TRY(protocol::describe(key, version, protocol::Side::response, response.body));
+        return DecodedMessage{JsonObject().value("correlation_id", response.correlation_id).done(),
+                              std::move(body)};
     }
     const auto request = TRY(protocol::decode_request_frame(frame));
     const auto& client = request.header.client_id;
@@ -56,9 +56,8 @@ Expected<DecodedMessage, DecodeError> decode_message(const sim::SentMessage& mes
         .value("api_version", message.event.api_version)
         .value("correlation_id", request.header.correlation_id)
         .json("client_id", client ? json_string(*client) : "null");
-    return DecodedMessage{
-        header.done(),
-        TRY(protocol::describe(key, version, protocol::Side::request, request.body))};
+    auto body = TRY(protocol::describe(key, version, protocol::Side::request, request.body));
+    return DecodedMessage{header.done(), std::move(body)};
 }
 
 void print_message(const sim::SentMessage& message,

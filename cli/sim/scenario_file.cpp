@@ -138,8 +138,12 @@ Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path) {
     const std::string content = TRY(read_content(path));
     const std::string text = scenario_text(content);
     const std::optional<From> from = TRY(find_from(text, path));
-    ScenarioFile file =
-        from ? TRY(expand(*from, path)) : ScenarioFile{text, TRY(sim::parse_scenario(text, path))};
+    ScenarioFile file{text, {}};
+    if (from) {
+        file = TRY(expand(*from, path));
+    } else {
+        file.scenario = TRY(sim::parse_scenario(text, path));
+    }
     file.is_link = text != without_byte_order_mark(content);
     return file;
 }

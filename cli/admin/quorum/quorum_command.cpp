@@ -235,10 +235,8 @@ Expected<NewVoter, InputError> voter_from_config(const std::string& file) {
             "controller in process.roles, and a listener named in controller.listener.names",
             {}}};
     }
-    NewVoter voter{
-        .id = config.node_id,
-        .directory_id = TRY(directory_id_of(named.empty() ? config.log_directory : named)),
-        .listeners = {}};
+    const auto directory_id = TRY(directory_id_of(named.empty() ? config.log_directory : named));
+    NewVoter voter{.id = config.node_id, .directory_id = directory_id, .listeners = {}};
     for (const auto& listener : config.quorum.listeners) {
         voter.listeners.push_back({.name = listener.bind.name,
                                    .host = listener.advertised.host,
@@ -254,9 +252,8 @@ Expected<NewVoter, InputError> voter_from_flags(const QuorumFlags& flags) {
                                      "--config FILE, or ID with --directory-id and --endpoint",
                                      {}}};
     }
-    NewVoter voter{.id = NodeId(*flags.node),
-                   .directory_id = TRY(parse_directory_id(flags.directory_id)),
-                   .listeners = {}};
+    const auto directory_id = TRY(parse_directory_id(flags.directory_id));
+    NewVoter voter{.id = NodeId(*flags.node), .directory_id = directory_id, .listeners = {}};
     for (const std::string& text : flags.endpoints) {
         const auto listener = TRY(broker::parse_listener(text, "--endpoint"));
         const bool has_name = text.find("://") != std::string::npos;

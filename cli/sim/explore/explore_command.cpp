@@ -24,8 +24,10 @@ struct ExploreFlags {
 Expected<std::vector<NamedScenario>, InputError> read_explored(const std::string& path) {
     namespace fs = std::filesystem;
     std::error_code error;
-    if (!fs::is_directory(path, error))
-        return std::vector{NamedScenario{path, TRY(read_scenario(path, GuestPolicy::unless_link))}};
+    if (!fs::is_directory(path, error)) {
+        auto scenario = TRY(read_scenario(path, GuestPolicy::unless_link));
+        return std::vector{NamedScenario{path, std::move(scenario)}};
+    }
     std::set<std::string> files;
     for (fs::recursive_directory_iterator at(path, error), end; at != end; at.increment(error)) {
         if (at->path().extension() == ".scenario") files.insert(at->path().string());

@@ -55,7 +55,8 @@ Expected<ConfiguredVoter, InputError> voter_from(const std::string& where, std::
                                      "ID@HOST:PORT",
                                      "for example 1@127.0.0.1:9093,2@127.0.0.1:9094"}};
     }
-    return ConfiguredVoter{NodeId(id), TRY(endpoint_from(where, text.substr(at + 1)))};
+    auto endpoint = TRY(endpoint_from(where, text.substr(at + 1)));
+    return ConfiguredVoter{NodeId(id), std::move(endpoint)};
 }
 
 Expected<void, InputError> read_voters(const std::string& where, Config& config) {

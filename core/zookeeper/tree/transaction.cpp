@@ -125,7 +125,8 @@ Expected<Znode, Error> Transaction::new_znode(const Request& request) const {
     if (has_ttl && (request.ttl_ms < 1 || request.ttl_ms > ttl_ms_max))
         return Unexpected{Error::bad_arguments};
 
-    Znode znode{.data = request.data, .acl = TRY(stored_acl(request.acl, command.identities))};
+    auto acl = TRY(stored_acl(request.acl, command.identities));
+    Znode znode{.data = request.data, .acl = std::move(acl)};
     znode.czxid = znode.mzxid = znode.pzxid = context_.zxid;
     znode.ctime = znode.mtime = context_.time;
     if (request.op == OpCode::create_container) {

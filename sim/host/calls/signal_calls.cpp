@@ -86,7 +86,8 @@ Result wait_for_signal(Call& call) {
         TRY(call.memory.put(call.word(1), *signal));
         return signal->si_signo;
     };
-    return call.wait({attempt, TRY(call.deadline_at(call.word(2))), fail(EAGAIN)});
+    const auto deadline = TRY(call.deadline_at(call.word(2)));
+    return call.wait({attempt, deadline, fail(EAGAIN)});
 }
 
 Result list_pending(Call& call) {

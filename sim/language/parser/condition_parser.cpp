@@ -68,7 +68,8 @@ Expected<Term, InputError> take_call_of_guest(TokenReader& line,
                                               const std::string& function,
                                               TextPlace place) {
     TRY(line.take_sign("("));
-    ::glasslog::sim::Call call{function, TRY(take_subject(line, words, Subject::guest)), place};
+    auto guest = TRY(take_subject(line, words, Subject::guest));
+    ::glasslog::sim::Call call{function, std::move(guest), place};
     if (line.skip(",")) call.text = TRY(line.take_text());
     TRY(line.take_sign(")"));
     return Term(std::move(call));

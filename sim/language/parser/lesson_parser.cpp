@@ -101,8 +101,10 @@ Expected<Step, InputError> take_details(TokenReader& line, bool is_drawn) {
 
 Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabulary& words) {
     if (line.peek().kind == TokenKind::text && line.peek().text.starts_with('/') &&
-        line.peek().text.find(' ') == std::string::npos)
-        return Highlight{HighlightKind::znode, TRY(line.take_text())};
+        line.peek().text.find(' ') == std::string::npos) {
+        auto path = TRY(line.take_text());
+        return Highlight{HighlightKind::znode, std::move(path)};
+    }
     for (const auto& [function, kind] : {std::pair{"high-watermark", HighlightKind::high_watermark},
                                          std::pair{"last-stable", HighlightKind::last_stable},
                                          std::pair{"offsets", HighlightKind::log}}) {
@@ -116,8 +118,10 @@ Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabula
     const std::string word = line.peek().text;
     const bool is_name =
         std::ranges::count(words.nodes, word) + std::ranges::count(words.lets, word) > 0;
-    if (word == "{" || line.is_at_call() || is_name)
-        return Highlight{HighlightKind::node, TRY(take_node(line, words))};
+    if (word == "{" || line.is_at_call() || is_name) {
+        auto node = TRY(take_node(line, words));
+        return Highlight{HighlightKind::node, std::move(node)};
+    }
     std::vector<std::string> names = words.nodes;
     names.insert(names.end(), words.partitions.begin(), words.partitions.end());
     names.insert(names.end(), words.groups.begin(), words.groups.end());

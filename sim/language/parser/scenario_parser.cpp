@@ -483,7 +483,8 @@ private:
         for (const auto& [time, line] : by_time) {
             Vocabulary words = vocabulary();
             words.has_commands = true;
-            scenario_.branches.push_back({time, TRY(take_fitting_step(*line, words))});
+            auto step = TRY(take_fitting_step(*line, words));
+            scenario_.branches.push_back({time, std::move(step)});
         }
         return {};
     }

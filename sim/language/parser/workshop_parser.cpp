@@ -60,16 +60,18 @@ Expected<Step, InputError> take_add(TokenReader& line, const Vocabulary& words) 
 
 Expected<Step, InputError> take_remove(TokenReader& line, const Vocabulary& words) {
     using enum RemoveStep::What;
-    if (line.skip("topic"))
-        return Step(RemoveStep{topic, TRY(line.take_name(phrase("a topic"), words.topics))});
-    if (line.skip("group"))
-        return Step(RemoveStep{group, TRY(line.take_name(phrase("a group"), words.groups))});
+    const auto take = [&](RemoveStep::What what,
+                          const auto& expected,
+                          const auto& names) -> Expected<Step, InputError> {
+        auto name = TRY(line.take_name(expected, names));
+        return Step(RemoveStep{what, std::move(name)});
+    };
+    if (line.skip("topic")) return take(topic, phrase("a topic"), words.topics);
+    if (line.skip("group")) return take(group, phrase("a group"), words.groups);
     std::vector<std::string> names = all_server_names(*words.setup);
     for (const LoadSpec& load : words.setup->loads)
         names.push_back(load.client);
-    return Step(
-        RemoveStep{node,
-                   TRY(line.take_name(phrase("topic, group, or a server or a load"), names))});
+    return take(node, phrase("topic, group, or a server or a load"), names);
 }
 
 Expected<Step, InputError> take_send(TokenReader& line, const Vocabulary& words) {
