@@ -171,6 +171,33 @@ void check_nesting(const SourceFile& file, Findings& out) {
     }
 }
 
+// When TRY returns from the middle of an initializer, g++ does not destroy the elements before it.
+// With Znode{data, TRY(acl)}, each refused request of a client would leak its data.
+void check_initializers(const SourceFile& file, Findings& out) {
+    enum class Bracket { block, round, first_element, later_element };
+    std::vector<Bracket> open{Bracket::block};
+    for (std::size_t i = 0; i < file.lines.size(); ++i) {
+        const std::string line = code_of(file.lines[i]);
+        for (std::size_t at = 0; at < line.size(); ++at) {
+            const char c = line[at];
+            // The formatter begins a block with " {" before a space or the end of the line.
+            const bool is_block = line.compare(at, 2, "{ ") == 0 || ends_with(trimmed(line), " {");
+            if (c == '{') open.push_back(is_block ? Bracket::block : Bracket::first_element);
+            if (c == '(') open.push_back(Bracket::round);
+            if ((c == '}' || c == ')') && open.size() > 1) open.pop_back();
+            if (c == ',' && open.back() == Bracket::first_element)
+                open.back() = Bracket::later_element;
+            if (c != 'T' || line.compare(at, 4, "TRY(") != 0) continue;
+            const auto block = std::find(open.rbegin(), open.rend(), Bracket::block);
+            if (std::find(open.rbegin(), block, Bracket::later_element) == block) continue;
+            out.push_back(
+                fmt::format("{}:{}: TRY after an element in braces leaks it: name the value",
+                            file.path,
+                            i + 1));
+        }
+    }
+}
+
 // --- names, headers, comments -------------------------------------------------------------------
 
 void check_names(const SourceFile& file, Findings& out) {
@@ -231,6 +258,7 @@ Findings all_findings(const SourceFile& file) {
     check_size(file, out);
     check_functions(file, out);
     check_nesting(file, out);
+    check_initializers(file, out);
     check_bans(file, out);
     check_names(file, out);
     check_header(file, out);
@@ -302,6 +330,18 @@ TEST(TidyTest, FindsDeepNesting) {
 
     EXPECT_EQ(first_finding("core/log/x.cpp", text),
               "core/log/x.cpp:5: nested 4 deep, at most 3: return early or name a function");
+}
+
+TEST(TidyTest, FindsATryThatLeaksTheElementsBeforeIt) {
+    const std::string finding =
+        "core/log/x.cpp:2: TRY after an element in braces leaks it: name the value";
+
+    EXPECT_EQ(first_finding("core/log/x.cpp", "A a{text,\n    TRY(f())};\n"), finding);
+    EXPECT_EQ(first_finding("core/log/x.cpp", "g({\n    .a = text, .b = h(TRY(f()))});\n"),
+              finding);
+    EXPECT_EQ(first_finding("core/log/x.cpp", "A a{TRY(f()), g(text, 1)};\n"), "nothing");
+    EXPECT_EQ(first_finding("core/log/x.cpp", "g(text, TRY(f()));\n"), "nothing");
+    EXPECT_EQ(first_finding("core/log/x.cpp", "A a{text, [] { return TRY(f()); }};\n"), "nothing");
 }
 
 TEST(TidyTest, FindsBannedWordsInCodeOnly) {
