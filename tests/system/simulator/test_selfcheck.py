@@ -21,6 +21,10 @@ BANNED = re.compile(
     r"|socket|pthread_create|exp|log|pow)$|_clock::now|random_device|std::thread"
     r"|std::locale::global|_Prime_rehash_policy")
 
+# The host of guests drives real processes. It reads their CPU time to find a thread that spins, knows its own
+# process id, opens the user's files for them, and claims a core with a socket.
+CALLS_OF_THE_HOST = {"libsim_host.a": ["clock_gettime", "getpid", "open", "socket"]}
+
 
 def banned_symbols(library):
     listed = Command("nm")("--undefined-only", "--demangle", "--just-symbols", library).stdout
@@ -85,5 +89,5 @@ def test_simulated_code_calls_no_banned_function(programs):
     libraries = [one for one in [*build.glob("core/libcore_*.a"), *build.glob("sim/libsim_*.a")]
                  if not one.name.startswith(("libcore_os", "libcore_schema"))]
     assert len(libraries) > 20
-    assert {one.name: found for one in libraries if (found := banned_symbols(one))} == {}
+    assert {one.name: found for one in libraries if (found := banned_symbols(one))} == CALLS_OF_THE_HOST
     assert "getrandom" in " ".join(banned_symbols(programs["leaky"]))
