@@ -2,6 +2,7 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/common/optimization.hpp"
+#include "cli/kafka/tools/running.hpp"
 #include "cli/node/zookeeper/habits.hpp"
 #include "cli/sim/aborts.hpp"
 #include "core/base/text/nearest_word.hpp"
@@ -17,6 +18,8 @@
 
 namespace {
 
+using glasslog::cli::ExitCode;
+using glasslog::cli::Words;
 using glasslog::options::App;
 
 constexpr const char* overview =
@@ -31,6 +34,7 @@ constexpr const char* main_examples =
     "  glasslog consume orders --from-beginning --exit-at-end\n"
     "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
     "Run 'glasslog COMMAND --help' for the options of a command.\n"
+    "Kafka's tools work too, as in: glasslog kafka-topics --list\n"
     "\n"
     "Exit codes: 0 success, 1 failure or violation, 2 invalid input, 3 nondeterministic run,\n"
     "4 a requested fault had no effect, 70 internal error, 130 interrupted.";
@@ -51,10 +55,10 @@ void explain_unknown_command(const App& app, const std::string& path, const std:
 
 // Checks the words up to the first option. This runs before the command line is parsed, because
 // `glasslog nonsense --help` would print the general help and hide the wrong command.
-bool are_commands_known(const App& app, std::span<char*> words) {
+bool are_commands_known(const App& app, const Words& words) {
     const App* at = &app;
     std::string path = app.get_name();
-    for (const std::string word : words) {
+    for (const std::string& word : words) {
         const auto commands = at->commands();
         if (commands.empty() || word.starts_with('-')) return true;
         const auto found = std::ranges::find(commands, word, [](const App* command) {
@@ -70,27 +74,21 @@ bool are_commands_known(const App& app, std::span<char*> words) {
     return true;
 }
 
-int report_unwritable_output() {
+ExitCode report_unwritable_output() {
     fmt::print(stderr, "glasslog: cannot write to standard output\n");
-    return static_cast<int>(glasslog::cli::ExitCode::failed);
+    return ExitCode::failed;
 }
 
-void advise_after_failure(std::span<char* const> words) {
-    const std::string_view advice = glasslog::cli::advice_for_habit(words);
-    if (!advice.empty()) std::fputs(fmt::format("  {}\n", advice).c_str(), stderr);
-}
+ExitCode run_command(const Words& given);
 
-int run(int argc, char** argv) {
-    App app(overview, "glasslog");
-    app.require_subcommand(1);
-    app.footer(main_examples);
-    app.set_version_flag("--version", glasslog::cli::version_text(GLASSLOG_VERSION));
-    glasslog::cli::Action action;
+void add_commands(App& app, glasslog::cli::Action& action) {
     glasslog::cli::add_broker_command(app, action);
     glasslog::cli::add_zookeeper_command(app, action);
+    glasslog::cli::add_container_command(app, action, run_command);
     glasslog::cli::add_zk_command(app, action);
     glasslog::cli::add_doctor_command(app, action);
     glasslog::cli::add_up_command(app, action);
+    glasslog::cli::add_cluster_command(app, action);
     glasslog::cli::add_quorum_command(app, action);
     glasslog::cli::add_topic_command(app, action);
     glasslog::cli::add_elect_command(app, action);
@@ -111,39 +109,65 @@ int run(int argc, char** argv) {
     glasslog::cli::add_sim_command(app, action);
     glasslog::cli::add_reference_command(app, action);
     glasslog::cli::add_completion_command(app, action);
-    const std::span<char*> words(argv, static_cast<std::size_t>(argc));
-    std::string help_flag = "--help";
-    if (words.size() > 1 && words[1] == std::string("help")) {  // means: glasslog COMMAND --help
-        std::rotate(words.begin() + 1, words.begin() + 2, words.end());
-        words.back() = help_flag.data();
+}
+
+ExitCode run_command(const Words& given) {
+    App app(overview, "glasslog");
+    app.require_subcommand(1);
+    app.footer(main_examples);
+    app.set_version_flag("--version", glasslog::cli::version_text(GLASSLOG_VERSION));
+    glasslog::cli::Action action;
+    add_commands(app, action);
+    Words words = given;
+    if (!words.empty() && words.front() == "help") {  // means: glasslog COMMAND --help
+        words.erase(words.begin());
+        words.emplace_back("--help");
     }
-    if (!are_commands_known(app, words.subspan(std::min<std::size_t>(1, words.size())))) {
-        return static_cast<int>(glasslog::cli::ExitCode::unusable);
+    if (!are_commands_known(app, words)) return ExitCode::unusable;
+    std::string program = app.get_name();
+    std::vector<char*> arguments{program.data()};
+    for (std::string& word : words)
+        arguments.push_back(word.data());
+    const auto [is_parsed, exit_code] =
+        app.parse(static_cast<int>(arguments.size()), arguments.data());
+    if (!is_parsed) return exit_code == 0 ? ExitCode::done : ExitCode::unusable;
+    if (words.front() == "sim") glasslog::cli::exit_on_abort();
+    return action();
+}
+
+// The program is one of Kafka's tools if it has that name, or if its first argument is one.
+ExitCode run_program(std::span<char* const> arguments) {
+    namespace kafka = glasslog::cli::kafka;
+    for (const std::size_t at : {0U, 1U}) {
+        if (at >= arguments.size()) break;
+        const std::string_view path = arguments[at];
+        if (const kafka::Tool* const tool = kafka::find_tool(path.substr(path.rfind('/') + 1))) {
+            const auto rest = arguments.subspan(at + 1);
+            return kafka::run_tool(*tool, {rest.begin(), rest.end()}, run_command);
+        }
     }
-    const auto [is_parsed, exit_code] = app.parse(argc, argv);
-    if (!is_parsed) {
-        return exit_code == 0 ? 0 : static_cast<int>(glasslog::cli::ExitCode::unusable);
-    }
-    if (words.size() > 1 && words[1] == std::string("sim")) glasslog::cli::exit_on_abort();
-    const glasslog::cli::ExitCode code = action();
-    const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
-    if (is_written || code != glasslog::cli::ExitCode::done) return static_cast<int>(code);
-    return report_unwritable_output();
+    const auto rest = arguments.subspan(arguments.empty() ? 0 : 1);
+    const Words words(rest.begin(), rest.end());
+    const ExitCode code = run_command(words);
+    if (code != ExitCode::failed && code != ExitCode::unusable) return code;
+    std::string advice(glasslog::cli::advice_for_habit(rest));
+    if (advice.empty() && code == ExitCode::unusable) advice = kafka::hint_for_spelling(words);
+    if (!advice.empty()) std::fputs(fmt::format("  {}\n", advice).c_str(), stderr);
+    return code;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
     try {
-        using glasslog::cli::ExitCode;
-        const auto code = static_cast<ExitCode>(run(argc, argv));
-        if ((code == ExitCode::failed || code == ExitCode::unusable) && argc > 1)
-            advise_after_failure({argv + 1, argv + argc});
-        return static_cast<int>(code);
+        const ExitCode code = run_program({argv, argv + argc});
+        const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
+        return static_cast<int>(is_written || code != ExitCode::done ? code
+                                                                     : report_unwritable_output());
     } catch (const std::exception& error) {
         // fmt::print throws when a write fails.
-        if (std::ferror(stdout) != 0) return report_unwritable_output();
+        if (std::ferror(stdout) != 0) return static_cast<int>(report_unwritable_output());
         fmt::print(stderr, "glasslog: internal error: {}\n", error.what());
-        return static_cast<int>(glasslog::cli::ExitCode::internal);
+        return static_cast<int>(ExitCode::internal);
     }
 }

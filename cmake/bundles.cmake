@@ -39,7 +39,7 @@ endfunction()
 
 # Larger bundles would be quicker, but each of these takes up to 2.5 GB of memory. The slowest come first.
 glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up
-    cli_reference)
+    cli_kafka cli_reference)
 glasslog_bundle(bundle_broker core_coordinator core_broker)
 glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper core_metadata core_zookeeper_mode
     core_replication)

@@ -2,9 +2,11 @@
 
 #include "cli/admin/group/report.hpp"
 #include "cli/common/commands.hpp"
+#include "cli/common/kafka_format.hpp"
 #include "cli/common/key_values.hpp"
 #include "cli/common/session.hpp"
 #include "cli/common/table.hpp"
+#include "cli/common/topic_pattern.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/quotas.hpp"
 
@@ -38,6 +40,8 @@ struct SettingsFlags {
     bool is_for_all_clients = false;
     std::optional<std::string> user;
     bool is_for_all_users = false;
+    std::string each;  // a type of subject
+    bool is_kafka_format = false;
     std::vector<std::string> settings;  // KEY, or KEY=VALUE
     bool shows_defaults = false;
     bool is_json = false;
@@ -103,21 +107,70 @@ Expected<void, InputError> check_quotas(const SettingChanges& changes) {
     return {};
 }
 
+// Kafka's names, in the order of the numbers of ConfigSource.
+std::string_view kafka_source_name(ConfigSource source) {
+    constexpr std::array names{"UNKNOWN",
+                               "DYNAMIC_TOPIC_CONFIG",
+                               "DYNAMIC_BROKER_CONFIG",
+                               "DYNAMIC_DEFAULT_BROKER_CONFIG",
+                               "STATIC_BROKER_CONFIG",
+                               "DEFAULT_CONFIG",
+                               "DYNAMIC_BROKER_LOGGER_CONFIG",
+                               "DYNAMIC_CLIENT_METRICS_CONFIG",
+                               "DYNAMIC_GROUP_CONFIG"};
+    const auto index = static_cast<std::size_t>(source);
+    return names[index < names.size() ? index : 0];
+}
+
+std::string kafka_config_line(const client::ConfigEntry& entry) {
+    std::vector<std::string> synonyms;
+    for (const auto& [name, value, source] : entry.synonyms)
+        synonyms.push_back(
+            fmt::format("{}:{}={}", kafka_source_name(source), name, value.value_or("null")));
+    return fmt::format("  {}={} sensitive={} synonyms={{{}}}",
+                       entry.name,
+                       entry.value.value_or("null"),
+                       entry.is_sensitive,
+                       fmt::join(synonyms, ", "));
+}
+
+std::string kafka_quota_line(const client::QuotaEntity& entity, const client::Quotas& quotas) {
+    std::vector<std::string> owners;
+    for (const auto& [type, name] : entity) {
+        const std::string kind = type == "user" ? "user-principal" : type;
+        owners.insert(owners.begin(),
+                      name ? fmt::format("{} '{}'", kind, *name) : "the default " + kind);
+    }
+    std::vector<std::string> values;
+    for (const auto& [key, bits] : quotas)
+        values.push_back(key + '=' + java_double_text(std::bit_cast<double>(bits.value())));
+    return fmt::format("Quota configs for {} are {}",
+                       fmt::join(owners, ", "),
+                       fmt::join(values, ", "));
+}
+
 class SettingsCommand {
 public:
-    SettingsCommand(std::string command, const SettingsFlags& flags, SessionConfig config)
+    SettingsCommand(std::string command, SettingsFlags flags, SessionConfig config)
         : command_(std::move(command)),
-          flags_(flags),
+          flags_(std::move(flags)),
           session_(std::move(config)),
           admin_(session_.runtime(), session_.config()),
           retries_(admin_.cluster()) {}
 
     ExitCode describe() {
-        const auto settings = read_settings();
-        if (!settings) return fail(command_, settings.error(), flags_.client);
+        const auto described = flags_.each.empty() ? describe_one() : describe_each();
+        return described ? ExitCode::done : fail(command_, described.error(), flags_.client);
+    }
+
+    Expected<void, ClientError> describe_one() {
+        if (flags_.is_kafka_format)
+            return is_quota() ? print_kafka_quotas() : print_kafka_configs();
+        const ShownSettings settings = TRY(read_settings());
+        if (!flags_.each.empty()) fmt::print("{}\n", subject_text());
         Json json = Json::array();
         TextRows rows{{"KEY", "SOURCE", "VALUE"}};
-        for (const auto& [key, shown] : *settings) {
+        for (const auto& [key, shown] : settings) {
             if (shown.source == "default" && !flags_.shows_defaults) continue;
             rows.push_back({key, shown.source, shown.value.value_or("")});
             json.push_back({{"key", key},
@@ -125,7 +178,7 @@ public:
                             {"value", shown.value ? Json(*shown.value) : Json()}});
         }
         fmt::print("{}", flags_.is_json ? to_text(json) + '\n' : aligned_text(rows));
-        return ExitCode::done;
+        return {};
     }
 
     ExitCode set() {
@@ -134,6 +187,7 @@ public:
         const SettingChanges changes(values->begin(), values->end());
         if (const ExitCode code = apply(changes); code != ExitCode::done) return code;
         if (!is_quota()) warn_of_ignored(command_, resource_type(), *values);
+        if (flags_.is_kafka_format) return ExitCode::done;
         for (const auto& [key, value] : changes)
             fmt::print("set {}\n", key);
         return ExitCode::done;
@@ -154,7 +208,7 @@ public:
         }
         for (const auto& [key, value] : changes) {
             if (own.contains(key)) {
-                fmt::print("unset {}\n", key);
+                if (!flags_.is_kafka_format) fmt::print("unset {}\n", key);
                 continue;
             }
             fmt::print(stderr,
@@ -164,19 +218,84 @@ public:
                        subject_text(),
                        own.empty() ? "nothing was set" : "these were: ",
                        fmt::join(own, ", "));
-            code = ExitCode::failed;
+            if (!flags_.is_kafka_format) code = ExitCode::failed;
         }
         return code;
     }
 
 private:
+    // Describes every subject of one type.
+    Expected<void, ClientError> describe_each() {
+        if (flags_.each == "user" || flags_.each == "client") return describe_each_quota();
+        const auto topics = TRY(matching_topics(session_, admin_, ".*"));
+        if (flags_.each == "topic") {
+            for (const client::TopicView& topic : topics) {
+                flags_.topic = topic.name;
+                TRY(describe_one());
+            }
+            return {};
+        }
+        for (const auto& [id, endpoint] : std::map(admin_.cluster().view().brokers())) {
+            flags_.broker = id.value();
+            TRY(describe_one());
+        }
+        flags_.broker.reset();
+        return describe_one();
+    }
+
+    Expected<void, ClientError> describe_each_quota() {
+        const auto all = TRY(session_.wait<client::QuotasByEntity>([this](auto done) {
+            client::list_quotas(retries_,
+                                flags_.each == "user" ? "user" : "client-id",
+                                std::move(done));
+        }));
+        for (const auto& [owner, quotas] : all) {
+            flags_.user = owner.contains("user") ? owner.at("user") : std::nullopt;
+            flags_.client_id = owner.contains("client-id") ? owner.at("client-id") : std::nullopt;
+            flags_.is_for_all_users = owner.contains("user") && !flags_.user;
+            flags_.is_for_all_clients = owner.contains("client-id") && !flags_.client_id;
+            TRY(describe_one());
+        }
+        return {};
+    }
+
+    Expected<void, ClientError> print_kafka_configs() {
+        client::ConfigResource subject = TRY(resource());
+        subject.wants_synonyms = true;
+        const auto entries = TRY(session_.wait<std::vector<client::ConfigEntry>>(
+            [&](auto done) { admin_.describe_configs(subject, std::move(done)); }));
+        if (subject.name.empty()) {
+            fmt::print("Default configs for brokers in the cluster are:\n");
+        } else {
+            fmt::print("{} configs for {} are:\n",
+                       flags_.shows_defaults ? "All" : "Dynamic",
+                       subject_text());
+        }
+        for (const client::ConfigEntry& entry : entries) {
+            if (flags_.shows_defaults ||
+                std::string_view(own_source()) == source_name(entry.source))
+                fmt::print("{}\n", kafka_config_line(entry));
+        }
+        return {};
+    }
+
+    Expected<void, ClientError> print_kafka_quotas() {
+        const client::QuotaEntity owner = entity(quota_name());
+        const auto quotas = TRY(session_.wait<client::Quotas>(
+            [&](auto done) { client::describe_quotas(retries_, owner, std::move(done)); }));
+        if (!quotas.empty()) fmt::print("{}\n", kafka_quota_line(owner, quotas));
+        return {};
+    }
+
+    bool is_of_clients() const { return flags_.client_id || flags_.is_for_all_clients; }
+
     bool is_of_users() const { return flags_.user || flags_.is_for_all_users; }
 
-    bool is_quota() const { return flags_.client_id || flags_.is_for_all_clients || is_of_users(); }
+    bool is_quota() const { return is_of_clients() || is_of_users(); }
 
     // The client id or the user; empty for the defaults.
     const std::optional<std::string>& quota_name() const {
-        return flags_.user ? flags_.user : flags_.client_id;
+        return is_of_users() ? flags_.user : flags_.client_id;
     }
 
     const char* quota_source(const std::optional<std::string>& name) const {
@@ -193,12 +312,14 @@ private:
     }
 
     std::string subject_text() const {
-        if (flags_.client_id) return fmt::format("client {}", *flags_.client_id);
-        if (is_of_users()) return flags_.user ? "user " + *flags_.user : "all users";
+        const std::string client = flags_.client_id ? "client " + *flags_.client_id : "all clients";
+        const std::string user = flags_.user ? "user " + *flags_.user : "all users";
+        if (is_of_users()) return is_of_clients() ? fmt::format("{} of {}", client, user) : user;
+        if (is_of_clients()) return client;
         if (flags_.topic) return fmt::format("topic {}", *flags_.topic);
         if (flags_.group) return fmt::format("group {}", *flags_.group);
         if (flags_.broker) return fmt::format("broker {}", *flags_.broker);
-        return flags_.is_for_all_clients ? "all clients" : "all brokers";
+        return "all brokers";
     }
 
     ConfigResourceType resource_type() const {
@@ -207,7 +328,9 @@ private:
     }
 
     client::QuotaEntity entity(const std::optional<std::string>& name) const {
-        return {{is_of_users() ? "user" : "client-id", name}};
+        client::QuotaEntity owner{{is_of_users() ? "user" : "client-id", name}};
+        if (is_of_clients()) owner.try_emplace("client-id", flags_.client_id);
+        return owner;
     }
 
     Expected<client::ConfigResource, ClientError> resource() {
@@ -285,18 +408,28 @@ private:
     }
 
     std::string command_;
-    const SettingsFlags& flags_;
+    SettingsFlags flags_;
     Session session_;
     client::Admin admin_;
     client::Retries retries_;
 };
+
+// Only a user and a client can be combined.
+bool has_one_subject(const SettingsFlags& flags) {
+    const int user_count = int{flags.user.has_value()} + int{flags.is_for_all_users};
+    const int client_count = int{flags.client_id.has_value()} + int{flags.is_for_all_clients};
+    return std::max(user_count, client_count) + int{flags.topic.has_value()} +
+               int{flags.broker.has_value()} + int{flags.is_for_all_brokers} +
+               int{flags.group.has_value()} + int{!flags.each.empty()} ==
+           1;
+}
 
 // Adds the common options, and connects the command to its function.
 void finish_config_command(CLI::App& command,
                            const std::shared_ptr<SettingsFlags>& flags,
                            ExitCode (SettingsCommand::*work)(),
                            Action& action) {
-    CLI::App* subject = command.add_option_group("Subject")->require_option(1, 1);
+    CLI::App* subject = command.add_option_group("Subject")->require_option(1, 2);
     subject->add_option("--topic NAME", flags->topic, "A topic");
     subject->add_option("--broker ID", flags->broker, "A broker")->check(CLI::NonNegativeNumber);
     subject->add_flag("--all-brokers", flags->is_for_all_brokers, "The defaults for all brokers");
@@ -308,10 +441,21 @@ void finish_config_command(CLI::App& command,
     subject->add_flag("--all-clients",
                       flags->is_for_all_clients,
                       "The default quotas of each client id");
-    subject->add_option("--user NAME", flags->user, "The quotas of a user");
+    subject->add_option("--user NAME",
+                        flags->user,
+                        "The quotas of a user; with --client, of one of its clients");
     subject->add_flag("--all-users", flags->is_for_all_users, "The default quotas of each user");
+    if (work == &SettingsCommand::describe) {
+        subject->add_option("--each TYPE", flags->each, "Every topic, broker, client or user")
+            ->check(CLI::IsMember({"topic", "broker", "client", "user"}));
+    }
+    add_kafka_format_flag(command, flags->is_kafka_format, "kafka-configs");
     add_client_flags(command, flags->client);
     const Action chosen = [flags, work, path = fmt::format("config {}", command.get_name())] {
+        if (!has_one_subject(*flags))
+            return complain(path, "use only one subject; only a user and a client can be combined");
+        if (flags->is_json && !flags->each.empty())
+            return complain(path, "--each cannot be used with --json");
         auto config = cluster_config(flags->client);
         if (!config) return complain(path, config.error());
         SettingsCommand runner(path, *flags, std::move(*config));

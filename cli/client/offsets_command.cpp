@@ -2,11 +2,14 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/kafka_format.hpp"
 #include "cli/common/session.hpp"
+#include "cli/common/topic_pattern.hpp"
 #include "core/client/admin/admin.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,9 +21,11 @@ namespace {
 struct OffsetsFlags {
     ClientFlags client;
     std::string topic;
-    std::optional<std::int32_t> partition;
+    std::vector<std::int32_t> partitions;
     std::optional<std::int64_t> time_ms;
+    bool is_regex = false;
     bool is_json = false;
+    bool is_kafka_format = false;
 };
 
 using Listed = std::vector<client::ListedOffset>;
@@ -40,21 +45,54 @@ public:
           admin_(session_.runtime(), session_.config()) {}
 
     ExitCode run() {
-        const auto columns = ask();
-        if (!columns) return fail("offsets", columns.error(), flags_.client);
-        flags_.is_json ? print_json(*columns) : print_text(*columns);
-        return ExitCode::done;
+        const auto printed = print_all();
+        return printed ? ExitCode::done : fail("offsets", printed.error(), flags_.client);
     }
 
 private:
-    Expected<Columns, client::ClientError> ask() {
-        const auto topic = TRY(session_.wait<client::TopicView>(
-            [&](auto done) { admin_.describe_topic(flags_.topic, std::move(done)); }));
+    Expected<std::vector<client::TopicView>, client::ClientError> find_topics() {
+        if (!flags_.is_regex) {
+            return std::vector{TRY(session_.wait<client::TopicView>(
+                [&](auto done) { admin_.describe_topic(flags_.topic, std::move(done)); }))};
+        }
+        auto topics = TRY(matching_topics(session_, admin_, flags_.topic));
+        if (!topics.empty()) return topics;
+        return Unexpected{client::refused(protocol::WireError::unknown_topic_or_partition,
+                                          fmt::format("no topic matches '{}'", flags_.topic))};
+    }
+
+    Expected<void, client::ClientError> print_all() {
+        Json json = Json::array();
+        for (const client::TopicView& topic : TRY(find_topics())) {
+            const Columns columns = TRY(ask(topic));
+            if (flags_.is_json) {
+                add_json(columns, json);
+            } else if (flags_.is_kafka_format) {
+                print_like_kafka(columns.at_time.empty() ? columns.latest : columns.at_time);
+            } else {
+                if (flags_.is_regex) fmt::print("{}\n", topic.name);
+                print_text(columns);
+            }
+        }
+        if (flags_.is_json) fmt::print("{}\n", to_text(json));
+        return {};
+    }
+
+    static void print_like_kafka(const Listed& offsets) {
+        for (const client::ListedOffset& one : offsets) {
+            if (one.offset != no_offset)
+                fmt::print("{}:{}:{}\n", one.partition.topic, one.partition.partition, one.offset);
+        }
+    }
+
+    Expected<Columns, client::ClientError> ask(const client::TopicView& topic) {
         std::vector<client::TopicPartition> partitions;
         for (const auto& [index, view] : topic.partitions) {
-            if (flags_.partition.value_or(index.value()) == index.value())
-                partitions.push_back({flags_.topic, index});
+            if (flags_.partitions.empty() ||
+                std::ranges::count(flags_.partitions, index.value()) > 0)
+                partitions.push_back({topic.name, index});
         }
+        if (partitions.empty() && flags_.is_regex) return Columns();
         if (partitions.empty()) {
             return Unexpected{
                 client::refused(protocol::WireError::unknown_topic_or_partition,
@@ -95,8 +133,7 @@ private:
         }
     }
 
-    static void print_json(const Columns& columns) {
-        Json all = Json::array();
+    static void add_json(const Columns& columns, Json& all) {
         for (std::size_t i = 0; i < columns.latest.size(); ++i) {
             Json one;
             one["topic"] = columns.latest[i].partition.topic;
@@ -107,7 +144,6 @@ private:
             if (!columns.at_time.empty()) one["at_time"] = columns.at_time[i].offset.value();
             all.push_back(std::move(one));
         }
-        fmt::print("{}\n", to_text(all));
     }
 
     const OffsetsFlags& flags_;
@@ -129,14 +165,18 @@ void add_offsets_command(CLI::App& app, Action& action) {
     auto flags = std::make_shared<OffsetsFlags>();
     command->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
         ->required();
-    command->add_option("--partition N", flags->partition, "Only this partition")
+    command->add_option("--partition N", flags->partitions, "Only this partition; can be repeated")
+        ->one_value_each()
         ->check(CLI::NonNegativeNumber);
     command
         ->add_option("--time MS",
                      flags->time_ms,
                      "Also show the offset of the first record at or after this time, in "
-                     "milliseconds since 1970 UTC; -1 if no record is that recent")
-        ->check(CLI::NonNegativeNumber);
+                     "milliseconds since 1970 UTC; -1 if no record is that recent. As MS, -1 means "
+                     "the end, -2 the start and -3 the record with the highest timestamp")
+        ->check(CLI::Range(client::max_timestamp, INT64_MAX));
+    add_regex_flag(*command, flags->is_regex);
+    add_kafka_format_flag(*command, flags->is_kafka_format, "kafka-get-offsets");
     command->add_flag("--json", flags->is_json, "Print a JSON array");
     add_client_flags(*command, flags->client);
     command->footer(

@@ -5,7 +5,9 @@
 #include "cli/client/txn/flags.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/kafka_format.hpp"
 #include "cli/common/session.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/client/producer/producer.hpp"
 #include "core/os/process.hpp"
 
@@ -43,6 +45,11 @@ struct ProduceFlags {
     bool aborts = false;
     bool is_json = false;
     bool is_quiet = false;
+    bool parses_headers = false;
+    bool requires_key = false;
+    bool is_round_robin = false;
+    bool creates_topic = false;
+    bool is_kafka_format = false;
 };
 
 constexpr std::size_t read_bytes = 64 * 1024;
@@ -94,6 +101,21 @@ Expected<client::ProducerConfig, InputError> producer_config(const ProduceFlags&
     config.blocking_time_max = std::min(config.blocking_time_max, config.delivery_timeout);
     config.request_bytes_max = std::max(config.request_bytes_max, flags.batch_bytes * 2);
     return config;
+}
+
+// Removes "NAME:VALUE,NAME:VALUE" and a tab from the start of a line that has a tab (KIP-798).
+std::vector<client::Header> take_headers(std::string_view& line) {
+    const std::size_t tab = line.find('\t');
+    std::vector<client::Header> headers;
+    if (tab == line.npos) return headers;
+    for (const std::string_view text : split_list(line.substr(0, tab), ',')) {
+        const std::size_t colon = text.find(':');
+        headers.push_back({.key = std::string(text.substr(0, colon)), .value = {}});
+        if (colon != text.npos)
+            headers.back().value = Bytes::copy_of(as_bytes(text.substr(colon + 1)));
+    }
+    line.remove_prefix(tab + 1);
+    return headers;
 }
 
 // Splits standard input into lines.
@@ -156,12 +178,14 @@ public:
         if (const auto begun = init_transactions(); !begun)
             return fail("produce", begun.error(), flags_.client);
         check_for_stall_later();
+        prompt();
         for (bool has_more = true; has_more && may_continue();) {
             has_more = reader_.read(idle_wait);
             // Ctrl-C also ends the input of a pipe. Taken for its end, it would commit a part.
             if (!has_more && session_.node().is_terminating()) is_interrupted_ = true;
             while (const auto line = reader_.next(!has_more)) {
                 if (!may_continue() || !produce(*line)) break;
+                prompt();
                 if (line_count_ - ended_count_ == flags_.transaction.records_max) end_transaction();
             }
             pump();
@@ -176,6 +200,12 @@ private:
     Instant now() const { return session_.runtime().clock.now(); }
 
     bool is_transactional() const { return config_.transactional_id.has_value(); }
+
+    void prompt() const {
+        if (!flags_.is_kafka_format || !is_at_terminal_) return;
+        std::fputs(">", stdout);
+        std::fflush(stdout);
+    }
 
     bool may_continue() const {
         return !error_ && !is_interrupted_ && !reader_.error() && !has_invalid_line_;
@@ -244,6 +274,7 @@ private:
     }
 
     Expected<void, client::ClientError> find_topic() {
+        if (flags_.creates_topic) TRY(session_.request_topic(flags_.topic));
         producer_.cluster().watch(flags_.topic);
         const auto known =
             session_.wait<void>([&](auto done) { producer_.cluster().refresh(std::move(done)); });
@@ -253,6 +284,7 @@ private:
         const WireError error =
             topic == nullptr ? WireError::unknown_topic_or_partition : topic->error;
         if (error != WireError::none) return Unexpected{client::refused(error, flags_.topic)};
+        partition_count_ = std::max<std::size_t>(topic->partitions.size(), 1);
         const bool has_partition = !flags_.partition.has_value() ||
                                    topic->partitions.contains(PartitionIndex{*flags_.partition});
         if (has_partition) {
@@ -322,6 +354,10 @@ private:
         client::NewRecord record;
         record.topic = flags_.topic;
         if (flags_.partition.has_value()) record.partition = PartitionIndex{*flags_.partition};
+        if (flags_.is_round_robin)
+            record.partition =
+                PartitionIndex(static_cast<std::int32_t>(line_count_ % partition_count_));
+        if (flags_.parses_headers) record.headers = take_headers(line);
         const std::size_t separator =
             flags_.key_separator.empty() ? std::string_view::npos : line.find(flags_.key_separator);
         if (separator != std::string_view::npos) {
@@ -339,10 +375,19 @@ private:
         return record;
     }
 
+    bool check_key(const client::NewRecord& record) const {
+        if (record.key || !flags_.requires_key) return true;
+        fmt::print(stderr,
+                   "glasslog produce: line {} has no key, because it lacks the separator '{}'\n",
+                   line_count_ + 1,
+                   flags_.key_separator);
+        return false;
+    }
+
     bool produce(std::string_view line) {
         for (;;) {
             client::NewRecord record = record_of(line);
-            has_invalid_line_ = !encoder_.encode(record, line_count_ + 1);
+            has_invalid_line_ = !check_key(record) || !encoder_.encode(record, line_count_ + 1);
             if (has_invalid_line_) return false;
             const auto taken = producer_.produce(
                 std::move(record),
@@ -437,7 +482,9 @@ private:
     std::uint64_t ended_count_ = 0;      // lines before the open transaction
     std::uint64_t committed_count_ = 0;  // lines
     std::uint64_t commit_count_ = 0;
+    std::size_t partition_count_ = 1;
     Instant opened_at_;
+    bool is_at_terminal_ = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
     bool is_interrupted_ = false;
     bool has_invalid_line_ = false;    // it does not fit its schema
     std::set<PartitionIndex> warned_;  // each partition is reported once
@@ -476,6 +523,24 @@ constexpr const char* produce_examples =
     "  glasslog produce orders --transactional-id import < orders.txt\n"
     "  echo '{\"id\": 7}' | glasslog produce orders --value-schema order.avsc \\\n"
     "      --schema-registry http://localhost:8081";
+
+void add_console_flags(CLI::App& command, ProduceFlags& flags) {
+    command.add_flag("--require-key",
+                     flags.requires_key,
+                     "Stop at a line without the --key-separator");
+    command.add_flag("--parse-headers",
+                     flags.parses_headers,
+                     "A line begins with headers, as NAME:VALUE,..., and a tab");
+    command
+        .add_flag("--round-robin",
+                  flags.is_round_robin,
+                  "Send each record to the next partition, whatever its key")
+        ->excludes("--partition");
+    command.add_flag("--create-topic",
+                     flags.creates_topic,
+                     "Let the brokers create a missing topic (auto.create.topics.enable)");
+    add_kafka_format_flag(command, flags.is_kafka_format, "kafka-console-producer");
+}
 
 void add_batching_flags(CLI::App& command, ProduceFlags& flags) {
     command
@@ -544,6 +609,7 @@ void add_produce_command(CLI::App& app, Action& action) {
                    "Send without producer id and sequence numbers")
         ->excludes(yes);
     add_batching_flags(*command, *flags);
+    add_console_flags(*command, *flags);
     add_transactional_flags(*command, *flags);
     add_schema_flags(*command, flags->schemas);
     command->add_flag(

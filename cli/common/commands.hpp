@@ -7,6 +7,8 @@
 #include "cli/common/options.hpp"
 
 #include <functional>
+#include <string>
+#include <vector>
 
 namespace glasslog::cli {
 
@@ -15,13 +17,19 @@ namespace CLI = options;
 // Runs the chosen command.
 using Action = std::function<ExitCode()>;
 
+// Runs a command line without the name of the program, such as {"topic", "list"}, in this process.
+using Words = std::vector<std::string>;
+using RunCommand = ExitCode (*)(const Words& words);
+
 void add_broker_command(CLI::App& app, Action& action);
 void add_zookeeper_command(CLI::App& app, Action& action);
+void add_container_command(CLI::App& app, Action& action, RunCommand run);
 void add_doctor_command(CLI::App& app, Action& action);
 void add_verify_command(CLI::App& app, Action& action);
 void add_up_command(CLI::App& app, Action& action);
 void add_zk_command(CLI::App& app, Action& action);
 void add_quorum_command(CLI::App& app, Action& action);
+void add_cluster_command(CLI::App& app, Action& action);
 void add_topic_command(CLI::App& app, Action& action);
 void add_elect_command(CLI::App& app, Action& action);
 void add_reassign_command(CLI::App& app, Action& action);

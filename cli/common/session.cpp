@@ -1,5 +1,6 @@
 #include "cli/common/session.hpp"
 
+#include "cli/common/key_values.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/protocol/codec/limits.hpp"
 #include "core/protocol/group_type_error.hpp"
@@ -12,6 +13,9 @@
 
 namespace glasslog::cli {
 namespace {
+
+constexpr Duration long_request_timeout = Duration::seconds(60);
+constexpr Duration probe_delay = Duration::seconds(1);
 
 std::string group_advice(protocol::WireError code) {
     using protocol::WireError;
@@ -141,12 +145,20 @@ void add_client_flags(CLI::App& command, ClientFlags& flags) {
     command.add_option("--command-config FILE",
                        flags.properties_file,
                        "Kafka's client settings for TLS and SASL; see docs/how-to/secure.md");
+    command
+        .add_option("--command-property KEY=VALUE",
+                    flags.properties,
+                    "One such setting; overrides the file, and can be repeated")
+        ->one_value_each();
 }
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
     SessionConfig config;
-    if (!flags.properties_file.empty())
-        config.dialing = TRY(os::read_client_settings(flags.properties_file));
+    const std::string& file = flags.properties_file;
+    broker::Properties settings = TRY(parse_key_values(flags.properties, "--command-property"));
+    if (!file.empty()) settings.merge(TRY(os::read_client_file(file)));
+    config.dialing =
+        TRY(os::dialing_of(std::move(settings), file.empty() ? "--command-property" : file));
     config.client_id = flags.client_id.value_or("glasslog-cli");
     if (config.client_id.size() > protocol::string_bytes_max) {
         return Unexpected{InputError{"--client-id",
@@ -177,7 +189,47 @@ Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
 Session::Session(SessionConfig config)
     : node_(os::OsNodeConfig{.reactors = 1, .worker_threads = 1}),
       config_(std::move(config)),
-      transport_(node_.runtimes().front(), config_.dialing) {}
+      transport_(node_.runtimes().front(), config_.dialing) {
+    if (config_.request_timeout < long_request_timeout) return;
+    probe_timer_ =
+        runtime().executor.at(runtime().clock.now() + probe_delay, [this] { explain_long_wait(); });
+}
+
+// Clients retry silently, and nobody waits for a minute to learn that no broker runs.
+void Session::explain_long_wait() {
+    client::ClusterConfig config = config_;
+    config.request_timeout = Duration::milliseconds(ClientFlags().timeout_ms);
+    probe_.emplace(runtime(), config).refresh([this](const auto& refreshed) {
+        if (refreshed || refreshed.error().cause == client::Cause::closed) return;
+        fmt::print(stderr,
+                   "glasslog: {}\n  check the address, and whether it needs TLS or SASL; trying "
+                   "again for up to {}\n",
+                   refreshed.error().text(),
+                   config_.request_timeout);
+    });
+}
+
+Expected<void, client::ClientError> Session::request_topic(const std::string& topic) {
+    client::ClusterConfig config = config_;
+    config.allow_topic_creation = true;
+    client::Cluster cluster(runtime(), config);
+    cluster.watch(topic);
+    const auto ask = [&]() -> Expected<void, client::ClientError> {
+        TRY(wait<void>([&](auto done) { cluster.refresh(std::move(done)); }));
+        const client::TopicView* const view = cluster.view().find_topic(topic);
+        const auto error =
+            view == nullptr ? protocol::WireError::unknown_topic_or_partition : view->error;
+        if (error == protocol::WireError::none) return {};
+        return Unexpected{client::refused(error, topic)};
+    };
+    const Instant deadline = runtime().clock.now() + config.request_timeout;
+    for (;;) {
+        auto found = ask();
+        if (found || !is_retriable(found.error()) || runtime().clock.now() >= deadline ||
+            !pause(config.retry_backoff))
+            return found;
+    }
+}
 
 bool Session::pause(Duration time) {
     bool is_over = false;

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace glasslog::cli {
 
@@ -23,13 +24,14 @@ struct ClientFlags {
     std::int64_t timeout_ms = 5000;  // for one request, including its retries
     std::optional<std::string> client_id = {};
     std::string properties_file = {};
+    std::vector<std::string> properties = {};  // KEY=VALUE; they override the file
 };
 
 struct SessionConfig : client::ClusterConfig {
     os::Dialing dialing;
 };
 
-// --bootstrap-server, --request-timeout, --client-id and --command-config.
+// --bootstrap-server, --request-timeout, --client-id, --command-config and --command-property.
 void add_client_flags(CLI::App& command, ClientFlags& flags);
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags);
@@ -58,13 +60,21 @@ public:
             client::ClientError{.cause = client::Cause::closed, .detail = "interrupted"}};
     }
 
+    // Asks for the topic as Java's clients do, so that a broker with auto.create.topics.enable
+    // creates it. Waits at most for the request timeout until it exists.
+    Expected<void, client::ClientError> request_topic(const std::string& topic);
+
     // Returns false if interrupted.
     bool pause(Duration time);
 
 private:
+    void explain_long_wait();
+
     os::OsNode node_;
     SessionConfig config_;
     os::DialingTransport transport_;
+    std::optional<client::Cluster> probe_;
+    runtime::Timer probe_timer_;
 };
 
 // Prints one line to standard error when a broker has throttled the client for the first time.

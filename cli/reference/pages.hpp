@@ -12,6 +12,7 @@
 namespace glasslog::cli {
 
 std::string commands_page(const manual::Command& program);
+std::string kafka_tools_page();
 std::string settings_page();
 std::string faults_page();
 std::string rare_paths_page();

@@ -22,11 +22,11 @@ using ReferencePages = std::map<std::string, std::function<Expected<std::string,
 
 ReferencePages reference_pages(const CLI::App& program) {
     return {{"commands", [&program] { return commands_page(program.describe()); }},
-            {"events", events_page},
             {"conditions", conditions_page},
             {"events", events_page},
             {"exhibits", exhibits_page},
             {"faults", faults_page},
+            {"kafka-tools", kafka_tools_page},
             {"metrics", metrics_page},
             {"mistakes", mistakes_page},
             {"properties", properties_page},

@@ -4,6 +4,7 @@
 #include "cli/reference/pages.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/config/advice.hpp"
+#include "core/config/modes.hpp"
 #include "core/config/protections.hpp"
 #include "core/zookeeper/keys.hpp"
 
@@ -55,6 +56,12 @@ constexpr const char* ignored_settings_introduction = R"(## Accepted without eff
 
 These settings are checked, stored and described, so that Kafka's files and tools work, but they do
 nothing. A node logs a warning for those in its file, and for those that are set while it runs.
+
+)";
+
+constexpr const char* kafka_3_introduction = R"(## Different in ZooKeeper mode
+
+This mode has the limits, defaults and keys of Kafka 3.9 where Kafka 4 has changed them.
 
 )";
 
@@ -155,6 +162,19 @@ std::string ignored_setting_table(config::Resource resource, const std::string& 
     return markdown::table(rows);
 }
 
+std::string kafka_3_table() {
+    SettingRows rows{{"Setting", "Default", "Values", "Broker setting", "Meaning"}};
+    for (const config::Definition& one : config::settings_of_kafka_3()) {
+        if (one.relation == config::Relation::default_of_topics) continue;
+        rows.push_back({markdown::code(one.key),
+                        setting_default_cell(one),
+                        setting_values_cell(one.type, one.bounds),
+                        setting_synonyms_cell(one),
+                        config::documentation(one)});
+    }
+    return markdown::table(rows);
+}
+
 std::string zoo_key_cell(const zookeeper::Key& key) {
     return markdown::code(std::string(key.name) + (key.is_prefix() ? "*" : ""));
 }
@@ -206,6 +226,7 @@ std::string settings_page() {
     page += ignored_setting_table(Resource::broker, "Broker setting");
     page += ignored_setting_table(Resource::topic, "Topic setting");
     page += ignored_setting_table(Resource::client_metrics, "Setting of client metrics");
+    page += kafka_3_introduction + kafka_3_table();
     return page + zoo_cfg_sections();
 }
 

@@ -40,6 +40,17 @@ bool is_served(const Config& config, ApiKey key, protocol::Version version) {
     return config.zookeeper ? is_served_with_zookeeper(*api) : api->served_on.broker;
 }
 
+std::string why_not_served(const protocol::RequestHeader& header) {
+    const protocol::Api* api = protocol::find_api(header.request_api_key);
+    if (api == nullptr || header.request_api_version.value() >= api->versions.first)
+        return "not supported by a broker";
+    return fmt::format(
+        "the client '{:.100}' is too old: version {} is the lowest, as in Kafka 4; use a library "
+        "for Kafka 2.1 or later (docs/reference/compatibility.md)",
+        header.client_id.value_or(""),
+        api->versions.first);
+}
+
 bool is_replication(const Route& to, Reactor& reactor, const rpc::ConnectionFacts& from) {
     if (to.key != protocol::FetchRequest::key) return false;
     const FollowerSession* const session = reactor.follower_sessions().find(from.id);
@@ -86,9 +97,25 @@ void reject(Reactor& reactor,
     request.responder.close_connection();
 }
 
-Access access_of(Reactor& reactor, const rpc::ConnectionFacts& from, ApiKey key) {
-    return {{reactor.authorizer(), &reactor.runtime().trace, from.id, key},
-            reactor.requester(from)};
+// In ZooKeeper mode a broker forwards a request in its own name, after it has checked the rights of
+// the client. ClusterAction suffices for that, as it does for an Envelope in KRaft. Any client can
+// choose the client id of a broker, so the id alone must open nothing.
+Access access_of(Reactor& reactor,
+                 const rpc::ConnectionFacts& from,
+                 const protocol::RequestHeader& header) {
+    Access::Scene scene{reactor.authorizer(),
+                        &reactor.runtime().trace,
+                        from.id,
+                        header.request_api_key,
+                        reactor.config().zookeeper.has_value()};
+    Access access(scene, reactor.requester(from));
+    const Config& config = reactor.config();
+    if (!config.zookeeper || !is_forwarded_by_broker(header) ||
+        from.listener != config.replication_listener ||
+        !access.may(AclOperation::cluster_action, AclResource::cluster()))
+        return access;
+    scene.authorizer = nullptr;
+    return {scene, access.requester()};
 }
 
 void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t bytes) {
@@ -99,8 +126,10 @@ void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t byt
 void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request request) {
     const ApiKey key = request.header.request_api_key;
     if (!is_served(reactor.config(), key, request.header.request_api_version)) {
-        if (key != protocol::ApiVersionsRequest::key)
-            return reject(reactor, from, std::move(request), "not supported by a broker");
+        if (key != protocol::ApiVersionsRequest::key) {
+            const std::string why = why_not_served(request.header);
+            return reject(reactor, from, std::move(request), why);
+        }
         request.responder.respond(
             protocol::encode(unsupported_api_versions(), protocol::Version(0)));
         return;

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/nearest_word.hpp"
+#include "core/config/modes.hpp"
 #include "core/config/protections.hpp"
 #include "core/config/settings/security.hpp"
 
@@ -45,7 +46,8 @@ bool is_applied_when_altered(Resource resource, std::string_view key) {
         return has_effect(own) && own != settings::ssl_principal_mapping_rules.key &&
                (own.starts_with("ssl.") || own.starts_with("max.connection"));
     }
-    const Definition* const definition = find_alterable(resource, key);
+    const Definition* definition = find_alterable(resource, key);
+    if (definition == nullptr) definition = find(resource, key, Mode::zookeeper);
     if (definition == nullptr) return false;
     // A topic reads its default from all layers, in whichever unit it is given.
     return definition->relation == Relation::default_of_topics ? definition->effect == Effect::full

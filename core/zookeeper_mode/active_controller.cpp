@@ -141,10 +141,10 @@ void ActiveController::decide(const metadata::Request& request) {
         current_->refuse(WireError::unknown_server_error);
         return finish();
     }
-    auto entities = entities_of(decider_->handle(request, {}, moment()).records);
+    auto entities = entities_of(decider_->handle(request, {}, moment()).records, *image());
     if (std::ranges::any_of(entities, has_no_znode)) {
         current_->refuse(WireError::invalid_request,
-                         "ZooKeeper mode cannot store settings of this type or name");
+                         "ZooKeeper mode cannot store settings or ACLs of this type or name");
         return finish();
     }
     context_.configs.read(entities, gate_.wrap([this, &request, entities] {

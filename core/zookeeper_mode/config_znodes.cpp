@@ -4,8 +4,11 @@
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/json.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/config/modes.hpp"
 #include "core/config/values.hpp"
+#include "core/metadata/access/acls.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/zookeeper_mode/acl_znodes.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
 
 #include <fmt/format.h>
@@ -109,7 +112,8 @@ std::optional<metadata::Record> setting_record(ConfigResourceType type,
                                                const ConfigEdit& edit) {
     const auto* const definition =
         config::find(type == ConfigResourceType::topic ? type : ConfigResourceType::broker,
-                     edit.key);
+                     edit.key,
+                     config::Mode::zookeeper);
     if (definition != nullptr && edit.value && config::complaint(*definition, *edit.value))
         return std::nullopt;
     return protocol::ConfigRecord{type, std::string(name), edit.key, edit.value};
@@ -118,7 +122,7 @@ std::optional<metadata::Record> setting_record(ConfigResourceType type,
 }  // namespace
 
 std::string config_path(std::string_view entity) {
-    return fmt::format("/config/{}", entity);
+    return is_acl_entity(entity) ? std::string(entity) : fmt::format("/config/{}", entity);
 }
 
 std::string topic_entity(std::string_view topic) {
@@ -157,7 +161,11 @@ std::optional<std::string> parse_change_notification(const Buffer& data) {
     return members->strings["entity_path"];
 }
 
-std::optional<ConfigEdit> edit_of(const metadata::Record& record) {
+std::optional<ConfigEdit> edit_of(const metadata::Record& record, const metadata::Image& image) {
+    if (const auto* const acl = std::get_if<protocol::AccessControlEntryRecord>(&record))
+        return acl_edit(metadata::acl_of(*acl), true);
+    if (const auto* const gone = std::get_if<protocol::RemoveAccessControlEntryRecord>(&record))
+        return acl_edit(metadata::acl_of(**image.security.access_rules.find(gone->id)), false);
     if (const auto* const config = std::get_if<protocol::ConfigRecord>(&record))
         return ConfigEdit{entity_of(*config), config->name, config->value};
     if (const auto* const quota = std::get_if<protocol::ClientQuotaRecord>(&record)) {
@@ -178,6 +186,7 @@ std::optional<ConfigEdit> edit_of(const metadata::Record& record) {
 }
 
 std::optional<metadata::Record> record_of(const ConfigEdit& edit) {
+    if (is_acl_entity(edit.entity)) return acl_record(edit);
     const std::vector<std::string_view> parts = split_list(edit.entity, '/');
     if (parts.size() < 2 || edit.entity.size() > INT16_MAX) return std::nullopt;
     if (parts.size() > 2) return quota_record(parts, edit);

@@ -2,7 +2,8 @@
 
 // The znodes below /config, and their translation from and to metadata records. An entity is the
 // path below /config: "topics/orders", "brokers/<default>", "users/alice/clients/shop". The znode
-// of a user has both quotas and SCRAM credentials.
+// of a user has both quotas and SCRAM credentials. The resources of ACLs are entities too
+// (acl_znodes.hpp).
 
 #include "core/metadata/image/image.hpp"
 #include "core/metadata/image/records.hpp"
@@ -29,8 +30,9 @@ struct ConfigEdit {
     std::optional<std::string> value;  // nullopt removes the key
 };
 
-// nullopt unless the record changes a configuration, a quota or a credential.
-std::optional<ConfigEdit> edit_of(const metadata::Record& record);
+// nullopt unless the record changes a configuration, a quota, a credential or an ACL. The record is
+// not yet applied to `image`.
+std::optional<ConfigEdit> edit_of(const metadata::Record& record, const metadata::Image& image);
 
 // nullopt if the entity or the value is invalid.
 std::optional<metadata::Record> record_of(const ConfigEdit& edit);

@@ -20,16 +20,17 @@ class Coordination::Core {
 public:
     Core(const runtime::Runtime& runtime, ModeOptions options, UniqueFunction<void(IoError)> failed)
         : runtime_(runtime),
+          to_zookeeper_(runtime.with(runtime.transport.to_controllers())),
           options_(std::move(options)),
           failed_(std::move(failed)),
           session_(
-              runtime,
+              to_zookeeper_,
               options_.client,
               [this] { session_renewed(); },
               [this](const WatchEvent& event) { notify(event); }),
           configs_(runtime,
                    session_,
-                   options_.notification_lifetime,
+                   options_,
                    [this](const auto& records) { configs_changed(records); }),
           publisher_(runtime) {}
 
@@ -40,11 +41,7 @@ public:
             publisher_.set_cluster_id(*id);
             done(std::move(*id));
         };
-        first_contact_.emplace(runtime_,
-                               session_,
-                               options_.client,
-                               options_.connection_timeout,
-                               std::move(connected));
+        first_contact_.emplace(to_zookeeper_, session_, options_, std::move(connected));
     }
 
     // The sync brings this broker's ZooKeeper server up to date. If a lagging one did not list a
@@ -172,7 +169,7 @@ private:
     // a week.
     void take_configs() {
         for (const std::string& entity : configs_.unreadable()) {
-            if (!entity.starts_with("topics/") && !entity.starts_with("brokers/")) continue;
+            if (!must_be_readable(entity)) continue;
             return fail(
                 fmt::format("cannot read the settings in the znode {}; correct its data with "
                             "glasslog zk set, or check its ACL",
@@ -293,7 +290,7 @@ private:
     // --- the session and the election
 
     void notify(const WatchEvent& event) {
-        if (event.path == paths::config_changes) return configs_.read_notifications();
+        if (configs_.notify(event.path)) return;
         if (event.path == paths::controller || event.path == paths::broker(self_.id))
             return election_->run();
         if (controller_) controller_->notify(event.path);
@@ -378,6 +375,8 @@ private:
     }
 
     const runtime::Runtime& runtime_;
+    // The ensemble has the place of the controllers: the TLS among brokers does not apply to it.
+    runtime::Runtime to_zookeeper_;
     ModeOptions options_;
     UniqueFunction<void(IoError)> failed_;  // until the broker has registered
     BrokerSession session_;

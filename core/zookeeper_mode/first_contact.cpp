@@ -1,8 +1,11 @@
 #include "core/zookeeper_mode/first_contact.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/zookeeper_mode/acl_znodes.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace glasslog::zookeeper::kafka {
@@ -16,10 +19,10 @@ std::string subject_of(const Ensemble& ensemble) {
 
 FirstContact::FirstContact(const runtime::Runtime& runtime,
                            BrokerSession& session,
-                           ClientOptions options,
-                           Duration timeout,
+                           const ModeOptions& options,
                            Done done)
-    : runtime_(runtime), session_(session), options_(std::move(options)), done_(std::move(done)) {
+    : runtime_(runtime), session_(session), options_(options), done_(std::move(done)) {
+    const Duration timeout = options.connection_timeout;
     timer_ = runtime_.executor.at(runtime_.clock.now() + timeout, gate_.wrap([this, timeout] {
         fail(fmt::format(
             "no server has responded within {} (zookeeper.connection.timeout.ms); start ZooKeeper "
@@ -41,11 +44,11 @@ FirstContact::FirstContact(const runtime::Runtime& runtime,
 void FirstContact::create_chroot() {
     std::vector<Request> creations;
     std::string path;
-    for (const std::string_view part : split_list(options_.ensemble.chroot, '/')) {
+    for (const std::string_view part : split_list(options_.client.ensemble.chroot, '/')) {
         path += fmt::format("/{}", part);
         creations.push_back(create(path, std::nullopt));
     }
-    ClientOptions of_root = options_;
+    ClientOptions of_root = options_.client;
     of_root.ensemble.chroot.clear();
     root_session_.emplace(runtime_, std::move(of_root), [] {}, [](const WatchEvent&) {});
     create_missing(*root_session_, std::move(creations), [this] {
@@ -86,7 +89,10 @@ void FirstContact::create_missing(BrokerSession& session,
 void FirstContact::create_first_znodes() {
     const std::uint64_t high = runtime_.random.draw("uuid", "cluster");
     const std::uint64_t low = runtime_.random.draw("uuid", "cluster");
-    create_missing(session_, first_znodes(Uuid::version_4(high, low)), [this] {
+    std::vector<Request> creations = first_znodes(Uuid::version_4(high, low));
+    if (options_.controller.has_authorizer)
+        std::ranges::move(first_acl_znodes(), std::back_inserter(creations));
+    create_missing(session_, std::move(creations), [this] {
         session_.send_until_answered({get_data(paths::cluster_id)},
                                      gate_.wrap([this](const Replies& read) {
                                          if (const auto id = parse_cluster_id(read.front().data))
@@ -101,7 +107,8 @@ void FirstContact::create_first_znodes() {
 
 void FirstContact::fail(std::string why) {
     gate_.close();
-    done_(Unexpected{IoError{.subject = subject_of(options_.ensemble), .detail = std::move(why)}});
+    done_(Unexpected{
+        IoError{.subject = subject_of(options_.client.ensemble), .detail = std::move(why)}});
 }
 
 }  // namespace glasslog::zookeeper::kafka

@@ -3,6 +3,7 @@
 // FirstContact: creates the chroot and the persistent znodes that are missing, and reads the
 // cluster id. Several brokers may do this at the same time.
 
+#include "core/zookeeper_mode/options.hpp"
 #include "core/zookeeper_mode/session.hpp"
 
 namespace glasslog::zookeeper::kafka {
@@ -12,11 +13,10 @@ public:
     // Called with the cluster id, or with a message for the operator.
     using Done = UniqueFunction<void(Expected<std::string, IoError>)>;
 
-    // options: those of `session`. timeout: for the first reply of a server.
+    // `session` has been opened with options.client.
     FirstContact(const runtime::Runtime& runtime,
                  BrokerSession& session,
-                 ClientOptions options,
-                 Duration timeout,
+                 const ModeOptions& options,
                  Done done);
 
 private:
@@ -27,7 +27,7 @@ private:
 
     const runtime::Runtime& runtime_;
     BrokerSession& session_;
-    ClientOptions options_;
+    const ModeOptions& options_;
     Done done_;
     std::optional<BrokerSession> root_session_;  // without the chroot
     runtime::Timer timer_;

@@ -5,6 +5,7 @@
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/image_delta.hpp"
 #include "core/metadata/image/node_sets.hpp"
+#include "core/zookeeper_mode/acl_znodes.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
 
 #include <algorithm>
@@ -20,6 +21,7 @@ using metadata::PartitionState;
 // For "users/alice/clients/shop": "users/alice" and "users/alice/clients".
 std::vector<std::string> parents_of(const std::string& entity) {
     std::vector<std::string> parents;
+    if (is_acl_entity(entity)) return parents;  // they exist since the start
     std::size_t end = entity.find('/');
     while (end != std::string::npos && (end = entity.find('/', end + 1)) != std::string::npos)
         parents.push_back(entity.substr(0, end));
@@ -64,12 +66,13 @@ protocol::PartitionRecord partition_record(const PartitionRef& which, const Part
     return record;
 }
 
-ConfigWatch::Entities entities_of(const std::vector<metadata::Record>& records) {
+ConfigWatch::Entities entities_of(const std::vector<metadata::Record>& records,
+                                  const metadata::Image& image) {
     ConfigWatch::Entities entities;
     for (const metadata::Record& record : records) {
         if (const auto* const topic = std::get_if<protocol::TopicRecord>(&record))
             entities.insert(topic_entity(topic->name));
-        const std::optional<ConfigEdit> edit = edit_of(record);
+        const std::optional<ConfigEdit> edit = edit_of(record, image);
         if (!edit) continue;
         entities.insert(edit->entity);
         for (std::string& parent : parents_of(edit->entity))
@@ -88,7 +91,7 @@ void Plan::add_decision(const std::vector<metadata::Record>& records,
                         const ConfigWatch& configs) {
     std::map<std::string, std::vector<ConfigEdit>> edits;
     for (const metadata::Record& record : records) {
-        if (const auto edit = edit_of(record)) {
+        if (const auto edit = edit_of(record, image_)) {
             edits[edit->entity].push_back(*edit);
         } else {
             add_record(record, asker);
@@ -142,9 +145,13 @@ void Plan::add_config(const std::string& entity,
             write.parts.push_back(create(config_path(parent), std::nullopt));
     }
     const std::string path = config_path(entity);
-    write.parts.push_back(stored == nullptr ? create(path, config_text(values))
-                                            : set_data(path, config_text(values), stored->version));
-    if (!is_new_topic) write.parts.push_back(change_notification(entity));
+    const bool is_acl = is_acl_entity(entity);
+    const std::string text = is_acl ? acl_text(values) : config_text(values);
+    write.parts.push_back(stored == nullptr          ? create(path, text)
+                          : is_acl && values.empty() ? remove(path, stored->version)
+                                                     : set_data(path, text, stored->version));
+    if (!is_new_topic)
+        write.parts.push_back(is_acl ? acl_notification(entity) : change_notification(entity));
     entities_.insert(entity);
     others_.push_back(std::move(write));
 }

@@ -126,6 +126,7 @@ private:
 };
 
 // The entities that a decision writes, and their parents.
-ConfigWatch::Entities entities_of(const std::vector<metadata::Record>& records);
+ConfigWatch::Entities entities_of(const std::vector<metadata::Record>& records,
+                                  const metadata::Image& image);
 
 }  // namespace glasslog::zookeeper::kafka

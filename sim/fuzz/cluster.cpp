@@ -101,7 +101,7 @@ std::vector<protocol::Acl> open_acls() {
     return acls;
 }
 
-// ZooKeeper mode has no SCRAM.
+// Simulated ZooKeeper mode has no SCRAM.
 bool draw_plain(const Scenario& scenario, std::size_t percent, Dice& dice) {
     return scenario.security.has_sasl && (scenario.is_zookeeper_mode || dice.percent(percent));
 }

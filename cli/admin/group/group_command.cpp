@@ -1,8 +1,12 @@
 // glasslog group list|describe|reset|delete.
 
+#include "cli/admin/group/kafka_text.hpp"
 #include "cli/admin/group/report.hpp"
 #include "cli/common/commands.hpp"
+#include "cli/common/kafka_format.hpp"
 #include "cli/common/session.hpp"
+#include "core/base/text/letter_case.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/client/admin/admin.hpp"
 
 #include <fmt/format.h>
@@ -22,8 +26,11 @@ using protocol::WireError;
 
 struct GroupFlags {
     ClientFlags client;
-    std::string group;
-    std::vector<std::string> topics;
+    std::vector<std::string> groups;
+    bool is_for_all = false;
+    std::string group;                // the one that is being handled
+    std::vector<std::string> topics;  // NAME, or NAME:PARTITION,...
+    std::vector<std::string> states;
     std::vector<std::int32_t> partitions;
     bool is_to_earliest = false;
     bool is_to_latest = false;
@@ -33,6 +40,8 @@ struct GroupFlags {
     bool executes = false;
     bool is_tolerant = false;  // --if-exists
     bool is_json = false;
+    bool is_kafka_format = false;
+    std::string kafka_table = "offsets";
     bool is_share = false;  // for a group that does not exist yet
 };
 
@@ -51,7 +60,17 @@ public:
     Outcome reset();
     Outcome remove();
 
+    // Has the groups of the brokers that respond, also if another broker does not.
+    struct Listing {
+        std::vector<client::GroupSummary> groups;
+        ExitCode code = ExitCode::done;
+    };
+
+    Expected<Listing, ClientError> find_groups();
+
 private:
+    void print_like_kafka(const client::GroupDescription& group,
+                          const std::vector<PartitionProgress>& progress) const;
     Expected<client::GroupDescription, ClientError> description();
     Expected<CommittedOffsets, ClientError> committed();
     Expected<client::GroupOffsets, ClientError> log_offsets(const PartitionSet& partitions,
@@ -59,6 +78,7 @@ private:
     Expected<void, ClientError> refresh();
     Expected<void, ClientError> add_ends(std::vector<PartitionProgress>& progress);
     Expected<void, ClientError> check_before_reset();
+    Expected<PartitionSet, ClientError> partitions_of(const std::string& text);
     Expected<PartitionSet, ClientError> selected(const CommittedOffsets& offsets);
     Expected<CommittedOffsets, ClientError> targets(const PartitionSet& partitions,
                                                     const CommittedOffsets& offsets);
@@ -110,10 +130,12 @@ Expected<client::GroupOffsets, ClientError> GroupCommand::log_offsets(
 
 // --- list, describe -----------------------------------------------------------------------------
 
-// Prints the groups of the brokers that respond, also if another broker does not.
-GroupCommand::Outcome GroupCommand::list() {
-    TRY(refresh());
+Expected<GroupCommand::Listing, ClientError> GroupCommand::find_groups() {
     client::Retries retries(admin_.cluster());
+    TRY(session_.wait<void>([&](auto done) {
+        retries.run<void>([this](auto tried) { admin_.cluster().refresh(std::move(tried)); },
+                          std::move(done));
+    }));
     std::map<std::string, client::GroupSummary> groups;
     ExitCode code = ExitCode::done;
     for (const auto& node : admin_.cluster().view().brokers()) {
@@ -130,14 +152,42 @@ GroupCommand::Outcome GroupCommand::list() {
         for (const client::GroupSummary& group : *listed)
             groups.emplace(group.group_id, group);
     }
+    Listing listing{.groups = {}, .code = code};
+    for (const auto& [id, group] : groups) {
+        const bool is_of_consumers = group.type != "share" && group.type != "streams";
+        const bool has_state = flags_.states.empty() ||
+                               std::ranges::count(flags_.states, in_lower_case(group.state)) > 0;
+        if (has_state && (is_of_consumers || !flags_.is_kafka_format))
+            listing.groups.push_back(group);
+    }
+    return listing;
+}
+
+GroupCommand::Outcome GroupCommand::list() {
+    const Listing listing = TRY(find_groups());
     Json json = Json::array();
     TextRows rows{{"GROUP", "PROTOCOL", "STATE"}};
-    for (const auto& [id, group] : groups) {
+    for (const client::GroupSummary& group : listing.groups) {
         json.push_back(group_json(group));
-        rows.push_back({id, group.type, group.state});
+        rows.push_back({group.group_id, group.type, group.state});
     }
-    fmt::print("{}", flags_.is_json ? to_text(json) + '\n' : aligned_text(rows));
-    return code;
+    fmt::print("{}",
+               flags_.is_json ? to_text(json) + '\n'
+               : flags_.is_kafka_format
+                   ? kafka_list_text(listing.groups, flags_.kafka_table == "state")
+                   : aligned_text(rows));
+    return listing.code;
+}
+
+void GroupCommand::print_like_kafka(const client::GroupDescription& group,
+                                    const std::vector<PartitionProgress>& progress) const {
+    if (group.members.empty())
+        fmt::print(stderr, "\nConsumer group '{}' has no active members.\n", flags_.group);
+    const std::string& table = flags_.kafka_table;
+    fmt::print("{}",
+               table == "offsets" ? kafka_offsets_text(group, progress)
+               : table == "state" ? kafka_state_text(group)
+                                  : kafka_members_text(group, table == "assignments"));
 }
 
 Expected<void, ClientError> GroupCommand::add_ends(std::vector<PartitionProgress>& progress) {
@@ -166,9 +216,13 @@ GroupCommand::Outcome GroupCommand::describe() {
             one.unfinished = found->second.lag;
     }
     const auto has_ends = add_ends(progress);
-    fmt::print(
-        "{}",
-        flags_.is_json ? to_text(group_json(group, progress)) + '\n' : group_text(group, progress));
+    if (flags_.is_kafka_format) {
+        print_like_kafka(group, progress);
+    } else {
+        fmt::print("{}",
+                   flags_.is_json ? to_text(group_json(group, progress)) + '\n'
+                                  : group_text(group, progress));
+    }
     TRY(has_ends);
     return ExitCode::done;
 }
@@ -193,18 +247,37 @@ Expected<void, ClientError> GroupCommand::check_before_reset() {
     return Unexpected{client::refused(WireError::non_empty_group, "group " + flags_.group)};
 }
 
+// text: NAME for all partitions of a topic, or NAME:0,1 for some.
+Expected<PartitionSet, ClientError> GroupCommand::partitions_of(const std::string& text) {
+    const std::string topic = text.substr(0, text.find(':'));
+    const auto view = TRY(session_.wait<client::TopicView>(
+        [&](auto done) { admin_.describe_topic(topic, std::move(done)); }));
+    PartitionSet chosen;
+    if (topic == text) {
+        for (const auto& [index, partition] : view.partitions)
+            chosen.insert({topic, index});
+        return chosen;
+    }
+    for (const std::string_view number :
+         split_list(std::string_view(text).substr(topic.size() + 1), ',')) {
+        const PartitionIndex index(parse_digits<std::int32_t>(number).value_or(-1));
+        if (!view.partitions.contains(index)) {
+            return Unexpected{client::refused(WireError::unknown_topic_or_partition,
+                                              fmt::format("{}-{}", topic, number))};
+        }
+        chosen.insert({topic, index});
+    }
+    return chosen;
+}
+
 // The partitions of --topic, or else those with a committed offset; limited by --partition.
 Expected<PartitionSet, ClientError> GroupCommand::selected(const CommittedOffsets& offsets) {
     PartitionSet all;
     for (const auto& [partition, offset] : offsets) {
         if (flags_.topics.empty()) all.insert(partition);
     }
-    for (const std::string& topic : flags_.topics) {
-        const auto view = TRY(session_.wait<client::TopicView>(
-            [&](auto done) { admin_.describe_topic(topic, std::move(done)); }));
-        for (const auto& [index, partition] : view.partitions)
-            all.insert({topic, index});
-    }
+    for (const std::string& topic : flags_.topics)
+        all.merge(TRY(partitions_of(topic)));
     if (flags_.partitions.empty()) return all;
     PartitionSet chosen;
     for (const std::int32_t index : flags_.partitions) {
@@ -249,7 +322,10 @@ void GroupCommand::print_reset(const CommittedOffsets& before,
                         {"old", offset_json(old)},
                         {"new", target.offset.value()}});
     }
-    fmt::print("{}", flags_.is_json ? to_text(json) + '\n' : aligned_text(rows));
+    fmt::print("{}",
+               flags_.is_json           ? to_text(json) + '\n'
+               : flags_.is_kafka_format ? kafka_reset_text(flags_.group, after)
+                                        : aligned_text(rows));
     std::fflush(stdout);
     if (flags_.executes) return;
     const std::string first = member_count_ == 0 ? ""
@@ -294,7 +370,9 @@ GroupCommand::Outcome GroupCommand::remove() {
         return ExitCode::done;
     }
     TRY(deleted);
-    if (flags_.topics.empty()) {
+    if (flags_.topics.empty() && flags_.is_kafka_format) {
+        fmt::print("Deletion of requested consumer groups ('{}') was successful.\n", flags_.group);
+    } else if (flags_.topics.empty()) {
         fmt::print("deleted group {}\n", flags_.group);
     } else {
         fmt::print("deleted the offsets of group {} for {}\n",
@@ -306,32 +384,73 @@ GroupCommand::Outcome GroupCommand::remove() {
 
 // --- options ------------------------------------------------------------------------------------
 
+using GroupWork = GroupCommand::Outcome (GroupCommand::*)();
+
+// Continues after a group has failed, and returns the last failure.
+ExitCode run_for_groups(const std::string& path, GroupFlags flags, GroupWork work) {
+    const auto config = cluster_config(flags.client);
+    if (!config) return complain(path, config.error());
+    if (flags.is_json && (flags.is_for_all || flags.groups.size() > 1))
+        return complain(path, "--json takes only one group");
+    ExitCode code = ExitCode::done;
+    if (flags.is_for_all) {
+        const auto listing = GroupCommand(flags, *config).find_groups();
+        if (!listing) return fail(path, listing.error(), flags.client);
+        code = listing->code;
+        for (const client::GroupSummary& group : listing->groups)
+            flags.groups.push_back(group.group_id);
+    } else if (work == &GroupCommand::list || !flags.group.empty()) {
+        flags.groups = {flags.group};
+    } else if (flags.groups.empty()) {
+        return complain(path, "GROUP is required; name a group, or use --all-groups");
+    }
+    for (const std::string& group : flags.groups) {
+        flags.group = group;
+        const GroupCommand::Outcome outcome = (GroupCommand(flags, *config).*work)();
+        const ExitCode one = outcome ? *outcome : fail(path, outcome.error(), flags.client);
+        if (one == ExitCode::interrupted) return one;
+        if (one != ExitCode::done) code = one;
+    }
+    return code;
+}
+
 // Adds the common options, and connects the command to its function.
 void finish_group_command(CLI::App& command,
                           const std::shared_ptr<GroupFlags>& flags,
-                          GroupCommand::Outcome (GroupCommand::*work)(),
+                          GroupWork work,
                           Action& action) {
+    add_kafka_format_flag(command, flags->is_kafka_format, "kafka-consumer-groups");
     add_client_flags(command, flags->client);
     const Action chosen = [flags, work, path = fmt::format("group {}", command.get_name())] {
-        auto config = cluster_config(flags->client);
-        if (!config) return complain(path, config.error());
-        GroupCommand runner(*flags, std::move(*config));
-        const GroupCommand::Outcome outcome = (runner.*work)();
-        return outcome ? *outcome : fail(path, outcome.error(), flags->client);
+        return run_for_groups(path, *flags, work);
     };
     command.callback([chosen, &action] { action = chosen; });
 }
 
 void add_group_name(CLI::App& command, GroupFlags& flags) {
-    command.add_option("group,--group", flags.group, "Name of the group (or --group NAME)")
-        ->required();
+    auto* name = command.add_option("group", flags.group, "Name of the group");
+    auto* names = command.add_option("--group NAME", flags.groups, "The same; can be repeated")
+                      ->one_value_each()
+                      ->excludes(name);
+    command.add_flag("--all-groups", flags.is_for_all, "Every group")
+        ->excludes(name)
+        ->excludes(names);
+}
+
+void add_kafka_table(CLI::App& command, GroupFlags& flags) {
+    command
+        .add_option("--kafka-table NAME",
+                    flags.kafka_table,
+                    "With --kafka-format: offsets, members, assignments or state")
+        ->check(CLI::IsMember({"offsets", "members", "assignments", "state"}));
 }
 
 void add_reset_flags(CLI::App& command, GroupFlags& flags) {
     add_group_name(command, flags);
-    command.add_option("--topic NAME",
+    command.add_option("--topic NAME[:N,...]",
                        flags.topics,
-                       "Can be repeated (default: all partitions with a committed offset)");
+                       "A topic, or some of its partitions. Can be repeated (default: all "
+                       "partitions with a committed offset)");
     command.add_option("--partition N", flags.partitions, "Only this partition; can be repeated")
         ->check(CLI::NonNegativeNumber);
     CLI::App* target = command.add_option_group("New offset")->require_option(1, 1);
@@ -373,12 +492,21 @@ void add_group_command(CLI::App& app, Action& action) {
 
     CLI::App* command = group->add_subcommand("list", "List groups");
     command->add_flag("--json", flags->is_json, "Print a JSON array");
+    command->add_text(
+        "--state STATE,...",
+        [flags](const std::string& text) {
+            for (const std::string_view state : split_list(text, ','))
+                flags->states.push_back(in_lower_case(state));
+        },
+        "Only groups in these states, such as Stable or Empty");
+    add_kafka_table(*command, *flags);
     command->footer("Examples:\n  glasslog group list --json");
     finish_group_command(*command, flags, &GroupCommand::list, action);
 
     command = group->add_subcommand("describe", "Show members, committed offsets and lag");
     add_group_name(*command, *flags);
     command->add_flag("--json", flags->is_json, "Print a JSON object");
+    add_kafka_table(*command, *flags);
     command->footer("Examples:\n  glasslog group describe billing");
     finish_group_command(*command, flags, &GroupCommand::describe, action);
 

@@ -6,15 +6,12 @@
 #include <map>
 
 namespace glasslog::cli {
-namespace {
 
 std::optional<Offset> consumer_lag(const PartitionProgress& progress) {
     if (progress.unfinished) return Offset(*progress.unfinished);
     if (!progress.committed || !progress.end) return std::nullopt;
     return Offset(*progress.end - *progress.committed);
 }
-
-}  // namespace
 
 std::string partition_set_text(const client::PartitionSet& partitions) {
     std::map<std::string, std::vector<std::int32_t>> by_topic;

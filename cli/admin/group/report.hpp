@@ -26,6 +26,9 @@ struct PartitionProgress {
     std::optional<std::int64_t> unfinished = {};  // the lag in a share group
 };
 
+// Empty if the committed offset or the end is unknown.
+std::optional<Offset> consumer_lag(const PartitionProgress& progress);
+
 // Returns the group's partitions in sorted order, with their `end` left empty.
 std::vector<PartitionProgress> progress_of(const client::GroupDescription& group,
                                            const client::CommittedOffsets& offsets);

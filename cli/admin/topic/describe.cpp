@@ -2,6 +2,9 @@
 
 #include "cli/admin/replicas/log_ends.hpp"
 #include "cli/admin/topic/describe_text.hpp"
+#include "cli/admin/topic/kafka_text.hpp"
+#include "cli/common/kafka_format.hpp"
+#include "cli/common/topic_pattern.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
 #include "core/config/settings/topics.hpp"
@@ -11,6 +14,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -46,6 +50,12 @@ bool is_tiered_topic(const TopicFacts& facts) {
     });
 }
 
+bool has_overrides(const TopicFacts& facts) {
+    return std::ranges::any_of(facts.configs, [](const client::ConfigEntry& config) {
+        return config.source == protocol::ConfigSource::dynamic_topic;
+    });
+}
+
 bool is_wanted(const PartitionFacts& facts, const DescribeFlags& flags) {
     if (!flags.has_filter()) return true;
     return (flags.wants_under_replicated && is_under_replicated(facts)) ||
@@ -64,14 +74,15 @@ public:
           replicas_(session.runtime(), session.config()) {}
 
     Expected<std::vector<TopicFacts>, ClientError> describe() {
-        const std::vector<TopicView> topics = TRY(find_topics());
+        std::vector<TopicView> topics = TRY(find_topics());
+        if (flags_.hides_internal) std::erase_if(topics, std::mem_fn(&TopicView::is_internal));
         std::vector<TopicFacts> all;
         for (const TopicView& topic : topics) {
             TopicFacts facts{.topic = topic, .configs = {}, .partitions = {}};
             facts.configs = TRY(session_.wait<std::vector<client::ConfigEntry>>([&](auto done) {
                 admin_.describe_configs({.name = topic.name}, std::move(done));
             }));
-            all.push_back(std::move(facts));
+            if (!flags_.wants_overrides || has_overrides(facts)) all.push_back(std::move(facts));
         }
         add_partitions(all);
         add_logs(all);
@@ -89,9 +100,12 @@ public:
 
 private:
     Expected<std::vector<TopicView>, ClientError> find_topics() {
-        if (flags_.topic.empty()) {
-            return session_.wait<std::vector<TopicView>>(
-                [&](auto done) { admin_.list_topics(std::move(done)); });
+        if (flags_.topic.empty() || flags_.is_regex) {
+            auto topics =
+                TRY(matching_topics(session_, admin_, flags_.topic.empty() ? ".*" : flags_.topic));
+            if (!topics.empty() || flags_.topic.empty()) return topics;
+            return Unexpected{client::refused(protocol::WireError::unknown_topic_or_partition,
+                                              fmt::format("no topic matches '{}'", flags_.topic))};
         }
         TopicView one = TRY(session_.wait<TopicView>(
             [&](auto done) { admin_.describe_topic(flags_.topic, std::move(done)); }));
@@ -188,17 +202,33 @@ private:
     client::ReplicaAdmin replicas_;
 };
 
-void print_topic(const TopicFacts& facts) {
-    std::set<std::int64_t> factors;  // without replicas that are still being added
+// Replicas that are still being added do not count.
+std::set<std::int64_t> replication_factors(const TopicFacts& facts) {
+    std::set<std::int64_t> factors;
     for (const PartitionFacts& one : facts.partitions) {
         const std::int64_t adding = one.reassignment ? std::ssize(one.reassignment->adding) : 0;
         factors.insert(std::ssize(one.view.replicas) - adding);
     }
+    return factors;
+}
+
+void print_like_kafka(const TopicFacts& facts, const DescribeFlags& flags) {
+    if (facts.partitions.empty()) return;
+    if (!flags.has_filter()) {
+        const std::int64_t factor = *replication_factors(facts).begin();
+        fmt::print("{}\n", kafka_topic_line(facts.topic, facts.configs, factor));
+    }
+    if (flags.wants_overrides) return;
+    for (const PartitionFacts& one : facts.partitions)
+        fmt::print("{}\n", kafka_partition_line(one));
+}
+
+void print_topic(const TopicFacts& facts) {
     fmt::print("{}  id {}  partitions {}  replication factor {}\n",
                facts.topic.name,
                facts.topic.id,
                facts.topic.partitions.size(),
-               fmt::join(factors, " or "));
+               fmt::join(replication_factors(facts), " or "));
     for (const client::ConfigEntry& config : facts.configs) {
         if (config.source == protocol::ConfigSource::dynamic_topic)
             fmt::print("  {}={}\n", config.name, config.value.value_or(""));
@@ -236,7 +266,8 @@ void print_json(const std::vector<TopicFacts>& all, const DescribeFlags& flags) 
     for (const TopicFacts& facts : all) {
         if (!flags.has_filter() || !facts.partitions.empty()) list.push_back(topic_json(facts));
     }
-    const bool is_single = !flags.topic.empty() && !flags.has_filter();
+    const bool is_single =
+        !flags.topic.empty() && !flags.has_filter() && !flags.is_regex && list.size() == 1;
     fmt::print("{}\n", to_text(is_single ? list.front() : list));
 }
 
@@ -256,6 +287,13 @@ void add_describe_flags(CLI::App& command, DescribeFlags& flags) {
     command.add_flag("--at-min-isr,--at-min-isr-partitions",
                      flags.wants_at_min_isr,
                      "List only partitions with exactly min.insync.replicas in-sync replicas");
+    command.add_flag("--with-settings,--topics-with-overrides",
+                     flags.wants_overrides,
+                     "Show only topics that have settings of their own");
+    command.add_flag("--exclude-internal", flags.hides_internal, "Leave out internal topics");
+    command.add_flag("--if-exists", flags.is_tolerant, "Succeed if the topic does not exist");
+    add_regex_flag(command, flags.is_regex);
+    add_kafka_format_flag(command, flags.is_kafka_format, "kafka-topics");
     command.add_flag("--json", flags.is_json, "Print a JSON object, or an array of topics");
     add_client_flags(command, flags.client);
     command.footer(
@@ -274,9 +312,18 @@ ExitCode describe_topics(const DescribeFlags& flags) {
     Session session(*config);
     Describer describer(session, flags);
     const auto all = describer.describe();
-    if (!all) return fail("topic describe", all.error(), flags.client);
+    if (!all) {
+        if (flags.is_tolerant &&
+            all.error().code == protocol::WireError::unknown_topic_or_partition)
+            return ExitCode::done;
+        if (flags.is_kafka_format) print_kafka_topic_error(all.error());
+        return fail("topic describe", all.error(), flags.client);
+    }
     if (flags.is_json) {
         print_json(*all, flags);
+    } else if (flags.is_kafka_format) {
+        for (const TopicFacts& facts : *all)
+            print_like_kafka(facts, flags);
     } else if (flags.has_filter()) {
         print_filtered(*all);
     } else {

@@ -12,7 +12,12 @@ namespace glasslog::cli {
 struct DescribeFlags {
     ClientFlags client;
     std::string topic;  // empty: all
+    bool is_regex = false;
+    bool is_tolerant = false;  // --if-exists
+    bool hides_internal = false;
+    bool wants_overrides = false;
     bool is_json = false;
+    bool is_kafka_format = false;
     // List only such partitions; with several, those that match any.
     bool wants_under_replicated = false;
     bool wants_offline = false;

@@ -1,14 +1,18 @@
-// glasslog topic create|list|describe|delete.
+// glasslog topic create|list|describe|alter|delete.
 
 #include "cli/admin/replicas/selection.hpp"
 #include "cli/admin/topic/describe.hpp"
+#include "cli/admin/topic/kafka_text.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/kafka_format.hpp"
 #include "cli/common/key_values.hpp"
 #include "cli/common/session.hpp"
+#include "cli/common/topic_pattern.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/client/admin/admin.hpp"
+#include "core/metadata/controller/topic_name.hpp"
 
 #include <fmt/format.h>
 
@@ -24,6 +28,11 @@ namespace {
 using client::CreatedTopic;
 using client::TopicView;
 
+// Scripts and the pictures of courses have this line.
+constexpr const char* kafka_collision_warning =
+    "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') "
+    "could collide. To avoid issues it is best to use either, but not both.";
+
 struct TopicFlags {
     ClientFlags client;
     std::string topic;
@@ -34,6 +43,8 @@ struct TopicFlags {
     bool is_json = false;
     bool is_tolerant = false;  // --if-exists, --if-not-exists
     bool shows_internal = false;
+    bool is_regex = false;
+    bool is_kafka_format = false;
 };
 
 // Connects to the cluster, and runs `work`.
@@ -66,13 +77,14 @@ Expected<std::vector<std::vector<NodeId>>, InputError> parse_assignment(const st
 ExitCode fail_change(const std::string& command,
                      const client::ClientError& error,
                      const TopicFlags& flags) {
+    if (flags.is_kafka_format) print_kafka_topic_error(error);
     const ExitCode code = fail(command, error, flags.client);
     if (error.code != protocol::WireError::request_timed_out) return code;
     fmt::print(stderr,
-               "  {0} may still be {1}d: check with glasslog topic list; is a majority of the "
+               "  {0} may still be {1}: check with glasslog topic list; is a majority of the "
                "controllers running? see glasslog quorum describe\n",
                flags.topic,
-               command.substr(command.find(' ') + 1));
+               command == "topic alter" ? "altered" : command.substr(command.find(' ') + 1) + 'd');
     return code;
 }
 
@@ -81,6 +93,8 @@ ExitCode create(const TopicFlags& flags) {
     if (!configs) return complain("topic create", configs.error());
     const auto assignment = parse_assignment(flags.assignment);
     if (!assignment) return complain("topic create", assignment.error());
+    if (flags.is_kafka_format && flags.topic.find_first_of("._") != std::string::npos)
+        std::puts(kafka_collision_warning);
     return with_admin("topic create", flags, [&](Session& session, client::Admin& admin) {
         const auto created = session.wait<CreatedTopic>([&](auto done) {
             admin.create_topic({.name = flags.topic,
@@ -93,11 +107,15 @@ ExitCode create(const TopicFlags& flags) {
         const bool is_there =
             !created && created.error().code == protocol::WireError::topic_already_exists;
         if (is_there && flags.is_tolerant) {
-            fmt::print("topic {} already exists\n", flags.topic);
+            if (!flags.is_kafka_format) fmt::print("topic {} already exists\n", flags.topic);
             return ExitCode::done;
         }
         if (!created) return fail_change("topic create", created.error(), flags);
         warn_of_ignored("topic create", protocol::ConfigResourceType::topic, *configs);
+        if (flags.is_kafka_format) {
+            fmt::print("Created topic {}.\n", created->name);
+            return ExitCode::done;
+        }
         fmt::print("created topic {}: {}, replication factor {}, id {}\n",
                    created->name,
                    counted(static_cast<std::uint64_t>(created->partition_count), "partition"),
@@ -107,20 +125,60 @@ ExitCode create(const TopicFlags& flags) {
     });
 }
 
-ExitCode remove(const TopicFlags& flags) {
-    return with_admin("topic delete", flags, [&](Session& session, client::Admin& admin) {
-        const auto deleted = session.wait<void>(
-            [&](auto done) { admin.delete_topic(flags.topic, std::move(done)); });
-        const bool is_missing =
-            !deleted && deleted.error().code == protocol::WireError::unknown_topic_or_partition;
-        if (is_missing && flags.is_tolerant) {
-            fmt::print("topic {} does not exist\n", flags.topic);
-            return ExitCode::done;
+// The name of the flags, or with --regex those that match. Unlike with Kafka's tool, a valid name
+// is never an expression: deleting "a.b" must not delete "a-b".
+Expected<std::vector<std::string>, client::ClientError> chosen_topics(const TopicFlags& flags,
+                                                                      Session& session,
+                                                                      client::Admin& admin) {
+    std::vector<std::string> names;
+    if (flags.is_regex && metadata::topic_name_complaint(flags.topic)) {
+        for (const TopicView& topic : TRY(matching_topics(session, admin, flags.topic))) {
+            if (!topic.is_internal) names.push_back(topic.name);
         }
-        if (!deleted) return fail_change("topic delete", deleted.error(), flags);
-        fmt::print("deleted topic {}\n", flags.topic);
+    }
+    if (names.empty()) names = {flags.topic};
+    return names;
+}
+
+// Calls `change` with each chosen topic. It returns what has happened, as a line for the user.
+template <typename Change>
+ExitCode change_topics(const std::string& command, const TopicFlags& flags, Change change) {
+    return with_admin(command, flags, [&](Session& session, client::Admin& admin) {
+        const auto names = chosen_topics(flags, session, admin);
+        if (!names) return fail(command, names.error(), flags.client);
+        for (const std::string& name : *names) {
+            const Expected<std::string, client::ClientError> line = change(session, admin, name);
+            const bool is_excused =
+                !line && flags.is_tolerant &&
+                line.error().code == protocol::WireError::unknown_topic_or_partition;
+            if (!line && !is_excused) return fail_change(command, line.error(), flags);
+            if (flags.is_kafka_format) continue;
+            fmt::print("{}\n", line ? *line : fmt::format("topic {} does not exist", name));
+        }
         return ExitCode::done;
     });
+}
+
+ExitCode remove(const TopicFlags& flags) {
+    const auto remove_one = [](Session& session, client::Admin& admin, const std::string& name)
+        -> Expected<std::string, client::ClientError> {
+        TRY(session.wait<void>([&](auto done) { admin.delete_topic(name, std::move(done)); }));
+        return "deleted topic " + name;
+    };
+    return change_topics("topic delete", flags, remove_one);
+}
+
+ExitCode alter(const TopicFlags& flags) {
+    const auto grow = [&flags](Session& session, client::Admin& admin, const std::string& name)
+        -> Expected<std::string, client::ClientError> {
+        TRY(session.wait<void>(
+            [&](auto done) { admin.create_partitions(name, flags.partitions, std::move(done)); }));
+        return fmt::format(
+            "topic {} has {}; a key may now go to another partition than its older records",
+            name,
+            counted(static_cast<std::uint64_t>(flags.partitions), "partition"));
+    };
+    return change_topics("topic alter", flags, grow);
 }
 
 Json view_json(const TopicView& topic) {
@@ -148,8 +206,8 @@ Json view_json(const TopicView& topic) {
 
 ExitCode list(const TopicFlags& flags) {
     return with_admin("topic list", flags, [&](Session& session, client::Admin& admin) {
-        const auto topics = session.wait<std::vector<TopicView>>(
-            [&](auto done) { admin.list_topics(std::move(done)); });
+        const auto topics =
+            matching_topics(session, admin, flags.topic.empty() ? ".*" : flags.topic);
         if (!topics) return fail("topic list", topics.error(), flags.client);
         Json all = Json::array();
         for (const TopicView& topic : *topics) {
@@ -158,6 +216,7 @@ ExitCode list(const TopicFlags& flags) {
             if (!flags.is_json) fmt::print("{}\n", topic.name);
         }
         if (flags.is_json) fmt::print("{}\n", to_text(all));
+        if (flags.is_kafka_format && all.empty()) fmt::print("\n");
         return ExitCode::done;
     });
 }
@@ -167,12 +226,30 @@ void add_topic_name(CLI::App& command, TopicFlags& flags) {
         ->required();
 }
 
-CLI::App* add_one(CLI::App& topic, const std::string& name, const std::string& about) {
-    return topic.add_subcommand(name, about);
+void add_common_flags(CLI::App& command, TopicFlags& flags) {
+    add_kafka_format_flag(command, flags.is_kafka_format, "kafka-topics");
+    add_client_flags(command, flags.client);
+}
+
+void add_alter(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Action& action) {
+    CLI::App* command = topic.add_subcommand("alter", "Add partitions to a topic");
+    add_topic_name(*command, *flags);
+    command->add_option("--partitions N", flags->partitions, "The new number of partitions")
+        ->required()
+        ->check(CLI::Range(1, 100'000));
+    command->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
+    add_regex_flag(*command, flags->is_regex);
+    add_common_flags(*command, *flags);
+    command->footer(
+        "Records stay where they are, and partitions cannot be removed. To change settings, use\n"
+        "'glasslog config'; to change replicas, 'glasslog reassign'.\n"
+        "Examples:\n"
+        "  glasslog topic alter orders --partitions 6");
+    command->callback([flags, &action] { action = [flags] { return alter(*flags); }; });
 }
 
 void add_create(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Action& action) {
-    CLI::App* command = add_one(topic, "create", "Create a topic");
+    CLI::App* command = topic.add_subcommand("create", "Create a topic");
     add_topic_name(*command, *flags);
     auto* partitions =
         command
@@ -196,7 +273,7 @@ void add_create(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Actio
                         flags->configs,
                         "Topic setting, for example retention.ms=60000; can be repeated");
     command->add_flag("--if-not-exists", flags->is_tolerant, "Succeed if the topic already exists");
-    add_client_flags(*command, flags->client);
+    add_common_flags(*command, *flags);
     command->footer(
         "Examples:\n"
         "  glasslog topic create orders --partitions 3\n"
@@ -208,7 +285,8 @@ void add_create(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Actio
 }  // namespace
 
 void add_topic_command(CLI::App& app, Action& action) {
-    CLI::App* topic = app.add_subcommand("topic", "Create, list, describe and delete topics");
+    CLI::App* topic =
+        app.add_subcommand("topic", "Create, list, describe, alter and delete topics");
     topic->require_subcommand(1);
     topic->footer(
         "Examples:\n"
@@ -219,24 +297,28 @@ void add_topic_command(CLI::App& app, Action& action) {
 
     add_create(*topic, flags, action);
 
-    CLI::App* command = add_one(*topic, "list", "List topics");
+    CLI::App* command = topic->add_subcommand("list", "List topics");
+    command->add_option("--topic REGEX", flags->topic, "List only topics whose whole name matches");
     command->add_flag("--internal", flags->shows_internal, "Include internal topics");
     command->add_flag("--json", flags->is_json, "Print a JSON array");
-    add_client_flags(*command, flags->client);
+    add_common_flags(*command, *flags);
     command->footer("Examples:\n  glasslog topic list --bootstrap-server 127.0.0.1:9092");
     command->callback([flags, &action] { action = [flags] { return list(*flags); }; });
 
     auto describe_flags = std::make_shared<DescribeFlags>();
-    command = add_one(*topic, "describe", "Show partitions, leaders, replicas and settings");
+    command = topic->add_subcommand("describe", "Show partitions, leaders, replicas and settings");
     add_describe_flags(*command, *describe_flags);
     command->callback([describe_flags, &action] {
         action = [describe_flags] { return describe_topics(*describe_flags); };
     });
 
-    command = add_one(*topic, "delete", "Delete a topic and its records");
+    add_alter(*topic, flags, action);
+
+    command = topic->add_subcommand("delete", "Delete a topic and its records");
     add_topic_name(*command, *flags);
+    add_regex_flag(*command, flags->is_regex);
     command->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
-    add_client_flags(*command, flags->client);
+    add_common_flags(*command, *flags);
     command->footer("Examples:\n  glasslog topic delete orders");
     command->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
 }

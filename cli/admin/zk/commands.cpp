@@ -4,6 +4,7 @@
 #include "cli/common/messages.hpp"
 #include "core/os/process.hpp"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -101,6 +102,11 @@ Json stat_json(const zookeeper::Stat& stat) {
             {"ephemeralOwner", hex(stat.ephemeral_owner)},
             {"dataLength", stat.data_length},
             {"numChildren", stat.child_count}};
+}
+
+// "Sat Jan 02 03:33:07 UTC 2027"
+std::string java_date_text(std::int64_t milliseconds) {
+    return fmt::format("{:%a %b %d %H:%M:%S UTC %Y}", fmt::gmtime(milliseconds / 1'000));
 }
 
 std::string acl_text(const zookeeper::Acl& acl) {
@@ -205,6 +211,8 @@ Result<void> run_ls(Session& session, const Flags& flags) {
     std::ranges::sort(tree.paths, is_listed_before);
     if (flags.is_json) {
         fmt::print("{}\n", to_text(tree.paths));
+    } else if (flags.is_kafka_format && !flags.is_recursive) {
+        fmt::print("[{}]\n", fmt::join(tree.paths, ", "));
     } else if (!tree.paths.empty()) {
         fmt::print("{}\n", fmt::join(tree.paths, "\n"));
     }
@@ -216,7 +224,7 @@ Result<void> run_get(Session& session, const Flags& flags) {
     TRY(session.connect());
     const Reply reply = TRY(session.call(zookeeper::get_data(flags.path)));
     if (!flags.is_json) {
-        const std::string data = reply.data.value_or("");
+        const std::string data = reply.data.value_or(flags.is_kafka_format ? "null" : "");
         fmt::print("{}{}", data, flags.is_raw || data.ends_with('\n') ? "" : "\n");
         return {};
     }
@@ -231,14 +239,18 @@ Result<void> run_stat(Session& session, const Flags& flags) {
     const Reply reply = TRY(session.call({.op = OpCode::get_acl, .path = flags.path}));
     std::vector<std::string> acl;
     std::ranges::transform(reply.acl, std::back_inserter(acl), acl_text);
-    const Json stat = stat_json(reply.stat);
+    Json stat = stat_json(reply.stat);
+    if (flags.is_kafka_format) {
+        stat["ctime"] = java_date_text(reply.stat.ctime);
+        stat["mtime"] = java_date_text(reply.stat.mtime);
+    }
     if (flags.is_json) {
         fmt::print("{}\n", to_text({{"path", flags.path}, {"stat", stat}, {"acl", acl}}));
         return {};
     }
     for (const auto& [key, value] : stat.items())
         fmt::print("{} = {}\n", key, value.is_string() ? value.get<std::string>() : to_line(value));
-    fmt::print("acl = {}\n", fmt::join(acl, " "));
+    if (!flags.is_kafka_format) fmt::print("acl = {}\n", fmt::join(acl, " "));
     return {};
 }
 
@@ -248,6 +260,7 @@ Result<void> run_set(Session& session, const Flags& flags) {
     const Request request = zookeeper::set_data(flags.path, TRY(data_of(flags)), flags.version);
     TRY(session.connect());
     const zookeeper::Stat stat = TRY(session.call(request)).stat;
+    if (flags.is_kafka_format) return {};
     print_now(flags.is_json ? to_text({{"path", flags.path}, {"stat", stat_json(stat)}})
                             : fmt::format("{} has version {}", flags.path, stat.version));
     return {};
@@ -258,7 +271,9 @@ Result<void> run_create(Session& session, const Flags& flags) {
     TRY(session.connect());
     if (flags.with_parents) TRY(create_parents(session, flags.path));
     const std::string path = TRY(session.call(request)).path;
-    print_now(flags.is_json ? to_line({{"path", path}}) : path);
+    print_now(flags.is_json           ? to_line({{"path", path}})
+              : flags.is_kafka_format ? "Created " + path
+                                      : path);
     if (!flags.is_ephemeral) return {};
     fmt::print(stderr,
                "session {} owns this znode; Ctrl-C ends both\n",
@@ -275,6 +290,7 @@ Result<void> run_delete(Session& session, const Flags& flags) {
     const std::int64_t count =
         1 + (flags.is_recursive ? TRY(delete_descendants(session, flags)) : 0);
     TRY(session.call(zookeeper::remove(flags.path, flags.version)));
+    if (flags.is_kafka_format) return {};
     print_now(flags.is_json ? to_line({{"path", flags.path}, {"deleted", count}})
                             : "deleted " + counted(static_cast<std::uint64_t>(count), "znode"));
     return {};

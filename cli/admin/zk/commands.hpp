@@ -16,6 +16,7 @@ struct Flags {
     std::optional<std::int64_t> ttl_ms;
     std::optional<std::int64_t> event_count;
     bool is_json = false;
+    bool is_kafka_format = false;
     bool is_raw = false;
     bool is_recursive = false;
     bool is_ephemeral = false;

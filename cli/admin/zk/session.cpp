@@ -60,6 +60,13 @@ Failure interruption() {
 
 }  // namespace
 
+ExitCode report(const std::string& command, const Failure& failure) {
+    std::fflush(stdout);
+    if (!failure.what.empty()) fmt::print(stderr, "glasslog {}: {}\n", command, failure.what);
+    if (!failure.advice.empty()) fmt::print(stderr, "  {}\n", failure.advice);
+    return failure.code;
+}
+
 Failure unusable_input(const InputError& error) {
     return {.what = error.text(), .code = ExitCode::unusable};
 }

@@ -35,6 +35,9 @@ using Result = Expected<T, Failure>;
 
 Failure unusable_input(const InputError& error);
 
+// Prints the failure of a command to standard error, and returns its exit code.
+ExitCode report(const std::string& command, const Failure& failure);
+
 // Why the server has rejected the request, and what to do.
 Failure explain(const zookeeper::Request& request, zookeeper::Error error);
 
@@ -57,6 +60,8 @@ public:
     Result<void> hold(UniqueFunction<bool()> finished);
 
     const zookeeper::Client& client() const { return *client_; }
+
+    runtime::Random& random() { return node_.runtimes().front().random; }
 
 private:
     Result<runtime::Runtime> runtime();

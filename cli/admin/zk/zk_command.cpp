@@ -2,6 +2,7 @@
 
 #include "cli/admin/zk/commands.hpp"
 #include "cli/common/commands.hpp"
+#include "cli/common/kafka_format.hpp"
 
 #include <fmt/format.h>
 
@@ -36,13 +37,7 @@ Result<void> run_checked(const Command& declared, const Flags& flags) {
 
 ExitCode run_and_report(const Command& declared, const Flags& flags) {
     const auto result = run_checked(declared, flags);
-    if (result) return ExitCode::done;
-    const Failure& failure = result.error();
-    std::fflush(stdout);
-    if (!failure.what.empty())
-        fmt::print(stderr, "glasslog zk {}: {}\n", declared.name, failure.what);
-    if (!failure.advice.empty()) fmt::print(stderr, "  {}\n", failure.advice);
-    return failure.code;
+    return result ? ExitCode::done : report(fmt::format("zk {}", declared.name), result.error());
 }
 
 void add_connection_flags(CLI::App& command, ConnectionFlags& flags) {
@@ -217,6 +212,7 @@ void add_zk_command(CLI::App& app, Action& action) {
         auto flags = std::make_shared<zk::Flags>();
         declared.add_flags(*command, *flags);
         command->add_flag("--json", flags->is_json, "Print JSON");
+        add_kafka_format_flag(*command, flags->is_kafka_format, "zookeeper-shell");
         zk::add_connection_flags(*command, flags->connection);
         command->callback([&declared, flags, &action] {
             action = [&declared, flags] { return zk::run_and_report(declared, *flags); };

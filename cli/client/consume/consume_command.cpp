@@ -5,11 +5,13 @@
 #include "cli/client/schema/decoding.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/kafka_format.hpp"
 #include "cli/common/session.hpp"
 #include "core/os/process.hpp"
 
 #include <fmt/format.h>
 
+#include <bit>
 #include <cstdio>
 #include <memory>
 #include <optional>
@@ -24,8 +26,13 @@ struct ConsumeFlags {
     ReadFlags read;
     ShareFlags share;
     bool is_json = false;
-    std::string key_separator = "\t";
+    bool is_kafka_format = false;
+    std::optional<std::string> key_separator;
+    std::string key_type = "text";
+    std::string value_type = "text";
     bool prints_key = false;
+    bool hides_value = false;
+    bool prints_partition = false;
     bool prints_timestamp = false;
     bool prints_offset = false;
     bool prints_headers = false;
@@ -37,28 +44,91 @@ std::string text_of(const std::optional<Bytes>& bytes) {
     return bytes.has_value() ? std::string(as_text(bytes->view())) : "null";
 }
 
-// Appends one record as one line.
+const char* timestamp_type_name(const client::ConsumedRecord& record) {
+    return record.timestamp_type == protocol::TimestampType::create_time ? "CreateTime"
+                                                                         : "LogAppendTime";
+}
+
+// Reads a big-endian number, as Kafka's serializers write it. Empty if the size does not fit the
+// type.
+std::optional<std::string> number_text(ByteView bytes, std::string_view type) {
+    if (type == "int16" && bytes.size() == 2)
+        return std::to_string(load_be<std::int16_t>(bytes.data()));
+    if (type == "int32" && bytes.size() == 4)
+        return std::to_string(load_be<std::int32_t>(bytes.data()));
+    if (bytes.size() != 8) return std::nullopt;
+    const auto bits = load_be<std::int64_t>(bytes.data());
+    if (type == "int64") return std::to_string(bits);
+    if (type == "float64") return java_double_text(std::bit_cast<double>(bits));
+    return std::nullopt;
+}
+
+schema::Result<std::string> part_text(const client::ConsumedRecord& record,
+                                      RecordPart part,
+                                      const ConsumeFlags& flags,
+                                      RecordDecoder& decoder) {
+    const bool is_key = part == RecordPart::key;
+    if (const std::optional<Bytes>& bytes = is_key ? record.key : record.value) {
+        if (auto number = number_text(bytes->view(), is_key ? flags.key_type : flags.value_type))
+            return std::move(*number);
+    }
+    return decoder.text(record,
+                        part,
+                        flags.prints_schema_ids ? TextStyle::labelled : TextStyle::plain);
+}
+
+std::string headers_text(const client::ConsumedRecord& record, char sign) {
+    std::string text;
+    for (const client::Header& header : record.headers)
+        text += fmt::format("{}{}{}{}",
+                            text.empty() ? "" : ",",
+                            header.key,
+                            sign,
+                            text_of(header.value));
+    return text;
+}
+
+// The fields before the key.
+std::vector<std::string> leading_fields(const client::ConsumedRecord& record,
+                                        const ConsumeFlags& flags) {
+    std::vector<std::string> fields;
+    const auto add = [&](bool is_wanted, std::string own, std::string of_kafka) {
+        if (is_wanted) fields.push_back(std::move(flags.is_kafka_format ? of_kafka : own));
+    };
+    if (!flags.prints_timestamp && !flags.prints_partition && !flags.prints_offset &&
+        !flags.prints_headers)
+        return fields;
+    const PartitionIndex partition = record.partition.partition;
+    add(flags.prints_timestamp,
+        fmt::format("{}", record.timestamp),
+        fmt::format("{}:{}", timestamp_type_name(record), record.timestamp.milliseconds()));
+    add(flags.prints_partition,
+        fmt::format("{}", partition),
+        fmt::format("Partition:{}", partition));
+    add(flags.prints_offset,
+        fmt::format("{}:{}", partition, record.offset),
+        fmt::format("Offset:{}", record.offset));
+    add(flags.prints_headers,
+        headers_text(record, '='),
+        record.headers.empty() ? "NO_HEADERS" : headers_text(record, ':'));
+    return fields;
+}
+
+// Appends one record as one line. Kafka's tool puts the separator of the key between all fields.
 schema::Result<void> put_text(const client::ConsumedRecord& record,
                               const ConsumeFlags& flags,
                               RecordDecoder& decoder,
                               std::string& out) {
-    const TextStyle style = flags.prints_schema_ids ? TextStyle::labelled : TextStyle::plain;
-    if (flags.prints_timestamp) out += fmt::format("{}\t", record.timestamp);
-    if (flags.prints_offset)
-        out += fmt::format("{}:{}\t", record.partition.partition, record.offset);
-    if (flags.prints_headers) {
-        std::string separator;
-        for (const client::Header& header : record.headers) {
-            out += fmt::format("{}{}={}", separator, header.key, text_of(header.value));
-            separator = ",";
-        }
-        out += '\t';
-    }
-    if (flags.prints_key) {
-        out += TRY(decoder.text(record, RecordPart::key, style));
-        out += flags.key_separator;
-    }
-    out += TRY(decoder.text(record, RecordPart::value, style));
+    std::string_view separator;
+    const auto put = [&](const std::string& field, bool is_key) {
+        out.append(separator).append(field);
+        const bool is_chosen = flags.key_separator && (is_key || flags.is_kafka_format);
+        separator = is_chosen ? std::string_view(*flags.key_separator) : "\t";
+    };
+    for (const std::string& field : leading_fields(record, flags))
+        put(field, false);
+    if (flags.prints_key) put(TRY(part_text(record, RecordPart::key, flags, decoder)), true);
+    if (!flags.hides_value) put(TRY(part_text(record, RecordPart::value, flags, decoder)), false);
     out += '\n';
     return {};
 }
@@ -73,9 +143,7 @@ schema::Result<void> put_json(const client::ConsumedRecord& record,
     json["offset"] = record.offset.value();
     if (delivery_count) json["delivery_count"] = *delivery_count;
     json["timestamp"] = record.timestamp.milliseconds();
-    json["timestamp_type"] = record.timestamp_type == protocol::TimestampType::create_time
-                                 ? "CreateTime"
-                                 : "LogAppendTime";
+    json["timestamp_type"] = timestamp_type_name(record);
     const std::string key = TRY(decoder.members(record, RecordPart::key));
     const std::string value = TRY(decoder.members(record, RecordPart::value));
     Json headers = Json::array();
@@ -114,7 +182,11 @@ bool print_consumed(const std::vector<client::ConsumedRecord>& records,
 }
 
 ExitCode run(ConsumeFlags flags) {
-    if (::isatty(STDOUT_FILENO) != 0) flags.prints_schema_ids = true;
+    flags.read.accepts_fewer = flags.is_kafka_format;
+    if (!flags.is_kafka_format) {
+        flags.prints_schema_ids |= ::isatty(STDOUT_FILENO) != 0;
+        flags.prints_key |= flags.key_separator.has_value();
+    }
     // A member whose pipe is closed must still leave its group.
     const bool is_shared = flags.share.group || flags.share.acknowledge;
     if (flags.read.member.group || is_shared) os::survive_closed_output();
@@ -125,14 +197,18 @@ ExitCode run(ConsumeFlags flags) {
         flags.read.poll_records_max = 1;
     }
     RecordDecoder decoder(registry);
+    std::size_t count = 0;
     const RecordSink print = [&](const auto& records, Duration) {
+        count += records.size();
         return print_consumed(records, {}, flags, decoder);
     };
     const SharedSink print_shared = [&](const auto& records, const auto& delivery_counts) {
         return print_consumed(records, delivery_counts, flags, decoder);
     };
-    return decoder.finish(is_shared ? work_on_records(flags.read, flags.share, print_shared)
-                                    : read_records("consume", flags.read, print));
+    const ExitCode code = is_shared ? work_on_records(flags.read, flags.share, print_shared)
+                                    : read_records("consume", flags.read, print);
+    if (flags.is_kafka_format) fmt::print(stderr, "Processed a total of {} messages\n", count);
+    return decoder.finish(code);
 }
 
 void add_output_flags(CLI::App& command, ConsumeFlags& flags) {
@@ -140,13 +216,19 @@ void add_output_flags(CLI::App& command, ConsumeFlags& flags) {
                      flags.is_json,
                      "Print each record with all its fields as a JSON object");
     command.add_flag("--print-key", flags.prints_key, "Print the key before the value");
-    command.add_text(
-        "--key-separator TEXT",
-        [&flags](const std::string& text) {
-            flags.key_separator = text;
-            flags.prints_key = true;
-        },
-        "Text between key and value (default: tab); implies --print-key");
+    command.add_option("--key-separator TEXT",
+                       flags.key_separator,
+                       "Text between key and value (default: tab); implies --print-key");
+    command.add_flag("--no-value", flags.hides_value, "Do not print the value");
+    const CLI::Check types = CLI::IsMember({"text", "int16", "int32", "int64", "float64"});
+    command
+        .add_option(
+            "--key-type TYPE",
+            flags.key_type,
+            "Print keys as text, int16, int32, int64 or float64; those of another size as text")
+        ->check(types);
+    command.add_option("--value-type TYPE", flags.value_type, "The same for values")->check(types);
+    command.add_flag("--print-partition", flags.prints_partition, "Print the partition");
     command.add_flag("--print-timestamp",
                      flags.prints_timestamp,
                      "Print the timestamp, in milliseconds since 1970 UTC");
@@ -163,6 +245,7 @@ void add_output_flags(CLI::App& command, ConsumeFlags& flags) {
         flags.registry,
         "Print keys and values that have a schema id as JSON, with the Avro, JSON or "
         "Protobuf schemas of this registry");
+    add_kafka_format_flag(command, flags.is_kafka_format, "kafka-console-consumer");
 }
 
 }  // namespace
@@ -211,6 +294,9 @@ void add_consume_command(CLI::App& app, Action& action) {
                      "stop at the first open transaction")
         ->capture_default_str()
         ->check(CLI::IsMember({"read_uncommitted", "read_committed"}));
+    command->add_flag("--create-topic",
+                      flags->read.creates_topic,
+                      "Let the brokers create a missing topic (auto.create.topics.enable)");
     add_member_flags(*command, flags->read.member);
     add_share_flags(*command, flags->share);
     add_output_flags(*command, *flags);

@@ -123,6 +123,7 @@ private:
             TRY(session_.wait<void>([&](auto done) { cluster.refresh(std::move(done)); }));
             return std::vector<client::TopicPartition>{};
         }
+        if (flags_.creates_topic) TRY(session_.request_topic(flags_.topic));
         auto partitions = TRY(find_partitions());
         if (flags_.stops_at_end) TRY(find_ends(partitions));
         return partitions;
@@ -404,7 +405,7 @@ private:
         warn_if_not_joined();
         if (is_outside_group()) return ExitCode::failed;
         if (!flags_.messages_max.has_value() && flags_.stops_at_end) return report_unread();
-        if (!flags_.messages_max.has_value()) {
+        if (!flags_.messages_max.has_value() || flags_.accepts_fewer) {
             const bool may_miss_records = consumer().outage() || consumer().storage_error();
             return may_miss_records ? ExitCode::failed : ExitCode::done;
         }

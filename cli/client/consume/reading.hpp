@@ -39,6 +39,8 @@ struct ReadFlags {
     std::optional<std::uint64_t> messages_max;
     std::optional<std::int64_t> timeout_ms;
     bool stops_at_end = false;
+    bool creates_topic = false;
+    bool accepts_fewer = false;  // a timeout before messages_max is no failure
     std::string isolation = "read_uncommitted";
     std::size_t poll_records_max = 10'000;  // no heartbeat is sent while the sink handles them
 };

@@ -47,6 +47,7 @@ struct BrokerFlags {
     bool is_temporary = false;
     bool logs_json = false;
     bool requires_logins = false;
+    bool is_kafka_format = false;
 };
 
 constexpr const char* broker_examples =
@@ -124,6 +125,17 @@ void print_address(const broker::Started& started) {
     std::fflush(stdout);
 }
 
+// The modules of Testcontainers, and many scripts, wait for one of these.
+void print_kafka_start_lines(NodeId id) {
+    const std::string lines = fmt::format(
+        "[BrokerLifecycleManager id={0}] Transitioning from RECOVERY to RUNNING\n"
+        "[KafkaRaftServer nodeId={0}] Kafka Server started\n"
+        "[KafkaServer id={0}] started (kafka.server.KafkaServer)\n",
+        id);
+    std::fputs(lines.c_str(), stdout);
+    std::fflush(stdout);
+}
+
 // Lets programs on this machine watch the broker. It runs without this, too.
 void offer(const broker::Config& config, const broker::Started& started, os::TraceFeed& feed) {
     std::vector<std::uint16_t> ports;
@@ -194,6 +206,7 @@ struct NodeSetup {
     const NodeSecurity& security;
     std::shared_ptr<os::BlockingStore> store;  // null without tiered storage
     os::StoreThreadOptions store_threads;
+    bool is_kafka_format = false;
 };
 
 // For a broker without a store: warns if the cluster has a tiered topic when the broker starts.
@@ -259,6 +272,7 @@ ExitCode serve(broker::Config config,
         const auto on_started = [&](const Expected<broker::Started, IoError>& started) {
             if (!started) return abandon(started.error());
             if (parent) print_address(*started);
+            if (setup.is_kafka_format) print_kafka_start_lines(config.node_id);
             offer(config, *started, output.feed());
             broker.subscribe(dynamic_setting_watch(*traces.front()));
             broker.subscribe(certificate_watch(security.tls, config.node_id, *traces.front()));
@@ -354,7 +368,9 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
         return complain("broker", ring_needs_one);
-    NodeSetup setup{.directory = *directory, .security = *security};
+    NodeSetup setup{.directory = *directory,
+                    .security = *security,
+                    .is_kafka_format = flags.is_kafka_format};
     if (const std::optional<StoreSettings>& settings = *store_settings) {
         const auto store = open_store(*settings);
         if (!store) return complain("broker", store.error());
@@ -421,6 +437,9 @@ void add_broker_command(CLI::App& app, Action& action) {
                       flags->requires_logins,
                       "Do not start if other machines could use a listener without a login, unless "
                       "glasslog.anonymous.listeners names it");
+    command->add_flag("--kafka-format",
+                      flags->is_kafka_format,
+                      "After the start, print the lines of Kafka's log that scripts wait for");
     command->footer(broker_examples);
     command->callback([flags, &action] {
         action = [flags] {

@@ -73,11 +73,7 @@ Expected<NodeId, IoError> generate_broker_id(const broker::Config& config, NodeI
                     id_from_sequence(replies.front(), reserved_max, options.client.ensemble));
             });
     };
-    mode::FirstContact contact(runtime,
-                               session,
-                               options.client,
-                               options.connection_timeout,
-                               connected);
+    mode::FirstContact contact(runtime, session, options, connected);
     node.run_until([&] { return result.has_value(); });
     bool is_closed = false;
     session.close([&] { is_closed = true; });

@@ -59,36 +59,6 @@ bool is_misspelling(std::string typed, std::string_view key) {
     return is_within_edits(typed, key, edit_count_max);
 }
 
-// A misspelled protection is as absent as one that is not implemented.
-Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
-                                                        const std::string& where) {
-    // A misspelled max.connections matters only for a listener: the whole broker has a default.
-    std::vector<std::string_view> protective{settings::authorizer_class_name.key,
-                                             settings::max_connection_creation_rate.key,
-                                             settings::max_connections_per_ip_overrides.key,
-                                             settings::security_inter_broker_protocol.key,
-                                             settings::max_connections.key};
-    for (const config::Protection& protection : config::unsupported_protections())
-        protective.push_back(protection.key);
-    for (const auto& [key, value] : properties) {
-        const std::size_t begin = key.size() - config::without_listener(key).size();
-        const std::string typed = key.substr(begin);
-        if (config::find(config::Resource::broker, typed) != nullptr) continue;
-        for (const std::string_view candidate : protective) {
-            if (!is_misspelling(typed, candidate) || value.empty() ||
-                (candidate == settings::max_connections.key && begin == 0))
-                continue;
-            if (config::text_of(config::find_in_file(candidate)->default_value) == value) continue;
-            return Unexpected{
-                InputError{where,
-                           fmt::format("'{}' is probably misspelled, and would be ignored", key),
-                           {},
-                           fmt::format("did you mean '{}{}'?", key.substr(0, begin), candidate)}};
-        }
-    }
-    return {};
-}
-
 // In ZooKeeper mode, an id of -1 is the same as none. Returns true if no id is left.
 bool drop_unset_broker_id(broker::Properties& properties) {
     const auto ensemble = properties.find(settings::zookeeper_connect.key);
@@ -182,6 +152,35 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
     TRY(check_protections_apply(config, where));
     if (lacks_id) config.node_id = no_node;
     return config;
+}
+
+Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
+                                                        const std::string& where) {
+    // A misspelled max.connections matters only for a listener: the whole broker has a default.
+    std::vector<std::string_view> protective{settings::authorizer_class_name.key,
+                                             settings::max_connection_creation_rate.key,
+                                             settings::max_connections_per_ip_overrides.key,
+                                             settings::security_inter_broker_protocol.key,
+                                             settings::max_connections.key};
+    for (const config::Protection& protection : config::unsupported_protections())
+        protective.push_back(protection.key);
+    for (const auto& [key, value] : properties) {
+        const std::size_t begin = key.size() - config::without_listener(key).size();
+        const std::string typed = key.substr(begin);
+        if (config::find(config::Resource::broker, typed) != nullptr) continue;
+        for (const std::string_view candidate : protective) {
+            if (!is_misspelling(typed, candidate) || value.empty() ||
+                (candidate == settings::max_connections.key && begin == 0))
+                continue;
+            if (config::text_of(config::find_in_file(candidate)->default_value) == value) continue;
+            return Unexpected{
+                InputError{where,
+                           fmt::format("'{}' is probably misspelled, and would be ignored", key),
+                           {},
+                           fmt::format("did you mean '{}{}'?", key.substr(0, begin), candidate)}};
+        }
+    }
+    return {};
 }
 
 Expected<void, InputError> check_identity(const broker::Properties& properties,

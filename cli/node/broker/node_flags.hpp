@@ -30,6 +30,10 @@ void add_node_flags(options::App& command, NodeFlags& flags);
 // an id, node_id is no_node: see broker_id.hpp.
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
 
+// A misspelled protection is as absent as one that is not implemented, so it is rejected.
+Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
+                                                        const std::string& where);
+
 // Rejects settings that would let a node run as another node or cluster than the intended one: a
 // line is missing or misspelled. where: the file name, for errors.
 Expected<void, InputError> check_identity(const broker::Properties& properties,

@@ -2,6 +2,7 @@
 
 #include "cli/common/name_rules.hpp"
 #include "core/base/text/ip_address.hpp"
+#include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
@@ -9,10 +10,10 @@
 #include "core/config/settings/security.hpp"
 #include "core/metadata/access/scram.hpp"
 #include "core/os/machine.hpp"
+#include "core/os/settings/java_options.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 namespace glasslog::cli {
 namespace {
@@ -57,7 +58,7 @@ Expected<os::Dialing, InputError> read_dialing(const broker::Config& config,
     if (!has_sasl(broker::protocol_of(config, name))) return dialing;
     const std::string where = fmt::format("listener {}: {}", name, mechanism_key);
     broker::Properties file = broker::listener_settings(config.properties, name);
-    std::string mechanism = file["sasl.mechanism"] = file[mechanism_key];
+    const std::string mechanism = file["sasl.mechanism"] = file[mechanism_key];
     if (name == config.quorum.listener_name && mechanism.starts_with("SCRAM")) {
         return Unexpected{InputError{
             where,
@@ -65,10 +66,8 @@ Expected<os::Dialing, InputError> read_dialing(const broker::Config& config,
             {},
             "use PLAIN, OAUTHBEARER or certificates"}};
     }
-    for (char& c : mechanism)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    if (file.contains(mechanism + ".sasl.jaas.config"))
-        file[settings::sasl_jaas_config.key] = file[mechanism + ".sasl.jaas.config"];
+    const std::string own_key = in_lower_case(mechanism) + ".sasl.jaas.config";
+    if (file.contains(own_key)) file[settings::sasl_jaas_config.key] = file[own_key];
     dialing.credentials = TRY(os::read_credentials(file, where));
     const auto own = config.security.listeners.find(name);
     if (own != config.security.listeners.end())
@@ -108,6 +107,7 @@ bool has_credential(const metadata::Image& image, const runtime::Credentials& ow
 
 Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
                                                       const std::string& where) {
+    TRY(os::add_jaas_file_to_node(config));
     NodeSecurity node{TRY(os::NodeTls::read(config, where))};
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const broker::ListenerAddress& listener : *group) {
@@ -190,6 +190,16 @@ metadata::MetadataFeed security_warnings(const broker::Config& config,
     std::optional<runtime::Credentials> own;
     if (security.to_brokers.credentials) own = security.to_brokers.credentials();
     if (own && (!own->mechanism.starts_with("SCRAM") || own->is_delegation_token)) own.reset();
+    for (const auto& [listener, tls] : security.tls.dialing()) {
+        if (tls->current().checks_host_names()) continue;
+        trace::log(sink,
+                   trace::LogLevel::warning,
+                   "broker",
+                   fmt::format("host names are not checked at listener {}, so every owner of a "
+                               "trusted certificate can pose as a node; to prevent that, remove "
+                               "ssl.endpoint.identification.algorithm",
+                               listener));
+    }
     return [own, &sink, ignores_acls = !config.security.authorizer](
                const metadata::ImagePtr& image) mutable {
         const auto warn = [&sink](std::string text) {

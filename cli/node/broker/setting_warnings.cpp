@@ -1,9 +1,13 @@
 #include "cli/node/broker/setting_warnings.hpp"
 
 #include "cli/node/broker/node_flags.hpp"
+#include "cli/node/broker/variables.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "core/config/advice.hpp"
+#include "core/os/process.hpp"
 #include "core/trace/log.hpp"
+
+#include <fmt/ranges.h>
 
 #include <set>
 
@@ -46,10 +50,26 @@ private:
     std::set<std::string> warned_;
 };
 
+// Only the start scripts of Kafka's images read these variables, and Kafka itself does not.
+std::optional<std::string> unread_variables_warning(const broker::Config& config) {
+    std::vector<std::string> unread;
+    for (const auto& [name, value] : all_variables()) {
+        const std::optional<std::string> key = key_of_variable(name);
+        if (key && !value.empty() && config::find_in_file(*key) != nullptr &&
+            !config.properties.contains(*key))
+            unread.push_back(name);
+    }
+    if (unread.empty() || os::environment(container_mark) == "1") return std::nullopt;
+    return fmt::format(
+        "the variables {} are ignored; to use them, start the node with: glasslog container",
+        fmt::join(unread, ", "));
+}
+
 }  // namespace
 
 std::vector<std::string> static_setting_warnings(const broker::Config& config) {
     std::vector<std::string> warnings = unknown_setting_warnings(config);
+    if (const auto warning = unread_variables_warning(config)) warnings.push_back(*warning);
     Diagnoses found;
     diagnose_unused_settings(config, found);
     diagnose_advertised_ports(config, found);

@@ -1,6 +1,7 @@
 #include "cli/node/doctor/checks.hpp"
 
 #include "core/config/advice.hpp"
+#include "core/config/modes.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/logs.hpp"
@@ -179,9 +180,14 @@ void diagnose_durability(const broker::Config& config, Diagnoses& out) {
 void diagnose_unused_settings(const broker::Config& config, Diagnoses& out) {
     std::vector<std::string> unused;
     for (const auto& [key, value] : config.properties) {
-        const bool is_of_kafka = config::find(config::Resource::broker, key) != nullptr ||
-                                 key.starts_with(config::listener_prefix);
-        if (is_of_kafka && !config::has_effect(key)) unused.push_back(key);
+        const config::Definition* const definition =
+            config::find(config::Resource::broker, key, config::mode_of(config.properties));
+        const bool is_unused =
+            definition != nullptr
+                ? definition->effect == config::Effect::none ||
+                      definition->effect == config::Effect::rejected
+                : key.starts_with(config::listener_prefix) && !config::has_effect(key);
+        if (is_unused) unused.push_back(key);
     }
     if (unused.empty()) return;
     out.push_back(

@@ -1,12 +1,12 @@
 #include "cli/node/zookeeper/security.hpp"
 
+#include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
 #include "core/os/security/sha1.hpp"
 #include "core/zookeeper/keys.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 namespace glasslog::cli {
 namespace {
@@ -15,12 +15,6 @@ constexpr std::size_t secrets_bytes_max = 16U << 20;
 
 namespace zoo_keys = zookeeper::keys;
 using TextKey = config::Setting<config::Text>;
-
-std::string in_lower_case(std::string text) {
-    for (char& c : text)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return text;
-}
 
 Expected<std::string, InputError> read_secrets(const std::string& path, const char* expected) {
     const auto bytes = os::read_file(path, secrets_bytes_max);
@@ -38,7 +32,7 @@ public:
             const zookeeper::Key* const key = zookeeper::find_key(name);
             if (key == nullptr || key->restriction.values.empty()) continue;
             const zookeeper::KeyRestriction& rule = key->restriction;
-            const std::string value = in_lower_case(std::string(trim(given)));
+            const std::string value = in_lower_case(trim(given));
             if (value.empty() || std::ranges::count(split_list(rule.values, ' '), value) > 0)
                 continue;
             return error(fmt::format("{}: {} is not supported", name, rule.lacking.text),
@@ -84,9 +78,8 @@ public:
                          "correct sasl.serverconfig");
         users.emplace();
         for (const os::LoginModule& login : section->second) {
-            // ZooKeeper also takes the users from the module of Kafka that many guides name.
-            if (!login.name.ends_with(".DigestLoginModule") &&
-                !login.name.ends_with(".PlainLoginModule")) {
+            // ZooKeeper takes the users from modules of any class, and guides name those of Kafka.
+            if (login.name.ends_with(".Krb5LoginModule")) {
                 return Unexpected{InputError{path,
                                              login.name + " is not supported",
                                              "org.apache.zookeeper.server.auth.DigestLoginModule",

@@ -11,6 +11,7 @@
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
 #include "core/os/security/tls_transport.hpp"
+#include "core/os/settings/java_options.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper/keys.hpp"
 #include "core/zookeeper/server/server.hpp"
@@ -68,9 +69,21 @@ Expected<zookeeper::Properties, InputError> read_zoo_cfg(const std::string& path
     return zookeeper::Properties(properties.begin(), properties.end());
 }
 
+// These variables also have properties for Java itself, and for its logging.
+void add_java_properties(zookeeper::Properties& properties) {
+    constexpr std::string_view prefix = "zookeeper.";
+    for (const auto& [name, value] :
+         os::java_properties({"JVMFLAGS", "SERVER_JVMFLAGS", "KAFKA_OPTS", "EXTRA_ARGS"})) {
+        const bool has_prefix = name.starts_with(prefix);
+        if (has_prefix || zookeeper::find_key(name) != nullptr)
+            properties[name.substr(has_prefix ? prefix.size() : 0)] = value;
+    }
+}
+
 Expected<zookeeper::Properties, InputError> properties_of(const ZooKeeperFlags& flags) {
     zookeeper::Properties properties;
     if (!flags.file.empty()) properties = TRY(read_zoo_cfg(flags.file));
+    add_java_properties(properties);
     for (std::string_view setting : flags.properties) {
         if (setting.starts_with("zookeeper.")) setting.remove_prefix(setting.find('.') + 1);
         const std::size_t equals = setting.find('=');
@@ -172,18 +185,6 @@ private:
     runtime::Timer timer_;
 };
 
-// The scripts of Kafka and ZooKeeper pass these variables to Java, and guides enable SASL in them.
-void warn_of_java_options(runtime::Trace& trace) {
-    for (const char* variable : {"KAFKA_OPTS", "EXTRA_ARGS", "SERVER_JVMFLAGS", "JVMFLAGS"}) {
-        if (os::environment(variable).find("-D") == std::string::npos) continue;
-        trace::log(
-            trace,
-            trace::LogLevel::warning,
-            "zookeeper",
-            fmt::format("{} is ignored; pass its options -Dkey=value as arguments", variable));
-    }
-}
-
 // Otherwise the first server of an ensemble would log nothing while it rejects all clients.
 void announce_ensemble(const zookeeper::Config& config, runtime::Trace& trace) {
     std::vector<std::string> participants;
@@ -220,7 +221,6 @@ std::optional<IoError> serve(const zookeeper::Config& config,
         trace::kinds::NodeStarted{fmt::format("zookeeper {}", id), trace::NodeRole::zookeeper, 1});
     for (const std::string& warning : zookeeper::config_warnings(config))
         trace::log(*trace, trace::LogLevel::warning, "zookeeper", warning);
-    warn_of_java_options(*trace);
     std::optional<IoError> failure;
     {
         const runtime::Runtime runtime = node.runtimes().front();

@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/modes.hpp"
 #include "core/config/protections.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/controllers.hpp"
@@ -50,6 +51,11 @@ Expected<void, InputError> check_file_value(const std::string& where,
         InputError{where, what + ": " + *complaint, {}, "remove the setting to use its default"}};
 }
 
+const config::Definition* find_declared(const Properties& file, const std::string& key) {
+    const auto* const listed = config::find(config::Resource::broker, key, config::mode_of(file));
+    return listed == nullptr ? config::find_in_file(key) : listed;
+}
+
 // Checks all declared settings, including defaults of topics: an invalid default must not be
 // reported only when a topic uses it.
 Expected<void, InputError> check_known_keys(const std::string& where, const Properties& file) {
@@ -65,7 +71,7 @@ Expected<void, InputError> check_known_keys(const std::string& where, const Prop
             return Unexpected{InputError{where, *refusal, {}, {}}};
         if (const auto refusal = config::protection_complaint(key, value))
             return Unexpected{InputError{where, *refusal, {}, {}}};
-        if (const config::Definition* definition = config::find_in_file(key))
+        if (const config::Definition* definition = find_declared(file, key))
             TRY(check_file_value(where, *definition, value));
     }
     return {};
@@ -328,8 +334,8 @@ std::int64_t queued_request_bytes_max(const Config& config) {
 std::vector<std::string> unknown_keys(const Config& config) {
     std::vector<std::string> unknown;
     for (const auto& [key, value] : config.properties) {
-        const bool is_declared =
-            config::find_in_file(key) != nullptr || key.starts_with(config::listener_prefix);
+        const bool is_declared = find_declared(config.properties, key) != nullptr ||
+                                 key.starts_with(config::listener_prefix);
         if (!is_declared || lacks_authorizer(config, key)) unknown.push_back(key);
     }
     return unknown;

@@ -6,11 +6,17 @@
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/security.hpp"
 
+#include <algorithm>
+
 namespace glasslog::broker {
 namespace {
 
 constexpr std::string_view standard_authorizer =
     "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+// The second is its name before Kafka 2.4.
+constexpr std::string_view zookeeper_authorizers[] = {"kafka.security.authorizer.AclAuthorizer",
+                                                      "kafka.security.auth.SimpleAclAuthorizer"};
 
 // Without a map, each name that is not a protocol stands for PLAINTEXT. With one, a missing name
 // may be a misspelled secure listener.
@@ -53,20 +59,20 @@ Expected<void, InputError> read_authorizer(const std::string& where, Config& con
         return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
     };
     const std::string name = config.get(settings::authorizer_class_name);
+    const std::string_view usual =
+        config.zookeeper ? zookeeper_authorizers[0] : standard_authorizer;
     for (const auto& [key, value] : config.properties) {
         const bool is_of_acls =
             key == settings::super_users.key || normal_name(key).starts_with("AUTHORI");
         if (!name.empty() || !is_of_acls || trim(value).empty()) continue;
-        return refuse(
-            key + " would be ignored, and every client could do everything",
-            fmt::format("set authorizer.class.name={}, or remove it", standard_authorizer));
+        return refuse(key + " would be ignored, and every client could do everything",
+                      fmt::format("set authorizer.class.name={}, or remove it", usual));
     }
     if (name.empty()) return {};
-    if (config.zookeeper)
-        return refuse("ZooKeeper mode has no ACLs", "use KRaft, or remove authorizer.class.name");
-    if (name != standard_authorizer) {
+    if (name != standard_authorizer &&
+        !(config.zookeeper && std::ranges::count(zookeeper_authorizers, name) > 0)) {
         return refuse(fmt::format("authorizer.class.name={} is not supported", name),
-                      fmt::format("use {}", standard_authorizer));
+                      fmt::format("use {}", usual));
     }
     metadata::AuthorizerOptions& options = config.security.authorizer.emplace();
     const std::string super_users = config.get(settings::super_users);
@@ -109,16 +115,6 @@ Expected<void, InputError> read_security(const std::string& where, Config& confi
     }
     if (config.properties.contains(settings::controller_listener_names.key))
         TRY(read_protocol(where, config, config.quorum.listener_name));
-    if (config.zookeeper &&
-        protocol_of(config, config.replication_listener) != SecurityProtocol::plaintext) {
-        return Unexpected{
-            InputError{where,
-                       fmt::format("in ZooKeeper mode, brokers cannot use TLS or SASL among "
-                                   "themselves, but listener {} has it",
-                                   config.replication_listener),
-                       {},
-                       "name a PLAINTEXT listener in inter.broker.listener.name"}};
-    }
     TRY(read_authorizer(where, config));
     return read_tokens(where, config);
 }

@@ -48,6 +48,9 @@ Routes forwarded_routes();
 bool is_served_with_zookeeper(const protocol::Api& api);
 Routes control_routes();
 
+// True for a request to the controller of ZooKeeper mode that has the client id of a broker.
+bool is_forwarded_by_broker(const protocol::RequestHeader& header);
+
 // Null if the request has the same route as in KRaft.
 const Route* find_zookeeper_route(const protocol::RequestHeader& header);
 
@@ -57,7 +60,9 @@ void reject(Reactor& reactor,
             rpc::Request request,
             const std::string& why);
 
-Access access_of(Reactor& reactor, const rpc::ConnectionFacts& from, protocol::ApiKey key);
+Access access_of(Reactor& reactor,
+                 const rpc::ConnectionFacts& from,
+                 const protocol::RequestHeader& header);
 
 // About the memory of the result for an entry that the ACLs deny.
 inline constexpr std::size_t removed_entry_bytes = 256;
@@ -74,7 +79,7 @@ void decode_and_call(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Re
     Call<Body> call{.body = std::move(*body),
                     .version = version,
                     .client_id = request.header.client_id.value_or(""),
-                    .access = access_of(reactor, from, Body::key),
+                    .access = access_of(reactor, from, request.header),
                     .listener = from.listener,
                     .connection = from.id,
                     .event = request.event,

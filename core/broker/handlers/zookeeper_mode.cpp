@@ -79,14 +79,17 @@ Routes control_routes() {
     return control_request_routes;
 }
 
+bool is_forwarded_by_broker(const protocol::RequestHeader& header) {
+    return header.client_id && header.client_id->ends_with(ControllerChannel::client_id_suffix) &&
+           find_in(decided_routes, header.request_api_key) != nullptr;
+}
+
 // A request that a broker has forwarded is not forwarded again: two brokers may take each other for
 // the controller.
 const Route* find_zookeeper_route(const protocol::RequestHeader& header) {
     const protocol::ApiKey key = header.request_api_key;
     if (const Route* const route = find_in(control_request_routes, key)) return route;
-    const bool is_forwarded =
-        header.client_id && header.client_id->ends_with(ControllerChannel::client_id_suffix);
-    if (!is_forwarded && std::ranges::count(of_brokers, key) == 0) return nullptr;
+    if (!is_forwarded_by_broker(header) && std::ranges::count(of_brokers, key) == 0) return nullptr;
     return find_in(decided_routes, key);
 }
 

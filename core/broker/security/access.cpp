@@ -93,6 +93,10 @@ std::int32_t Access::operations(const AclResource& resource) const {
 }
 
 // A node with ClusterAction could name any principal, so its own requests need no further check.
+bool Access::may_delete_all_topics() const {
+    return !scene_.is_zookeeper_mode && may(AclOperation::remove, AclResource::cluster());
+}
+
 Access Access::on_behalf_of(Requester client, protocol::ApiKey key) const {
     Scene scene = scene_;
     scene.key = key;

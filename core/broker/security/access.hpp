@@ -58,6 +58,7 @@ public:
         runtime::Trace* trace = nullptr;
         std::uint64_t connection = 0;
         protocol::ApiKey key{};
+        bool is_zookeeper_mode = false;
     };
 
     Access() = default;
@@ -73,6 +74,10 @@ public:
     bool require(AclOperation operation, const AclResource& resource) const;
 
     bool may_write_any_topic() const;
+
+    // In KRaft, Delete on the cluster allows deleting every topic. Kafka with ZooKeeper has no such
+    // rule, and its users protect topics while they leave the cluster without ACLs.
+    bool may_delete_all_topics() const;
 
     // The field authorized_operations of a topic, a group or the cluster: bit N for operation N.
     std::int32_t operations(const AclResource& resource) const;

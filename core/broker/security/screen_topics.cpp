@@ -147,7 +147,7 @@ Screening<DeleteTopicsRequest> screen_entries(const Access& access,
                                               DeleteTopicsRequest& body,
                                               Version /*version*/) {
     using Response = protocol::DeleteTopicsResponse;
-    if (access.may(AclOperation::remove, AclResource::cluster())) return {};
+    if (access.may_delete_all_topics()) return {};
     std::vector<Response::Topic> denied;
     const auto is_denied = [&](const DeleteTopicsRequest::Topic& topic) {
         auto result = deletion_denial(access, topic);

@@ -1,7 +1,6 @@
 #include "core/client/admin/access.hpp"
 
 #include "core/base/security/sha2.hpp"
-#include "core/protocol/messages/security/alter_user_scram_credentials.hpp"
 #include "core/protocol/messages/security/create_acls.hpp"
 #include "core/protocol/messages/security/delete_acls.hpp"
 #include "core/protocol/messages/security/describe_acls.hpp"
@@ -63,8 +62,9 @@ Expected<ScramUsers, ClientError> users_in(
     ScramUsers users;
     for (const auto& result : response.results) {
         for (const auto& credential : result.credential_infos)
-            users[result.user].emplace_back(credential.mechanism == 1 ? "SCRAM-SHA-256"
-                                                                      : "SCRAM-SHA-512");
+            users[result.user].emplace(
+                credential.mechanism == 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512",
+                credential.iterations);
     }
     return users;
 }
@@ -73,6 +73,10 @@ Expected<void, ClientError> check_results(const auto& response) {
     for (const auto& result : response.results)
         TRY(check_result(result));
     return {};
+}
+
+std::int8_t mechanism_of(const runtime::Credentials& user) {
+    return user.mechanism.ends_with("256") ? 1 : 2;
 }
 
 }  // namespace
@@ -111,31 +115,35 @@ void describe_users(Retries& retries, ClientDone<ScramUsers> done) {
         std::move(done));
 }
 
+// The salt looks like those of Kafka's tools, and like those that a broker invents for unknown
+// users.
+SaltedPassword salt_password(const runtime::Credentials& user,
+                             std::int32_t iterations,
+                             runtime::Random& random) {
+    std::string salt;
+    while (salt.size() < 25)
+        salt.push_back("0123456789abcdefghijklmnopqrstuvwxyz"[random.draw("salt", "") % 36]);
+    const std::int8_t mechanism = mechanism_of(user);
+    const Digest salted = pbkdf2(mechanism == 1 ? Sha2::sha256 : Sha2::sha512,
+                                 {as_bytes(user.password.reveal()), as_bytes(salt), iterations});
+    return {user.user,
+            mechanism,
+            iterations,
+            Bytes::copy_of(as_bytes(salt)),
+            Bytes::copy_of(salted)};
+}
+
 void alter_user(Retries& retries,
                 const runtime::Credentials& user,
+                std::int32_t iterations,
                 runtime::Random& random,
                 ClientDone<void> done) {
     using Response = protocol::AlterUserScramCredentialsResponse;
-    constexpr std::int32_t iterations = 4'096;
-    const bool is_short = user.mechanism.ends_with("256");
-    const std::int8_t mechanism = is_short ? 1 : 2;
     protocol::AlterUserScramCredentialsRequest request;
     if (user.password.empty()) {
-        request.deletions.push_back({user.user, mechanism});
+        request.deletions.push_back({user.user, mechanism_of(user)});
     } else {
-        // The salt looks like those of Kafka's tools, and like those that a broker invents for
-        // unknown users.
-        std::string salt;
-        while (salt.size() < 25)
-            salt.push_back("0123456789abcdefghijklmnopqrstuvwxyz"[random.draw("salt", "") % 36]);
-        const Digest salted =
-            pbkdf2(is_short ? Sha2::sha256 : Sha2::sha512,
-                   {as_bytes(user.password.reveal()), as_bytes(salt), iterations});
-        request.upsertions.push_back({user.user,
-                                      mechanism,
-                                      iterations,
-                                      Bytes::copy_of(as_bytes(salt)),
-                                      Bytes::copy_of(salted)});
+        request.upsertions.push_back(salt_password(user, iterations, random));
     }
     retries.ask<Response, void>(
         request,

@@ -333,6 +333,7 @@ void Admin::describe_configs(const ConfigResource& subject,
     request.resources.push_back({.resource_type = subject.type,
                                  .resource_name = subject.name,
                                  .configuration_keys = std::nullopt});
+    request.include_synonyms = subject.wants_synonyms;
     retries_.ask<protocol::DescribeConfigsResponse, std::vector<ConfigEntry>>(
         subject.broker,
         request,
@@ -346,6 +347,8 @@ void Admin::describe_configs(const ConfigResource& subject,
                                    .source = config.config_source,
                                    .is_read_only = config.read_only,
                                    .is_sensitive = config.is_sensitive});
+                for (const auto& [name, value, source] : config.synonyms)
+                    entries.back().synonyms.push_back({name, value, source});
             }
             return entries;
         },

@@ -55,6 +55,14 @@ struct ConfigResource {
     protocol::ConfigResourceType type = protocol::ConfigResourceType::topic;
     // The broker that must receive the request. It must be in the cluster's view.
     NodeId broker = no_node;
+    bool wants_synonyms = false;
+};
+
+// A value that a setting has in one layer, such as the topic, the broker's file or the default.
+struct ConfigSynonym {
+    std::string name;
+    std::optional<std::string> value;
+    protocol::ConfigSource source = protocol::ConfigSource::unknown;
 };
 
 struct ConfigEntry {
@@ -63,6 +71,7 @@ struct ConfigEntry {
     protocol::ConfigSource source = protocol::ConfigSource::unknown;
     bool is_read_only = false;
     bool is_sensitive = false;
+    std::vector<ConfigSynonym> synonyms = {};  // highest precedence first (KIP-226)
 };
 
 // Every call retries retriable errors until ClusterConfig::request_timeout, then fails with the

@@ -8,14 +8,25 @@
 namespace glasslog::client {
 namespace {
 
-Expected<Quotas, ClientError> quotas_in(const protocol::DescribeClientQuotasResponse& response) {
+Expected<QuotasByEntity, ClientError> all_quotas_in(
+    const protocol::DescribeClientQuotasResponse& response) {
     if (response.error_code != protocol::WireError::none)
         return Unexpected{refused(response.error_code, response.error_message.value_or(""))};
-    Quotas quotas;
-    if (!response.entries.has_value() || response.entries->empty()) return quotas;
-    for (const auto& [key, value] : response.entries->front().values)
-        quotas.emplace(key, value);
-    return quotas;
+    QuotasByEntity all;
+    if (!response.entries.has_value()) return all;
+    for (const auto& entry : *response.entries) {
+        QuotaEntity entity;
+        for (const auto& [type, entity_name] : entry.entity)
+            entity.emplace(type, entity_name);
+        for (const auto& [key, value] : entry.values)
+            all[entity].emplace(key, value);
+    }
+    return all;
+}
+
+Expected<Quotas, ClientError> quotas_in(const protocol::DescribeClientQuotasResponse& response) {
+    const QuotasByEntity all = TRY(all_quotas_in(response));
+    return all.empty() ? Quotas() : all.begin()->second;
 }
 
 Expected<void, ClientError> quota_error_in(const protocol::AlterClientQuotasResponse& response) {
@@ -38,6 +49,14 @@ void describe_quotas(Retries& retries, const QuotaEntity& entity, ClientDone<Quo
     retries.ask<protocol::DescribeClientQuotasResponse, Quotas>(request,
                                                                 &quotas_in,
                                                                 std::move(done));
+}
+
+void list_quotas(Retries& retries, const std::string& type, ClientDone<QuotasByEntity> done) {
+    protocol::DescribeClientQuotasRequest request{.strict = false};
+    request.components.push_back({type, protocol::QuotaMatch::any_name, std::nullopt});
+    retries.ask<protocol::DescribeClientQuotasResponse, QuotasByEntity>(request,
+                                                                        &all_quotas_in,
+                                                                        std::move(done));
 }
 
 void alter_quotas(Retries& retries,

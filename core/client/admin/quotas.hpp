@@ -19,6 +19,10 @@ using Quotas = std::map<std::string, protocol::Float64>;
 // The quotas that are set for exactly this entity.
 void describe_quotas(Retries& retries, const QuotaEntity& entity, ClientDone<Quotas> done);
 
+// The quotas of all entities that have a part of this type.
+using QuotasByEntity = std::map<QuotaEntity, Quotas>;
+void list_quotas(Retries& retries, const std::string& type, ClientDone<QuotasByEntity> done);
+
 // A key without a value is removed.
 void alter_quotas(Retries& retries,
                   const QuotaEntity& entity,

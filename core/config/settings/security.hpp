@@ -28,8 +28,7 @@ inline constexpr Setting<Text> ssl_key_password{
     .type = Type::password,
     .scope = Scope::per_broker,
     .effect = Effect::after_restart,
-    .about =
-        "Decrypts an encrypted PEM key. With other formats it must equal ssl.keystore.password."};
+    .about = "Decrypts the key in a JKS or PEM store, if it has a password of its own."};
 
 inline constexpr Setting<Text> ssl_keystore_type{
     .key = "ssl.keystore.type",
@@ -139,10 +138,10 @@ inline constexpr Setting<Text> ssl_endpoint_identification_algorithm{
     .key = "ssl.endpoint.identification.algorithm",
     .default_value = "https",
     .scope = Scope::per_broker,
-    .effect = Effect::none,
+    .effect = Effect::after_restart,
     .about =
-        "Kafka skips the check of host names if this is empty. Glasslog always checks them, and "
-        "refuses any value but https."};
+        "With https, a node checks that the certificate of another node names its host. If it is "
+        "empty, every owner of a trusted certificate can pose as a node, and a warning says so."};
 
 inline constexpr Setting<Text> ssl_engine_factory_class{
     .key = "ssl.engine.factory.class",
@@ -170,7 +169,8 @@ inline constexpr Setting<Text> sasl_jaas_config{
     .effect = Effect::after_restart,
     .about =
         "Holds the users of PLAIN, and the login of this node. Write it with the prefix "
-        "listener.name.NAME.MECHANISM."};
+        "listener.name.NAME.MECHANISM. The default is the section KafkaServer of the JAAS file "
+        "that KAFKA_OPTS names."};
 
 inline constexpr Setting<Text> sasl_mechanism_inter_broker_protocol{
     .key = "sasl.mechanism.inter.broker.protocol",
@@ -298,8 +298,9 @@ inline constexpr Setting<Text> authorizer_class_name{
     .key = "authorizer.class.name",
     .default_value = "",
     .about =
-        "Set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs. "
-        "Without it, every client may do everything."};
+        "Set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs, or "
+        "in ZooKeeper mode to kafka.security.authorizer.AclAuthorizer. Without it, every client "
+        "may do everything."};
 
 inline constexpr Setting<Text> super_users{
     .key = "super.users",

@@ -42,6 +42,8 @@ public:
           cluster_(layers.image.configs_of({ConfigResourceType::broker, ""})),
           file_(layers.file) {}
 
+    config::Mode mode() const { return config::mode_of(file_); }
+
     // Adds the values of `key` in these configurations, highest precedence first, without the
     // default.
     void add(std::string_view key, std::vector<ConfigSynonym>& synonyms) const {
@@ -80,8 +82,8 @@ private:
     const StaticConfigs& file_;
 };
 
-void add_default(std::string_view key, std::vector<ConfigSynonym>& synonyms) {
-    const config::Definition* definition = config::find(ConfigResourceType::broker, key);
+void add_default(std::string_view key, config::Mode mode, std::vector<ConfigSynonym>& synonyms) {
+    const config::Definition* definition = config::find(ConfigResourceType::broker, key, mode);
     if (auto value = config::text_of(definition->default_value))
         synonyms.push_back({std::string(key), std::move(value), ConfigSource::default_value});
 }
@@ -91,7 +93,8 @@ void add_default(std::string_view key, std::vector<ConfigSynonym>& synonyms) {
 ConfigEntry finished(const config::Definition& definition, ConfigEntry entry) {
     entry.name = definition.key;
     entry.type = definition.type;
-    entry.is_read_only = definition.scope == config::Scope::read_only;
+    entry.is_read_only = definition.scope == config::Scope::read_only ||
+                         definition.scope == config::Scope::file_only;
     entry.is_sensitive = definition.is_sensitive();
     entry.definition = &definition;
     if (entry.value && entry.source != ConfigSource::default_value)
@@ -130,7 +133,7 @@ ConfigEntry describe_key(const config::Definition& definition,
         if (synonym != nullptr) broker.add(synonym, entry.synonyms);
     }
     for (const char* const synonym : definition.synonyms) {
-        if (synonym != nullptr) add_default(synonym, entry.synonyms);
+        if (synonym != nullptr) add_default(synonym, broker.mode(), entry.synonyms);
     }
     entry.value = config::text_of(definition.default_value);
     if (definition.synonyms.front() == nullptr && entry.value) {
@@ -147,7 +150,7 @@ ConfigEntry describe_key(const config::Definition& definition,
 ConfigEntry describe_broker_key(const config::Definition& definition, const BrokerLayers& broker) {
     ConfigEntry entry;
     broker.add(definition.key, entry.synonyms);
-    add_default(definition.key, entry.synonyms);
+    add_default(definition.key, broker.mode(), entry.synonyms);
     if (!entry.synonyms.empty()) {
         entry.value = entry.synonyms.front().value;
         entry.source = entry.synonyms.front().source;
@@ -180,7 +183,7 @@ std::optional<std::string> topic_text(std::string_view key,
                                       const ConfigValues& values) {
     const std::optional<std::string> text = first_configured(key, synonyms, broker, values);
     if (!text) return std::nullopt;
-    return config::normal_form(*config::find(ConfigResourceType::topic, key), *text);
+    return config::normal_form(*config::find(ConfigResourceType::topic, key, broker.mode()), *text);
 }
 
 std::int64_t group_number(const ConfigLayers& layers,
@@ -206,9 +209,9 @@ config::Definition with_broker_limits(const ConfigLayers& layers, config::Defini
 
 }  // namespace
 
-std::optional<std::string> topic_config_complaint(const ConfigValues& values) {
+std::optional<std::string> topic_config_complaint(const ConfigValues& values, config::Mode mode) {
     for (const auto& [name, value] : values) {
-        const config::Definition* definition = config::find(ConfigResourceType::topic, name);
+        const config::Definition* definition = config::find(ConfigResourceType::topic, name, mode);
         if (definition == nullptr) return fmt::format("unknown topic setting {}", name);
         if (auto sentence = config::complaint(*definition, value)) return sentence;
     }
@@ -268,7 +271,8 @@ std::vector<ConfigEntry> describe_topic(const ConfigLayers& layers, const Config
     const BrokerLayers broker(layers);
     std::vector<ConfigEntry> entries;
     entries.reserve(config::listed(ConfigResourceType::topic).size());
-    for (const config::Definition* definition : config::listed(ConfigResourceType::topic))
+    for (const config::Definition* definition :
+         config::listed(ConfigResourceType::topic, broker.mode()))
         entries.push_back(describe_key(*definition, broker, values, ConfigSource::dynamic_topic));
     return entries;
 }
@@ -282,10 +286,11 @@ std::vector<ConfigEntry> describe_broker(const ConfigLayers& layers) {
     const BrokerLayers broker(layers);
     std::vector<ConfigEntry> entries;
     entries.reserve(config::listed(ConfigResourceType::broker).size());
-    for (const config::Definition* definition : config::listed(ConfigResourceType::broker))
+    for (const config::Definition* definition :
+         config::listed(ConfigResourceType::broker, broker.mode()))
         entries.push_back(describe_broker_key(*definition, broker));
     for (const std::string& name : broker.dynamic_keys()) {
-        if (config::find(ConfigResourceType::broker, name) != nullptr) continue;
+        if (config::find(ConfigResourceType::broker, name, broker.mode()) != nullptr) continue;
         std::vector<ConfigSynonym> synonyms;
         broker.add(name, synonyms);
         entries.push_back(describe_dynamic_key(name, std::move(synonyms)));
@@ -358,6 +363,11 @@ TopicSettings settings_from(const ConfigLayers& layers, const ConfigValues& valu
         const auto text = topic_text(setting.key, setting.synonyms, broker, values);
         return config::value_of(setting, text ? &*text : nullptr);
     };
+    const auto timestamp_limit = [&](const auto& setting) {
+        const bool has_older_key = broker.mode() == config::Mode::zookeeper &&
+                                   !topic_text(setting.key, setting.synonyms, broker, values);
+        return value(has_older_key ? config::message_timestamp_difference_max_ms : setting);
+    };
     const std::string policy = value(settings::cleanup_policy);
     const std::vector<std::string_view> policies = config::words_of(policy);
     const auto has_policy = [&](std::string_view word) {
@@ -369,8 +379,8 @@ TopicSettings settings_from(const ConfigLayers& layers, const ConfigValues& valu
             .timestamp_type = value(settings::message_timestamp_type) == "LogAppendTime"
                                   ? TimestampType::log_append_time
                                   : TimestampType::create_time,
-            .timestamp_before_max_ms = value(settings::message_timestamp_before_max_ms),
-            .timestamp_after_max_ms = value(settings::message_timestamp_after_max_ms),
+            .timestamp_before_max_ms = timestamp_limit(settings::message_timestamp_before_max_ms),
+            .timestamp_after_max_ms = timestamp_limit(settings::message_timestamp_after_max_ms),
             .message_bytes_max = value(settings::max_message_bytes),
             .decompressed_record_bytes_max = value(settings::max_decompressed_message_bytes),
             .min_insync_replicas = value(settings::min_insync_replicas),

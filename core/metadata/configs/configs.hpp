@@ -6,6 +6,7 @@
 
 #include "core/base/expected.hpp"
 #include "core/base/time.hpp"
+#include "core/config/modes.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/image/image.hpp"
@@ -25,7 +26,8 @@ using protocol::ConfigSource;
 using protocol::ConfigType;
 
 // Returns an error message if a setting of a topic is unknown or invalid, or if two conflict.
-std::optional<std::string> topic_config_complaint(const ConfigValues& values);
+std::optional<std::string> topic_config_complaint(const ConfigValues& values,
+                                                  config::Mode mode = config::Mode::kraft);
 
 // The server.properties of this broker, as written.
 using StaticConfigs = std::map<std::string, std::string>;

@@ -287,7 +287,7 @@ private:
             return Refusal{WireError::unknown_topic_or_partition, "unknown topic"};
         }
         if (auto refusal = apply_changes(resource_, after_)) return refusal;
-        auto sentence = topic_config_complaint(after_);
+        auto sentence = topic_config_complaint(after_, config::mode_of(layers_.file));
         if (!sentence)
             sentence = tiering_complaint(layers_, {resource_.resource_name, before_, after_});
         if (sentence) return Refusal{WireError::invalid_config, std::move(*sentence)};
@@ -305,7 +305,9 @@ private:
                 config::find_alterable(ConfigResourceType::broker, change.name);
             const std::string* value = find_value(after_, change.name);
             if (definition == nullptr || value == nullptr) continue;
-            if (auto sentence = config::complaint(*definition, *value))
+            if (auto sentence =
+                    config::complaint(config::in_mode(*definition, config::mode_of(layers_.file)),
+                                      *value))
                 return Refusal{WireError::invalid_request, std::move(*sentence)};
         }
         // Omitting a setting removes it here. Each node would then use the value in its own file,

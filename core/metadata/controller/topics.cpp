@@ -184,7 +184,7 @@ private:
             }
             configs_[config.name] = *config.value;
         }
-        auto sentence = topic_config_complaint(configs_);
+        auto sentence = topic_config_complaint(configs_, config::mode_of(layers_.file));
         if (!sentence) sentence = tiering_complaint(layers_, {wanted_.name, {}, configs_});
         if (sentence) return Refusal{WireError::invalid_config, std::move(*sentence)};
         return std::nullopt;

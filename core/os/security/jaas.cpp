@@ -118,6 +118,21 @@ Passwords LoginModule::users() const {
     return passwords;
 }
 
+std::string LoginModule::text() const {
+    const auto quoted = [](std::string_view value) {
+        std::string out = "\"";
+        for (const char c : value) {
+            if (c == '"' || c == '\\' || c == '$' || c == '\n') out += '\\';
+            out += c == '\n' ? 'n' : c;
+        }
+        return out + '"';
+    };
+    std::string all = name + " required";
+    for (const auto& [key, value] : options)
+        all += fmt::format(" {}={}", quoted(key), quoted(value));
+    return all + ';';
+}
+
 Expected<JaasSections, InputError> parse_jaas(std::string_view text, const std::string& where) {
     return JaasParser(text, where).sections();
 }

@@ -26,6 +26,9 @@ struct LoginModule {
 
     // Returns the users that the options user_NAME declare.
     Passwords users() const;
+
+    // Returns the module as a value of sasl.jaas.config.
+    std::string text() const;
 };
 
 using JaasSections = std::map<std::string, std::vector<LoginModule>>;

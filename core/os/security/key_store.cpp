@@ -5,6 +5,7 @@
 
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
+#include <openssl/provider.h>
 
 namespace glasslog::os {
 namespace {
@@ -40,19 +41,30 @@ Expected<KeyStore, std::string> parse_pem(std::string_view text, std::string pas
     return store;
 }
 
+// Java 8 encrypts the certificates of a store with RC2, which OpenSSL has only in this provider.
+// TLS is not weakened, because OpenSSL has no cipher suites with RC2, and none with RC4 by default.
+bool has_legacy_ciphers() {
+    static const bool is_loaded = OSSL_PROVIDER_try_load(nullptr, "legacy", 1) != nullptr;
+    return is_loaded;
+}
+
 Expected<KeyStore, std::string> parse_pkcs12(std::string_view bytes, const std::string& password) {
     const Owned<PKCS12, PKCS12_free> file(d2i_PKCS12_bio(bio_of(bytes).get(), nullptr));
     if (file == nullptr) return Unexpected{"unknown format"};
     EVP_PKEY* key = nullptr;
     X509* own = nullptr;
     STACK_OF(X509)* others = nullptr;
-    if (PKCS12_parse(file.get(), password.c_str(), &key, &own, &others) != 1) {
+    const auto decrypt = [&] {
+        return PKCS12_parse(file.get(), password.c_str(), &key, &own, &others) == 1;
+    };
+    if (!decrypt()) {
         if (ERR_GET_REASON(ERR_peek_last_error()) == PKCS12_R_MAC_VERIFY_FAILURE)
             return Unexpected{"wrong password, or the file is damaged"};
-        return Unexpected{
-            fmt::format("cannot decrypt it ({}); if it uses RC2, as Java 8 did, convert it with "
-                        "'keytool -importkeystore' of a newer Java",
-                        take_openssl_error())};
+        if (!has_legacy_ciphers() || !decrypt()) {
+            return Unexpected{fmt::format(
+                "cannot decrypt it ({}); convert it with 'keytool -importkeystore' of a new Java",
+                take_openssl_error())};
+        }
     }
     KeyStore store{.key = PrivateKey(key)};
     if (own != nullptr) add_certificate(store, Certificate(own));
@@ -62,17 +74,19 @@ Expected<KeyStore, std::string> parse_pkcs12(std::string_view bytes, const std::
     return store;
 }
 
-Expected<KeyStore, std::string> parse_any(std::string_view bytes, const std::string& password) {
-    if (is_java_key_store(bytes)) return parse_java_key_store(bytes, password);
-    if (bytes.find("-----BEGIN ") != std::string_view::npos) return parse_pem(bytes, password);
-    return parse_pkcs12(bytes, password);
+Expected<KeyStore, std::string> parse_any(std::string_view bytes, const StoreFile& file) {
+    const std::string& of_store = file.password.reveal();
+    const std::string& of_key = file.key_password.empty() ? of_store : file.key_password.reveal();
+    if (is_java_key_store(bytes)) return parse_java_key_store(bytes, of_store, of_key);
+    if (bytes.find("-----BEGIN ") != std::string_view::npos) return parse_pem(bytes, of_key);
+    return parse_pkcs12(bytes, of_store.empty() ? of_key : of_store);
 }
 
 }  // namespace
 
 Expected<KeyStore, InputError> parse_key_store(std::string_view bytes, const StoreFile& file) {
     ERR_clear_error();
-    auto store = parse_any(bytes, file.password.reveal());
+    auto store = parse_any(bytes, file);
     ERR_clear_error();
     if (store) return std::move(*store);
     return Unexpected{InputError{file.path,

@@ -24,8 +24,9 @@ struct KeyStore {
 
 struct StoreFile {
     std::string path;
-    Secret password = {};  // unlocks both the store and its key
+    Secret password = {};  // unlocks the store, and its key unless that has a password of its own
     Secret content = {};   // if not empty, it replaces the file, and `path` only names it in errors
+    Secret key_password = {};
 };
 
 // InputError::where is the path. No error contains the password.

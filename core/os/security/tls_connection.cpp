@@ -1,5 +1,7 @@
 #include "core/os/security/tls_connection.hpp"
 
+#include "core/base/text/ip_address.hpp"
+
 #include <algorithm>
 #include <array>
 #include <openssl/x509v3.h>
@@ -26,11 +28,15 @@ int verify_mode(ClientAuth client_auth) {
 }
 
 // False if the name cannot be checked.
-bool expect_server(SSL* ssl, std::string name) {
+bool expect_server(SSL* ssl, const TlsContext& context, std::string name) {
     SSL_set_verify(ssl, SSL_VERIFY_PEER, nullptr);
+    const bool is_address = parse_ip_address(name).has_value();
+    const bool is_announced =
+        is_address ||
+        SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data()) == 1;
+    if (!context.checks_host_names()) return true;
     if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), name.c_str()) == 1) return true;
-    return !name.empty() && SSL_set1_host(ssl, name.c_str()) == 1 &&
-           SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data()) == 1;
+    return !name.empty() && is_announced && SSL_set1_host(ssl, name.c_str()) == 1;
 }
 
 std::string failure_of(const SSL* ssl) {
@@ -60,7 +66,7 @@ Expected<void, std::string> try_handshake(const TlsContext& client,
     SSL_set_accept_state(accepting.get());
     SSL_set_verify(connecting.get(), SSL_VERIFY_PEER, nullptr);
     SSL_set_verify(accepting.get(), verify_mode(server.client_auth()), nullptr);
-    if (!server_name.empty() && !expect_server(connecting.get(), server_name))
+    if (!server_name.empty() && !expect_server(connecting.get(), client, server_name))
         return Unexpected{"invalid host name"};
     constexpr int round_trips_max = 4;
     for (int round = 0; round < round_trips_max; ++round) {
@@ -83,7 +89,8 @@ TlsConnection::TlsConnection(const runtime::Runtime& runtime,
     SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
     if (server_name) {
         SSL_set_connect_state(ssl_.get());
-        if (!expect_server(ssl_.get(), *server_name)) fail_in_tls("invalid host name for TLS");
+        if (!expect_server(ssl_.get(), context, *server_name))
+            fail_in_tls("invalid host name for TLS");
     } else {
         SSL_set_accept_state(ssl_.get());
         SSL_set_verify(ssl_.get(), verify_mode(context.client_auth()), nullptr);

@@ -81,7 +81,8 @@ Expected<void, InputError> use_cipher_suites(SSL_CTX* context,
 TlsContext::TlsContext(const TlsConfig& config)
     : context_(SSL_CTX_new(TLS_method()), SSL_CTX_free),
       client_auth_(config.client_auth),
-      handshake_timeout_(config.handshake_timeout) {
+      handshake_timeout_(config.handshake_timeout),
+      checks_host_names_(config.checks_host_names) {
     CHECK(context_ != nullptr);
     // Many clients close without close_notify. Both protocols detect a truncated frame themselves.
     SSL_CTX_set_options(get(),

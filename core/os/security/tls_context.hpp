@@ -24,6 +24,7 @@ struct TlsConfig {
     std::vector<std::string> protocols;      // "TLSv1.2", "TLSv1.3"; empty: both
     std::vector<std::string> cipher_suites;  // IANA's names, as in Java; empty: OpenSSL's defaults
     Duration handshake_timeout = Duration::seconds(10);
+    bool checks_host_names = true;  // The chain of a server is checked in either case.
 };
 
 // A context is immutable. Copies share the certificates, and several reactors can use them.
@@ -38,6 +39,8 @@ public:
 
     Duration handshake_timeout() const { return handshake_timeout_; }
 
+    bool checks_host_names() const { return checks_host_names_; }
+
     // These return the subject and the subjectAltName entries of the context's own certificate.
     // Both are empty without a certificate.
     std::string subject() const;
@@ -50,6 +53,7 @@ private:
     std::shared_ptr<SSL_CTX> context_;
     ClientAuth client_auth_;
     Duration handshake_timeout_;
+    bool checks_host_names_;
 };
 
 // The context for new connections, which any thread can replace. Open connections keep theirs.

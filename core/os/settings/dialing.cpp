@@ -3,21 +3,27 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/os/process.hpp"
+#include "core/os/settings/java_options.hpp"
 #include "core/os/settings/tls_settings.hpp"
 
 #include <algorithm>
 
 namespace glasslog::os {
 
-Expected<Dialing, InputError> read_client_settings(const std::string& path) {
+Expected<broker::Properties, InputError> read_client_file(const std::string& path) {
     const auto bytes = read_file(path, 1 << 20);
-    if (!bytes) {
-        return Unexpected{InputError{bytes.error().subject,
-                                     bytes.error().reason(),
-                                     "a file with client settings",
-                                     {}}};
-    }
-    broker::Properties settings = TRY(broker::parse_properties(as_text(bytes->view()), path));
+    if (bytes) return broker::parse_properties(as_text(bytes->view()), path);
+    return Unexpected{InputError{bytes.error().subject,
+                                 bytes.error().reason(),
+                                 "a file with client settings",
+                                 {}}};
+}
+
+Expected<Dialing, InputError> read_client_settings(const std::string& path) {
+    return dialing_of(TRY(read_client_file(path)), path);
+}
+
+Expected<Dialing, InputError> dialing_of(broker::Properties settings, const std::string& where) {
     const bool wants_security = std::ranges::any_of(settings, [](const auto& one) {
         return one.first.starts_with("ssl.") || one.first.starts_with("sasl.");
     });
@@ -25,15 +31,17 @@ Expected<Dialing, InputError> read_client_settings(const std::string& path) {
     const bool has_tls = protocol == "SSL" || protocol == "SASL_SSL";
     const bool has_sasl = protocol == "SASL_PLAINTEXT" || protocol == "SASL_SSL";
     if (!has_tls && !has_sasl && protocol != "PLAINTEXT" && (!protocol.empty() || wants_security)) {
-        return Unexpected{InputError{path,
+        return Unexpected{InputError{where,
                                      "security.protocol is not set, or not valid",
                                      "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
                                      {}}};
     }
     Dialing dialing;
     if (has_tls)
-        dialing.tls = std::make_shared<const RenewableTls>(TRY(read_client_tls(settings, path)));
-    if (has_sasl) dialing.credentials = TRY(read_credentials(settings, path + ": sasl.mechanism"));
+        dialing.tls = std::make_shared<const RenewableTls>(TRY(read_client_tls(settings, where)));
+    if (!has_sasl) return dialing;
+    TRY(add_jaas_file_to_client(settings));
+    dialing.credentials = TRY(read_credentials(settings, where + ": sasl.mechanism"));
     return dialing;
 }
 

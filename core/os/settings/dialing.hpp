@@ -12,7 +12,11 @@ struct Dialing {
     CredentialSource credentials;
 };
 
-// path: a file like that of --command-config of Kafka's tools.
+// Returns how a client with these settings connects. `where` names their source in errors.
+Expected<Dialing, InputError> dialing_of(broker::Properties settings, const std::string& where);
+
+// For both, `path` is a file like that of --command-config of Kafka's tools.
+Expected<broker::Properties, InputError> read_client_file(const std::string& path);
 Expected<Dialing, InputError> read_client_settings(const std::string& path);
 
 // The transport of one reactor. Only its outgoing connections use TLS; it listens without.

@@ -42,7 +42,8 @@ Expected<void, InputError> read_plain_users(broker::Properties& file,
         where,
         "PLAIN has no users",
         "list them as user_NAME=\"PASSWORD\" in listener.name.LISTENER.plain.sasl.jaas.config, "
-        "with the listener in lower case; see docs/how-to/secure.md");
+        "with the listener in lower case, or in the section KafkaServer of a JAAS file; see "
+        "docs/how-to/secure.md");
 }
 
 // unit_ms is the unit of the setting, in milliseconds.

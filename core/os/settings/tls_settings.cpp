@@ -60,13 +60,15 @@ public:
     }
 
     Expected<TlsContext, InputError> for_connecting() const {
-        const auto names = values_.find(settings::ssl_endpoint_identification_algorithm.key);
-        if (names != values_.end() && broker::normal_name(names->second) != "HTTPS") {
-            return error("the check of host names cannot be disabled",
-                         "remove ssl.endpoint.identification.algorithm, and name the hosts in the "
-                         "subjectAltName of their certificates");
+        TlsConfig config = TRY(common());
+        const std::string check = broker::normal_name(
+            trim(config::value_in(values_, settings::ssl_endpoint_identification_algorithm)));
+        if (!check.empty() && check != "HTTPS") {
+            return error("ssl.endpoint.identification.algorithm is not valid",
+                         "set it to https, or leave it empty to skip the check of host names");
         }
-        return TlsContext::create(TRY(common()));
+        config.checks_host_names = !check.empty();
+        return TlsContext::create(config);
     }
 
     // A certificate for another subject or fewer names would lock out clients or other nodes.
@@ -96,18 +98,13 @@ private:
             return error("ssl.engine.factory.class is not supported", "remove it");
         TlsConfig config{.protocols = list(settings::ssl_enabled_protocols.key),
                          .cipher_suites = list(settings::ssl_cipher_suites.key)};
-        const std::string of_store = text(settings::ssl_keystore_password.key);
-        const std::string of_key = text(settings::ssl_key_password.key);
-        if (!of_store.empty() && !of_key.empty() && of_store != of_key) {
-            return error("ssl.key.password differs from ssl.keystore.password",
-                         "give the key the password of its store");
-        }
-        const Secret password(of_store.empty() ? of_key : of_store);
         config.key_store = TRY(
             store("ssl.keystore",
                   settings::ssl_keystore_location.key,
-                  password,
+                  Secret(text(settings::ssl_keystore_password.key)),
                   {settings::ssl_keystore_key.key, settings::ssl_keystore_certificate_chain.key}));
+        if (config.key_store)
+            config.key_store->key_password = Secret(text(settings::ssl_key_password.key));
         config.trust_store = TRY(store("ssl.truststore",
                                        settings::ssl_truststore_location.key,
                                        Secret(text(settings::ssl_truststore_password.key)),

@@ -44,7 +44,7 @@ metadata::Image stored_settings(const zookeeper::Tree& tree) {
 // A broker reads the settings of a topic again when the topic is created.
 void compare_settings(const metadata::Image& stored, const metadata::Image& own, Paths& different) {
     const auto add = [&](const metadata::Record& record) {
-        different.insert(kafka::config_path(kafka::edit_of(record)->entity));
+        different.insert(kafka::config_path(kafka::edit_of(record, stored)->entity));
     };
     const auto compare = [&](const metadata::ConfigResource& resource, const auto&) {
         const bool is_of_topic = resource.type == metadata::ConfigResourceType::topic;

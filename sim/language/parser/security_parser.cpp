@@ -85,7 +85,7 @@ Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
         if (word == "allow-without-acl") spec.allows_without_acl = true;
     } while (!line.is_at_end());
     if (spec.has_acls && into.is_zookeeper_mode)
-        return refuse(phrase("ZooKeeper mode has no ACLs"),
+        return refuse(phrase("simulated ZooKeeper mode has no ACLs"),
                       phrase("no acls, or coordination kraft"));
     if (spec.has_acls && !spec.has_tls && !spec.has_sasl)
         return refuse(phrase("without logins, no ACL can tell a server from a client"),
@@ -133,7 +133,7 @@ Expected<void, InputError> take_login(TokenReader& line, Scenario& into) {
     if (line.skip("by")) login.is_plain = TRY(line.take_one_of({"plain", "scram"})) == "plain";
     if (has_only_plain && !login.is_plain)
         return Unexpected{line.error_at(place,
-                                        phrase("ZooKeeper mode has no SCRAM"),
+                                        phrase("simulated ZooKeeper mode has no SCRAM"),
                                         Wording::verbatim("by plain"),
                                         {})};
     if (line.skip("password")) login.password = TRY(line.take_word(phrase("a password")));

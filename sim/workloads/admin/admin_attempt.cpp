@@ -4,6 +4,7 @@
 #include "core/client/admin/quotas.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
+#include "core/metadata/access/scram.hpp"
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/cluster/update_features.hpp"
 #include "core/protocol/messages/groups/leave_group.hpp"
@@ -151,6 +152,7 @@ void AdminAttempt::send() {
                                       {"SCRAM-SHA-256",
                                        step_.subject,
                                        Secret(adds_user ? step_.subject + "-secret" : "")},
+                                      metadata::scram_iterations_min,
                                       runtime_.random,
                                       end());
         case AdminOperation::issue_token:

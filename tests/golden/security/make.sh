@@ -1,6 +1,7 @@
 #!/bin/sh
 # Makes the stores of this folder with openssl and Java's keytool. The keys protect nothing. The
-# password is "senha-é" for JKS, which hashes it as UTF-16, and "secret" for the others.
+# password is "senha-é" for server.jks and trust.jks, whose format hashes it as UTF-16, and
+# "secret" for the others.
 set -eu
 export LC_ALL=C.UTF-8
 request() { openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
@@ -24,6 +25,12 @@ issue stranger /CN=stranger other-ca 36500
 openssl pkcs12 -export -inkey server.key -in server.crt -certfile ca.pem -name server -passout pass:secret -out server.p12
 keytool -importkeystore -srckeystore server.p12 -srcstorepass secret -srcalias server \
     -destkeystore server.jks -deststoretype JKS -deststorepass senha-é -destkeypass senha-é
+keytool -importkeystore -srckeystore server.p12 -srcstorepass secret -srcalias server \
+    -destkeystore own-key-password.jks -deststoretype JKS -deststorepass secret -destkeypass another
+keytool -importkeystore -srckeystore server.p12 -srcstorepass secret \
+    -destkeystore server.jceks -deststoretype JCEKS -deststorepass secret
+keytool -J-Dkeystore.pkcs12.legacy -importkeystore -srckeystore server.p12 -srcstorepass secret \
+    -destkeystore java-8.p12 -deststoretype PKCS12 -deststorepass secret
 keytool -importcert -noprompt -file ca.pem -keystore trust.jks -storetype JKS -storepass senha-é
 keytool -importcert -noprompt -file ca.pem -keystore trust.p12 -storetype PKCS12 -storepass secret
 rm ./*.key ./*.crt other-ca.pem

@@ -149,7 +149,7 @@ UNPROTECTED = [
     (OWN_STORES + "listener.name.ssl.plain.sasl.jaas.config=x", "SSL does not have SASL"),
     (OWN_STORES + "listeners=OUTSIDE://:0\nssl.client.auth=required", "no listener has TLS"),
     (OWN_STORES + "ssl.truststore.certificates=x", "both as a file and as text"),
-    (OWN_STORES + "ssl.endpoint.identification.algorithm=", "cannot be disabled"),
+    (OWN_STORES + "ssl.endpoint.identification.algorithm=none", "algorithm is not valid"),
 ]
 
 
@@ -168,3 +168,24 @@ def test_a_client_does_not_fall_back_to_plain_text(glasslog, tmp_path):
         said = glasslog("topic", "list", "--command-config",
                         write(tmp_path / "client.properties", text), code=2).stderr
         assert "security.protocol" in said
+
+
+@pytest.mark.quick
+def test_without_the_check_of_host_names_a_node_warns_and_still_checks_the_issuer(cluster, glasslog, tmp_path):
+    unchecked = (f"listeners=SSL://127.0.0.2:{free_ports(1)[0]}\n{OWN_STORES}ssl.endpoint.identification.algorithm=\n")
+
+    launch_traced(new_node(cluster, 1, unchecked)).logged("host names are not checked at listener SSL")
+
+    assert "could not connect" in refusal(
+        glasslog, tmp_path, f"{unchecked}ssl.truststore.location={STORES}/stranger.pem\n")
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("store", ["own-key-password.jks\nssl.key.password=another", "java-8.p12", "server.jceks"])
+def test_a_node_reads_the_key_stores_that_java_accepts(cluster, store):
+    port = free_ports(1)[0]
+    node = new_node(cluster, 1, f"listeners=SSL://127.0.0.1:{port}\n{OWN_STORES}ssl.keystore.location={STORES}/{store}\n")
+
+    wait_until_listening(launch_traced(node))
+
+    assert is_served(port)

@@ -197,7 +197,7 @@ TEST(ConfigTest, NeverUsesPlainTextForAListenerThatMayBeMeantAsSecure) {
         {"listeners=A://:1" + map + "A=SSL", "add A:PLAINTEXT"},
         {broker + map + "D:SSL", "add C:PLAINTEXT"},
         {"security.inter.broker.protocol=SSL", "listeners does not contain SSL"},
-        {"zookeeper.connect=h:1\nlisteners=SSL://:1", "cannot use TLS or SASL among themselves"}};
+        {"authorizer.class.name=kafka.security.authorizer.AclAuthorizer", "is not supported"}};
 
     for (const auto& [text, words] : refusals) {
         const auto config = config_of(text);

@@ -74,7 +74,7 @@ TEST(ZnodesTest, EachConfigurationOfKafkaBecomesARecordAndBack) {
         if (!path.starts_with("/config/")) continue;
         for (const auto& [key, value] : parse_config(data)) {
             const ConfigEdit edit =
-                edit_of(record_of({path.substr(8), key, value}).value()).value();
+                edit_of(record_of({path.substr(8), key, value}).value(), {}).value();
             EXPECT_EQ(std::tuple(config_path(edit.entity), edit.key, edit.value),
                       std::tuple(path, key, std::optional(value)));
             ++count;

@@ -11,7 +11,7 @@ namespace {
 
 TEST(KeyStoreTest, ReadsTheSameKeyAndChainFromAllFormats) {
     const KeyStore pem = *read_key_store(golden_store("server.pem"));
-    for (const char* name : {"server.p12", "server.jks"}) {
+    for (const char* name : {"server.p12", "server.jks", "server.jceks"}) {
         const auto store = read_key_store(golden_store(name));
 
         ASSERT_TRUE(store) << store.error().text();

@@ -184,7 +184,7 @@ TEST(RefusedCombinationTest, NamesItsReason) {
         {kraft + "security tls session 2s", "only a login by SASL"},
         {"cluster brokers 1 controllers 3 quorum static\nat 1s remove c1", "a static quorum"},
         {zookeeper + "load w consume t share q", "only KRaft has share groups"},
-        {zookeeper + "security sasl acls", "ZooKeeper mode has no ACLs"},
+        {zookeeper + "security sasl acls", "simulated ZooKeeper mode has no ACLs"},
         {zookeeper + "security sasl\nuser ana\nlogin * as ana by scram", "has no SCRAM"},
         {zookeeper + "at 1s remove z1", "no step can reconfigure"},
         {zookeeper + "load k lock /", "takes all its children as its own"},

@@ -2,6 +2,8 @@
 import json
 import os
 import re
+import socket
+import struct
 
 import pytest
 
@@ -57,17 +59,17 @@ def test_the_offsets_get_a_replica_on_each_live_broker_up_to_three(
 
 
 @pytest.mark.quick
-def test_the_first_server_logs_what_it_ignores_and_waits_for(cluster, spawn):
+def test_the_first_server_reads_the_options_for_java_and_logs_what_it_waits_for(cluster, spawn):
     first = free_port([0, 1])
     server = cluster(kind=Server, start=False,
                      config=f"server.1=127.0.0.1:{first}:1\nserver.2=127.0.0.1:{first + 1}:2")
     server.data.mkdir()
     (server.data / "myid").write_text("1")
-    environment = {**os.environ, "KAFKA_OPTS": "-Djava.security.auth.login.config=jaas.conf"}
+    environment = {**os.environ, "KAFKA_OPTS": "-Dlog4j.configuration=x -Dzookeeper.tickTme=1"}
 
     log = spawn("zookeeper", "-DtickTime=2000", server.config_path, env=environment).stderr
 
-    assert any("KAFKA_OPTS is ignored" in line for line in log)
+    assert any("tickTme" in line for line in log)
     assert any(f"waiting for a majority of the servers 127.0.0.1:{first}, " in line for line in log)
 
 
@@ -142,3 +144,36 @@ def test_swapped_files_and_a_missing_root_are_explained(cluster, glasslog, new_b
         glasslog("zookeeper", "--config", new_broker(server, "a").config_path, code=2).stderr)
     zk = zk_at(server.binary, server.address + "/kafka")
     assert "the path in --server does not exist" in zk("ls", code=1)
+
+
+@pytest.mark.quick
+def test_the_limits_defaults_and_keys_are_those_of_kafka_3(cluster, new_broker, terminal):
+    broker = start(new_broker(cluster(kind=Server), "one", "log.segment.bytes=1024", "offsets.topic.segment.bytes=1024",
+                              "inter.broker.protocol.version=2.8"))
+    glasslog = terminal.at(broker.address)
+
+    glasslog("topic create small --config segment.bytes=200 --config message.format.version=2.8")
+    for number in range(6):
+        glasslog("produce small", input=f"{number}\n")
+
+    assert len(list(terminal.folder.glob("one/small-0/*.log"))) == 3
+    assert re.search(rf"message.timestamp.after.max.ms +default +{2**63 - 1}",
+                     glasslog("config describe --topic small --all"))
+    assert re.search(r"zookeeper.connect +start-up", glasslog("config describe --broker 1001"))
+    glasslog.soon("small", "group reset --group billing --topic small --to-latest --execute", code=None)
+    assert re.search(r"segment.bytes +topic +1024", glasslog("config describe --topic __consumer_offsets"))
+    assert "minimum 14" in glasslog("config set --topic small segment.bytes=13", code=1)
+    assert "without effect here: inter.broker.protocol.version;" in broker.log()
+
+
+@pytest.mark.quick
+def test_a_client_that_is_too_old_is_named(cluster):
+    broker = cluster()
+    host, port = broker.address.split(":")
+    produce = struct.pack(">hhih", 0, 2, 1, 10) + b"kafka-node" + struct.pack(">hii", 1, 5000, 0)
+
+    with socket.create_connection((host, int(port)), 60) as connection:
+        connection.sendall(struct.pack(">i", len(produce)) + produce)
+        assert connection.recv(1) == b""
+
+    broker.logged("Produce version 2: the client 'kafka-node' is too old: version 3 is the lowest")

@@ -1,0 +1,387 @@
+// The settings of a broker or controller, from the variables of Kafka's images. One translation
+// serves all four families: where they disagree, their variables differ too.
+
+#include "core/config/settings/node.hpp"
+
+#include "cli/kafka/container/environment.hpp"
+#include "cli/node/broker/node_flags.hpp"
+#include "core/base/text/letter_case.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/broker/config/values.hpp"
+#include "core/config/advice.hpp"
+#include "core/config/modes.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/transactions.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
+#include "core/os/machine.hpp"
+#include "core/os/process.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace glasslog::cli::container {
+namespace {
+
+// Bitnami's older names.
+constexpr std::pair<std::string_view, const char*> renamed_variables[] = {
+    {"KAFKA_LOGS_DIRS", "log.dirs"},
+    {"KAFKA_SEGMENT_BYTES", "log.segment.bytes"},
+    {"KAFKA_MAX_MESSAGE_BYTES", "message.max.bytes"},
+    {"KAFKA_ZOOKEEPER_CONNECT_TIMEOUT_MS", "zookeeper.connection.timeout.ms"}};
+
+constexpr std::string_view java_prefixes[] = {
+    "KAFKA_HEAP_", "KAFKA_JMX_", "KAFKA_JVM_", "KAFKA_GC_", "KAFKA_LOG4J_", "KAFKA_TOOLS_"};
+
+std::string replaced_in(std::string text, const std::string& part, const std::string& by) {
+    for (std::size_t at = text.find(part); at != text.npos; at = text.find(part, at + by.size()))
+        text.replace(at, part.size(), by);
+    return text;
+}
+
+std::string with_dots(std::string name) {
+    std::ranges::replace_if(name, [](char c) { return c == '_' || c == '-'; }, '.');
+    return name;
+}
+
+std::string port_in(std::string_view address) {
+    return std::string(address.substr(address.rfind(':') + 1));
+}
+
+class NodePlanner {
+public:
+    explicit NodePlanner(Environment environment) : environment_(std::move(environment)) {}
+
+    Expected<Plan, InputError> plan() {
+        TRY(read_mounted_file());
+        TRY(check_zookeeper_protocol());
+        TRY(read_commands());
+        TRY(read_topics());
+        plan_.cluster_id =
+            environment_.take({"CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID"});
+        const std::string initial = environment_.take({"KAFKA_INITIAL_CONTROLLERS"});
+        // The broker reads the first itself, and the others only confirm what the rest says.
+        environment_.take({"KAFKA_OPTS", "KAFKA_HOME", "KAFKA_ENABLE_KRAFT", "KAFKA_KRAFT_MODE"});
+        read_settings();
+        choose_mode();
+        complete_listeners();
+        if (!has(settings::zookeeper_connect)) complete_quorum(initial);
+        TRY(add_stores(environment_, plan_));
+        TRY(add_logins(environment_, plan_));
+        complete_defaults();
+        TRY(report_the_rest());
+        return std::move(plan_);
+    }
+
+private:
+    bool has(const auto& setting) const { return plan_.settings.contains(setting.key); }
+
+    std::string text(const auto& setting) const {
+        return has(setting) ? plan_.settings.at(setting.key) : "";
+    }
+
+    void set_default(const auto& setting, std::string value) {
+        plan_.settings.try_emplace(setting.key, std::move(value));
+    }
+
+    void drop(const std::string& key, std::string_view why) {
+        if (plan_.settings.erase(key) == 0) return;
+        const std::string& name = sources_.contains(key) ? sources_.at(key) : key;
+        plan_.notes.push_back(fmt::format("{} has no effect{}", name, why));
+    }
+
+    Expected<void, InputError> read_mounted_file() {
+        for (const char* file : {"/mnt/shared/config/server.properties",
+                                 "/bitnami/kafka/config/server.properties",
+                                 "/opt/bitnami/kafka/config/server.properties",
+                                 "/opt/kafka/config/server.properties"}) {
+            TRY(add_mounted_file(file, plan_));
+        }
+        return {};
+    }
+
+    Expected<void, InputError> check_zookeeper_protocol() {
+        const std::string protocol = environment_.take({"KAFKA_ZOOKEEPER_PROTOCOL"});
+        if (protocol.empty() || protocol == "PLAINTEXT") return {};
+        return Unexpected{
+            InputError{"KAFKA_ZOOKEEPER_PROTOCOL",
+                       "this protection is not supported",
+                       {},
+                       "remove the variable, and let only the brokers reach ZooKeeper"}};
+    }
+
+    // wurstmeister's and Bitnami's images get some values from shell commands.
+    Expected<void, InputError> read_commands() {
+        host_output_ = TRY(environment_.take_output({"HOSTNAME_COMMAND"}));
+        port_output_ = TRY(environment_.take_output({"PORT_COMMAND"}));
+        const auto set = [this](const auto& setting, const std::string& value) {
+            if (!value.empty()) plan_.settings[setting.key] = value;
+        };
+        set(settings::broker_id,
+            TRY(environment_.take_output({"BROKER_ID_COMMAND", "KAFKA_BROKER_ID_COMMAND"})));
+        set(settings::node_id, TRY(environment_.take_output({"KAFKA_NODE_ID_COMMAND"})));
+        set(settings::broker_rack, TRY(environment_.take_output({"RACK_COMMAND"})));
+        set(settings::controller_quorum_voters,
+            TRY(environment_.take_output({"KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND"})));
+        return {};
+    }
+
+    Expected<void, InputError> read_topics() {
+        const std::string separator = environment_.take({"KAFKA_CREATE_TOPICS_SEPARATOR"});
+        const std::string list = environment_.take({"KAFKA_CREATE_TOPICS"});
+        for (const std::string_view entry :
+             split_list(list, separator.empty() ? ',' : separator.front())) {
+            const std::vector<std::string_view> parts = split_list(entry, ':');
+            const auto replica_count =
+                parts.size() < 3 ? std::nullopt : parse_digits<std::int16_t>(parts[2]);
+            if (!replica_count || parts.size() > 4) {
+                return Unexpected{InputError{"KAFKA_CREATE_TOPICS",
+                                             fmt::format("'{}' is not a topic", entry),
+                                             "NAME:PARTITIONS:REPLICAS[:POLICY]",
+                                             {}}};
+            }
+            plan_.topics.push_back({std::string(parts[0]),
+                                    std::string(parts[1]),
+                                    *replica_count,
+                                    std::string(parts.size() == 4 ? parts[3] : "")});
+        }
+        return {};
+    }
+
+    // Takes the variables that name a setting. As in Bitnami's image, KAFKA_X overrides
+    // KAFKA_CFG_X.
+    void read_settings() {
+        for (const std::string_view prefix : {"KAFKA_CFG_", "KAFKA_"}) {
+            for (const auto& [name, value] : Environment(environment_).take_all(prefix)) {
+                const auto* const renamed =
+                    std::ranges::find(renamed_variables, name, [](const auto& one) {
+                        return one.first;
+                    });
+                const std::string key = renamed == std::end(renamed_variables)
+                                            ? *key_of_variable(name)
+                                            : renamed->second;
+                if (!is_setting(key)) continue;
+                environment_.take({name});
+                // Kubernetes sets KAFKA_PORT to a URL if a service has the name kafka.
+                if (key == settings::port.key && value.find("://") != value.npos) continue;
+                if (value.empty() &&
+                    !key.ends_with(settings::ssl_endpoint_identification_algorithm.key))
+                    continue;
+                plan_.settings[key] =
+                    replaced_in(replaced_in(value, "_{HOSTNAME_COMMAND}", host_output_),
+                                "_{PORT_COMMAND}",
+                                port_output_);
+                sources_[key] = name;
+            }
+        }
+        mend_listener_keys();
+    }
+
+    static bool is_setting(const std::string& key) {
+        return key.starts_with(config::listener_prefix) || config::find_in_file(key) != nullptr ||
+               config::find(config::Resource::broker, key, config::Mode::zookeeper) != nullptr;
+    }
+
+    // Few people write two underscores for the one in SASL_SSL, or three for a dash.
+    void mend_listener_keys() {
+        Words names{"scram-sha-256", "scram-sha-512"};
+        for (const char* list : {settings::listeners.key, settings::advertised_listeners.key}) {
+            for (const auto& [name, address] : listeners_in(plan_, list))
+                names.push_back(in_lower_case(name));
+        }
+        std::ranges::sort(names, std::greater());  // "sasl_ssl_host" comes before "sasl_ssl"
+        for (const auto& [given, value] : broker::Properties(plan_.settings)) {
+            if (!given.starts_with(config::listener_prefix)) continue;
+            std::string key = given;
+            for (const std::string& name : names) {
+                const std::string before =
+                    name.starts_with("scram-sha") ? "." : std::string(config::listener_prefix);
+                key = replaced_in(key, before + with_dots(name) + '.', before + name + '.');
+            }
+            plan_.settings.erase(given);
+            plan_.settings[key] = value;
+        }
+    }
+
+    // Kafka 3 goes by process.roles, and ignores the settings of the other mode.
+    void choose_mode() {
+        if (has(settings::process_roles))
+            drop(settings::zookeeper_connect.key, ", because process.roles selects KRaft");
+        if (has(settings::zookeeper_connect)) {
+            for (const char* key :
+                 {settings::controller_quorum_voters.key, settings::controller_listener_names.key})
+                drop(key, " in ZooKeeper mode");
+            return;
+        }
+        for (const config::Definition& one : config::settings_of_kafka_3()) {
+            if (one.resource == config::Resource::broker &&
+                config::find_in_file(one.key) == nullptr)
+                drop(std::string(one.key), " in KRaft mode");
+        }
+        set_default(settings::process_roles, "broker,controller");
+        set_default(settings::node_id, has(settings::broker_id) ? text(settings::broker_id) : "1");
+        set_default(settings::controller_listener_names, "CONTROLLER");
+    }
+
+    bool has_role(std::string_view role) const {
+        return has(settings::zookeeper_connect)
+                   ? role == "broker"
+                   : text(settings::process_roles).find(role) != std::string::npos;
+    }
+
+    // In a container, every listener must take connections from outside.
+    void complete_listeners() {
+        if (!has_role("broker")) return;
+        const std::string port = has(settings::port) ? text(settings::port) : "9092";
+        if (!has(settings::listeners) && !has(settings::advertised_listeners)) {
+            const bool is_for_host =
+                !has(settings::zookeeper_connect) && !is_of_bitnami(environment_);
+            std::string host = has(settings::advertised_host_name)
+                                   ? text(settings::advertised_host_name)
+                                   : host_output_;
+            if (host.empty() && is_for_host) host = "localhost";
+            set_default(settings::listeners, "PLAINTEXT://:" + port);
+            set_default(settings::advertised_listeners,
+                        fmt::format("PLAINTEXT://{}:{}",
+                                    host,
+                                    has(settings::advertised_port) ? text(settings::advertised_port)
+                                                                   : port));
+        }
+        Words bound;
+        const std::string advertised = text(settings::advertised_listeners);
+        for (const std::string_view one : split_list(advertised, ','))
+            bound.push_back(fmt::format("{}://:{}", one.substr(0, one.find("://")), port_in(one)));
+        set_default(settings::listeners, fmt::format("{}", fmt::join(bound, ",")));
+        const auto listeners = listeners_in(plan_, settings::listeners.key);
+        for (const char* usual : {"PLAINTEXT", "INTERNAL"}) {
+            if (listeners.contains(usual) && !has(settings::security_inter_broker_protocol))
+                set_default(settings::inter_broker_listener_name, usual);
+        }
+    }
+
+    // A controller without a listener gets one. In a file with security it is only for this
+    // machine, and a name that the map lacks stays an error: it may be a misspelled secure
+    // listener.
+    void complete_controller_listener(const std::string& name) {
+        const std::string map = broker::normal_name(text(settings::listener_security_protocol_map));
+        const std::string voters = text(settings::controller_quorum_voters);
+        const std::string listeners = text(settings::listeners);
+        const std::string all = broker::normal_name(map + listeners + name);
+        const bool is_open = all.find("SSL") == all.npos && all.find("SASL") == all.npos;
+        const bool is_missing =
+            has_role("controller") && !listeners_in(plan_, settings::listeners.key).contains(name);
+        const bool is_local =
+            is_missing && voters.empty() && !has(settings::controller_quorum_bootstrap_servers);
+        if (!is_open && !is_local) return;
+        const auto maps_it = [&](const std::string& pair) { return pair.starts_with(name + ':'); };
+        if (!map.empty() && std::ranges::none_of(items_of(map), maps_it))
+            plan_.settings[settings::listener_security_protocol_map.key] +=
+                fmt::format(",{}:PLAINTEXT", name);
+        if (!is_missing) return;
+        const std::string free_port = listeners.find(":9093") == listeners.npos ? "9093" : "29093";
+        plan_.settings[settings::listeners.key] +=
+            fmt::format("{}{}://{}:{}",
+                        listeners.empty() ? "" : ",",
+                        name,
+                        is_local ? "localhost" : "",
+                        voters.empty() ? free_port : port_in(voters));
+    }
+
+    // A node that names no other controllers is a cluster by itself.
+    void complete_quorum(const std::string& initial_controllers) {
+        const std::string names = broker::normal_name(text(settings::controller_listener_names));
+        const std::string name = names.substr(0, names.find(','));
+        complete_controller_listener(name);
+        if (!has_role("controller")) return;
+        const std::string port = port_in(listeners_in(plan_, settings::listeners.key)[name]);
+        if (has(settings::controller_quorum_voters)) return;
+        const std::string servers = text(settings::controller_quorum_bootstrap_servers);
+        if (!initial_controllers.empty()) {
+            plan_.format_options = {"--initial-controllers", initial_controllers};
+        } else if (!servers.empty()) {
+            plan_.format_options = {is_only_this_node(servers, port) ? "--standalone"
+                                                                     : "--no-initial-controllers"};
+        } else {
+            set_default(settings::controller_quorum_voters,
+                        fmt::format("{}@localhost:{}", text(settings::node_id), port));
+        }
+    }
+
+    // A controller that took another one's address for its own would found a second cluster.
+    bool is_only_this_node(const std::string& servers, const std::string& port) const {
+        const std::string host = servers.substr(0, servers.rfind(':'));
+        return port_in(servers) == port &&
+               (host == "localhost" || host == "127.0.0.1" || host == os::host_name() ||
+                text(settings::advertised_listeners).find("://" + servers) != std::string::npos);
+    }
+
+    void complete_defaults() {
+        if (!has(settings::log_dir)) {
+            // The image declares the last one as a volume, so a user's own must come before it.
+            set_default(settings::log_dirs,
+                        directory_on_volume({"/bitnami/kafka/data",
+                                             "/kafka/kafka-logs-" + os::host_name(),
+                                             "/tmp/kafka-logs",
+                                             "/tmp/kraft-combined-logs",
+                                             "/var/lib/kafka/data"}));
+        }
+        // The other images wait for ZooKeeper before they start the broker.
+        if (has(settings::zookeeper_connect))
+            set_default(settings::zookeeper_connection_timeout, "60000");
+        // Bitnami's and wurstmeister's images begin with Kafka's sample file, which has one
+        // replica.
+        const bool is_alone = has_role("controller") &&
+                              items_of(text(settings::controller_quorum_voters)).size() == 1;
+        const bool lacks_id = !has(settings::broker_id) && !has(settings::node_id);
+        if (!is_alone && !lacks_id && !is_of_bitnami(environment_) && plan_.topics.empty() &&
+            !has(settings::advertised_host_name))
+            return;
+        set_default(settings::offsets_topic_replication_factor, "1");
+        if (has(settings::transaction_state_log_replication_factor)) return;
+        set_default(settings::transaction_state_log_replication_factor, "1");
+        set_default(settings::transaction_state_log_min_isr, "1");
+    }
+
+    Expected<void, InputError> report_the_rest() {
+        for (const auto& [name, value] : environment_.take_all("KAFKA_")) {
+            const std::string key = *key_of_variable(name);
+            TRY(check_misspelled_protections({{key, value}}, name));
+            const bool is_of_java = std::ranges::any_of(
+                java_prefixes,
+                [&](std::string_view prefix) { return name.starts_with(prefix); });
+            const std::string nearest = config::nearest_key(config::Resource::broker, key);
+            plan_.notes.push_back(fmt::format(
+                "{} has no effect{}",
+                name,
+                is_of_java        ? ", because there is no JVM"
+                : nearest.empty() ? ""
+                                  : fmt::format("; did you mean the setting {}?", nearest)));
+        }
+        for (const auto& [name, value] : environment_.take_all("CONFLUENT_"))
+            plan_.notes.push_back(name + " has no effect");
+        for (const char* name : {"CUSTOM_INIT_SCRIPT", "JMX_PORT"}) {
+            if (environment_.has(name))
+                plan_.notes.push_back(fmt::format("{} has no effect", name));
+        }
+        return {};
+    }
+
+    Environment environment_;
+    Plan plan_;
+    std::map<std::string, std::string> sources_;  // the variable of each key
+    std::string host_output_;
+    std::string port_output_;
+};
+
+}  // namespace
+
+Expected<Plan, InputError> plan_node(Environment environment) {
+    return NodePlanner(std::move(environment)).plan();
+}
+
+}  // namespace glasslog::cli::container

@@ -1,0 +1,161 @@
+"""`glasslog container` translates the variables of Kafka's images. What needs their paths is in
+package/test_image.py."""
+import os
+import subprocess
+
+import pytest
+
+from harness.ports import free_port
+from harness.terminal import until
+
+pytestmark = [pytest.mark.quick, pytest.mark.timeout(240)]
+
+
+def variables_of(text):
+    return {"PATH": os.environ["PATH"], **dict(word.split("=", 1) for word in text.split())}
+
+
+@pytest.fixture
+def translate(terminal):
+    """Returns the settings and the messages for these variables."""
+    def run(text, code=0):
+        done = terminal.run("container --print", env=variables_of(text), stderr=subprocess.PIPE, code=code)
+        return dict(line.split("=", 1) for line in done.stdout.splitlines()), done.stderr
+    return run
+
+
+TRANSLATIONS = [
+    ("KAFKA_NUM_PARTITIONS=3 KAFKA_CFG_NUM_PARTITIONS=2 KAFKA_CFG_LOG_RETENTION_MS=5",
+     "num.partitions=3 log.retention.ms=5"),
+    ("KAFKA_ZOOKEEPER_CONNECT=",
+     "process.roles=broker,controller node.id=1 advertised.listeners=PLAINTEXT://localhost:9092 "
+     "listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093 controller.quorum.voters=1@localhost:9093 "
+     "offsets.topic.replication.factor=1 log.dirs=/var/lib/kafka/data"),
+    ("KAFKA_ADVERTISED_LISTENERS=A://kafka:9093,PLAINTEXT://localhost:9092",
+     "listeners=A://:9093,PLAINTEXT://:9092,CONTROLLER://localhost:29093 inter.broker.listener.name=PLAINTEXT"),
+    ("KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_ADVERTISED_HOST_NAME=localhost KAFKA_ADVERTISED_PORT=1 KAFKA_PORT=tcp://x",
+     "listeners=PLAINTEXT://:9092 advertised.listeners=PLAINTEXT://localhost:1"),
+    ("KAFKA_ZOOKEEPER_CONNECT=zk:2181 HOSTNAME_COMMAND=uname KAFKA_ADVERTISED_LISTENERS=A://_{HOSTNAME_COMMAND}:1",
+     "advertised.listeners=A://Linux:1"),
+    ("KAFKA_LISTENERS=SASL_SSL://:1,SASL_SSL_HOST://:2 "
+     "KAFKA_LISTENER_NAME_SASL_SSL_HOST_SCRAM_SHA_256_SASL_JAAS_CONFIG=a "
+     "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___512_SASL_JAAS_CONFIG=b KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM=",
+     "listener.name.sasl_ssl_host.scram-sha-256.sasl.jaas.config=a "
+     "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=b ssl.endpoint.identification.algorithm="),
+    ("ZOOKEEPER_CLIENT_PORT=1 ZOOKEEPER_MAX_CLIENT_CNXNS=5 ZOOKEEPER_SERVERS=a:1:2;b:3:4",
+     "clientPort=1 maxClientCnxns=5 server.1=a:1:2 server.2=b:3:4"),
+    ("ZOO_SERVERS=a:1:2::7,b:3:4::9 ZOO_4LW_COMMANDS_WHITELIST=ruok",
+     "clientPort=2181 server.7=a:1:2 server.9=b:3:4 4lw.commands.whitelist=ruok"),
+    ("ZOO_SERVERS=server.3=a:1:2;2181", "server.3=a:1:2;2181"),
+]
+
+
+@pytest.mark.parametrize(("variables", "expected"), TRANSLATIONS)
+def test_variables_become_settings(translate, variables, expected):
+    wanted = dict(word.split("=", 1) for word in expected.split())
+
+    settings, _ = translate(variables)
+
+    assert {key: settings.get(key) for key in wanted} == wanted
+
+
+def test_a_cluster_keeps_its_replicas(translate):
+    settings, _ = translate("KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=1")
+
+    assert not [key for key in settings if key.endswith("replication.factor")]
+
+
+def test_each_variable_without_effect_gets_one_line(translate):
+    _, said = translate("KAFKA_HEAP_OPTS=-Xmx1g KAFKA_NUM_PARTITION=3 KAFKA_PROCESS_ROLES=broker,controller "
+                        "KAFKA_ZOOKEEPER_CONNECT=zk:2181 CONFLUENT_METRICS_ENABLE=false KAFKA_NUM_PARTITIONS=3")
+
+    assert sorted(line.removeprefix("glasslog container: ") for line in said.splitlines()) == [
+        "CONFLUENT_METRICS_ENABLE has no effect",
+        "KAFKA_HEAP_OPTS has no effect, because there is no JVM",
+        "KAFKA_NUM_PARTITION has no effect; did you mean the setting num.partitions?",
+        "KAFKA_ZOOKEEPER_CONNECT has no effect, because process.roles selects KRaft"]
+
+
+@pytest.mark.parametrize(("variables", "reason"), [
+    ("KAFKA_AUTHORISER_CLASS_NAME=x", "did you mean 'authorizer.class.name'"),
+    ("KAFKA_CREATE_TOPICS=orders", "NAME:PARTITIONS:REPLICAS"),
+    ("BROKER_ID_COMMAND=false", "the command has failed"),
+    ("KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_KEY_CREDENTIALS=missing", "/etc/kafka/secrets/missing"),
+    ("KAFKA_ZOOKEEPER_PROTOCOL=SASL_SSL", "this protection is not supported"),
+    ("ZOO_TLS_CLIENT_ENABLE=true", "this protection is not supported")])
+def test_a_variable_that_cannot_be_followed_stops_the_start(translate, variables, reason):
+    assert reason in translate(variables, code=2)[1]
+
+
+def test_no_default_weakens_a_protection(translate, tmp_path):
+    (tmp_path / "secret").write_text("chosen\n")
+    sasl = "LISTENERS=SASL_PLAINTEXT://:1 KAFKA_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT"
+
+    assert "bitnami" not in str(translate(f"KAFKA_{sasl} KAFKA_CFG_NUM_PARTITIONS=2"))
+    assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} KAFKA_CLIENT_PASSWORDS_FILE={tmp_path}/secret"))
+    assert "CONTROLLER:PLAINTEXT" not in str(
+        translate("KAFKA_LISTENERS=A://:1,CONTROLLER://:2 "
+                  "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:PLAINTEXT,CONTROLER:SSL"))
+    assert "clientPort" not in translate("COMPONENT=zookeeper ZOOKEEPER_SECURE_CLIENT_PORT=2182")[0]
+
+
+def test_a_controller_does_not_take_its_neighbour_for_itself(spawn, tmp_path):
+    node = spawn("container", env=variables_of(
+        f"KAFKA_PROCESS_ROLES=controller KAFKA_LISTENERS=CONTROLLER://127.0.0.1:{free_port()} TMPDIR={tmp_path} "
+        f"KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:{free_port()} KAFKA_LOG_DIRS={tmp_path}/data"))
+
+    assert node.stdout.readline().startswith("Formatting metadata directory")
+
+
+def test_a_zookeeper_server_keeps_its_id(spawn, tmp_path):
+    (tmp_path / "myid").write_text("2")
+    servers = "\n".join(f"server.{number}=127.0.0.1:{free_port()}:1;127.0.0.1:{free_port()}" for number in (1, 2))
+
+    server = spawn("container", env=variables_of(
+        f"ZOO_DATA_DIR={tmp_path} ZOO_QUORUM_LISTEN_ON_ALL_IPS=false TMPDIR={tmp_path}")
+                   | {"ZOO_SERVERS": servers})
+
+    assert any("waiting for a majority" in line for line in server.stderr)
+    assert (tmp_path / "myid").read_text() == "2"
+
+
+def test_a_node_formats_itself_admits_bitnamis_users_and_starts_again(spawn, terminal, tmp_path):
+    port = free_port()
+    variables = variables_of(
+        f"KAFKA_CFG_LISTENERS=CLIENT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{free_port()} "
+        f"KAFKA_CFG_LOG_DIRS={tmp_path}/data "
+        "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CLIENT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT "
+        "KAFKA_CFG_INTER_BROKER_LISTENER_NAME=CLIENT KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN "
+        'KAFKA_CLIENT_USERS=ana,bob KAFKA_CLIENT_PASSWORDS=a"$x,b KAFKA_INTER_BROKER_PASSWORD=own')
+
+    def cluster_id(mechanism, user, password, code=0):
+        properties = ("security.protocol=SASL_PLAINTEXT", f"sasl.mechanism={mechanism}", f"sasl.username={user}",
+                      f"sasl.password={password}")
+        return terminal(f"kafka-cluster cluster-id -b 127.0.0.1:{port}",
+                        *(f"--command-property={one}" for one in properties), code=code)
+
+    for more in ({"KAFKA_KRAFT_CLUSTER_ID": "abcdefghijklmnopqrstuv"}, {}):
+        node = spawn("container", env=variables | more)
+        assert any("Transitioning from RECOVERY to RUNNING" in line for line in node.stdout), node.stderr.read()
+
+        for login in (("PLAIN", "ana", 'a"$x'), ("SCRAM-SHA-512", "bob", "b")):
+            assert cluster_id(*login) == "Cluster ID: abcdefghijklmnopqrstuv\n"
+        assert "SASL_AUTHENTICATION_FAILED" in cluster_id("PLAIN", "user", "bitnami", code=1)
+        node.terminate()
+        assert node.wait() == 0
+
+
+def test_the_topics_of_a_variable_are_created(spawn, terminal, tmp_path):
+    address = f"127.0.0.1:{free_port()}"
+    spawn("container", env=variables_of(
+        f"KAFKA_LISTENERS=PLAINTEXT://{address},CONTROLLER://127.0.0.1:{free_port()} KAFKA_LOG_DIRS={tmp_path}/data "
+        f"KAFKA_CREATE_TOPICS=too-big:1:3,a:2:1,b:1:1:compact TMPDIR={tmp_path}"))
+
+    until(lambda: terminal.at(address)("topic list", code=None) == "a\nb\n", lambda: "the topics are missing")
+    assert "cleanup.policy=compact" in terminal.at(address)("topic describe b")
+
+
+def test_a_plain_broker_names_the_variables_that_it_ignores(spawn):
+    broker = spawn("broker", "--temporary", env=variables_of("KAFKA_NUM_PARTITIONS=3 KAFKA_HOME=/opt"))
+
+    assert any("the variables KAFKA_NUM_PARTITIONS are ignored" in line for line in broker.stderr)
