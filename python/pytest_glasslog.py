@@ -14,9 +14,18 @@ import pytest
 FAILURES = "glasslog-failures"
 
 
+def _default_program():
+    try:
+        from glasslog_program import PATH
+    except ImportError:
+        return "glasslog"
+    return str(PATH) if PATH.exists() else "glasslog"
+
+
 def pytest_addoption(parser):
     add = parser.getgroup("glasslog").addoption
-    add("--glasslog", default="glasslog", metavar="PATH", help="the command (default: from PATH)")
+    add("--glasslog", default=_default_program(), metavar="PATH",
+        help="the command (default: that of the wheel, or else from PATH)")
     add("--glasslog-seeds", metavar="N|A..B", help="the seeds of every search, as for a nightly run")
 
 

@@ -1,0 +1,56 @@
+"""archive.py BUILD OUT: writes the relocatable archive and the Python wheel of a build into OUT."""
+import platform
+import shutil
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+import programs
+from programs import SOURCE
+
+
+def owned_by_root(member):
+    member.uid = member.gid = 0
+    member.uname = member.gname = ""
+    return member
+
+
+def write_wheel(bundle, version, scratch, out):
+    """The wheel replaces pytest-glasslog, and needs pytest only for its fixtures."""
+    root = scratch / "wheel"
+    shutil.copytree(bundle, root / "glasslog_program")
+    programs.copy(SOURCE / "python/glasslog_program.py", root / "glasslog_program/__init__.py")
+    programs.copy(SOURCE / "python/pytest_glasslog.py", root / "pytest_glasslog.py")
+    glibc = platform.libc_ver()[1].replace(".", "_")
+    facts = root / f"glasslog-{version}.dist-info"
+    facts.mkdir()
+    (facts / "METADATA").write_text(
+        f"Metadata-Version: 2.1\nName: glasslog\nVersion: {version}\nRequires-Python: >=3.9\n"
+        "Summary: A Kafka-compatible broker and its simulator, with fixtures for pytest\n"
+        "License: Apache-2.0\nClassifier: Framework :: Pytest\n")
+    (facts / "WHEEL").write_text("Wheel-Version: 1.0\nGenerator: glasslog\nRoot-Is-Purelib: false\n"
+                                 f"Tag: py3-none-manylinux_{glibc}_{platform.machine()}\n")
+    (facts / "entry_points.txt").write_text("[console_scripts]\nglasslog = glasslog_program:main\n"
+                                            "[pytest11]\npytest_glasslog = pytest_glasslog\n")
+    programs.output(sys.executable, "-m", "wheel", "pack", "--dest-dir", out, root)
+
+
+def main(build, out):
+    version = programs.version(build)
+    out.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory() as scratch:
+        bundle = Path(scratch, f"glasslog-{version}")
+        programs.make_relocatable(build, bundle)
+        if (page := SOURCE / "build/wasm/bin/page.html").exists():
+            programs.copy(page, bundle / "share/glasslog/page.html")
+        write_wheel(bundle, version, Path(scratch), out)
+        programs.copy_sample_settings(bundle)
+        for name in programs.tool_names(build):
+            programs.link(bundle / "bin" / name, "glasslog")
+        with tarfile.open(out / f"{bundle.name}-linux-{platform.machine()}.tar.gz", "w:gz", compresslevel=6) as archive:
+            archive.add(bundle, bundle.name, filter=owned_by_root)
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), Path(sys.argv[2]))

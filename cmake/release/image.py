@@ -1,0 +1,134 @@
+"""image.py BUILD OUT: writes the images glasslog and glasslog-zookeeper into OUT, for `docker load`.
+
+They are built from scratch, with the programs of this Debian system, and differ in one variable.
+They have the paths at which compose files and Testcontainers expect the scripts, tools, secrets and
+data of the images that they replace. The scripts only call `glasslog container`.
+"""
+import glob
+import shutil
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+import programs
+
+USER = 1000
+HOME = "/home/appuser"
+PROGRAM = "/opt/glasslog/bin/glasslog"
+PATH = "/usr/local/bin:/usr/bin:/usr/sbin"
+
+# Health checks and start scripts use these. BusyBox has all other usual commands.
+DEBIAN_PROGRAMS = {"bash": "bash", "sh": "bash", "busybox": "busybox", "nc": "nc.openbsd"}
+DEBIAN_FILES = ["/etc/ssl/certs/ca-certificates.crt", "/usr/lib/*/ossl-modules/legacy.so"]
+
+TOOL_FOLDERS = ["/usr/bin", "/opt/kafka/bin", "/opt/bitnami/kafka/bin"]
+
+# The user 1000 and the group 0 can write here, as OpenShift and Bitnami's user 1001 need it. A new
+# volume inherits that.
+WRITABLE = [HOME, "/var/lib/kafka/data", "/var/lib/zookeeper/data", "/var/lib/zookeeper/log", "/kafka",
+            "/bitnami/kafka/data", "/bitnami/zookeeper/data", "/data", "/datalog", "/conf",
+            "/opt/zookeeper-3.4.13/data", "/opt/zookeeper-3.4.6/data",
+            "/tmp/kafka-logs", "/tmp/kraft-combined-logs", "/etc/kafka/secrets", "/etc/confluent/docker",
+            "/mnt/shared/config", "/opt/kafka/config", "/opt/bitnami/kafka/config/certs"]
+WRITABLE_PARENTS = ["/etc/kafka", "/bitnami", "/opt/bitnami/kafka/config", "/var/lib/kafka", "/var/lib/zookeeper"]
+
+START = "exec glasslog container"
+# People append lines to `configure` and `ensure`, such as one that formats with kafka.properties.
+CONFLUENT = "/etc/confluent/docker"
+SCRIPTS = {
+    f"{CONFLUENT}/run": f"{CONFLUENT}/configure && {CONFLUENT}/ensure && exec {CONFLUENT}/launch",
+    f"{CONFLUENT}/configure": "glasslog container --print >/etc/kafka/kafka.properties 2>/dev/null || true",
+    f"{CONFLUENT}/ensure": "",
+    f"{CONFLUENT}/bash-config": "",
+    f"{CONFLUENT}/launch": START,
+    "/etc/kafka/docker/run": START,
+    "/usr/bin/start-kafka.sh": START,
+    "/opt/bitnami/scripts/kafka/run.sh": START,
+    "/run.sh": START,
+    "/opt/bitnami/scripts/kafka/entrypoint.sh": 'exec "$@"',
+    "/entrypoint.sh": 'exec "$@"',
+    "/docker-entrypoint.sh": 'exec "$@"',
+    "/usr/bin/zkServer.sh": 'if [ "$1" = status ]; then echo srvr | nc -w 2 localhost 2181 | grep Mode; '
+                            "else exec glasslog container zookeeper; fi",
+    "/usr/bin/zkCli.sh": 'if [ "$1" = -server ]; then shift; else set -- localhost:2181 "$@"; fi\n'
+                         'exec zookeeper-shell "$@"',
+}
+FILES = {
+    "/etc/passwd": f"root:x:0:0::/root:/bin/bash\nappuser:x:{USER}:0::{HOME}:/bin/bash\n",
+    "/etc/group": "root:x:0:\n",
+    "/etc/nsswitch.conf": "hosts: files dns\n",
+}
+
+
+def fill_root(build, root):
+    def inside(path):
+        return root / str(path).lstrip("/")
+
+    for folder in ("bin", "sbin", "lib", "lib64"):
+        inside(f"/usr/{folder}").mkdir(parents=True)
+        programs.link(root / folder, f"usr/{folder}")
+    programs.make_relocatable(build, inside("/opt/glasslog"))
+    sources = {name: shutil.which(source) for name, source in DEBIAN_PROGRAMS.items()}
+    for name, source in sources.items():
+        programs.copy(source, inside(f"/usr/bin/{name}"))
+    files = [Path(path) for pattern in DEBIAN_FILES for path in glob.glob(pattern)]
+    files += programs.libraries_of(sources.values())
+    files += [one for one in programs.libraries_of([build / "bin/glasslog"]) if programs.OF_GLIBC.match(one.name)]
+    for file in files:
+        programs.copy(file, inside(file))
+    programs.link(inside("/usr/lib/ssl/cert.pem"), DEBIAN_FILES[0])
+    programs.copy_licences([*sources.values(), *files], inside("/opt/glasslog/share/licenses"))
+    for name in set(programs.output("busybox", "--list").split()) - set(sources):
+        programs.link(inside(f"/usr/bin/{name}"), "busybox")
+    programs.link(inside("/usr/bin/glasslog"), PROGRAM)
+    for folder in TOOL_FOLDERS:
+        for name in programs.tool_names(build):
+            programs.link(inside(f"{folder}/{name}"), PROGRAM)
+    programs.copy_sample_settings(inside("/opt/kafka"))
+    for path, text in {**FILES, **{path: f"#!/bin/sh\n{text}\n" for path, text in SCRIPTS.items()}}.items():
+        inside(path).parent.mkdir(parents=True, exist_ok=True)
+        inside(path).write_text(text)
+        inside(path).chmod(0o755 if path in SCRIPTS else 0o644)
+    for folder in WRITABLE:
+        inside(folder).mkdir(parents=True, exist_ok=True)
+
+
+def with_owner(member):
+    path = "/" + member.name
+    is_writable = any(f"{path}/".startswith(f"{folder}/") for folder in WRITABLE + WRITABLE_PARENTS)
+    member.uid, member.gid = USER if is_writable else 0, 0
+    member.uname = member.gname = ""
+    if member.isdir():
+        member.mode = 0o1777 if path == "/tmp" else 0o775 if is_writable else 0o755
+    return member
+
+
+def main(build, out):
+    out.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory() as name:
+        scratch = Path(name)
+        fill_root(build, scratch / "root")
+        with tarfile.open(scratch / "root.tar", "w") as layer:
+            for entry in sorted((scratch / "root").iterdir()):
+                layer.add(entry, entry.name, filter=with_owner)
+
+        def buildah(*words):
+            return programs.output("buildah", "--storage-driver", "vfs", "--root", scratch / "storage",
+                                   "--runroot", scratch / "state", *words).strip()
+
+        work = buildah("from", "scratch")
+        buildah("add", "--quiet", work, scratch / "root.tar", "/")
+        buildah("config", "--user", f"{USER}:0", "--workingdir", HOME, "--env", f"PATH={PATH}", "--port", "9092",
+                "--volume", "/var/lib/kafka/data", "--volume", "/var/lib/zookeeper/data",
+                "--env", "KAFKA_HOME=/opt/kafka", "--cmd", '["glasslog", "container"]', work)
+        for image, component in (("glasslog", "kafka"), ("glasslog-zookeeper", "zookeeper")):
+            (out / f"{image}-image.tar").unlink(missing_ok=True)
+            buildah("config", "--env", f"COMPONENT={component}", work)
+            buildah("commit", "--quiet", "--format", "docker", work,
+                    f"docker-archive:{out.resolve()}/{image}-image.tar:{image}:latest")
+        buildah("rm", work)
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), Path(sys.argv[2]))
