@@ -1,5 +1,5 @@
 # An image with the package glasslog: docs/how-to/install.md. Build it in the root of the sources:
-#   docker build -f docs/deploy/Dockerfile -t glasslog .
+#   docker build -f docs/deploy/Dockerfile -t glasslog-server .
 
 FROM debian:12 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \

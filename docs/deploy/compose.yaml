@@ -1,7 +1,7 @@
 # Three nodes, each with a volume. Format the volumes before the first start: docs/how-to/deploy.md
 
 x-node: &node
-  image: glasslog
+  image: glasslog-server
   build:
     context: ../..
     dockerfile: docs/deploy/Dockerfile

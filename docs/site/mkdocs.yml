@@ -54,6 +54,7 @@ nav:
   - How-to guides:
       - Run a cluster:
           - how-to/install.md
+          - how-to/replace-the-image.md
           - how-to/run-a-cluster.md
           - how-to/deploy.md
           - how-to/secure.md
@@ -81,6 +82,7 @@ nav:
   - Reference:
       - Servers:
           - reference/commands.md
+          - reference/kafka-tools.md
           - reference/settings.md
           - reference/metrics.md
           - reference/access-rights.md
