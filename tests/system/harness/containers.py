@@ -95,7 +95,7 @@ class Container:
         with open(self.folder / "log", "wb") as log:
             self.process = subprocess.Popen(
                 ["ip", "netns", "exec", self.namespace, "unshare", "--mount", "--uts", "--pid", "--fork",
-                 "--kill-child", "sh", "-ec", "\n".join(script)], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                 "sh", "-ec", "\n".join(script)], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def pid(self):
         """The first process of the container."""
@@ -114,6 +114,14 @@ class Container:
         """Like `docker stop`; returns the exit code."""
         os.kill(self.pid(), signal.SIGTERM)
         return self.process.wait(60)
+
+    def kill(self):
+        """The end of its first process ends all others. The end of `unshare` would leave them running."""
+        while self.process.poll() is None:
+            with contextlib.suppress(ValueError, OSError):  # It has not begun yet, or has just ended.
+                os.kill(self.pid(), signal.SIGKILL)
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self.process.wait(1)
 
 
 class Project:
@@ -142,7 +150,7 @@ class Project:
             for container in self.containers.values():
                 self._connect(container)
                 container.start()
-                self._stack.callback(self._kill, container)
+                self._stack.callback(container.kill)
             self._stack = self._stack.pop_all()
         return self
 
@@ -157,11 +165,6 @@ class Project:
         script = f'mount --bind {self.hosts} /etc/hosts; exec "$@"' if knows_names else 'exec "$@"'
         return subprocess.run(["ip", "netns", "exec", self.machine, "sh", "-ec", script, "sh", *map(str, words)],
                               check=False, capture_output=True, text=True, **options)
-
-    @staticmethod
-    def _kill(owner):
-        owner.process.kill()
-        owner.process.wait()
 
     @staticmethod
     def _ip(namespace, *lines):
