@@ -21,7 +21,8 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
       - run: ./run release
+      - run: ./run release arm64
       - uses: actions/upload-artifact@v4
         with:
           name: glasslog-${{ github.ref_name }}
-          path: build/dist
+          path: build/dist*

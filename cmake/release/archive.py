@@ -1,5 +1,4 @@
 """archive.py BUILD OUT: writes the relocatable archive and the Python wheel of a build into OUT."""
-import platform
 import shutil
 import sys
 import tarfile
@@ -16,13 +15,13 @@ def owned_by_root(member):
     return member
 
 
-def write_wheel(bundle, version, scratch, out):
+def write_wheel(bundle, version, system, scratch, out):
     """The wheel replaces pytest-glasslog, and needs pytest only for its fixtures."""
     root = scratch / "wheel"
     shutil.copytree(bundle, root / "glasslog_program")
     programs.copy(SOURCE / "python/glasslog_program.py", root / "glasslog_program/__init__.py")
     programs.copy(SOURCE / "python/pytest_glasslog.py", root / "pytest_glasslog.py")
-    glibc = platform.libc_ver()[1].replace(".", "_")
+    glibc = system.glibc_version().replace(".", "_")
     facts = root / f"glasslog-{version}.dist-info"
     facts.mkdir()
     (facts / "METADATA").write_text(
@@ -30,27 +29,28 @@ def write_wheel(bundle, version, scratch, out):
         "Summary: A Kafka-compatible broker and its simulator, with fixtures for pytest\n"
         "License: Apache-2.0\nClassifier: Framework :: Pytest\n")
     (facts / "WHEEL").write_text("Wheel-Version: 1.0\nGenerator: glasslog\nRoot-Is-Purelib: false\n"
-                                 f"Tag: py3-none-manylinux_{glibc}_{platform.machine()}\n")
+                                 f"Tag: py3-none-manylinux_{glibc}_{system.machine}\n")
     (facts / "entry_points.txt").write_text("[console_scripts]\nglasslog = glasslog_program:main\n"
                                             "[pytest11]\npytest_glasslog = pytest_glasslog\n")
     programs.output(sys.executable, "-m", "wheel", "pack", "--dest-dir", out, root)
 
 
 def main(build, out):
-    version = programs.version(build)
+    version = build.version()
     out.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         bundle = Path(scratch, f"glasslog-{version}")
-        programs.make_relocatable(build, bundle)
+        build.make_relocatable(bundle)
         if (page := SOURCE / "build/wasm/bin/page.html").exists():
             programs.copy(page, bundle / "share/glasslog/page.html")
-        write_wheel(bundle, version, Path(scratch), out)
+        write_wheel(bundle, version, build.system, Path(scratch), out)
         programs.copy_sample_settings(bundle)
-        for name in programs.tool_names(build):
+        for name in build.tool_names():
             programs.link(bundle / "bin" / name, "glasslog")
-        with tarfile.open(out / f"{bundle.name}-linux-{platform.machine()}.tar.gz", "w:gz", compresslevel=6) as archive:
+        path = out / f"{bundle.name}-linux-{build.system.machine}.tar.gz"
+        with tarfile.open(path, "w:gz", compresslevel=6) as archive:
             archive.add(bundle, bundle.name, filter=owned_by_root)
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), Path(sys.argv[2]))
+    main(programs.Build(Path(sys.argv[1])), Path(sys.argv[2]))

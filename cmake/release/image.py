@@ -1,11 +1,9 @@
 """image.py BUILD OUT: writes the images glasslog and glasslog-zookeeper into OUT, for `docker load`.
 
-They are built from scratch, with the programs of this Debian system, and differ in one variable.
+They are built from scratch, with the programs of a Debian system, and differ in one variable.
 They have the paths at which compose files and Testcontainers expect the scripts, tools, secrets and
 data of the images that they replace. The scripts only call `glasslog container`.
 """
-import glob
-import shutil
 import sys
 import tarfile
 import tempfile
@@ -19,8 +17,9 @@ PROGRAM = "/opt/glasslog/bin/glasslog"
 PATH = "/usr/local/bin:/usr/bin:/usr/sbin"
 
 # Health checks and start scripts use these. BusyBox has all other usual commands.
-DEBIAN_PROGRAMS = {"bash": "bash", "sh": "bash", "busybox": "busybox", "nc": "nc.openbsd"}
-DEBIAN_FILES = ["/etc/ssl/certs/ca-certificates.crt", "/usr/lib/*/ossl-modules/legacy.so"]
+DEBIAN_PROGRAMS = {"bash": "/bin/bash", "sh": "/bin/bash", "busybox": "/bin/busybox", "nc": "/bin/nc.openbsd"}
+CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"
+ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
 TOOL_FOLDERS = ["/usr/bin", "/opt/kafka/bin", "/opt/bitnami/kafka/bin"]
 
@@ -68,22 +67,23 @@ def fill_root(build, root):
     for folder in ("bin", "sbin", "lib", "lib64"):
         inside(f"/usr/{folder}").mkdir(parents=True)
         programs.link(root / folder, f"usr/{folder}")
-    programs.make_relocatable(build, inside("/opt/glasslog"))
-    sources = {name: shutil.which(source) for name, source in DEBIAN_PROGRAMS.items()}
-    for name, source in sources.items():
-        programs.copy(source, inside(f"/usr/bin/{name}"))
-    files = [Path(path) for pattern in DEBIAN_FILES for path in glob.glob(pattern)]
-    files += programs.libraries_of(sources.values())
-    files += [one for one in programs.libraries_of([build / "bin/glasslog"]) if programs.OF_GLIBC.match(one.name)]
+    system = build.system
+    build.make_relocatable(inside("/opt/glasslog"))
+    for name, source in DEBIAN_PROGRAMS.items():
+        programs.copy(system.file(source), inside(f"/usr/bin/{name}"))
+    files = [f"/usr/lib/{system.machine}-linux-gnu/ossl-modules/legacy.so"]
+    files += system.libraries_of([system.file(source) for source in DEBIAN_PROGRAMS.values()])
+    files += [one for one in system.libraries_of(build.programs) if programs.OF_GLIBC.match(one.name)]
     for file in files:
-        programs.copy(file, inside(file))
-    programs.link(inside("/usr/lib/ssl/cert.pem"), DEBIAN_FILES[0])
-    programs.copy_licences([*sources.values(), *files], inside("/opt/glasslog/share/licenses"))
-    for name in set(programs.output("busybox", "--list").split()) - set(sources):
+        programs.copy(system.file(file), inside(file))
+    programs.copy(CERTIFICATES, inside(CERTIFICATES))
+    programs.link(inside("/usr/lib/ssl/cert.pem"), CERTIFICATES)
+    system.copy_licences([*DEBIAN_PROGRAMS.values(), *files], inside("/opt/glasslog/share/licenses"))
+    for name in set(system.run(inside("/usr/bin/busybox"), "--list").split()) - set(DEBIAN_PROGRAMS):
         programs.link(inside(f"/usr/bin/{name}"), "busybox")
     programs.link(inside("/usr/bin/glasslog"), PROGRAM)
-    for folder in TOOL_FOLDERS:
-        for name in programs.tool_names(build):
+    for name in build.tool_names():
+        for folder in TOOL_FOLDERS:
             programs.link(inside(f"{folder}/{name}"), PROGRAM)
     programs.copy_sample_settings(inside("/opt/kafka"))
     for path, text in {**FILES, **{path: f"#!/bin/sh\n{text}\n" for path, text in SCRIPTS.items()}}.items():
@@ -119,6 +119,7 @@ def main(build, out):
 
         work = buildah("from", "scratch")
         buildah("add", "--quiet", work, scratch / "root.tar", "/")
+        buildah("config", "--arch", ARCHITECTURES[build.system.machine], work)
         buildah("config", "--user", f"{USER}:0", "--workingdir", HOME, "--env", f"PATH={PATH}", "--port", "9092",
                 "--volume", "/var/lib/kafka/data", "--volume", "/var/lib/zookeeper/data",
                 "--env", "KAFKA_HOME=/opt/kafka", "--cmd", '["glasslog", "container"]', work)
@@ -131,4 +132,4 @@ def main(build, out):
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), Path(sys.argv[2]))
+    main(programs.Build(Path(sys.argv[1])), Path(sys.argv[2]))

@@ -1,5 +1,6 @@
 """Copies programs with the libraries that they load, for the archive, the wheel and the image."""
 import os
+import platform
 import re
 import shutil
 import subprocess
@@ -13,20 +14,6 @@ OF_GLIBC = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util))\.so")
 
 def output(*command):
     return subprocess.run(list(map(str, command)), check=True, stdout=subprocess.PIPE, text=True).stdout
-
-
-def version(build):
-    return re.search(r"\d+\.\d+\.\d+", output(build / "bin/glasslog", "--version"))[0]
-
-
-def tool_names(build):
-    """Kafka's tools, with and without .sh."""
-    page = output(build / "bin/glasslog", "reference", "kafka-tools")
-    return [name + suffix for name in re.findall(r"(?m)^## ([a-z-]+)$", page) for suffix in ("", ".sh")]
-
-
-def libraries_of(programs):
-    return sorted({Path(path) for path in re.findall(r"(/\S+) \(0x", output("ldd", *programs))})
 
 
 def copy(source, target):
@@ -44,28 +31,76 @@ def copy_sample_settings(folder):
     shutil.copytree(SOURCE / "cmake/release/config", folder / "config", dirs_exist_ok=True)
 
 
-def copy_licences(files, folder):
-    """Copies the copyright file of each Debian package to which one of the files belongs."""
-    for file in files:
-        real = os.path.realpath(file)
-        for spelling in (real, real.removeprefix("/usr")):
-            found = subprocess.run(["dpkg-query", "-S", spelling], check=False, capture_output=True, text=True)
-            package = found.stdout.splitlines()[-1].split(":")[0] if found.stdout else ""
-            if (licence := Path(f"/usr/share/doc/{package}/copyright")).is_file():
+class ThisSystem:
+    """The system whose libraries a build uses. Paths are absolute within it, and `file` finds them here."""
+
+    root = Path("/")
+    machine = platform.machine()
+    emulator = ()
+
+    def file(self, path):
+        return self.root / str(path).lstrip("/")
+
+    def run(self, *command):
+        return output(*self.emulator, *command)
+
+    def libraries_of(self, programs):
+        loaders = [output("patchelf", "--print-interpreter", program).strip() for program in programs]
+        lists = [self.run(self.file(loader), "--list", one) for loader, one in zip(loaders, programs, strict=True)]
+        return sorted(map(Path, {*loaders, *re.findall(r"\slib\S+ => (/\S+) \(0x", "".join(lists))}))
+
+    def glibc_version(self):
+        return re.search(r"\d+\.\d+", self.run(self.file(f"/lib/{self.machine}-linux-gnu/libc.so.6")))[0]
+
+    def packages_of(self, paths):
+        for real in map(os.path.realpath, paths):
+            for spelling in (real, real.removeprefix("/usr")):
+                found = subprocess.run(["dpkg-query", "-S", spelling], check=False, capture_output=True, text=True)
+                if found.stdout:
+                    yield found.stdout.splitlines()[-1].split(":")[0]
+
+    def copy_licences(self, paths, folder):
+        """Copies the copyright file of each Debian package to which one of the files belongs."""
+        for package in self.packages_of(paths):
+            if (licence := self.file(f"/usr/share/doc/{package}/copyright")).is_file():
                 copy(licence, folder / f"{package}.txt")
-    shutil.copytree("/usr/share/common-licenses", folder / "common-licenses", dirs_exist_ok=True)
+        shutil.copytree(self.file("/usr/share/common-licenses"), folder / "common-licenses", dirs_exist_ok=True)
 
 
-def make_relocatable(build, folder):
-    """Fills `folder` with bin, lib and share. Its programs need only glibc, wherever it is moved."""
-    programs = [one for one in (build / "bin/glasslog", build / "bin/glasslog-serde") if one.exists()]
-    libraries = [one for one in libraries_of(programs) if not OF_GLIBC.match(one.name)]
-    for library in libraries:
-        copy(library, folder / "lib" / library.name)
-        output("patchelf", "--set-rpath", "$ORIGIN", folder / "lib" / library.name)
-    (folder / "bin").mkdir()
-    for program in programs:
-        output("strip", "-o", folder / "bin" / program.name, program)
-        output("patchelf", "--set-rpath", "$ORIGIN/../lib", folder / "bin" / program.name)
-    copy(SOURCE / "LICENSE", folder / "share/licenses/glasslog.txt")
-    copy_licences(libraries, folder / "share/licenses")
+class Arm64System(ThisSystem):
+    root = SOURCE / "build/arm64-root"
+    machine = "aarch64"
+    emulator = ("qemu-aarch64", "-L", root)
+
+    def packages_of(self, _paths):
+        """Its packages are only unpacked, so nothing says which has a file. Too many licences do no harm."""
+        return [one.name for one in self.file("/usr/share/doc").iterdir() if not one.name.endswith("-dev")]
+
+
+class Build:
+    """A folder in which a preset has been built."""
+
+    def __init__(self, folder):
+        self.system = Arm64System() if folder.name == "arm64" else ThisSystem()
+        self.programs = [one for one in (folder / "bin/glasslog", folder / "bin/glasslog-serde") if one.exists()]
+
+    def version(self):
+        return re.search(r"\d+\.\d+\.\d+", self.system.run(self.programs[0], "--version"))[0]
+
+    def tool_names(self):
+        """Kafka's tools, with and without .sh."""
+        page = self.system.run(self.programs[0], "reference", "kafka-tools")
+        return [name + suffix for name in re.findall(r"(?m)^## ([a-z-]+)$", page) for suffix in ("", ".sh")]
+
+    def make_relocatable(self, folder):
+        """Fills `folder` with bin, lib and share. Its programs need only glibc, wherever it is moved."""
+        libraries = [one for one in self.system.libraries_of(self.programs) if not OF_GLIBC.match(one.name)]
+        for library in libraries:
+            copy(self.system.file(library), folder / "lib" / library.name)
+            output("patchelf", "--set-rpath", "$ORIGIN", folder / "lib" / library.name)
+        (folder / "bin").mkdir()
+        for program in self.programs:
+            output("llvm-strip-19", "-o", folder / "bin" / program.name, program)
+            output("patchelf", "--set-rpath", "$ORIGIN/../lib", folder / "bin" / program.name)
+        copy(SOURCE / "LICENSE", folder / "share/licenses/glasslog.txt")
+        self.system.copy_licences(libraries, folder / "share/licenses")

@@ -2,6 +2,7 @@
 
 It needs root and debootstrap. GLASSLOG_DIST names the folder of the files, if it is not build/dist.
 GLASSLOG_BARE_ROOTS names a folder in which the systems are kept for further runs.
+To try build/dist-arm64 on another processor, here and in test_image.py, install qemu-user-static.
 """
 import os
 import shutil
@@ -50,12 +51,14 @@ def in_bare_system(request, terminal, tmp_path):
     """Returns a function that runs a script as an ordinary user, with Python or without it."""
     if os.geteuid() != 0 or not shutil.which("debootstrap") or not list(DIST.glob("*.whl")):
         pytest.skip("needs root, debootstrap, and the files of ./run release")
-    root = Path(os.environ.get("GLASSLOG_BARE_ROOTS", tmp_path), request.param).resolve()
+    architecture = "arm64" if list(DIST.glob("*aarch64.whl")) else "amd64"
+    root = Path(os.environ.get("GLASSLOG_BARE_ROOTS", tmp_path), f"{request.param}-{architecture}").resolve()
 
     def run(script, with_python):
         if not root.is_dir():
-            terminal.of("debootstrap")("--variant=minbase", request.param, root)
-        (root / "dist").mkdir(exist_ok=True)
+            terminal.of("debootstrap")("--variant=minbase --arch", architecture, request.param, root)
+        shutil.rmtree(root / "dist", ignore_errors=True)
+        (root / "dist").mkdir()
         for file in (*DIST.glob("*.whl"), *DIST.glob("*.tar.gz")):
             shutil.copy(file, root / "dist")
         if with_python:
