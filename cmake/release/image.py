@@ -86,6 +86,8 @@ def fill_root(build, root):
         for folder in TOOL_FOLDERS:
             programs.link(inside(f"{folder}/{name}"), PROGRAM)
     programs.copy_sample_settings(inside("/opt/kafka"))
+    # `glasslog container` would take this file for one that the user has mounted, and add the variables to it.
+    inside("/opt/kafka/config/server.properties").unlink()
     for path, text in {**FILES, **{path: f"#!/bin/sh\n{text}\n" for path, text in SCRIPTS.items()}}.items():
         inside(path).parent.mkdir(parents=True, exist_ok=True)
         inside(path).write_text(text)
