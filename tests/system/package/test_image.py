@@ -243,7 +243,7 @@ def is_listening(port):
 
 
 def test_size_time_and_memory_beside_kafka(images, tmp_path):
-    """Prints the rows of tests/results/image.tsv. The size of Kafka is that of its jars and of Java's modules."""
+    """Prints the rows of tests/results/release/image.tsv. Kafka's size is that of its jars and of Java."""
     if "KAFKA_PEER" not in os.environ:
         pytest.skip("KAFKA_PEER does not name the folder of an Apache Kafka")
     kafka, root = Path(os.environ["KAFKA_PEER"]), images["kafka"].root
