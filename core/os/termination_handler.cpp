@@ -3,7 +3,6 @@
 #include "core/base/check.hpp"
 
 #include <array>
-#include <csignal>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
@@ -20,6 +19,18 @@ bool is_ignored(int signal) {
 }
 
 }  // namespace
+
+TerminationBlocker::TerminationBlocker() {
+    sigset_t ending;
+    sigemptyset(&ending);
+    for (const int number : {SIGTERM, SIGINT, SIGHUP})
+        sigaddset(&ending, number);
+    pthread_sigmask(SIG_BLOCK, &ending, &before_);
+}
+
+TerminationBlocker::~TerminationBlocker() {
+    pthread_sigmask(SIG_SETMASK, &before_, nullptr);
+}
 
 TerminationHandler::TerminationHandler(UniqueFunction<void()> at_first)
     : at_first_(std::move(at_first)) {

@@ -6,9 +6,24 @@
 #include "core/os/process.hpp"
 
 #include <atomic>
+#include <csignal>
 #include <thread>
 
 namespace glasslog::os {
+
+// Threads that are started while it exists block these signals, also those of a library. Any other
+// thread could receive the first signal, which would then end the process without a last commit.
+class TerminationBlocker {
+public:
+    TerminationBlocker();
+    ~TerminationBlocker();
+
+    TerminationBlocker(const TerminationBlocker&) = delete;
+    TerminationBlocker& operator=(const TerminationBlocker&) = delete;
+
+private:
+    sigset_t before_{};
+};
 
 // Blocks these signals in the calling thread and in threads that are started later, and waits
 // for them in a thread of its own. So the second signal ends the process even when the reactors are

@@ -114,6 +114,7 @@ Result<void> Session::connect(zookeeper::ClientListener listener) {
         return Unexpected{unusable_input(ensemble.error())};
     }
     const runtime::Runtime chosen = TRY(runtime());
+    blocker_.emplace();
     node_.on_terminate([this] { is_interrupted_ = true; });
     client_.emplace(
         chosen,

@@ -5,6 +5,7 @@
 #include "cli/common/exit_code.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/security/tls_transport.hpp"
+#include "core/os/termination_handler.hpp"
 #include "core/zookeeper/client/client.hpp"
 
 #include <optional>
@@ -68,6 +69,7 @@ private:
     Result<void> wait(UniqueFunction<bool()> finished);
 
     const ConnectionFlags& flags_;
+    std::optional<os::TerminationBlocker> blocker_;  // At its end, Ctrl-C ends the process again.
     os::OsNode node_;
     std::optional<os::TlsContext> tls_context_;
     std::optional<os::TlsTransport> tls_;

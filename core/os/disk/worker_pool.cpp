@@ -1,6 +1,6 @@
 #include "core/os/disk/worker_pool.hpp"
 
-#include <csignal>
+#include "core/os/termination_handler.hpp"
 
 namespace glasslog::os {
 
@@ -54,17 +54,8 @@ void WorkerPool::work() {
 }
 
 std::thread start_thread(UniqueFunction<void()> work) {
-    sigset_t ending;
-    sigset_t before;
-    sigemptyset(&ending);
-    sigaddset(&ending, SIGTERM);
-    sigaddset(&ending, SIGINT);
-    sigaddset(&ending, SIGHUP);
-    // A new thread inherits this mask. Set in the thread itself, it could miss an early signal.
-    pthread_sigmask(SIG_BLOCK, &ending, &before);
-    std::thread thread([work = std::move(work)]() mutable { work(); });
-    pthread_sigmask(SIG_SETMASK, &before, nullptr);
-    return thread;
+    const TerminationBlocker blocker;
+    return std::thread([work = std::move(work)]() mutable { work(); });
 }
 
 }  // namespace glasslog::os

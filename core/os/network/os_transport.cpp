@@ -1,6 +1,7 @@
 #include "core/os/network/os_transport.hpp"
 
 #include "core/os/io_error.hpp"
+#include "core/os/termination_handler.hpp"
 
 #include <cerrno>
 #include <vector>
@@ -52,6 +53,7 @@ void Connecting::start(asio::ip::tcp::resolver& resolver) {
         addresses_.emplace_back(address, peer_.port);
         return try_next();
     }
+    const TerminationBlocker blocker;  // The first name starts the resolver's thread.
     resolver.async_resolve(
         peer_.host,
         std::to_string(peer_.port),

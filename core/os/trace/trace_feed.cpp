@@ -1,6 +1,7 @@
 #include "core/os/trace/trace_feed.hpp"
 
 #include "core/os/io_error.hpp"
+#include "core/os/termination_handler.hpp"
 
 #include <fmt/format.h>
 
@@ -72,6 +73,7 @@ Expected<void, IoError> TraceFeed::open(const std::vector<std::uint16_t>& ports)
     if (::pipe2(ends, O_CLOEXEC) != 0) return Unexpected{io_error(errno, "trace", "open a pipe")};
     stop_read_ = Descriptor(ends[0]);
     stop_write_ = Descriptor(ends[1]);
+    const TerminationBlocker blocker;
     thread_ = std::thread([this] { run(); });
     return {};
 }
