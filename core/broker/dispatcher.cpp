@@ -99,7 +99,8 @@ void reject(Reactor& reactor,
 
 // In ZooKeeper mode a broker forwards a request in its own name, after it has checked the rights of
 // the client. ClusterAction suffices for that, as it does for an Envelope in KRaft. Any client can
-// choose the client id of a broker, so the id alone must open nothing.
+// choose the client id of a broker, so the id opens nothing without that right. Where everybody has
+// it because the cluster has no ACL, everybody can also delete ACLs.
 Access access_of(Reactor& reactor,
                  const rpc::ConnectionFacts& from,
                  const protocol::RequestHeader& header) {

@@ -128,9 +128,10 @@ std::string acl_text(const metadata::ConfigValues& values) {
 }
 
 std::optional<metadata::ConfigValues> parse_acls(const Buffer& data) {
-    if (data == acl_text({})) return metadata::ConfigValues();
     const auto members = parse_json_object(data.value_or(""));
     if (!members || !members->arrays_of_objects.contains("acls")) return std::nullopt;
+    // An entry that was quoted by mistake may be a denial, so it must not be skipped.
+    if (members->arrays_of_strings.contains("acls")) return std::nullopt;
     metadata::ConfigValues values;
     for (const JsonMembers& entry : members->arrays_of_objects.at("acls")) {
         const std::optional<Acl> acl = with_entry({}, entry);

@@ -24,6 +24,7 @@ JsonMembers members_of(const Json& object) {
         if (value.is_string()) members.strings[key] = value.get<std::string>();
         if (value.is_object()) members.objects[key] = members_of(value);
         if (!value.is_array()) continue;
+        if (value.empty()) members.arrays_of_objects.try_emplace(key);
         for (const Json& item : value) {
             if (item.is_object()) members.arrays_of_objects[key].push_back(members_of(item));
             if (item.is_string()) members.arrays_of_strings[key].push_back(item.get<std::string>());

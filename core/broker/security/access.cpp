@@ -92,11 +92,11 @@ std::int32_t Access::operations(const AclResource& resource) const {
     return bits;
 }
 
-// A node with ClusterAction could name any principal, so its own requests need no further check.
 bool Access::may_delete_all_topics() const {
     return !scene_.is_zookeeper_mode && may(AclOperation::remove, AclResource::cluster());
 }
 
+// A node with ClusterAction could name any principal, so its own requests need no further check.
 Access Access::on_behalf_of(Requester client, protocol::ApiKey key) const {
     Scene scene = scene_;
     scene.key = key;

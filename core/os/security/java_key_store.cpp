@@ -96,8 +96,8 @@ Expected<std::string, std::string> decrypt_jceks(std::string_view encrypted,
 
 class JksReader {
 public:
-    JksReader(std::string_view bytes, std::string key_password)
-        : rest_(bytes), key_password_(std::move(key_password)) {}
+    JksReader(std::string_view bytes, const std::string* key_password)
+        : rest_(bytes), key_password_(key_password) {}
 
     Expected<KeyStore, std::string> read() {
         TRY(take(jks_magic.size()));
@@ -126,7 +126,7 @@ private:
         for (auto count = TRY(number<std::uint32_t>()); count > 0; --count)
             chain.push_back(TRY(certificate()));
         if (!chain.empty()) store_.trusted.emplace_back(X509_dup(chain.front().get()));
-        if (store_.key != nullptr) return {};
+        if (store_.key != nullptr || key_password_ == nullptr) return {};
         const std::string pkcs8 = TRY(decrypt(encrypted));
         store_.key.reset(d2i_PrivateKey_bio(bio_of(pkcs8).get(), nullptr));
         if (store_.key == nullptr) return Unexpected{"the key has an unknown type"};
@@ -144,8 +144,8 @@ private:
         const ASN1_OCTET_STRING* octets = nullptr;
         X509_SIG_get0(envelope.get(), &algorithm, &octets);
         if (algorithm->parameter != nullptr && algorithm->parameter->type == V_ASN1_SEQUENCE)
-            return decrypt_jceks(octets_of(octets), *algorithm, key_password_);
-        return decrypt_jks(octets_of(octets), key_password_);
+            return decrypt_jceks(octets_of(octets), *algorithm, *key_password_);
+        return decrypt_jks(octets_of(octets), *key_password_);
     }
 
     Expected<Certificate, std::string> certificate() {
@@ -175,7 +175,7 @@ private:
     }
 
     std::string_view rest_;
-    std::string key_password_;
+    const std::string* key_password_;
     KeyStore store_;
 };
 
@@ -187,7 +187,7 @@ bool is_java_key_store(std::string_view bytes) {
 
 Expected<KeyStore, std::string> parse_java_key_store(std::string_view bytes,
                                                      const std::string& password,
-                                                     const std::string& key_password) {
+                                                     const std::string* key_password) {
     if (bytes.size() < sha1_bytes) return Unexpected{damaged};
     const std::string_view content = bytes.substr(0, bytes.size() - sha1_bytes);
     const std::string wide = utf16(password);

@@ -26,9 +26,11 @@ int copy_password(char* out, int size, int /*is_writing*/, void* password) {
     return static_cast<int>(text.copy(out, static_cast<std::size_t>(size)));
 }
 
-Expected<KeyStore, std::string> parse_pem(std::string_view text, std::string password) {
+Expected<KeyStore, std::string> parse_pem(std::string_view text,
+                                          std::string password,
+                                          bool reads_key) {
     KeyStore store;
-    if (text.find("PRIVATE KEY-----") != std::string_view::npos) {
+    if (reads_key && text.find("PRIVATE KEY-----") != std::string_view::npos) {
         store.key.reset(
             PEM_read_bio_PrivateKey(bio_of(text).get(), nullptr, copy_password, &password));
         if (store.key == nullptr) return Unexpected{"wrong password, or the key is damaged"};
@@ -43,8 +45,14 @@ Expected<KeyStore, std::string> parse_pem(std::string_view text, std::string pas
 
 // Java 8 encrypts the certificates of a store with RC2, which OpenSSL has only in this provider.
 // TLS is not weakened, because OpenSSL has no cipher suites with RC2, and none with RC4 by default.
+// The archive brings its own copy, which fits the OpenSSL in it.
 bool has_legacy_ciphers() {
-    static const bool is_loaded = OSSL_PROVIDER_try_load(nullptr, "legacy", 1) != nullptr;
+    static const bool is_loaded = [] {
+        const std::string own =
+            absolute_path(executable_path() + "/../../lib/ossl-modules/legacy.so");
+        return OSSL_PROVIDER_try_load(nullptr, path_exists(own) ? own.c_str() : "legacy", 1) !=
+               nullptr;
+    }();
     return is_loaded;
 }
 
@@ -77,8 +85,10 @@ Expected<KeyStore, std::string> parse_pkcs12(std::string_view bytes, const std::
 Expected<KeyStore, std::string> parse_any(std::string_view bytes, const StoreFile& file) {
     const std::string& of_store = file.password.reveal();
     const std::string& of_key = file.key_password.empty() ? of_store : file.key_password.reveal();
-    if (is_java_key_store(bytes)) return parse_java_key_store(bytes, of_store, of_key);
-    if (bytes.find("-----BEGIN ") != std::string_view::npos) return parse_pem(bytes, of_key);
+    if (is_java_key_store(bytes))
+        return parse_java_key_store(bytes, of_store, file.is_trust_store ? nullptr : &of_key);
+    if (bytes.find("-----BEGIN ") != std::string_view::npos)
+        return parse_pem(bytes, of_key, !file.is_trust_store);
     return parse_pkcs12(bytes, of_store.empty() ? of_key : of_store);
 }
 

@@ -27,6 +27,7 @@ struct StoreFile {
     Secret password = {};  // unlocks the store, and its key unless that has a password of its own
     Secret content = {};   // if not empty, it replaces the file, and `path` only names it in errors
     Secret key_password = {};
+    bool is_trust_store = false;  // It may hold a key, whose password is then not needed.
 };
 
 // InputError::where is the path. No error contains the password.

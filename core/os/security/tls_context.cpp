@@ -23,7 +23,8 @@ Expected<void, InputError> use_key(SSL_CTX* context, const StoreFile& file) {
     return Unexpected{InputError{file.path, take_openssl_error(), expected, {}}};
 }
 
-Expected<void, InputError> use_trust(SSL_CTX* context, const StoreFile& file) {
+Expected<void, InputError> use_trust(SSL_CTX* context, StoreFile file) {
+    file.is_trust_store = true;
     const KeyStore store = TRY(read_key_store(file));
     const char* const expected = "the certificates of the trusted CAs";
     if (store.trusted.empty())

@@ -4,6 +4,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/broker/security/mechanisms.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/security.hpp"
 #include "core/os/process.hpp"
@@ -20,7 +21,7 @@ using LoginModules = std::vector<LoginModule>;
 
 // Empty if no file is named.
 Expected<JaasSections, InputError> read_jaas_file() {
-    const std::string path = java_properties({"KAFKA_OPTS", "EXTRA_ARGS"})[jaas_file_property];
+    const std::string path = jaas_file_path();
     if (path.empty()) return JaasSections();
     const auto bytes = read_file(path, jaas_bytes_max);
     if (bytes) return parse_jaas(as_text(bytes->view()), path);
@@ -30,26 +31,25 @@ Expected<JaasSections, InputError> read_jaas_file() {
                                  "correct java.security.auth.login.config in KAFKA_OPTS"}};
 }
 
-// Returns null if no module has the class that the mechanism needs.
-const LoginModule* module_for(const LoginModules& modules, std::string_view mechanism) {
-    const std::string_view wanted = mechanism.starts_with("SCRAM") ? ".ScramLoginModule"
-                                    : mechanism == "PLAIN"         ? ".PlainLoginModule"
-                                                                   : ".OAuthBearerLoginModule";
-    const auto found = std::ranges::find_if(modules, [wanted](const LoginModule& one) {
-        return one.name.ends_with(wanted);
-    });
-    return found == modules.end() ? nullptr : &*found;
-}
-
-// Kafka logs in with the first name and password of a section, whichever module has them. Many
-// files rely on that, and give them only once.
-LoginModule with_first_login(LoginModule module, const LoginModules& all) {
-    for (const LoginModule& other : all) {
+// Returns one module with the options of all that have the class of this mechanism, because Kafka
+// looks for a user in each of them. Many files give the node's own name and password only once, so
+// these can come from a module of any class.
+LoginModule module_for(const LoginModules& modules, std::string_view mechanism) {
+    const std::string_view wanted = mechanism.starts_with("SCRAM") ? "scram.ScramLoginModule"
+                                    : mechanism == "PLAIN"         ? "plain.PlainLoginModule"
+                                                           : "oauthbearer.OAuthBearerLoginModule";
+    LoginModule merged{.name = fmt::format("org.apache.kafka.common.security.{}", wanted),
+                       .options = {}};
+    for (const LoginModule& one : modules) {
+        if (one.name.ends_with(wanted.substr(wanted.find('.'))))
+            merged.options.insert(one.options.begin(), one.options.end());
+    }
+    for (const LoginModule& one : modules) {
         for (const char* key : {"username", "password"}) {
-            if (other.options.contains(key)) module.options.try_emplace(key, other.options.at(key));
+            if (one.options.contains(key)) merged.options.try_emplace(key, one.options.at(key));
         }
     }
-    return module;
+    return merged;
 }
 
 void add_section(const LoginModules& modules, const std::string& listener, broker::Config& config) {
@@ -62,11 +62,11 @@ void add_section(const LoginModules& modules, const std::string& listener, broke
     for (const std::string_view mechanism : split_list(mechanisms, ',')) {
         const std::string key =
             fmt::format("{}.{}", in_lower_case(mechanism), settings::sasl_jaas_config.key);
-        const LoginModule* const module = module_for(modules, mechanism);
-        if (module == nullptr || own.contains(key)) continue;
+        if (modules.empty() || !broker::is_supported_mechanism(mechanism) || own.contains(key))
+            continue;
         config.properties
             [fmt::format("{}{}.{}", config::listener_prefix, in_lower_case(listener), key)] =
-            with_first_login(*module, modules).text();
+            module_for(modules, mechanism).text();
     }
 }
 
@@ -86,6 +86,10 @@ broker::Properties java_properties(std::initializer_list<const char*> variables)
         }
     }
     return properties;
+}
+
+std::string jaas_file_path() {
+    return java_properties({"KAFKA_OPTS", "EXTRA_ARGS"})[jaas_file_property];
 }
 
 Expected<void, InputError> add_jaas_file_to_node(broker::Config& config) {

@@ -14,6 +14,9 @@ inline constexpr const char* jaas_file_property = "java.security.auth.login.conf
 // Returns each -Dkey=value in these variables of the environment. A later one replaces an earlier.
 broker::Properties java_properties(std::initializer_list<const char*> variables);
 
+// Returns the JAAS file that the environment names for a broker or a client, or an empty text.
+std::string jaas_file_path();
+
 // Gives each mechanism of a listener with SASL its sasl.jaas.config, unless it has one. The source
 // is the section LISTENER.KafkaServer, or else KafkaServer, of the JAAS file in KAFKA_OPTS
 // (KIP-103). Blocks while it reads that file.

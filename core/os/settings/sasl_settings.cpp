@@ -37,7 +37,11 @@ Expected<void, InputError> read_plain_users(broker::Properties& file,
     const LoginModule module = TRY(read_login_module(file[key], where + ": " + key));
     for (const auto& [user, password] : module.users())
         listener.passwords.emplace(user, password);
-    if (module.name.ends_with(".PlainLoginModule") && !listener.passwords.empty()) return {};
+    // Many files enable PLAIN beside SCRAM, and have users only for the latter.
+    const bool admits_somebody =
+        !listener.passwords.empty() ||
+        split_list(file[settings::sasl_enabled_mechanisms.key], ',').size() > 1;
+    if (module.name.ends_with(".PlainLoginModule") && admits_somebody) return {};
     return sasl_error(
         where,
         "PLAIN has no users",

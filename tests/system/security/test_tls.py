@@ -189,3 +189,14 @@ def test_a_node_reads_the_key_stores_that_java_accepts(cluster, store):
     wait_until_listening(launch_traced(node))
 
     assert is_served(port)
+
+
+@pytest.mark.quick
+def test_a_trust_store_needs_no_password_for_the_key_in_it(cluster):
+    port, store = free_ports(1)[0], f"{STORES}/own-key-password.jks"
+    node = new_node(cluster, 1, f"listeners=SSL://127.0.0.1:{port}\nssl.keystore.location={store}\n"
+                                f"ssl.keystore.password=secret\nssl.key.password=another\nssl.truststore.location={store}\n")
+
+    wait_until_listening(launch_traced(node))
+
+    assert is_served(port)

@@ -91,12 +91,24 @@ def test_the_client_id_of_a_broker_opens_nothing(site):
         "acl add --user ana --operation All --cluster --client-id 1-to-controller", code=1)
 
 
-def test_acls_that_cannot_be_read_admit_nobody(site):
+def test_an_empty_list_of_acls_denies_nothing(site):
+    site.user("admin")("topic create orders --replica-assignment 1")
+    site.zk("create", "/kafka-acl/Topic/orders", acls())
+    site.zk("create", "--sequential", "/kafka-acl-changes/acl_changes_", "TOPIC:orders")
+
+    site.user("admin")("acl add --user ana --operation All --topic *")
+
+    site.user("ana").soon("orders", "topic list")
+
+
+@pytest.mark.parametrize("entries", [[entry("ana", "Read", "Denny")],
+                                     [entry("bob", "Read"), json.dumps(entry("ana", "Read", "Deny"))]])
+def test_acls_that_cannot_be_read_admit_nobody(site, entries):
     site.user("admin")("topic create secret --replica-assignment 1")
     site.user("admin")("acl add --user ana --operation All --topic *")
     site.user("ana").soon("secret", "topic list")
 
-    site.zk("create", "/kafka-acl/Topic/secret", acls(entry("ana", "Read", "Denny")))
+    site.zk("create", "/kafka-acl/Topic/secret", acls(*entries))
     site.zk("create", "--sequential", "/kafka-acl-changes/acl_changes_", "TOPIC:secret")
 
     site.user("ana").soon(DENIED, "topic describe secret", code=None)
@@ -117,6 +129,24 @@ def test_a_cluster_without_acls_does_not_open_a_protected_topic(cluster, termina
 
     anybody.soon(DENIED, "topic describe secret", code=None)
     assert DENIED in anybody("topic delete secret", code=1)
+
+
+PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+
+
+@pytest.mark.parametrize(("modules", "code"), [
+    (f'{PLAIN_MODULE} user_bob="b"; {PLAIN_MODULE} user_ana="a";', 0),
+    ('org.apache.kafka.common.security.scram.ScramLoginModule required username="ana" password="a" user_ana="a";', 1)])
+def test_plain_admits_the_users_of_all_its_modules_and_no_others(cluster, terminal, modules, code):
+    address, jaas = f"127.0.0.1:{free_port()}", write(terminal.folder / "jaas", f"KafkaServer {{ {modules} }};")
+    broker = cluster.configured({"listeners": f"PLAINTEXT://127.0.0.1:{free_port()},SASL_PLAINTEXT://{address}",
+                                 "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256",
+                                 "zookeeper.connect": cluster(kind=Server).address})
+
+    broker.launch({**os.environ, "KAFKA_OPTS": f"-Djava.security.auth.login.config={jaas}"}).logged("listening on")
+
+    terminal.at(address)("topic list", *(f"--command-property={one}" for one in (
+        "security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", "sasl.username=ana", "sasl.password=a")), code=code)
 
 
 def test_tls_among_brokers_does_not_apply_to_zookeeper(cluster):
