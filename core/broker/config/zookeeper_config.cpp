@@ -59,14 +59,23 @@ std::string default_host(const Config& config) {
     return host == "localhost" ? "127.0.0.1" : host;
 }
 
-// Before `listeners`, one address had four settings.
+// Before `listeners`, one address had four settings. Kafka 2 also applies the advertised two to a
+// single listener PLAINTEXT.
 void translate_old_address(Config& config) {
-    const std::string host = value_or(config, settings::host_name.key, default_host(config));
-    const std::string port = value_or(config, settings::port.key, settings::port.default_value);
-    if (!config.properties
-             .try_emplace(settings::listeners.key, fmt::format("PLAINTEXT://{}:{}", host, port))
-             .second)
-        return;
+    std::string host = value_or(config, settings::host_name.key, default_host(config));
+    std::string port = value_or(config, settings::port.key, settings::port.default_value);
+    const auto [listeners, is_new] =
+        config.properties.try_emplace(settings::listeners.key,
+                                      fmt::format("PLAINTEXT://{}:{}", host, port));
+    if (!is_new) {
+        constexpr std::string_view scheme = "PLAINTEXT://";
+        const std::string& text = listeners->second;
+        const bool has_old_keys = config.properties.contains(settings::advertised_host_name.key) ||
+                                  config.properties.contains(settings::advertised_port.key);
+        if (!has_old_keys || !text.starts_with(scheme) || text.find(',') != text.npos) return;
+        host = text.substr(scheme.size(), text.rfind(':') - scheme.size());
+        port = text.substr(text.rfind(':') + 1);
+    }
     const std::string advertised =
         fmt::format("PLAINTEXT://{}:{}",
                     value_or(config, settings::advertised_host_name.key, host),

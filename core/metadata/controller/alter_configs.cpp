@@ -166,7 +166,9 @@ std::optional<Refusal> broker_name_refusal(const ConfigLayers& layers, const std
 
 // Only checks that need neither the broker's file nor its hardware. The broker that forwarded the
 // request has made the others (core/broker/handlers/alter_configs.cpp).
-std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change& change) {
+std::optional<Refusal> broker_key_refusal(const Resource& resource,
+                                          const Change& change,
+                                          config::Mode mode) {
     const auto refuse = [](std::string message) {
         return Refusal{WireError::invalid_request, std::move(message)};
     };
@@ -177,10 +179,12 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
             change.name));
     }
     // Like Kafka, accept unknown keys: they can belong to a plug-in.
-    const config::Definition* definition = config::find(ConfigResourceType::broker, change.name);
+    const config::Definition* definition =
+        config::find(ConfigResourceType::broker, change.name, mode);
     if (definition == nullptr) return std::nullopt;
     const bool is_for_all = resource.resource_name.empty();
-    if (definition->scope == config::Scope::read_only) {
+    if (definition->scope == config::Scope::read_only ||
+        definition->scope == config::Scope::file_only) {
         return refuse(
             fmt::format("cannot update {} dynamically: it is read only when a broker starts; "
                         "change server.properties and restart the broker",
@@ -296,18 +300,19 @@ private:
 
     std::optional<Refusal> decide_broker() {
         if (auto refusal = broker_name_refusal(layers_, resource_.resource_name)) return refusal;
+        const config::Mode mode = config::mode_of(layers_.file);
         for (const Change& change : resource_.configs) {
-            if (auto refusal = broker_key_refusal(resource_, change)) return refusal;
+            if (auto refusal = broker_key_refusal(resource_, change, mode)) return refusal;
         }
         if (auto refusal = apply_changes(resource_, after_)) return refusal;
         for (const Change& change : resource_.configs) {
             const config::Definition* definition =
-                config::find_alterable(ConfigResourceType::broker, change.name);
+                config::find(ConfigResourceType::broker, change.name, mode);
+            if (definition == nullptr)
+                definition = config::find_alterable(ConfigResourceType::broker, change.name);
             const std::string* value = find_value(after_, change.name);
             if (definition == nullptr || value == nullptr) continue;
-            if (auto sentence =
-                    config::complaint(config::in_mode(*definition, config::mode_of(layers_.file)),
-                                      *value))
+            if (auto sentence = config::complaint(config::in_mode(*definition, mode), *value))
                 return Refusal{WireError::invalid_request, std::move(*sentence)};
         }
         // Omitting a setting removes it here. Each node would then use the value in its own file,

@@ -163,6 +163,8 @@ def test_the_limits_defaults_and_keys_are_those_of_kafka_3(cluster, new_broker, 
     glasslog.soon("small", "group reset --group billing --topic small --to-latest --execute", code=None)
     assert re.search(r"segment.bytes +topic +1024", glasslog("config describe --topic __consumer_offsets"))
     assert "minimum 14" in glasslog("config set --topic small segment.bytes=13", code=1)
+    for setting in ("zookeeper.set.acl=true", "zookeeper.connect=a:1", "log.message.timestamp.difference.max.ms=soon"):
+        assert "INVALID_REQUEST" in glasslog("config set --broker 1001", setting, code=1)
     assert "without effect here: inter.broker.protocol.version;" in broker.log()
 
 
@@ -177,3 +179,14 @@ def test_a_client_that_is_too_old_is_named(cluster):
         assert connection.recv(1) == b""
 
     broker.logged("Produce version 2: the client 'kafka-node' is too old: version 3 is the lowest")
+
+
+@pytest.mark.quick
+def test_the_old_advertised_host_applies_beside_a_listener(cluster):
+    server, port = cluster(kind=Server), free_port()
+    broker = cluster.configured({"broker.id": 1, "listeners": f"PLAINTEXT://127.0.0.1:{port}",
+                                 "advertised.host.name": "localhost", "zookeeper.connect": server.address})
+
+    broker.launch().logged("listening on")
+
+    assert f"PLAINTEXT://localhost:{port}" in server.zk("get", "/brokers/ids/1")
