@@ -5,9 +5,13 @@
 #include "cli/kafka/container/environment.hpp"
 #include "cli/node/storage/config.hpp"
 #include "cli/node/verify/read_directory.hpp"
+#include "core/base/encoding/base64.hpp"
+#include "core/base/security/sha2.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/config/modes.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
+#include "core/metadata/access/scram.hpp"
+#include "core/os/os_random.hpp"
 #include "core/os/process.hpp"
 #include "core/os/settings/java_options.hpp"
 #include "core/storage/checkpoints.hpp"
@@ -15,6 +19,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
@@ -53,6 +58,23 @@ std::string properties_text(const broker::Properties& settings) {
     return text;
 }
 
+// The option --add-scram cannot take a password with a comma or in quotes, but it takes its hash.
+std::string salted_credential(const runtime::Credentials& user) {
+    constexpr std::size_t salt_bytes = 32;
+    os::OsRandom random;
+    std::vector<std::uint8_t> salt;
+    while (salt.size() < salt_bytes)
+        append_be(salt, random.draw("container", "salt"));
+    const Digest salted =
+        pbkdf2(user.mechanism.ends_with("256") ? Sha2::sha256 : Sha2::sha512,
+               {as_bytes(user.password.reveal()), salt, metadata::scram_iterations_min});
+    return fmt::format("{}=[name={},salt={},saltedpassword={}]",
+                       user.mechanism,
+                       user.user,
+                       encode_base64(salt),
+                       encode_base64(salted));
+}
+
 // Runs the commands of a plan.
 class Launch {
 public:
@@ -73,6 +95,7 @@ public:
             return code;
         if (!plan_.topics.empty()) {
             std::fflush(stdout);
+            std::signal(SIGCHLD, SIG_IGN);  // Nobody waits for the child.
             const auto creator = os::fork_worker(
                 [this](int /*output*/) { return static_cast<int>(create_topics()); });
             if (!creator) return complain("container", creator.error().text());
@@ -99,36 +122,33 @@ private:
         return {};
     }
 
-    // Without a variable, a directory that is formatted gives the id to the others.
-    std::string cluster_id() const {
+    // Returns an empty text if no directory is formatted.
+    std::string stored_cluster_id() const {
         const auto storage = storage_config_from(plan_.settings, file_);
-        if (!plan_.cluster_id.empty() || !storage)
-            return plan_.cluster_id.empty() ? default_cluster_id : plan_.cluster_id;
+        if (!storage) return {};
         for (const std::string& directory : storage->directories()) {
             const auto text = read_meta_text(directory);
             if (!text) continue;
             if (const auto meta = storage::decode_meta_properties(text->view()))
                 return meta->cluster_id;
         }
-        return default_cluster_id;
+        return {};
     }
 
     ExitCode format() const {
-        Words line{"storage",
-                   "format",
-                   "--ignore-formatted",
-                   "--config",
-                   file_,
-                   "--cluster-id",
-                   cluster_id()};
+        const std::string stored_id = stored_cluster_id();
+        std::string id = plan_.cluster_id.empty() ? stored_id : plan_.cluster_id;
+        if (id.empty()) id = default_cluster_id;
+        if (!stored_id.empty() && !plan_.scram_users.empty())
+            std::fputs(
+                "glasslog container: SCRAM keeps the users and passwords of the first start; "
+                "change them with: glasslog user\n",
+                stderr);
+        Words
+            line{"storage", "format", "--ignore-formatted", "--config", file_, "--cluster-id", id};
         line.insert(line.end(), plan_.format_options.begin(), plan_.format_options.end());
         for (const runtime::Credentials& user : plan_.scram_users)
-            line.insert(line.end(),
-                        {"--add-scram",
-                         fmt::format("{}=[name={},password={}]",
-                                     user.mechanism,
-                                     user.user,
-                                     user.password.reveal())});
+            line.insert(line.end(), {"--add-scram", salted_credential(user)});
         const ExitCode code = run_(line);
         std::fflush(stdout);
         return code;
@@ -224,7 +244,7 @@ ExitCode run_container(const ContainerFlags& flags, RunCommand run) {
         fmt::print("{}", properties_text(plan->settings));
         return ExitCode::done;
     }
-    const auto folder = os::make_temporary_directory("glasslog-container-");
+    const auto folder = os::make_temporary_directory("glasslog-container");
     if (!folder)
         return complain("container",
                         folder.error().text() + "; mount a writable /tmp, or set TMPDIR");

@@ -38,7 +38,7 @@ std::string Environment::take(std::initializer_list<std::string_view> names) {
 }
 
 Expected<std::string, InputError> Environment::take_output(
-    std::initializer_list<std::string_view> names) {
+    std::initializer_list<std::string_view> names, Words* notes) {
     const std::string command = take(names);
     if (command.empty()) return command;
     const auto failure = [&](const std::string& why) {
@@ -60,6 +60,11 @@ Expected<std::string, InputError> Environment::take_output(
     const auto status = shell->child.wait();
     if (!status || !status->is_success())
         return failure(status ? status->text() : status.error().text());
+    // A pipeline succeeds even if its first program is missing.
+    if (trim(output).empty() && notes == nullptr) return failure("it has printed nothing");
+    if (trim(output).empty())
+        notes->push_back(
+            fmt::format("{} has no effect, because it has printed nothing", *names.begin()));
     return std::string(trim(output));
 }
 
@@ -82,6 +87,10 @@ bool Environment::has(std::string_view name) const {
     return found != all_.end() && !found->second.empty();
 }
 
+bool Environment::has_secret(std::string_view name) const {
+    return has(name) || has(fmt::format("{}_FILE", name));
+}
+
 bool Environment::has_prefix(std::string_view prefix) const {
     const auto first = all_.lower_bound(std::string(prefix));
     return first != all_.end() && first->first.starts_with(prefix);
@@ -98,13 +107,17 @@ Words items_of(std::string list) {
     return {items.begin(), items.end()};
 }
 
-std::string directory_on_volume(const Words& candidates) {
+std::string directory_on_volume(const Words& candidates, const std::string& mark) {
     const std::set<std::string> points = mount_points();
     const auto is_on_volume = [&](const std::string& directory) {
         return std::ranges::any_of(points, [&](const std::string& point) {
             return point != "/tmp" && (directory + '/').starts_with(point + '/');
         });
     };
+    for (const std::string& directory : candidates) {
+        if (is_on_volume(directory) && os::path_exists(fmt::format("{}/{}", directory, mark)))
+            return directory;
+    }
     return *std::find_if(candidates.begin(), candidates.end() - 1, is_on_volume);
 }
 

@@ -43,14 +43,17 @@ public:
     // Works like take(). In place of NAME, the variable NAME_FILE can name a file with the value.
     Expected<std::string, InputError> take_secret(std::string_view name);
 
-    // Returns the output of the shell command in the first of these, or an empty text.
-    Expected<std::string, InputError> take_output(std::initializer_list<std::string_view> names);
+    // Returns the output of the shell command in the first of these, or an empty text. A command
+    // that prints nothing is an error, or only a line in `notes` if the node can do without it.
+    Expected<std::string, InputError> take_output(std::initializer_list<std::string_view> names,
+                                                  Words* notes = nullptr);
 
     // Removes and returns the variables that begin with this prefix.
     Variables take_all(std::string_view prefix);
 
-    // These two also see the variables that were taken.
+    // These also see the variables that were taken. Only the last counts empty ones.
     bool has(std::string_view name) const;
+    bool has_secret(std::string_view name) const;
     bool has_prefix(std::string_view prefix) const;
 
 private:
@@ -65,8 +68,9 @@ bool is_yes(std::string_view value);
 Words items_of(std::string list);
 
 // Returns the first of these directories that lies on a volume, or else the last one. Each family
-// of images has its own, and data that is written elsewhere would vanish with the container.
-std::string directory_on_volume(const Words& candidates);
+// of images has its own, and data that is written elsewhere would vanish with the container. One
+// with the entry `mark` has data and comes first, so that a further mount cannot hide that data.
+std::string directory_on_volume(const Words& candidates, const std::string& mark);
 
 // Returns the content without the line break at its end.
 Expected<std::string, InputError> read_secret(const std::string& path);

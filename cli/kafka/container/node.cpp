@@ -15,6 +15,7 @@
 #include "core/config/settings/groups.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/config/settings/security.hpp"
+#include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/transactions.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/os/machine.hpp"
@@ -61,20 +62,22 @@ public:
         TRY(read_mounted_file());
         TRY(check_zookeeper_protocol());
         TRY(read_commands());
-        TRY(read_topics());
+        read_topics();
         plan_.cluster_id =
             environment_.take({"CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID"});
         const std::string initial = environment_.take({"KAFKA_INITIAL_CONTROLLERS"});
-        // The broker reads the first itself, and the others only confirm what the rest says.
-        environment_.take({"KAFKA_OPTS", "KAFKA_HOME", "KAFKA_ENABLE_KRAFT", "KAFKA_KRAFT_MODE"});
+        // These only confirm what the rest says.
+        environment_.take({"KAFKA_HOME", "KAFKA_ENABLE_KRAFT", "KAFKA_KRAFT_MODE"});
         read_settings();
+        TRY(check_misspellings());
         choose_mode();
         complete_listeners();
         if (!has(settings::zookeeper_connect)) complete_quorum(initial);
         TRY(add_stores(environment_, plan_));
         TRY(add_logins(environment_, plan_));
+        choose_directory();
         complete_defaults();
-        TRY(report_the_rest());
+        report_the_rest();
         return std::move(plan_);
     }
 
@@ -117,40 +120,48 @@ private:
 
     // wurstmeister's and Bitnami's images get some values from shell commands.
     Expected<void, InputError> read_commands() {
-        host_output_ = TRY(environment_.take_output({"HOSTNAME_COMMAND"}));
-        port_output_ = TRY(environment_.take_output({"PORT_COMMAND"}));
+        host_output_ = TRY(environment_.take_output({"HOSTNAME_COMMAND"}, &plan_.notes));
+        port_output_ = TRY(environment_.take_output({"PORT_COMMAND"}, &plan_.notes));
         const auto set = [this](const auto& setting, const std::string& value) {
             if (!value.empty()) plan_.settings[setting.key] = value;
         };
         set(settings::broker_id,
             TRY(environment_.take_output({"BROKER_ID_COMMAND", "KAFKA_BROKER_ID_COMMAND"})));
         set(settings::node_id, TRY(environment_.take_output({"KAFKA_NODE_ID_COMMAND"})));
-        set(settings::broker_rack, TRY(environment_.take_output({"RACK_COMMAND"})));
+        set(settings::broker_rack, TRY(environment_.take_output({"RACK_COMMAND"}, &plan_.notes)));
         set(settings::controller_quorum_voters,
             TRY(environment_.take_output({"KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND"})));
         return {};
     }
 
-    Expected<void, InputError> read_topics() {
-        const std::string separator = environment_.take({"KAFKA_CREATE_TOPICS_SEPARATOR"});
-        const std::string list = environment_.take({"KAFKA_CREATE_TOPICS"});
-        for (const std::string_view entry :
-             split_list(list, separator.empty() ? ',' : separator.front())) {
+    // In wurstmeister's image, each character of the separator separates, and the broker starts
+    // whatever the entries are.
+    void read_topics() {
+        std::string separators =
+            replaced_in(environment_.take({"KAFKA_CREATE_TOPICS_SEPARATOR"}), "\\n", "\n");
+        if (separators.empty()) separators = ",";
+        separators += "\"'";
+        std::string list = environment_.take({"KAFKA_CREATE_TOPICS"});
+        std::ranges::replace_if(
+            list,
+            [&](char c) { return separators.find(c) != separators.npos; },
+            '\n');
+        for (const std::string_view entry : split_list(list, '\n')) {
             const std::vector<std::string_view> parts = split_list(entry, ':');
             const auto replica_count =
                 parts.size() < 3 ? std::nullopt : parse_digits<std::int16_t>(parts[2]);
             if (!replica_count || parts.size() > 4) {
-                return Unexpected{InputError{"KAFKA_CREATE_TOPICS",
-                                             fmt::format("'{}' is not a topic", entry),
-                                             "NAME:PARTITIONS:REPLICAS[:POLICY]",
-                                             {}}};
+                plan_.notes.push_back(
+                    fmt::format("'{}' in KAFKA_CREATE_TOPICS has no effect; write "
+                                "NAME:PARTITIONS:REPLICAS[:POLICY]",
+                                entry));
+                continue;
             }
             plan_.topics.push_back({std::string(parts[0]),
                                     std::string(parts[1]),
                                     *replica_count,
                                     std::string(parts.size() == 4 ? parts[3] : "")});
         }
-        return {};
     }
 
     // Takes the variables that name a setting. As in Bitnami's image, KAFKA_X overrides
@@ -208,6 +219,34 @@ private:
         }
     }
 
+    // Without its authorizer a node would admit everybody, and without the address of its cluster
+    // it would found one of its own.
+    Expected<void, InputError> check_misspellings() const {
+        const Words of_cluster{settings::zookeeper_connect.key,
+                               settings::controller_quorum_voters.key,
+                               settings::controller_quorum_bootstrap_servers.key};
+        const bool has_cluster = std::ranges::any_of(of_cluster, [this](const std::string& key) {
+            return plan_.settings.contains(key);
+        });
+        for (const auto& [name, value] : Environment(environment_).take_all("KAFKA_")) {
+            const std::string key = *key_of_variable(name);
+            TRY(check_misspelled_protections({{key, value}}, name));
+            const auto near = std::ranges::find_if(of_cluster, [&key](const std::string& one) {
+                return is_misspelling(key, one);
+            });
+            std::string meant = has_cluster || near == of_cluster.end() ? "" : *near;
+            if ((key.starts_with("authorizer") || key.starts_with("authoriser")) &&
+                !has(settings::authorizer_class_name))
+                meant = settings::authorizer_class_name.key;
+            if (meant.empty() || value.empty()) continue;
+            return Unexpected{InputError{name,
+                                         "it is probably misspelled, and would be ignored",
+                                         {},
+                                         fmt::format("did you mean '{}'?", meant)}};
+        }
+        return {};
+    }
+
     // Kafka 3 goes by process.roles, and ignores the settings of the other mode.
     void choose_mode() {
         if (has(settings::process_roles))
@@ -237,13 +276,15 @@ private:
     // In a container, every listener must take connections from outside.
     void complete_listeners() {
         if (!has_role("broker")) return;
+        if (has(settings::zookeeper_connect) && !host_output_.empty() &&
+            !has(settings::advertised_listeners))
+            set_default(settings::advertised_host_name, host_output_);
         const std::string port = has(settings::port) ? text(settings::port) : "9092";
         if (!has(settings::listeners) && !has(settings::advertised_listeners)) {
             const bool is_for_host =
                 !has(settings::zookeeper_connect) && !is_of_bitnami(environment_);
-            std::string host = has(settings::advertised_host_name)
-                                   ? text(settings::advertised_host_name)
-                                   : host_output_;
+            std::string host = text(settings::advertised_host_name);
+            if (host.empty()) host = host_output_;
             if (host.empty() && is_for_host) host = "localhost";
             set_default(settings::listeners, "PLAINTEXT://:" + port);
             set_default(settings::advertised_listeners,
@@ -299,7 +340,13 @@ private:
         complete_controller_listener(name);
         if (!has_role("controller")) return;
         const std::string port = port_in(listeners_in(plan_, settings::listeners.key)[name]);
-        if (has(settings::controller_quorum_voters)) return;
+        if (has(settings::controller_quorum_voters)) {
+            // Linux takes a connection to 0.0.0.0 for one to this machine, which some files rely
+            // on.
+            std::string& voters = plan_.settings[settings::controller_quorum_voters.key];
+            voters = replaced_in(voters, "@0.0.0.0:", "@localhost:");
+            return;
+        }
         const std::string servers = text(settings::controller_quorum_bootstrap_servers);
         if (!initial_controllers.empty()) {
             plan_.format_options = {"--initial-controllers", initial_controllers};
@@ -320,16 +367,32 @@ private:
                 text(settings::advertised_listeners).find("://" + servers) != std::string::npos);
     }
 
-    void complete_defaults() {
-        if (!has(settings::log_dir)) {
-            // The image declares the last one as a volume, so a user's own must come before it.
-            set_default(settings::log_dirs,
-                        directory_on_volume({"/bitnami/kafka/data",
-                                             "/kafka/kafka-logs-" + os::host_name(),
-                                             "/tmp/kafka-logs",
-                                             "/tmp/kraft-combined-logs",
-                                             "/var/lib/kafka/data"}));
+    // Most images ignore log.dir, so a file can set it and yet keep its data on a usual volume. For
+    // Bitnami, the variable names the folder of Java's log.
+    void choose_directory() {
+        if (is_of_bitnami(environment_) && environment_.has("KAFKA_LOG_DIR") &&
+            !os::path_exists(text(settings::log_dir) + "/meta.properties"))
+            drop(settings::log_dir.key, "");
+        if (has(settings::log_dirs)) return;
+        // wurstmeister's brokers, which all have ZooKeeper, can share one volume.
+        const std::string suffix = has(settings::zookeeper_connect) ? '-' + os::host_name() : "";
+        // The image declares the last one as a volume, so a user's own must come before it.
+        Words candidates{"/bitnami/kafka/data",
+                         "/tmp/kafka-logs",
+                         "/tmp/kraft-combined-logs",
+                         "/kafka/kafka-logs" + suffix,
+                         "/var/lib/kafka/data"};
+        if (has(settings::log_dir)) {
+            candidates.insert(candidates.begin(), text(settings::log_dir));
+            candidates.push_back(text(settings::log_dir));
         }
+        const std::string chosen = directory_on_volume(candidates, "meta.properties");
+        if (chosen == text(settings::log_dir)) return;
+        drop(settings::log_dir.key, ", because the data goes to the volume of " + chosen);
+        set_default(settings::log_dirs, chosen);
+    }
+
+    void complete_defaults() {
         // The other images wait for ZooKeeper before they start the broker.
         if (has(settings::zookeeper_connect))
             set_default(settings::zookeeper_connection_timeout, "60000");
@@ -342,15 +405,23 @@ private:
             !has(settings::advertised_host_name))
             return;
         set_default(settings::offsets_topic_replication_factor, "1");
+        if (!has(settings::zookeeper_connect) &&
+            !has(settings::share_coordinator_state_topic_replication_factor)) {
+            set_default(settings::share_coordinator_state_topic_replication_factor, "1");
+            set_default(settings::share_coordinator_state_topic_min_isr, "1");
+        }
         if (has(settings::transaction_state_log_replication_factor)) return;
         set_default(settings::transaction_state_log_replication_factor, "1");
         set_default(settings::transaction_state_log_min_isr, "1");
     }
 
-    Expected<void, InputError> report_the_rest() {
+    void report_the_rest() {
+        // The broker reads the rest of this variable itself.
+        if (environment_.take({"KAFKA_OPTS"}).find("-javaagent") != std::string::npos)
+            plan_.notes.emplace_back(
+                "-javaagent in KAFKA_OPTS has no effect, because there is no JVM");
         for (const auto& [name, value] : environment_.take_all("KAFKA_")) {
             const std::string key = *key_of_variable(name);
-            TRY(check_misspelled_protections({{key, value}}, name));
             const bool is_of_java = std::ranges::any_of(
                 java_prefixes,
                 [&](std::string_view prefix) { return name.starts_with(prefix); });
@@ -368,7 +439,6 @@ private:
             if (environment_.has(name))
                 plan_.notes.push_back(fmt::format("{} has no effect", name));
         }
-        return {};
     }
 
     Environment environment_;

@@ -66,6 +66,18 @@ Expected<void, InputError> add_named_secrets(Environment& environment, Plan& pla
     return {};
 }
 
+// These apply wherever the key store is, because ignoring them would admit any client.
+void add_client_auth(Environment& environment, Plan& plan) {
+    const auto set = [&](const std::string& key, const std::string& name) {
+        if (const std::string demand = environment.take({name}); !demand.empty())
+            plan.settings.try_emplace(key, demand);
+    };
+    set(settings::ssl_client_auth.key, "KAFKA_TLS_CLIENT_AUTH");
+    for (const auto& [name, protocol] : listener_protocols(plan))
+        set(fmt::format("listener.name.{}.ssl.client.auth", in_lower_case(name)),
+            fmt::format("KAFKA_TLS_{}_CLIENT_AUTH", name));
+}
+
 // Bitnami's image finds its stores by their names, and by default demands certificates of clients.
 Expected<void, InputError> add_bitnami_stores(Environment& environment, Plan& plan) {
     const std::string type =
@@ -76,12 +88,11 @@ Expected<void, InputError> add_bitnami_stores(Environment& environment, Plan& pl
     const std::string trust_store =
         moved.empty() ? bitnami_file("certs/kafka.truststore." + type) : moved;
     const std::string password = TRY(environment.take_secret("KAFKA_CERTIFICATE_PASSWORD"));
-    const std::string demand = environment.take({"KAFKA_TLS_CLIENT_AUTH"});
     const auto set = [&plan](const auto& setting, const std::string& value) {
         if (!value.empty()) plan.settings.try_emplace(setting.key, value);
     };
-    if (!plan.settings.contains(settings::ssl_keystore_location.key) || !demand.empty())
-        set(settings::ssl_client_auth, demand.empty() ? "required" : demand);
+    if (!plan.settings.contains(settings::ssl_keystore_location.key))
+        set(settings::ssl_client_auth, "required");
     if (type == "pem") {
         set(settings::ssl_keystore_certificate_chain, TRY(read_secret(key_store)));
         set(settings::ssl_keystore_key,
@@ -93,13 +104,6 @@ Expected<void, InputError> add_bitnami_stores(Environment& environment, Plan& pl
     }
     set(settings::ssl_key_password, password);
     set(settings::ssl_truststore_location, trust_store);
-    for (const auto& [name, protocol] : listener_protocols(plan)) {
-        const std::string own = environment.take({fmt::format("KAFKA_TLS_{}_CLIENT_AUTH", name)});
-        if (!own.empty())
-            plan.settings.try_emplace(
-                fmt::format("listener.name.{}.ssl.client.auth", in_lower_case(name)),
-                own);
-    }
     return {};
 }
 
@@ -165,10 +169,13 @@ void add_listener_logins(const std::string& listener,
         module.options = {{"username", own->user}, {"password", own->password}};
         users.push_back(*own);
     }
-    if (std::ranges::count(users, bitnami_password, &Login::password) > 0)
-        plan.notes.push_back(
-            fmt::format("listener {} accepts Bitnami's default password, which everybody knows",
-                        listener));
+    if (const auto known = std::ranges::find(users, bitnami_password, &Login::password);
+        known != users.end())
+        plan.notes.push_back(fmt::format(
+            "listener {} admits '{}' with Bitnami's default password, which everybody knows; set "
+            "KAFKA_CLIENT_PASSWORDS, KAFKA_INTER_BROKER_PASSWORD and KAFKA_CONTROLLER_PASSWORD",
+            listener,
+            known->user));
     for (const std::string& mechanism :
          items_of(plan.settings.at(settings::sasl_enabled_mechanisms.key))) {
         const bool is_plain = mechanism == "PLAIN";
@@ -183,16 +190,17 @@ void add_listener_logins(const std::string& listener,
     }
 }
 
-void add_scram_users(const Logins& logins, Plan& plan) {
+// `own` is the login with which this node connects to other brokers, if it comes from variables.
+void add_scram_users(const std::vector<Login>& clients, const Login* own, Plan& plan) {
     const std::string of_brokers =
         config::value_in(plan.settings, settings::sasl_mechanism_inter_broker_protocol);
     for (const std::string& mechanism :
          items_of(plan.settings.at(settings::sasl_enabled_mechanisms.key))) {
         if (!mechanism.starts_with("SCRAM")) continue;
         std::map<std::string, std::string> passwords;
-        for (const auto& [user, password] : logins.of_clients)
+        for (const auto& [user, password] : clients)
             passwords[user] = password;
-        if (mechanism == of_brokers) passwords[logins.of_brokers.user] = logins.of_brokers.password;
+        if (own != nullptr && mechanism == of_brokers) passwords[own->user] = own->password;
         for (const auto& [user, password] : passwords)
             plan.scram_users.push_back({mechanism, user, Secret(password)});
     }
@@ -206,23 +214,23 @@ Expected<void, InputError> add_stores(Environment& environment, Plan& plan) {
                              [](const auto& one) { return one.second.ends_with("SSL"); }))
         return {};
     TRY(add_named_secrets(environment, plan));
+    add_client_auth(environment, plan);
     return add_bitnami_stores(environment, plan);
 }
 
-// Only Bitnami's image has users in variables, and only if there is no JAAS file. Its defaults are
-// known to everybody, so one stray variable in a file for another image must not bring them in.
+// Only Bitnami's image has users in variables. Beside a JAAS file, they only serve SCRAM. Its
+// defaults are known to everybody, so one stray variable in a file for another image must not bring
+// them in.
 Expected<void, InputError> add_logins(Environment& environment, Plan& plan) {
     auto protocols = listener_protocols(plan);
     std::erase_if(protocols, [](const auto& one) { return !one.second.starts_with("SASL"); });
-    const bool is_for_bitnami =
-        environment.has("KAFKA_CFG_LISTENERS") || environment.has_prefix("KAFKA_CLIENT_PASSWORDS");
-    if (protocols.empty() || !is_for_bitnami) return {};
+    const bool has_passwords = environment.has_secret("KAFKA_CLIENT_PASSWORDS");
+    if (protocols.empty() || (!has_passwords && !environment.has("KAFKA_CFG_LISTENERS"))) return {};
     plan.settings.try_emplace(settings::sasl_enabled_mechanisms.key,
                               "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
     plan.jaas_file = bitnami_file("kafka_jaas.conf");
-    if (!plan.jaas_file.empty() ||
-        os::java_properties({"KAFKA_OPTS"}).contains(os::jaas_file_property))
-        return {};
+    const bool has_file = !plan.jaas_file.empty() || !os::jaas_file_path().empty();
+    if (has_file && !has_passwords) return {};
     const Logins logins = TRY(take_logins(environment));
     const auto name_in = [&plan](const auto& setting) {
         return broker::normal_name(config::value_in(plan.settings, setting));
@@ -230,11 +238,13 @@ Expected<void, InputError> add_logins(Environment& environment, Plan& plan) {
     const std::string of_brokers = plan.settings.contains(settings::inter_broker_listener_name.key)
                                        ? name_in(settings::inter_broker_listener_name)
                                        : name_in(settings::security_inter_broker_protocol);
-    bool needs_users = false;
+    if (has_file) protocols.clear();
+    const bool needs_own = environment.has_secret("KAFKA_INTER_BROKER_PASSWORD") ||
+                           (protocols.contains(of_brokers) && !has_own_logins(of_brokers, plan));
+    bool needs_users = has_passwords;
     for (const auto& [name, protocol] : protocols) {
         if (std::ranges::count(items_of(name_in(settings::controller_listener_names)), name) == 0) {
-            needs_users |=
-                !has_own_logins(name, plan) || environment.has_prefix("KAFKA_CLIENT_PASSWORDS");
+            needs_users |= !has_own_logins(name, plan);
             add_listener_logins(name,
                                 logins.of_clients,
                                 name == of_brokers ? &logins.of_brokers : nullptr,
@@ -247,7 +257,8 @@ Expected<void, InputError> add_logins(Environment& environment, Plan& plan) {
             "PLAIN");
         add_listener_logins(name, {}, &logins.of_controllers, plan);
     }
-    if (needs_users) add_scram_users(logins, plan);
+    if (needs_users)
+        add_scram_users(logins.of_clients, needs_own ? &logins.of_brokers : nullptr, plan);
     return {};
 }
 

@@ -101,8 +101,12 @@ Expected<Plan, InputError> plan_zookeeper(Environment environment) {
     const std::string servers = environment.take({"ZOOKEEPER_SERVERS", "ZOO_SERVERS"});
     add_ensemble(servers, plan);
     add_ensemble(environment.take({"ZOO_CFG_EXTRA"}), plan);
-    if (const std::string port = environment.take({"ZOO_PORT", "ZOO_PORT_NUMBER"}); !port.empty())
-        plan.settings["clientPort"] = port;
+    // Kubernetes sets ZOO_PORT to a URL if a service has the name zoo.
+    const std::string port = environment.take({"ZOO_PORT_NUMBER", "ZOO_PORT"});
+    if (!port.empty() && port.find("://") == port.npos) plan.settings["clientPort"] = port;
+    environment.take({"KAFKA_OPTS", "KAFKA_HOME"});
+    for (const auto& [name, value] : environment.take_all("KAFKA_"))
+        plan.notes.push_back(name + " has no effect on ZooKeeper");
     for (const std::string_view prefix : {"ZOOKEEPER_", "ZOO_"}) {
         for (const auto& [name, value] : environment.take_all(prefix)) {
             const std::string key = zoo_key_of(std::string_view(name).substr(prefix.size()));
@@ -122,7 +126,8 @@ Expected<Plan, InputError> plan_zookeeper(Environment environment) {
                                                    "/data",
                                                    "/opt/zookeeper-3.4.13/data",
                                                    "/opt/zookeeper-3.4.6/data",
-                                                   "/var/lib/zookeeper/data"}));
+                                                   "/var/lib/zookeeper/data"},
+                                                  "glasslog"));
     const std::string id_file = os::absolute_path(plan.settings["dataDir"]) + "/myid";
     if (!id.empty()) plan.files[id_file] = id;
     if (!servers.empty() && !os::path_exists(id_file)) plan.files.try_emplace(id_file, "1");

@@ -50,15 +50,6 @@ bool is_within_edits(std::string_view left, std::string_view right, int edit_cou
                               is_within_edits(left.substr(1), right.substr(1), edit_count - 1));
 }
 
-// Stricter than nearest_setting(), because plugins have their own keys, such as audit.class.name.
-bool is_misspelling(std::string typed, std::string_view key) {
-    constexpr int edit_count_max = 3;
-    for (char& c : typed)
-        c = c == '_' || c == '-' ? '.'
-                                 : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return is_within_edits(typed, key, edit_count_max);
-}
-
 // In ZooKeeper mode, an id of -1 is the same as none. Returns true if no id is left.
 bool drop_unset_broker_id(broker::Properties& properties) {
     const auto ensemble = properties.find(settings::zookeeper_connect.key);
@@ -152,6 +143,15 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
     TRY(check_protections_apply(config, where));
     if (lacks_id) config.node_id = no_node;
     return config;
+}
+
+// Stricter than nearest_setting(), because plugins have their own keys, such as audit.class.name.
+bool is_misspelling(std::string typed, std::string_view key) {
+    constexpr int edit_count_max = 3;
+    for (char& c : typed)
+        c = c == '_' || c == '-' ? '.'
+                                 : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return is_within_edits(typed, key, edit_count_max);
 }
 
 Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,

@@ -30,6 +30,9 @@ void add_node_flags(options::App& command, NodeFlags& flags);
 // an id, node_id is no_node: see broker_id.hpp.
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
 
+// True if the texts differ in at most three characters, apart from case and separators.
+bool is_misspelling(std::string typed, std::string_view key);
+
 // A misspelled protection is as absent as one that is not implemented, so it is rejected.
 Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
                                                         const std::string& where);

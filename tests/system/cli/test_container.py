@@ -47,6 +47,12 @@ TRANSLATIONS = [
     ("ZOO_SERVERS=a:1:2::7,b:3:4::9 ZOO_4LW_COMMANDS_WHITELIST=ruok",
      "clientPort=2181 server.7=a:1:2 server.9=b:3:4 4lw.commands.whitelist=ruok"),
     ("ZOO_SERVERS=server.3=a:1:2;2181", "server.3=a:1:2;2181"),
+    ("KAFKA_ZOOKEEPER_PORT=tcp://x:1 KAFKA_AUTHORIZATION_ENABLED=false", "node.id=1"),
+    ("ZOO_PORT=tcp://x:1", "clientPort=2181"),
+    ("KAFKA_LISTENERS=SSL://:1 KAFKA_TLS_CLIENT_AUTH=required", "ssl.client.auth=required"),
+    ("KAFKA_CONTROLLER_QUORUM_VOTERS=1@0.0.0.0:9093",
+     "controller.quorum.voters=1@localhost:9093 share.coordinator.state.topic.replication.factor=1"),
+    ("KAFKA_CFG_NODE_ID=1 KAFKA_LOG_DIR=/opt/bitnami/kafka/logs", "log.dirs=/var/lib/kafka/data"),
 ]
 
 
@@ -67,18 +73,25 @@ def test_a_cluster_keeps_its_replicas(translate):
 
 def test_each_variable_without_effect_gets_one_line(translate):
     _, said = translate("KAFKA_HEAP_OPTS=-Xmx1g KAFKA_NUM_PARTITION=3 KAFKA_PROCESS_ROLES=broker,controller "
-                        "KAFKA_ZOOKEEPER_CONNECT=zk:2181 CONFLUENT_METRICS_ENABLE=false KAFKA_NUM_PARTITIONS=3")
+                        "KAFKA_ZOOKEEPER_CONNECT=zk:2181 CONFLUENT_METRICS_ENABLE=false KAFKA_NUM_PARTITIONS=3 "
+                        "KAFKA_CREATE_TOPICS=orders KAFKA_OPTS=-javaagent:x.jar RACK_COMMAND=false|cat")
 
     assert sorted(line.removeprefix("glasslog container: ") for line in said.splitlines()) == [
+        "'orders' in KAFKA_CREATE_TOPICS has no effect; write NAME:PARTITIONS:REPLICAS[:POLICY]",
+        "-javaagent in KAFKA_OPTS has no effect, because there is no JVM",
         "CONFLUENT_METRICS_ENABLE has no effect",
         "KAFKA_HEAP_OPTS has no effect, because there is no JVM",
         "KAFKA_NUM_PARTITION has no effect; did you mean the setting num.partitions?",
-        "KAFKA_ZOOKEEPER_CONNECT has no effect, because process.roles selects KRaft"]
+        "KAFKA_ZOOKEEPER_CONNECT has no effect, because process.roles selects KRaft",
+        "RACK_COMMAND has no effect, because it has printed nothing"]
 
 
 @pytest.mark.parametrize(("variables", "reason"), [
     ("KAFKA_AUTHORISER_CLASS_NAME=x", "did you mean 'authorizer.class.name'"),
-    ("KAFKA_CREATE_TOPICS=orders", "NAME:PARTITIONS:REPLICAS"),
+    ("KAFKA_AUTHORIZER_CLASS=x", "did you mean 'authorizer.class.name'"),
+    ("KAFKA_CONTROLLER_QUORUM_VOTER=1@a:1,2@b:1", "did you mean 'controller.quorum.voters'"),
+    ("KAFKA_ZOOKEPER_CONNECT=zk:2181", "did you mean 'zookeeper.connect'"),
+    ("KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND=false|cat", "it has printed nothing"),
     ("BROKER_ID_COMMAND=false", "the command has failed"),
     ("KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_KEY_CREDENTIALS=missing", "/etc/kafka/secrets/missing"),
     ("KAFKA_ZOOKEEPER_PROTOCOL=SASL_SSL", "this protection is not supported"),
@@ -91,8 +104,9 @@ def test_no_default_weakens_a_protection(translate, tmp_path):
     (tmp_path / "secret").write_text("chosen\n")
     sasl = "LISTENERS=SASL_PLAINTEXT://:1 KAFKA_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT"
 
-    assert "bitnami" not in str(translate(f"KAFKA_{sasl} KAFKA_CFG_NUM_PARTITIONS=2"))
+    assert "bitnami" not in str(translate(f"KAFKA_{sasl} KAFKA_CFG_NUM_PARTITIONS=2 KAFKA_CLIENT_PASSWORDS="))
     assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} KAFKA_CLIENT_PASSWORDS_FILE={tmp_path}/secret"))
+    assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} EXTRA_ARGS=-Djava.security.auth.login.config=jaas"))
     assert "CONTROLLER:PLAINTEXT" not in str(
         translate("KAFKA_LISTENERS=A://:1,CONTROLLER://:2 "
                   "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:PLAINTEXT,CONTROLER:SSL"))
@@ -126,7 +140,7 @@ def test_a_node_formats_itself_admits_bitnamis_users_and_starts_again(spawn, ter
         f"KAFKA_CFG_LOG_DIRS={tmp_path}/data "
         "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CLIENT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT "
         "KAFKA_CFG_INTER_BROKER_LISTENER_NAME=CLIENT KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN "
-        'KAFKA_CLIENT_USERS=ana,bob KAFKA_CLIENT_PASSWORDS=a"$x,b KAFKA_INTER_BROKER_PASSWORD=own')
+        'KAFKA_CLIENT_USERS=ana,bob KAFKA_CLIENT_PASSWORDS=a"$x,"b" KAFKA_INTER_BROKER_PASSWORD=own')
 
     def cluster_id(mechanism, user, password, code=0):
         properties = ("security.protocol=SASL_PLAINTEXT", f"sasl.mechanism={mechanism}", f"sasl.username={user}",
@@ -138,18 +152,38 @@ def test_a_node_formats_itself_admits_bitnamis_users_and_starts_again(spawn, ter
         node = spawn("container", env=variables | more)
         assert any("Transitioning from RECOVERY to RUNNING" in line for line in node.stdout), node.stderr.read()
 
-        for login in (("PLAIN", "ana", 'a"$x'), ("SCRAM-SHA-512", "bob", "b")):
+        for login in (("PLAIN", "ana", 'a"$x'), ("SCRAM-SHA-512", "bob", '"b"')):
             assert cluster_id(*login) == "Cluster ID: abcdefghijklmnopqrstuv\n"
         assert "SASL_AUTHENTICATION_FAILED" in cluster_id("PLAIN", "user", "bitnami", code=1)
         node.terminate()
         assert node.wait() == 0
+        assert ("SCRAM keeps the users" in node.stderr.read()) == (not more)
 
 
-def test_the_topics_of_a_variable_are_created(spawn, terminal, tmp_path):
+def test_a_broker_with_its_own_login_gets_no_default_user(spawn, terminal, tmp_path):
+    address = f"127.0.0.1:{free_port()}"
+    variables = variables_of(
+        f"KAFKA_CFG_LISTENERS=INTERNAL://{address},CONTROLLER://127.0.0.1:{free_port()} TMPDIR={tmp_path} "
+        "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=INTERNAL:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT "
+        "KAFKA_CFG_SASL_ENABLED_MECHANISMS=SCRAM-SHA-256 KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=SCRAM-SHA-256 "
+        f"KAFKA_CLIENT_USERS=ana KAFKA_CLIENT_PASSWORDS=a KAFKA_CFG_LOG_DIRS={tmp_path}/data")
+    login = 'org.apache.kafka.common.security.scram.ScramLoginModule required username="ana" password="a";'
+
+    node = spawn("container", env=variables | {"KAFKA_LISTENER_NAME_INTERNAL_SCRAM_SHA_256_SASL_JAAS_CONFIG": login})
+
+    assert any("RUNNING" in line for line in node.stdout), node.stderr.read()
+    assert "SASL_AUTHENTICATION_FAILED" in terminal.at(address)("topic list", *(
+        f"--command-property={one}" for one in ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256",
+                                                "sasl.username=user", "sasl.password=bitnami")), code=1)
+
+
+@pytest.mark.parametrize(("topics", "separator"), [('"too-big:1:3,a:2:1,b:1:1:compact"', ""),
+                                                   ("a:2:1\nb:1:1:compact\n", "$'\n'")])
+def test_the_topics_of_a_variable_are_created(spawn, terminal, tmp_path, topics, separator):
     address = f"127.0.0.1:{free_port()}"
     spawn("container", env=variables_of(
         f"KAFKA_LISTENERS=PLAINTEXT://{address},CONTROLLER://127.0.0.1:{free_port()} KAFKA_LOG_DIRS={tmp_path}/data "
-        f"KAFKA_CREATE_TOPICS=too-big:1:3,a:2:1,b:1:1:compact TMPDIR={tmp_path}"))
+        f"TMPDIR={tmp_path}") | {"KAFKA_CREATE_TOPICS": topics, "KAFKA_CREATE_TOPICS_SEPARATOR": separator})
 
     until(lambda: terminal.at(address)("topic list", code=None) == "a\nb\n", lambda: "the topics are missing")
     assert "cleanup.policy=compact" in terminal.at(address)("topic describe b")
