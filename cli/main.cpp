@@ -10,10 +10,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <exception>
 #include <span>
 #include <string>
+#include <unistd.h>
 #include <vector>
 
 namespace {
@@ -74,8 +76,9 @@ bool are_commands_known(const App& app, const Words& words) {
     return true;
 }
 
+// Standard error can be the same closed pipe, for which fmt::print would throw.
 ExitCode report_unwritable_output() {
-    fmt::print(stderr, "glasslog: cannot write to standard output\n");
+    std::fputs("glasslog: cannot write to standard output\n", stderr);
     return ExitCode::failed;
 }
 
@@ -156,9 +159,17 @@ ExitCode run_program(std::span<char* const> arguments) {
     return code;
 }
 
+// Linux drops a signal for the first process of a container, unless that has a handler.
+void end_at_signals_as_first_process() {
+    if (::getpid() != 1) return;
+    for (const int ending : {SIGTERM, SIGINT})
+        std::signal(ending, [](int number) { ::_exit(128 + number); });
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
+    end_at_signals_as_first_process();
     try {
         const ExitCode code = run_program({argv, argv + argc});
         const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
@@ -167,6 +178,7 @@ int main(int argc, char** argv) {
     } catch (const std::exception& error) {
         // fmt::print throws when a write fails.
         if (std::ferror(stdout) != 0) return static_cast<int>(report_unwritable_output());
+        if (std::ferror(stderr) != 0) return static_cast<int>(ExitCode::failed);
         fmt::print(stderr, "glasslog: internal error: {}\n", error.what());
         return static_cast<int>(ExitCode::internal);
     }

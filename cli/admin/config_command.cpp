@@ -91,10 +91,11 @@ std::optional<protocol::Float64> parse_quota(const std::string& text) {
 Expected<void, InputError> check_quotas(const SettingChanges& changes) {
     for (const auto& [key, value] : changes) {
         if (key == "connection_creation_rate") {
-            return Unexpected{InputError{key,
-                                         "a quota of IP addresses, not of clients",
-                                         {},
-                                         "set it with: kafka-configs --entity-type ips"}};
+            return Unexpected{
+                InputError{key,
+                           "a quota of IP addresses, not of clients",
+                           {},
+                           "set it with Apache's own kafka-configs --entity-type ips"}};
         }
         if (std::ranges::count(client_quota_keys, std::string_view(key)) == 0) {
             const std::string known = fmt::format("one of {}", fmt::join(client_quota_keys, ", "));

@@ -24,6 +24,7 @@ struct OffsetsFlags {
     std::vector<std::int32_t> partitions;
     std::optional<std::int64_t> time_ms;
     bool is_regex = false;
+    bool excludes_internal = false;
     bool is_json = false;
     bool is_kafka_format = false;
 };
@@ -56,6 +57,8 @@ private:
                 [&](auto done) { admin_.describe_topic(flags_.topic, std::move(done)); }))};
         }
         auto topics = TRY(matching_topics(session_, admin_, flags_.topic));
+        if (flags_.excludes_internal)
+            std::erase_if(topics, [](const auto& one) { return one.is_internal; });
         if (!topics.empty()) return topics;
         return Unexpected{client::refused(protocol::WireError::unknown_topic_or_partition,
                                           fmt::format("no topic matches '{}'", flags_.topic))};
@@ -176,6 +179,9 @@ void add_offsets_command(CLI::App& app, Action& action) {
                      "the end, -2 the start and -3 the record with the highest timestamp")
         ->check(CLI::Range(client::max_timestamp, INT64_MAX));
     add_regex_flag(*command, flags->is_regex);
+    command->add_flag("--exclude-internal",
+                      flags->excludes_internal,
+                      "With --regex, leave out internal topics");
     add_kafka_format_flag(*command, flags->is_kafka_format, "kafka-get-offsets");
     command->add_flag("--json", flags->is_json, "Print a JSON array");
     add_client_flags(*command, flags->client);

@@ -30,6 +30,9 @@ struct ProduceFlags {
     ClientFlags client;
     std::string topic;
     std::string key_separator;
+    std::string headers_end = "\t";
+    std::string header_separator = ",";
+    std::string header_sign = ":";
     std::optional<std::string> null_marker;
     std::vector<std::string> headers;  // name=value
     std::optional<std::int32_t> partition;
@@ -46,7 +49,7 @@ struct ProduceFlags {
     bool is_json = false;
     bool is_quiet = false;
     bool parses_headers = false;
-    bool requires_key = false;
+    bool is_strict = false;
     bool is_round_robin = false;
     bool creates_topic = false;
     bool is_kafka_format = false;
@@ -55,6 +58,7 @@ struct ProduceFlags {
 constexpr std::size_t read_bytes = 64 * 1024;
 constexpr std::size_t line_bytes_max = 16 * 1024 * 1024;
 constexpr Duration idle_wait = Duration::milliseconds(20);
+constexpr Duration last_flush_time_max = Duration::seconds(3);
 constexpr Duration stall_check_interval = Duration::seconds(1);
 
 Expected<void, InputError> check_transaction_flags(const ProduceFlags& flags) {
@@ -103,18 +107,29 @@ Expected<client::ProducerConfig, InputError> producer_config(const ProduceFlags&
     return config;
 }
 
-// Removes "NAME:VALUE,NAME:VALUE" and a tab from the start of a line that has a tab (KIP-798).
-std::vector<client::Header> take_headers(std::string_view& line) {
-    const std::size_t tab = line.find('\t');
+// Removes and returns the text before the separator, if the line has one.
+std::optional<std::string_view> take_field(std::string_view& line, std::string_view separator) {
+    const std::size_t end = separator.empty() ? line.npos : line.find(separator);
+    if (end == line.npos) return std::nullopt;
+    return std::exchange(line, line.substr(end + separator.size())).substr(0, end);
+}
+
+std::optional<Bytes> unless_null(std::string_view text, const ProduceFlags& flags) {
+    if (text == flags.null_marker) return std::nullopt;
+    return Bytes::copy_of(as_bytes(text));
+}
+
+// text: "NAME:VALUE,NAME:VALUE" (KIP-798).
+std::vector<client::Header> headers_in(std::string_view text, const ProduceFlags& flags) {
     std::vector<client::Header> headers;
-    if (tab == line.npos) return headers;
-    for (const std::string_view text : split_list(line.substr(0, tab), ',')) {
-        const std::size_t colon = text.find(':');
-        headers.push_back({.key = std::string(text.substr(0, colon)), .value = {}});
-        if (colon != text.npos)
-            headers.back().value = Bytes::copy_of(as_bytes(text.substr(colon + 1)));
+    if (text == flags.null_marker) return headers;
+    while (!text.empty()) {
+        const auto first = take_field(text, flags.header_separator);
+        std::string_view pair = first ? *first : std::exchange(text, {});
+        const auto name = take_field(pair, flags.header_sign);
+        headers.push_back(
+            {std::string(name.value_or(pair)), name ? unless_null(pair, flags) : std::nullopt});
     }
-    line.remove_prefix(tab + 1);
     return headers;
 }
 
@@ -177,6 +192,7 @@ public:
         if (!flags_.is_quiet) fmt::print(stderr, "{}", encoder_.summary());
         if (const auto begun = init_transactions(); !begun)
             return fail("produce", begun.error(), flags_.client);
+        session_.node().on_terminate([this] { is_interrupted_ = true; });
         check_for_stall_later();
         prompt();
         for (bool has_more = true; has_more && may_continue();) {
@@ -201,6 +217,9 @@ private:
 
     bool is_transactional() const { return config_.transactional_id.has_value(); }
 
+    // A transaction that is interrupted waits for its records, and is then aborted.
+    bool is_cut_short() const { return is_interrupted_ && !is_transactional(); }
+
     void prompt() const {
         if (!flags_.is_kafka_format || !is_at_terminal_) return;
         std::fputs(">", stdout);
@@ -214,7 +233,6 @@ private:
     Expected<void, client::ClientError> init_transactions() {
         if (!is_transactional()) return {};
         TRY(session_.wait<void>([&](auto done) { producer_.init_transactions(std::move(done)); }));
-        session_.node().on_terminate([this] { is_interrupted_ = true; });
         return {};
     }
 
@@ -350,21 +368,25 @@ private:
         }
     }
 
-    client::NewRecord record_of(std::string_view line) const {
+    std::optional<client::NewRecord> record_of(std::string_view line) const {
         client::NewRecord record;
         record.topic = flags_.topic;
         if (flags_.partition.has_value()) record.partition = PartitionIndex{*flags_.partition};
         if (flags_.is_round_robin)
             record.partition =
                 PartitionIndex(static_cast<std::int32_t>(line_count_ % partition_count_));
-        if (flags_.parses_headers) record.headers = take_headers(line);
-        const std::size_t separator =
-            flags_.key_separator.empty() ? std::string_view::npos : line.find(flags_.key_separator);
-        if (separator != std::string_view::npos) {
-            record.key = Bytes::copy_of(as_bytes(line.substr(0, separator)));
-            line.remove_prefix(separator + flags_.key_separator.size());
+        if (flags_.is_kafka_format && line.ends_with('\r')) line.remove_suffix(1);
+        if (flags_.parses_headers) {
+            const auto headers = take_field(line, flags_.headers_end);
+            if (!headers && flags_.is_strict) return reject_line("headers", flags_.headers_end);
+            record.headers = headers_in(headers.value_or(""), flags_);
         }
-        if (line != flags_.null_marker) record.value = Bytes::copy_of(as_bytes(line));
+        if (!flags_.key_separator.empty()) {
+            const auto key = take_field(line, flags_.key_separator);
+            if (!key && flags_.is_strict) return reject_line("key", flags_.key_separator);
+            if (key) record.key = unless_null(*key, flags_);
+        }
+        record.value = unless_null(line, flags_);
         for (const std::string& header : flags_.headers) {
             const std::size_t equals = std::min(header.find('='), header.size());
             client::Header added{.key = header.substr(0, equals), .value = {}};
@@ -375,22 +397,22 @@ private:
         return record;
     }
 
-    bool check_key(const client::NewRecord& record) const {
-        if (record.key || !flags_.requires_key) return true;
+    std::nullopt_t reject_line(std::string_view part, std::string_view separator) const {
         fmt::print(stderr,
-                   "glasslog produce: line {} has no key, because it lacks the separator '{}'\n",
+                   "glasslog produce: line {} has no {}, because it lacks the separator '{}'\n",
                    line_count_ + 1,
-                   flags_.key_separator);
-        return false;
+                   part,
+                   separator);
+        return std::nullopt;
     }
 
     bool produce(std::string_view line) {
         for (;;) {
-            client::NewRecord record = record_of(line);
-            has_invalid_line_ = !check_key(record) || !encoder_.encode(record, line_count_ + 1);
+            std::optional<client::NewRecord> record = record_of(line);
+            has_invalid_line_ = !record || !encoder_.encode(*record, line_count_ + 1);
             if (has_invalid_line_) return false;
             const auto taken = producer_.produce(
-                std::move(record),
+                std::move(*record),
                 [this, number = line_count_ + 1](
                     const Expected<client::RecordPlace, client::ClientError>& at) {
                     if (!at && !error_.has_value()) error_ = at.error();
@@ -408,9 +430,9 @@ private:
             // Waits until half of the buffer is free.
             session_.node().run_until([this] {
                 return producer_.buffered_bytes() < config_.buffer_bytes_max / 2 ||
-                       error_.has_value();
+                       error_.has_value() || is_cut_short();
             });
-            if (error_.has_value()) return false;
+            if (error_.has_value() || is_cut_short()) return false;
         }
     }
 
@@ -434,10 +456,15 @@ private:
                "time is its end");
     }
 
+    // Records that wait in a batch are still sent after Ctrl-C, but not for long.
     void finish() {
-        bool is_done = false;
-        producer_.flush([&is_done] { is_done = true; });
-        ignore(session_.node().run_until([&is_done] { return is_done; }), "only a signal ends it");
+        is_flushed_ = false;
+        producer_.flush([this] { is_flushed_ = true; });
+        ignore(session_.node().run_until([this] { return is_flushed_ || is_cut_short(); }),
+               "only a signal ends it");
+        if (!is_flushed_)
+            ignore(session_.node().run_until([this] { return is_flushed_; }, last_flush_time_max),
+                   "report() counts what is left");
     }
 
     ExitCode report() const {
@@ -468,6 +495,11 @@ private:
                        counted(counters.batch_count, "batch"),
                        counters.batch_bytes);
         }
+        if (!is_flushed_)
+            fmt::print(stderr,
+                       "glasslog produce: interrupted; {} may not have arrived\n",
+                       counted(line_count_ - counters.acked_count, "record"));
+        if (is_interrupted_) return ExitCode::interrupted;
         return has_invalid_line_ ? ExitCode::failed : ExitCode::done;
     }
 
@@ -486,6 +518,7 @@ private:
     Instant opened_at_;
     bool is_at_terminal_ = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
     bool is_interrupted_ = false;
+    bool is_flushed_ = false;
     bool has_invalid_line_ = false;    // it does not fit its schema
     std::set<PartitionIndex> warned_;  // each partition is reported once
     ThrottleNotice throttle_notice_;
@@ -525,12 +558,15 @@ constexpr const char* produce_examples =
     "      --schema-registry http://localhost:8081";
 
 void add_console_flags(CLI::App& command, ProduceFlags& flags) {
-    command.add_flag("--require-key",
-                     flags.requires_key,
-                     "Stop at a line without the --key-separator");
+    command.add_flag("--strict",
+                     flags.is_strict,
+                     "Stop at a line that lacks the separator after its headers or its key");
     command.add_flag("--parse-headers",
                      flags.parses_headers,
                      "A line begins with headers, as NAME:VALUE,..., and a tab");
+    command.add_option("--headers-end TEXT", flags.headers_end, "Replaces that tab");
+    command.add_option("--header-separator TEXT", flags.header_separator, "Replaces that comma");
+    command.add_option("--header-sign TEXT", flags.header_sign, "Replaces that colon");
     command
         .add_flag("--round-robin",
                   flags.is_round_robin,
@@ -574,10 +610,10 @@ void add_produce_command(CLI::App& app, Action& action) {
     command->add_option("--key-separator TEXT",
                         flags->key_separator,
                         "Separates key and value in a line; without it records have no key");
-    command->add_option(
-        "--null-marker TEXT",
-        flags->null_marker,
-        "A value with this text is sent as null: in a compacted topic, it deletes its key");
+    command->add_option("--null-marker TEXT",
+                        flags->null_marker,
+                        "A key, value or header with this text is sent as null. In a compacted "
+                        "topic, a null value deletes its key");
     command->add_option("--header NAME=VALUE",
                         flags->headers,
                         "Header added to every record; can be repeated");

@@ -32,6 +32,20 @@ std::string problem(const Check& check, const std::string& text) {
     return fmt::format("'{}' is not a number from {} to {}", text, check.low, check.high);
 }
 
+// CLI11 takes an empty text for 0 or for a missing option, so a variable that is not set would
+// choose something else than was meant. It also reads 010 as 8. Returns the problem, if any.
+std::string make_decimal(std::string& text) {
+    if (text.empty()) return "'' is not a valid number";
+    const std::size_t first = text.starts_with('-') ? 1 : 0;
+    if (text.size() > first && text.find_first_not_of("0123456789", first) == text.npos)
+        text.erase(first, std::min(text.find_first_not_of('0', first), text.size() - 1) - first);
+    return {};
+}
+
+template <typename T>
+constexpr bool holds_text =
+    std::is_constructible_v<T, std::string> || std::is_same_v<T, std::vector<std::string>>;
+
 // --- help ---------------------------------------------------------------------------------------
 
 // "  left      text", the text wrapped and indented; on a line below when `left` is long.
@@ -332,6 +346,7 @@ template <typename T>
 Option* App::add_option(const std::string& names, T& value, const std::string& about) {
     const std::size_t space = std::min(names.find(' '), names.size());
     ::CLI::Option* added = real_->add_option(names.substr(0, space), value, about);
+    if (!holds_text<T>) added->transform(::CLI::Validator(make_decimal, ""));
     if (space < names.size()) added->option_text(names.substr(space + 1));
     return options_.emplace_back(std::make_unique<Option>(added)).get();
 }

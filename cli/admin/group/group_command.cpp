@@ -267,6 +267,9 @@ Expected<PartitionSet, ClientError> GroupCommand::partitions_of(const std::strin
         }
         chosen.insert({topic, index});
     }
+    if (chosen.empty())
+        return Unexpected{
+            client::refused(WireError::unknown_topic_or_partition, text + " lists no partition")};
     return chosen;
 }
 
@@ -372,6 +375,8 @@ GroupCommand::Outcome GroupCommand::remove() {
     TRY(deleted);
     if (flags_.topics.empty() && flags_.is_kafka_format) {
         fmt::print("Deletion of requested consumer groups ('{}') was successful.\n", flags_.group);
+    } else if (flags_.is_kafka_format) {
+        fmt::print("{}", kafka_deletion_text(flags_.group, partitions));
     } else if (flags_.topics.empty()) {
         fmt::print("deleted group {}\n", flags_.group);
     } else {

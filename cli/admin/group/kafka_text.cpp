@@ -112,6 +112,15 @@ std::string kafka_reset_text(const std::string& group, const client::CommittedOf
     return '\n' + kafka_table(rows, {15, 15, 10, 0});
 }
 
+std::string kafka_deletion_text(const std::string& group, const client::PartitionSet& partitions) {
+    TextRows rows{{"TOPIC", "PARTITION", "STATUS"}};
+    for (const client::TopicPartition& one : partitions)
+        rows.push_back({one.topic, std::to_string(one.partition.value()), "Successful"});
+    return fmt::format("Request succeeded for deleting offsets from group {}.\n\n{}",
+                       group,
+                       kafka_table(rows, {15, 10, 15}));
+}
+
 std::string kafka_list_text(const std::vector<client::GroupSummary>& groups, bool with_states) {
     TextRows rows;
     if (with_states) rows.push_back({"GROUP", "STATE"});

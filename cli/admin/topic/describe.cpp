@@ -316,7 +316,7 @@ ExitCode describe_topics(const DescribeFlags& flags) {
         if (flags.is_tolerant &&
             all.error().code == protocol::WireError::unknown_topic_or_partition)
             return ExitCode::done;
-        if (flags.is_kafka_format) print_kafka_topic_error(all.error());
+        if (flags.is_kafka_format) print_kafka_topic_error(all.error(), flags.topic);
         return fail("topic describe", all.error(), flags.client);
     }
     if (flags.is_json) {

@@ -42,9 +42,14 @@ std::string kafka_partition_line(const PartitionFacts& facts) {
         fmt::join(facts.sets.last_known_elr, ","));
 }
 
-void print_kafka_topic_error(const client::ClientError& error) {
+void print_kafka_topic_error(const client::ClientError& error, const std::string& topic) {
     if (error.cause != client::Cause::refused) return;
-    fmt::print("Error while executing topic command : {}\n", error.detail);
+    std::string text = error.detail;
+    if (error.code == protocol::WireError::topic_already_exists)
+        text = fmt::format("Topic '{}' already exists.", topic);
+    if (error.code == protocol::WireError::unknown_topic_or_partition)
+        text = fmt::format("Topic '{}' does not exist as expected", topic);
+    fmt::print("Error while executing topic command : {}\n", text);
     std::fflush(stdout);
 }
 

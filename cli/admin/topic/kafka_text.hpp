@@ -11,7 +11,7 @@ std::string kafka_topic_line(const client::TopicView& topic,
                              std::int64_t replication_factor);
 std::string kafka_partition_line(const PartitionFacts& facts);
 
-// Kafka's tool reports a refusal on standard output.
-void print_kafka_topic_error(const client::ClientError& error);
+// Kafka's tool reports a refusal on standard output, and scripts look for its words.
+void print_kafka_topic_error(const client::ClientError& error, const std::string& topic);
 
 }  // namespace glasslog::cli

@@ -77,7 +77,7 @@ Expected<std::vector<std::vector<NodeId>>, InputError> parse_assignment(const st
 ExitCode fail_change(const std::string& command,
                      const client::ClientError& error,
                      const TopicFlags& flags) {
-    if (flags.is_kafka_format) print_kafka_topic_error(error);
+    if (flags.is_kafka_format) print_kafka_topic_error(error, flags.topic);
     const ExitCode code = fail(command, error, flags.client);
     if (error.code != protocol::WireError::request_timed_out) return code;
     fmt::print(stderr,

@@ -177,7 +177,7 @@ bool print_consumed(const std::vector<client::ConsumedRecord>& records,
     }
     const bool is_written =
         std::fwrite(out.data(), 1, out.size(), stdout) == out.size() && std::fflush(stdout) == 0;
-    if (!is_written) fmt::print(stderr, "glasslog: cannot write to standard output\n");
+    if (!is_written) print_notice("glasslog: cannot write to standard output\n");
     return is_written;
 }
 
@@ -207,7 +207,7 @@ ExitCode run(ConsumeFlags flags) {
     };
     const ExitCode code = is_shared ? work_on_records(flags.read, flags.share, print_shared)
                                     : read_records("consume", flags.read, print);
-    if (flags.is_kafka_format) fmt::print(stderr, "Processed a total of {} messages\n", count);
+    if (flags.is_kafka_format) print_notice("Processed a total of {} messages\n", count);
     return decoder.finish(code);
 }
 

@@ -105,9 +105,8 @@ public:
             session_.wait<void>([&](auto done) { member_->close(std::move(done)); });
         if (is_keeping) explain_static_member();
         if (closed) return code;
-        fmt::print(stderr,
-                   "glasslog {}: the last commit failed; the group may read records again\n",
-                   command_);
+        print_notice("glasslog {}: the last commit failed; the group may read records again\n",
+                     command_);
         return fail(command_, closed.error(), flags_.client);
     }
 
@@ -208,7 +207,7 @@ private:
             progress_at_ = now();
             started_at_ = std::min(started_at_, progress_at_);
             if (flags_.member.prints_rebalances)
-                fmt::print(stderr, "{} {}\n", change, partition_set_text(partitions));
+                print_notice("{} {}\n", change, partition_set_text(partitions));
         };
     }
 
@@ -279,10 +278,9 @@ private:
         explain_start();
         explain_open_transactions();
         if (unread.empty()) return ExitCode::done;
-        fmt::print(stderr,
-                   "glasslog {}: not read to the end: {}\n",
-                   command_,
-                   partition_set_text(unread));
+        print_notice("glasslog {}: not read to the end: {}\n",
+                     command_,
+                     partition_set_text(unread));
         if (unavailable_.empty()) return ExitCode::failed;
         return fail(command_, *unavailable_error_, flags_.client);
     }
@@ -295,12 +293,12 @@ private:
                 hidden.insert(partition);
         }
         if (hidden.empty()) return;
-        fmt::print(stderr,
-                   "glasslog {}: an open transaction hides the last records of {}\n"
-                   "  see: glasslog txn describe --topic {}\n",
-                   command_,
-                   partition_set_text(hidden),
-                   flags_.topic);
+        print_notice(
+            "glasslog {}: an open transaction hides the last records of {}\n"
+            "  see: glasslog txn describe --topic {}\n",
+            command_,
+            partition_set_text(hidden),
+            flags_.topic);
     }
 
     bool deliver(const Records& records) {
@@ -324,33 +322,29 @@ private:
         if (!outage) {
             outage_since_ = Instant::never();
             if (std::exchange(has_reported_outage_, false))
-                fmt::print(stderr, "glasslog {}: reading continues\n", command_);
+                print_notice("glasslog {}: reading continues\n", command_);
             return;
         }
         outage_since_ = std::min(outage_since_, now());
         if (now() - outage_since_ < delay || std::exchange(has_reported_outage_, true)) return;
-        fmt::print(stderr,
-                   "glasslog {}: {}\n  restart the nodes that are down\n",
-                   command_,
-                   *outage);
+        print_notice("glasslog {}: {}\n  restart the nodes that are down\n", command_, *outage);
     }
 
     void report_storage_error() {
         const std::optional<client::ClientError> error = consumer().storage_error();
         if (!error || std::exchange(has_reported_storage_, true)) return;
-        fmt::print(stderr,
-                   "glasslog {}: {}\n  its leader could not read its disk, or the store of a "
-                   "tiered topic; the log of that broker has the cause\n",
-                   command_,
-                   error->text());
+        print_notice(
+            "glasslog {}: {}\n  its leader could not read its disk, or the store of a "
+            "tiered topic; the log of that broker has the cause\n",
+            command_,
+            error->text());
     }
 
     void report_resets() {
         const std::uint64_t count = consumer().counters().reset_count;
         if (std::exchange(reset_count_, count) >= count) return;
         const bool skips = member_ && !flags_.is_from_beginning;
-        fmt::print(
-            stderr,
+        print_notice(
             "glasslog {}: the next offset of a partition is not in the log; records were "
             "deleted or lost\n  reading continues at its {}\n",
             command_,
@@ -361,36 +355,35 @@ private:
         const bool is_first = is_outside_group() && started_at_ == Instant::never();
         if (!is_first || flags_.member.protocol == "consumer") return;
         if (std::exchange(has_explained_join_, true)) return;
-        fmt::print(stderr,
-                   "glasslog {}: joining group {}; an empty group first waits for more members "
-                   "(group.initial.rebalance.delay.ms, 3 s by default)\n",
-                   command_,
-                   *flags_.member.group);
+        print_notice(
+            "glasslog {}: joining group {}; an empty group first waits for more members "
+            "(group.initial.rebalance.delay.ms, 3 s by default)\n",
+            command_,
+            *flags_.member.group);
     }
 
     void explain_start() {
         const bool has_start =
             member_ || flags_.is_from_beginning || flags_.from_time_ms || !flags_.offset.empty();
         if (has_start || count_ > 0 || std::exchange(has_explained_start_, true)) return;
-        fmt::print(stderr,
-                   "glasslog {}: only new records are read; for the existing ones, add "
-                   "--from-beginning\n",
-                   command_);
+        print_notice(
+            "glasslog {}: only new records are read; for the existing ones, add "
+            "--from-beginning\n",
+            command_);
     }
 
     void explain_static_member() const {
-        fmt::print(stderr,
-                   "glasslog {}: static member {} keeps its partitions until its session expires; "
-                   "no other member reads them before that\n",
-                   command_,
-                   *flags_.member.instance_id);
+        print_notice(
+            "glasslog {}: static member {} keeps its partitions until its session expires; "
+            "no other member reads them before that\n",
+            command_,
+            *flags_.member.instance_id);
     }
 
     void warn_if_not_joined() {
         if (!is_outside_group() || std::exchange(has_warned_, true)) return;
         const std::optional<client::ClientError>& error = member_->last_failure();
-        fmt::print(
-            stderr,
+        print_notice(
             "glasslog {0}: has not joined group {1} yet{2}\n"
             "  a rebalance waits for all members, also for crashed ones until their sessions "
             "expire; see: glasslog group describe {1}\n",
@@ -409,12 +402,11 @@ private:
             const bool may_miss_records = consumer().outage() || consumer().storage_error();
             return may_miss_records ? ExitCode::failed : ExitCode::done;
         }
-        fmt::print(stderr,
-                   "glasslog {}: received {} of {} records, then none for {} ms (--timeout)\n",
-                   command_,
-                   count_,
-                   *flags_.messages_max,
-                   *flags_.timeout_ms);
+        print_notice("glasslog {}: received {} of {} records, then none for {} ms (--timeout)\n",
+                     command_,
+                     count_,
+                     *flags_.messages_max,
+                     *flags_.timeout_ms);
         return ExitCode::failed;
     }
 

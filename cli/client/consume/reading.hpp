@@ -60,4 +60,11 @@ using RecordSink = std::function<bool(const std::vector<client::ConsumedRecord>&
 // Runs until a limit of `flags` or a signal, and prints errors.
 ExitCode read_records(const std::string& command, const ReadFlags& flags, const RecordSink& sink);
 
+// Prints to standard error. With `2>&1 | head`, fmt::print would throw before a member has left its
+// group.
+template <typename... Values>
+void print_notice(fmt::format_string<Values...> format, Values&&... values) {
+    std::fputs(fmt::format(format, std::forward<Values>(values)...).c_str(), stderr);
+}
+
 }  // namespace glasslog::cli

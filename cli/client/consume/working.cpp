@@ -59,10 +59,9 @@ public:
                    [&](auto done) { consumer_.close([done]() mutable { done({}); }); }),
                "the brokers release the records when the connections close");
         if (unconfirmed_count_ == 0) return code;
-        fmt::print(stderr,
-                   "glasslog consume: {} may be delivered again: {}\n",
-                   counted(unconfirmed_count_, "record"),
-                   last_error_);
+        print_notice("glasslog consume: {} may be delivered again: {}\n",
+                     counted(unconfirmed_count_, "record"),
+                     last_error_);
         return code == ExitCode::done ? ExitCode::failed : code;
     }
 
@@ -87,10 +86,9 @@ private:
             if (consumer_.heartbeat_error())
                 return fail("consume", *consumer_.heartbeat_error(), flags_.client);
             if (!flags_.messages_max) return ExitCode::done;
-            fmt::print(stderr,
-                       "glasslog consume: only {} of {} records arrived\n",
-                       *flags_.messages_max - left,
-                       *flags_.messages_max);
+            print_notice("glasslog consume: only {} of {} records arrived\n",
+                         *flags_.messages_max - left,
+                         *flags_.messages_max);
             return ExitCode::failed;
         }
         return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
@@ -121,19 +119,17 @@ private:
     void explain_silence() {
         if (std::exchange(has_explained_, true)) return;
         if (const auto& error = consumer_.heartbeat_error()) {
-            fmt::print(stderr,
-                       "glasslog consume: not in group {} yet: {}\n",
-                       *share_.group,
-                       error->text());
+            print_notice("glasslog consume: not in group {} yet: {}\n",
+                         *share_.group,
+                         error->text());
         } else if (!consumer_.has_assignment()) {
-            fmt::print(stderr,
-                       "glasslog consume: group {} has no partitions yet; if this lasts, see the "
-                       "log of its coordinator: {}\n",
-                       *share_.group,
-                       "__share_group_state may lack brokers");
+            print_notice(
+                "glasslog consume: group {} has no partitions yet; if this lasts, see the "
+                "log of its coordinator: {}\n",
+                *share_.group,
+                "__share_group_state may lack brokers");
         } else {
-            fmt::print(
-                stderr,
+            print_notice(
                 "glasslog consume: waiting for records; a new share group skips the existing ones\n"
                 "  to get them, stop all members and run: glasslog group reset {} --to-earliest "
                 "--execute\n",

@@ -70,6 +70,13 @@ Words subject_words(const std::vector<Entity>& entities) {
     return words;
 }
 
+// " key = value " becomes "key=value".
+std::string without_blanks(std::string_view entry) {
+    const std::size_t equals = entry.find('=');
+    if (equals == entry.npos) return std::string(trim(entry));
+    return fmt::format("{}={}", trim(entry.substr(0, equals)), trim(entry.substr(equals + 1)));
+}
+
 // Splits at the commas that are not in brackets.
 Words entries_of(const std::vector<std::string>& lists) {
     Words entries;
@@ -86,7 +93,7 @@ Words entries_of(const std::vector<std::string>& lists) {
         }
     }
     for (std::string& entry : entries)
-        entry = std::string(trim(entry));
+        entry = without_blanks(entry);
     std::erase(entries, "");
     return entries;
 }
@@ -173,12 +180,13 @@ Expected<Translation, InputError> alter_entity(Call call) {
             settings.push_back(TRY(without_brackets(entry)));
             continue;
         }
+        if (entities.size() > 1) return configs_error("a password belongs to a user alone");
         const Words password = TRY(password_words(entry));
         lines.add({{"user", "add", name}, password});
     }
     Words keys;
     for (const std::string& key : entries_of(call.values("--delete-config"))) {
-        if (is_password(key)) {
+        if (is_password(key) && entities.size() == 1) {
             lines.add({{"user", "remove", name, "--mechanism", key}});
         } else {
             keys.push_back(key);
@@ -193,6 +201,27 @@ Expected<Translation, InputError> alter_entity(Call call) {
     if (all.commands.empty())
         return configs_error("nothing is changed", "--add-config or --delete-config");
     return all;
+}
+
+Expected<Translation, InputError> alter_topic(Call call) {
+    Words settings = call.values("--config");
+    const Words keys = call.values("--delete-config");
+    if (settings.empty() && keys.empty()) return by_table(call);
+    if (call.has("--partitions") || call.has("--if-exists") || !call.has("--topic"))
+        return Unexpected{
+            InputError{"--alter",
+                       "a change of settings needs --topic, and no --partitions or --if-exists",
+                       {},
+                       {}}};
+    const std::string topic = call.values("--topic").back();
+    const Form of_settings{.chosen_by = {}, .command = "config set", .habits = patient};
+    call.form = &of_settings;
+    CommandLines lines(call, TRY(by_table(call)));
+    for (std::string& setting : settings)
+        setting = TRY(without_brackets(setting));
+    if (!settings.empty()) lines.add({{"config", "set"}, settings});
+    if (!keys.empty()) lines.add({{"config", "unset"}, keys});
+    return lines.done(fmt::format("Updated config for topic {}.", topic));
 }
 
 }  // namespace glasslog::cli::kafka

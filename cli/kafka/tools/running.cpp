@@ -105,7 +105,7 @@ ExitCode run_call(const Tool& tool, const Words& words, const Words& suffix, Run
         line.insert(line.end(), suffix.begin(), suffix.end());
         if (const auto replaced = replace_zookeeper(line); !replaced)
             return zk::report(std::string(tool.name), replaced.error());
-        const ExitCode code = has_word(words, "-daemon") ? start_daemon(line) : run(line);
+        const ExitCode code = translation->is_daemon ? start_daemon(line) : run(line);
         if (code != ExitCode::done) return code == ExitCode::unusable ? ExitCode::failed : code;
     }
     if (!translation->closing.empty()) fmt::print("{}\n", translation->closing);
@@ -136,7 +136,8 @@ ExitCode run_zookeeper_shell(const Tool& tool, Words words, RunCommand run) {
         words = shell_words(line);
         if (words.empty()) continue;
         if (words.front() == "quit") break;
-        code = run_call(tool, words, servers, run);
+        code =
+            words.front() == "help" ? print_tool_help(tool) : run_call(tool, words, servers, run);
     }
     return code;
 }

@@ -6,28 +6,32 @@
 #include "cli/kafka/tools/values.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/config/values.hpp"
+#include "core/os/os_random.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <unistd.h>
 
 namespace glasslog::cli::kafka {
 namespace {
 
 using enum Takes;
 
-// Kafka's tools wait this long for a broker, and scripts rely on that while a cluster starts.
-constexpr std::string_view patient = "--kafka-format --request-timeout 60000";
 constexpr std::string_view patient_with_patterns = "--regex --kafka-format --request-timeout 60000";
 
 Expected<Translation, InputError> produce_lines(Call call) {
     if (config::is_true(call.properties["parse.key"])) {
         call.properties.try_emplace("key.separator", "\t");
-        if (!config::is_true(call.properties["ignore.error"]) && !call.is_hint)
-            call.other_words = {"--require-key"};
     } else {
         call.properties.erase("key.separator");
+    }
+    if (!config::is_true(call.properties["ignore.error"]) && !call.is_hint)
+        call.other_words = {"--strict"};
+    if (call.has("--sync")) {
+        std::erase_if(call.options, [](const Call::Option& one) {
+            return one.spelling->ours.starts_with("--linger");
+        });
+        call.properties["linger.ms"] = "0";
     }
     return by_table(call);
 }
@@ -46,7 +50,8 @@ Expected<Translation, InputError> consume_records(Call call) {
         call.properties.erase(key);
     if (call.has("--include"))
         call.other_words = {"--group",
-                            fmt::format("console-consumer-{}", ::getpid()),
+                            fmt::format("console-consumer-{}",
+                                        os::OsRandom().draw("consumer", "group") % 1'000'000'000),
                             "--no-commit"};
     return by_table(call);
 }
@@ -74,7 +79,9 @@ Expected<Translation, InputError> get_offsets(Call call) {
         line.insert(line.end(), {"--topic", pattern});
         for (const std::string_view range : split_list(partitions, ',')) {
             const std::size_t dash = range.find('-');
-            if (dash == range.npos) {
+            const bool is_range = std::ranges::count(range, '-') == 1 &&
+                                  range.find_first_not_of("0123456789-") == range.npos;
+            if (!is_range) {
                 line.insert(line.end(), {"--partition", std::string(range)});
                 continue;
             }
@@ -129,9 +136,12 @@ Expected<Translation, InputError> await_servers(Call call) {
     return by_table(call);
 }
 
-Expected<Translation, InputError> get_znode(Call call) {
+Expected<Translation, InputError> read_znode(Call call) {
     Translation all = TRY(by_table(call));
-    if (call.has("-s")) all.commands.emplace_back(Words(all.commands.front()))[1] = "stat";
+    if (!call.has("-s")) return all;
+    Words& stat = all.commands.emplace_back(Words(all.commands.front()));
+    stat[1] = "stat";
+    std::erase(stat, "--recursive");
     return all;
 }
 
@@ -142,22 +152,13 @@ Converted no_ephemeral_znode(const std::string& /*value*/) {
                                  "use: glasslog zk create --ephemeral PATH"}};
 }
 
-Converted no_settings_here(const std::string& /*value*/) {
-    return Unexpected{InputError{
-        "--alter",
-        "it only adds partitions",
-        {},
-        "change settings with: kafka-configs --alter --topic NAME --add-config KEY=VALUE"}};
-}
-
 // clang-format off
 constexpr Spelling connecting[] = {
-    {"--bootstrap-server --broker-list -b", value, "--bootstrap-server {}"},
+    {"--bootstrap-server --broker-list -b bootstrap.servers", value, "--bootstrap-server {}"},
     {"--zookeeper -z", value, "--zookeeper {}"},
     {"--command-config --producer.config --consumer.config -c", file, "--command-config {}"},
     {"--command-property --producer-property --consumer-property", property},
     {"client.id", value, "--client-id {}"},
-    {"bootstrap.servers", value},
 };
 
 constexpr Spelling of_create[] = {
@@ -187,7 +188,8 @@ constexpr Spelling of_describe[] = {
 constexpr Spelling of_alter[] = {
     {"--topic", value, "--topic {}"},
     {"--partitions", value, "--partitions {}"},
-    {"--config --delete-config", value, "", no_settings_here},
+    {"--config", value},
+    {"--delete-config", value},
     {"--if-exists", nothing, "--if-exists"},
 };
 constexpr Spelling of_delete[] = {
@@ -204,28 +206,37 @@ constexpr Spelling of_producer[] = {
     {"parse.key", value},
     {"key.separator", value, "--key-separator {}"},
     {"parse.headers=true", nothing, "--parse-headers"},
+    {"headers.delimiter", value, "--headers-end {}"},
+    {"headers.separator", value, "--header-separator {}", without_backslashes},
+    {"headers.key.separator", value, "--header-sign {}"},
     {"null.marker", value, "--null-marker {}"},
     {"ignore.error", value},
     {"--request-required-acks acks", value, "--acks {}"},
-    {"--compression-codec compression.type", optional_value, "--compression {}"},
-    {"--batch-size --max-partition-memory-bytes batch.size", value, "--batch-bytes {}"},
+    {"--compression-codec compression.type", optional_value, "--compression {}", gzip_by_default},
+    {"--batch-size --max-partition-memory-bytes batch.size", value, "--batch-bytes {}",
+     at_least_one},
     {"--timeout linger.ms", value, "--linger {}"},
     {"delivery.timeout.ms", value, "--delivery-timeout {}"},
     {"enable.idempotence=false", nothing, "--no-idempotent"},
     {"partitioner.class", value, "--round-robin", if_round_robin},
     {"--sync"},
-    {"--max-block-ms --max-memory-bytes --message-send-max-retries --metadata-expiry-ms "
-     "--request-timeout-ms --retry-backoff-ms --socket-buffer-size", value},
+    {"--max-block-ms", value, no_effect},
+    {"--max-memory-bytes", value, no_effect},
+    {"--message-send-max-retries", value, no_effect},
+    {"--metadata-expiry-ms", value, no_effect},
+    {"--request-timeout-ms", value, no_effect},
+    {"--retry-backoff-ms", value, no_effect},
+    {"--socket-buffer-size", value, no_effect},
 };
 constexpr Spelling of_consumer[] = {
     {"--topic", value, "--topic {}"},
-    {"--include --whitelist", value, "--topic {} --regex"},
+    {"--include --whitelist", value, "--topic {} --regex", pattern_of_list},
     {"--partition", value, "--partition {}"},
     {"--offset", value, "--offset {}"},
     {"--from-beginning auto.offset.reset=earliest", nothing, "--from-beginning"},
     {"auto.offset.reset=latest"},
     {"--max-messages", value, "--max-messages {}", unless_unset},
-    {"--timeout-ms", value, "--timeout {}"},
+    {"--timeout-ms", value, "--timeout {}", unless_unset},
     {"--isolation-level isolation.level", value, "--isolation-level {}"},
     {"--group group.id", value, "--group {}"},
     {"group.instance.id", value, "--instance-id {}"},
@@ -249,7 +260,7 @@ constexpr Spelling of_consumer[] = {
 
 constexpr Spelling of_group_list[] = {
     {"--state", optional_value, "--state {}"},
-    {"--timeout", value},
+    {"--timeout", value, no_effect},
     {"--new-consumer --all-groups"},
 };
 constexpr Spelling of_group_describe[] = {
@@ -258,7 +269,7 @@ constexpr Spelling of_group_describe[] = {
     {"--members"},
     {"--state"},
     {"--verbose"},
-    {"--timeout", value},
+    {"--timeout", value, no_effect},
     {"--offsets --new-consumer"},
 };
 constexpr Spelling of_group_reset[] = {
@@ -274,13 +285,13 @@ constexpr Spelling of_group_reset[] = {
     {"--shift-by", value, "--shift-by {}"},
     {"--execute", nothing, "--execute"},
     {"--dry-run"},
-    {"--timeout", value},
+    {"--timeout", value, no_effect},
     {"--all-topics"},
 };
 constexpr Spelling of_group_delete[] = {
     {"--group", value, "--group {}"},
     {"--all-groups", nothing, "--all-groups"},
-    {"--timeout", value},
+    {"--timeout", value, no_effect},
 };
 constexpr Spelling of_offsets_delete[] = {
     {"--group", value, "--group {}"},
@@ -310,18 +321,19 @@ constexpr Spelling of_offsets[] = {
     {"--partitions", value},
     {"--topic-partitions", value},
     {"--time", value, "--time {}", special_time},
+    {"--exclude-internal-topics", nothing, "--exclude-internal"},
     {"--offsets --max-wait-ms", value},
 };
 constexpr Spelling of_server[] = {{"--daemon"}};
 
-constexpr Spelling of_ls[] = {{"-R", nothing, "--recursive"}, {"-w"}};
-constexpr Spelling of_get[] = {{"-s"}, {"-w"}};
-constexpr Spelling of_znode_change[] = {{"-v", value, "--version {}"}};
+constexpr Spelling of_ls[] = {{"-R", nothing, "--recursive"}, {"-s"}, {"-w", nothing, no_effect}};
+constexpr Spelling of_get[] = {{"-s"}, {"-w", nothing, no_effect}};
+constexpr Spelling of_znode_change[] = {{"-v", value, "--version {}"}, {"-s", nothing, no_effect}};
 constexpr Spelling of_znode_creation[] = {
     {"-s", nothing, "--sequential"},
     {"-c", nothing, "--container"},
     {"-t", value, "--ttl {}"},
-    {"-e", nothing, "", no_ephemeral_znode},
+    {"-e", nothing, "(refused)", no_ephemeral_znode},
 };
 // clang-format on
 
@@ -345,7 +357,7 @@ constexpr Form topics_forms[] = {
     {"--create", "topic create", of_create, patient},
     {"--list", "topic list", of_list, patient, false, list_topics},
     {"--describe", "topic describe", of_describe, patient_with_patterns},
-    {"--alter", "topic alter", of_alter, patient_with_patterns},
+    {"--alter", "topic alter", of_alter, patient_with_patterns, false, alter_topic},
     {"--delete", "topic delete", of_delete, patient_with_patterns},
 };
 constexpr Form producer_forms[] = {
@@ -385,8 +397,8 @@ constexpr Form cub_forms[] = {
     {"zk-ready", "zk ls /", {}, "", true, await_servers},
 };
 constexpr Form shell_forms[] = {
-    {"ls", "zk ls", of_ls, "--kafka-format", true},
-    {"get", "zk get", of_get, "--kafka-format", true, get_znode},
+    {"ls", "zk ls", of_ls, "--kafka-format", true, read_znode},
+    {"get", "zk get", of_get, "--kafka-format", true, read_znode},
     {"stat", "zk stat", {}, "--kafka-format", true},
     {"set", "zk set", of_znode_change, "--kafka-format", true},
     {"create", "zk create", of_znode_creation, "--kafka-format", true},

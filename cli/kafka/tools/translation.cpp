@@ -72,16 +72,29 @@ InputError unknown_option(const Call& call, const std::string& word) {
         nearest.empty() ? "see the options with --help" : fmt::format("did you mean {}?", nearest)};
 }
 
-// As in Kafka, a property on the command line overrides a file, wherever it stands.
+// True for a property of the reader or formatter of lines, and false for one of the client.
+bool is_of_lines(std::string_view key) {
+    return is_listed("parse print ignore null line key value headers",
+                     key.substr(0, key.find('.')));
+}
+
+// As in Kafka, a property on the command line overrides a file, wherever it stands. One that is
+// given to the wrong part has no effect: `--property group.id=g` must not move the offsets of g.
 Expected<void, InputError> add_option(const Spelling& spelling, std::string value, Call& call) {
-    if (spelling.takes == Takes::property) {
-        for (auto& [key, text] : TRY(parse_key_values({value}, words_of(spelling.names).front())))
-            call.properties[key] = std::move(text);
-        return {};
+    std::map<std::string, std::string> given;
+    if (spelling.takes == Takes::property)
+        given = TRY(parse_key_values({value}, words_of(spelling.names).front()));
+    if (spelling.takes == Takes::file && !call.is_hint) given = TRY(os::read_client_file(value));
+    const bool is_for_lines =
+        std::ranges::count(call.form->spellings, spelling.names, &Spelling::names) > 0;
+    for (const auto& [key, text] : given) {
+        if (is_of_lines(key) != is_for_lines) {
+            call.misplaced_keys.push_back(key);
+        } else if (spelling.takes == Takes::property || !call.properties.contains(key)) {
+            call.properties[key] = text;
+        }
     }
-    if (spelling.takes == Takes::file && !call.is_hint)
-        call.properties.merge(TRY(os::read_client_file(value)));
-    call.options.push_back({&spelling, std::move(value)});
+    if (spelling.takes != Takes::property) call.options.push_back({&spelling, std::move(value)});
     return {};
 }
 
@@ -116,16 +129,18 @@ Expected<Call, InputError> read_call(const Tool& tool, Words words, bool is_hint
         }
         TRY(add_option(*spelling, std::move(value), call));
     }
+    if (call.has("--zookeeper")) call.properties.erase("bootstrap.servers");
     return call;
 }
 
-// An option and a property can say the same, and our commands take an option only once.
+// Kafka's tools take a repeated option, which our commands refuse.
 Expected<void, InputError> add_words(const Spelling& spelling, std::string value, Words& line) {
     Words ours = words_of(spelling.ours);
     const bool has_value = std::ranges::count(ours, "{}") > 0;
     if (spelling.convert != nullptr) {
+        const bool is_given = !value.empty();
         value = TRY(spelling.convert(value));
-        if (value.empty()) return {};
+        if (value.empty() && is_given) return {};
     }
     if (has_value && value.empty() && spelling.takes == Takes::optional_value) return {};
     std::ranges::replace(ours, std::string("{}"), value);
@@ -149,6 +164,9 @@ Expected<void, InputError> add_property(const Call& call,
     const std::string lower = in_lower_case(trim(value));
     const Spelling* spelling = find_spelling(call, fmt::format("{}={}", key, lower));
     if (spelling == nullptr) spelling = find_spelling(call, key);
+    const bool is_overridden =
+        std::ranges::count(call.options, spelling, &Call::Option::spelling) > 0;
+    if (is_overridden) return {};
     if (spelling != nullptr) return add_words(*spelling, value, line);
     const bool is_default =
         find_spelling(call, key + (lower == "true" ? "=false" : "=true")) != nullptr;
@@ -183,11 +201,17 @@ Words words_of(std::string_view text) {
 }
 
 Expected<Translation, InputError> by_table(const Call& call) {
-    Translation out{.commands = {words_of(call.form->command)}};
+    Translation out{.commands = {words_of(call.form->command)},
+                    .ignored = call.misplaced_keys,
+                    .is_daemon = call.has("--daemon")};
     Words& line = out.commands.front();
     line.insert(line.end(), call.other_words.begin(), call.other_words.end());
     for (const auto& [spelling, value] : call.options) {
-        if (spelling->takes != Takes::file || call.is_hint) TRY(add_words(*spelling, value, line));
+        if (spelling->ours == no_effect) {
+            out.ignored.emplace_back(spelling->names);
+        } else if (spelling->takes != Takes::file || call.is_hint) {
+            TRY(add_words(*spelling, value, line));
+        }
     }
     for (const auto& [key, value] : call.properties)
         TRY(add_property(call, key, value, out));

@@ -25,6 +25,9 @@ enum class Takes : std::uint8_t {
     file,      // the path of a file with such properties
 };
 
+// As Spelling::ours, it makes the tool accept the option with a warning.
+inline constexpr std::string_view no_effect = "(no effect)";
+
 // An option such as "--topic", or a property such as "acks" or "print.key=true".
 struct Spelling {
     std::string_view names;  // separated by spaces, the newest first
@@ -39,7 +42,8 @@ struct Spelling {
 struct Translation {
     std::vector<Words> commands;
     std::string closing = {};               // a line that is printed when all have succeeded
-    std::vector<std::string> ignored = {};  // properties without effect
+    std::vector<std::string> ignored = {};  // options and properties without effect
+    bool is_daemon = false;
 };
 
 struct Call;
@@ -75,6 +79,7 @@ struct Call {
     const Form* form = nullptr;
     std::vector<Option> options = {};
     std::map<std::string, std::string> properties = {};
+    Words misplaced_keys = {};  // They were given to the wrong one of client and formatter.
     Words other_words = {};
     bool is_hint = false;
 

@@ -5,6 +5,7 @@
 #include "core/os/os_clock.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <ctime>
 #include <re2/re2.h>
@@ -30,6 +31,25 @@ Converted without_brackets(const std::string& setting) {
 
 Converted unless_unset(const std::string& number) {
     return number == "-1" ? "" : number;
+}
+
+Converted at_least_one(const std::string& number) {
+    return number == "0" ? "1" : number;
+}
+
+Converted gzip_by_default(const std::string& codec) {
+    return codec.empty() ? "gzip" : codec;
+}
+
+Converted pattern_of_list(const std::string& text) {
+    if (text.find('{') != text.npos) return text;
+    return fmt::format("{}", fmt::join(split_list(text, ','), "|"));
+}
+
+Converted without_backslashes(const std::string& pattern) {
+    std::string text = pattern;
+    std::erase(text, '\\');
+    return text;
 }
 
 Converted time_of_date(const std::string& text) {

@@ -17,6 +17,18 @@ Converted without_brackets(const std::string& setting);
 // Drops -1, which stands for the default.
 Converted unless_unset(const std::string& number);
 
+// A batch size of 0 turns batching off, as a size of 1 does.
+Converted at_least_one(const std::string& number);
+
+// --compression-codec without a value means gzip.
+Converted gzip_by_default(const std::string& codec);
+
+// Kafka 2 takes "a,b" for the pattern "a|b".
+Converted pattern_of_list(const std::string& text);
+
+// Kafka takes headers.separator for a pattern, so people escape characters such as the bar.
+Converted without_backslashes(const std::string& pattern);
+
 // These return milliseconds since 1970 UTC, for "2027-01-02T03:04:05.000+01:00" and for "PT5M" ago.
 Converted time_of_date(const std::string& text);
 Converted time_before_now(const std::string& duration);

@@ -176,7 +176,7 @@ Expected<void, InputError> take_kraft_version(metadata::FeatureLevels& wanted, Q
 bool is_cluster_id(const std::string& text) {
     return !text.empty() && std::ranges::all_of(text, [](char c) {
         return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-               c == '-' || c == '_' || c == '.';
+               c == '-' || c == '_' || c == '.' || c == '=';
     });
 }
 
@@ -229,7 +229,7 @@ Expected<Plan, InputError> plan_of(const StorageFlags& flags, Formatter& formatt
     if (!is_cluster_id(flags.cluster_id)) {
         return Unexpected{InputError{"--cluster-id",
                                      fmt::format("'{}' is not a cluster id", flags.cluster_id),
-                                     "letters, digits, '-', '_' and '.'",
+                                     "letters, digits, '-', '_', '.' and '='",
                                      "`glasslog storage random-uuid` creates one"}};
     }
     Plan plan;

@@ -1,7 +1,15 @@
 """The names of Kafka's tools, beyond the lines of test_tutorials.py."""
+import re
+import signal
 import subprocess
+import time
 
 import pytest
+
+from harness.place import ROOT
+from harness.ports import free_port
+from harness.waiting import eventually
+from harness.zookeeper.zookeeper_server import Server
 
 pytestmark = [pytest.mark.quick, pytest.mark.timeout(240)]
 
@@ -53,6 +61,115 @@ def test_a_line_without_its_key_stops_the_producer(tool):
     assert tool("console-consumer --topic t --from-beginning --max-messages 2") == "first\nfourth\n"
 
 
+def test_lines_are_read_as_kafkas_producer_reads_them(tool):
+    producer = ("console-producer --topic t --property parse.key=true --property key.separator=: "
+                "--property parse.headers=true --property headers.delimiter=| --property null.marker=NULL")
+
+    tool(producer, input="h:1|k:NULL\r\nNULL|NULL:v\r\n")
+    tool(producer, input="k:without headers\n", code=1)
+
+    assert tool("console-consumer --whitelist t,u --from-beginning --max-messages 2 --property print.key=true "
+                "--property print.headers=true") == "h:1\tk\tnull\nNO_HEADERS\tnull\tv\n"
+
+
+def test_a_file_names_the_brokers_and_an_option_overrides_it(broker, terminal):
+    (terminal.folder / "client").write_text(f"bootstrap.servers={broker.address}\ncompression.type=none\n")
+
+    said = terminal("kafka-console-producer --topic t --producer.config client --compression-codec --batch-size 0 "
+                    "--retry-backoff-ms 5", input="x" * 1000)
+
+    assert "--retry-backoff-ms has no effect" in said
+    assert "gzip" in terminal("dump", *broker.scratch.rglob("t-0/*.log"))
+
+
+def test_a_property_for_the_wrong_part_has_no_effect(tool):
+    tool("console-producer --topic t", input="a\n")
+
+    tool("console-consumer --topic t --from-beginning --max-messages 1 --property group.id=billing "
+         "--consumer-property value.deserializer=my.Deserializer")
+
+    assert "billing" not in tool("consumer-groups --list")
+
+
+def test_topics_are_changed_and_refused_as_scripts_expect(tool):
+    tool("topics --create --topic t --partitions 010 --config retention.bytes=5")
+
+    tool("topics --alter --topic t --config retention.ms=1000 --delete-config retention.bytes")
+    tool("configs --alter --topic t --add-config 'segment.ms = 7000'")
+
+    described = tool("topics --describe --topic t")
+    assert all(part in described for part in ("PartitionCount: 10", "retention.ms=1000", "segment.ms=7000"))
+    assert "retention.bytes" not in described
+    assert "Topic 't' already exists." in tool("topics --create --topic t", code=1)
+    assert "Topic 'u' does not exist as expected" in tool("topics --delete --topic u", code=1)
+
+
+@pytest.fixture
+def by_name(broker, spawn):
+    """Starts a tool that has to look up the name of its broker, which takes a further thread."""
+    address = broker.address.replace("127.0.0.1", "localhost")
+    return lambda line, **options: spawn(*f"kafka-{line} --bootstrap-server {address}".split(), **options)
+
+
+def test_an_interrupted_consumer_commits_and_leaves(tool, by_name):
+    tool("console-producer --topic t", input="a\n")
+    consumer = by_name("console-consumer --topic t --group g --from-beginning")
+    assert consumer.stdout.readline() == "a\n"
+
+    consumer.send_signal(signal.SIGINT)
+
+    assert consumer.wait() == 130
+    assert tool("consumer-groups --describe --group g").split()[-6:] == ["1", "1", "0", "-", "-", "-"]
+
+
+def test_an_interrupted_producer_sends_its_last_batch(tool, by_name):
+    tool("topics --create --topic t")
+    producer = by_name("console-producer --topic t --timeout 60000 --batch-size 1000", stdin=subprocess.PIPE)
+    producer.stdin.write(("x" * 600 + "\n") * 2)
+    producer.stdin.flush()
+    eventually(lambda: tool("get-offsets --topic t") == "t:0:1\n", "the full batch is not sent")
+
+    producer.terminate()
+
+    assert producer.wait() == 130
+    assert tool("get-offsets --topic t") == "t:0:2\n"
+
+
+def test_a_signal_ends_zookeepers_shell_at_its_prompt(cluster, spawn):
+    shell = spawn("zookeeper-shell", cluster(kind=Server).address, stdin=subprocess.PIPE)
+    assert any("SyncConnected" in line for line in shell.stdout)
+
+    shell.terminate()
+
+    assert shell.wait(30) == -signal.SIGTERM
+
+
+def test_a_consumer_leaves_when_both_its_outputs_are_closed(tool, by_name):
+    tool("console-producer --topic t", input="a\n")
+    consumer = by_name("console-consumer --topic t --group g --from-beginning", stderr=subprocess.STDOUT)
+    assert "a\n" in consumer.stdout
+
+    consumer.stdout.close()
+    tool("console-producer --topic t", input="b\n")
+
+    assert consumer.wait() == 1
+    assert "Empty" in tool("consumer-groups --describe --group g --state")
+
+
+@pytest.mark.parametrize(("sample", "quorum"), [("server", "--standalone"), ("kraft/server", "")])
+def test_the_sample_settings_serve_groups_and_transactions(terminal, spawn, sample, quorum):
+    ports, file = {"9092": free_port(), "9093": free_port()}, terminal.folder / "server.properties"
+    text = (ROOT / f"cmake/release/config/{sample}.properties").read_text()
+    file.write_text(re.sub("909[23]", lambda port: str(ports[port[0]]), text).replace("/tmp", str(terminal.folder)))
+    terminal(f"kafka-storage format {quorum} -t NqnEdODVKkiLTfJvqd1uqQ== -c", file)
+
+    assert any("RUNNING" in line for line in spawn("kafka-server-start", file, stderr=subprocess.DEVNULL).stdout)
+
+    glasslog = terminal.at(f"localhost:{ports['9092']}")
+    glasslog("produce t --create-topic --transactional-id till", input="a\n")
+    assert glasslog.stdout("consume t --group g --from-beginning -n 1 --timeout 60000") == "a\n"
+
+
 @pytest.mark.parametrize("option", ["--bootstrap-server", "--zookeeper"])
 def test_a_tool_says_at_once_that_no_server_runs(terminal, option):
     line = [terminal.program, "kafka-topics", "--list", option, "127.0.0.1:1"]
@@ -73,10 +190,16 @@ def test_offsets_move_only_where_and_when_they_are_told(tool):
 
     assert reset("--topic t:1 --to-latest --execute") == [("1", "1")]
     assert reset("--all-topics --by-duration PT1H") == [("1", "0")]
-    assert reset("--all-topics --to-datetime 2001-01-01T00:00:00.000-03:00 --dry-run") == [("1", "0")]
+    now = time.strftime("%Y-%m-%dT%H:%M:%S.000", time.gmtime())
+    assert reset(f"--all-topics --to-datetime {now}+03:00 --dry-run") == [("1", "0")]
+    assert reset(f"--all-topics --to-datetime {now}-03:00 --dry-run") == [("1", "1")]
     assert reset("--all-topics --to-earliest --dry-run --execute", code=1) == []
     tool("consumer-groups --delete-offsets --group g", code=1)
     assert reset("--all-topics --to-current") == [("1", "1")]
+    tool("consumer-groups --delete-offsets --group g --topic t:", code=1)
+    assert tool("consumer-groups --delete-offsets --group g --topic t:1").splitlines() == [
+        "Request succeeded for deleting offsets from group g.", "",
+        "TOPIC           PARTITION  STATUS         ", "t               1          Successful     "]
 
 
 def test_quotas_passwords_and_lists_are_set_and_described(tool):
@@ -96,7 +219,12 @@ def test_quotas_passwords_and_lists_are_set_and_described(tool):
 @pytest.mark.parametrize(("line", "reason"), [
     ("kafka-topics.sh --create --topc t", "did you mean --topic?"),
     ("kafka-acls.sh --list", "use: glasslog acl"),
-    ("kafka-topics --alter --topic t --config a=b", "kafka-configs --alter"),
+    ("kafka-topics --alter --topic t --config a=b --partitions 2", "no --partitions"),
+    ("kafka-consumer-groups --reset-offsets --group g --all-topics --shift-by '' --execute", "not a valid number"),
+    ("kafka-topics --create --topic t --partitions ''", "not a valid number"),
+    ("kafka-get-offsets --topic-partitions t:x-y", "'x-y' is not a number"),
+    ("kafka-configs --alter --entity-type users --entity-name u --client c --add-config SCRAM-SHA-256=[password=x]",
+     "a user alone"),
     ("kafka-console-consumer --topic t --offset 1", "--partition N"),
     ("kafka-topics --topic t", "one of --create, --list"),
     ("kafka-topics --list --bootstrap-server", "needs a value"),
