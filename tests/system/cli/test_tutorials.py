@@ -1,13 +1,16 @@
 """Command lines of public tutorials print what Kafka's tools print. tests/golden/tools has the lines
-with their sources, and the output of the tools of Kafka 4.3.1 and of ZooKeeper's shell.
+with their sources, and the output of the tools of Kafka 4.3.1 and of ZooKeeper's shell at a
+broker of Glasslog.
 
-To record that again, name the folder of these scripts: KAFKA_TOOLS=DIR pytest -m manual -k record.
+To record the lines that kafka.json lacks, name the folder of these scripts:
+KAFKA_TOOLS=DIR pytest -m manual -k record.
 """
 import json
 import os
 import re
 import struct
 import subprocess
+from concurrent import futures
 
 import pytest
 
@@ -37,6 +40,10 @@ FILES = {"messages.txt": "one\ntwo\n", "aclCluster-consumer.properties": "group.
          "docker/examples/fixtures/client-secrets/client-ssl.properties": "security.protocol=PLAINTEXT\n",
          "config/server.properties": NODE + "log.dirs=one\ncontroller.quorum.bootstrap.servers=localhost:9093\n",
          "config/kraft/server.properties": NODE + "log.dirs=two\ncontroller.quorum.voters=1@localhost:9093\n"}
+
+
+def reads_only_new_records(line):
+    return "console-consumer " in line.replace(".sh", "") and "--from-beginning" not in line
 
 
 class Reader:
@@ -81,7 +88,9 @@ class Reader:
         line = line.replace("| zookeeper-shell", "| zookeeper-shell.sh")
         line = re.sub(r"(--bootstrap-server|--broker-list) \S+", rf"\1 {self.broker.address}", line)
         line = re.sub(r"\S+:2181", self.server.address, line)
-        if "console-consumer.sh" in line:
+        if reads_only_new_records(line):
+            line = line.replace(" --max-messages 1", "") + " --max-messages 1"
+        elif "console-consumer.sh" in line:
             line = re.sub(r" --timeout-ms \d+", "", line) + f" --timeout-ms {12_000 if self.is_kafka else 1_000}"
         if "random-uuid" in line:
             line += "; echo $KAFKA_CLUSTER_ID"
@@ -91,14 +100,21 @@ class Reader:
                 line = line.replace(old, new)
         return line
 
-    def run(self, line):
-        """The exit code and the output. That of a producer is followed by what it has written."""
-        topic = self.prepare(line)
-        done = subprocess.run(
-            ["bash", "-c", self.local(line)], cwd=self.folder, check=False, capture_output=True, text=True,
+    def execute(self, line):
+        return subprocess.run(
+            ["bash", "-c", self.local(line)], cwd=self.folder, check=False, capture_output=True, text=True, timeout=120,
             input="a:b-c\nd:e-f\n" if "console-producer" in line else "",
             env={**os.environ, "PATH": f"{self.tools}:{os.environ['PATH']}",
                  "KAFKA_CLUSTER_ID": "MkU3OEVBNTcwNTJENDM2Qk"})
+
+    def run(self, line):
+        """The exit code and the output. That of a producer is followed by what it has written."""
+        topic = self.prepare(line)
+        with futures.ThreadPoolExecutor() as pool:
+            running = pool.submit(self.execute, line)
+            while reads_only_new_records(line) and futures.wait([running], timeout=0.3).not_done:
+                self.glasslog("produce --key-separator :", topic, input="c:new\n")
+        done = running.result()
         text = done.stdout
         if "console-producer" in line:
             text += self.glasslog.stdout("consume --from-beginning --exit-at-end --key-separator =", topic)
@@ -131,8 +147,10 @@ def test_the_lines_of_tutorials_print_what_kafkas_tools_print(cluster, terminal,
 
     printed = {line: reader.run(line) for line in LINES}
 
-    print(f"\n{sum(printed[line] == expected[line] for line in LINES)} of {len(LINES)} lines print the same")
+    same_count = sum(printed[line] == expected[line] for line in LINES)
+    print(f"\n{same_count} of {len(LINES)} lines print the same")
     assert without_differences(printed) == without_differences(expected)
+    assert same_count >= 60
 
 
 @pytest.mark.manual
@@ -141,5 +159,8 @@ def test_record_what_kafkas_tools_print(cluster, terminal):
     if "KAFKA_TOOLS" not in os.environ:
         pytest.skip("KAFKA_TOOLS does not name the folder of Kafka's scripts")
     reader = Reader(cluster, terminal, os.environ["KAFKA_TOOLS"], is_kafka=True)
+    known = json.loads((GOLDEN / "kafka.json").read_text())
 
-    (GOLDEN / "kafka.json").write_text(json.dumps({line: reader.run(line) for line in LINES}, indent=1) + "\n")
+    printed = {line: known.get(line) or reader.run(line) for line in LINES}
+
+    (GOLDEN / "kafka.json").write_text(json.dumps(printed, indent=1) + "\n")
