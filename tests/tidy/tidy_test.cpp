@@ -190,7 +190,8 @@ void check_initializers(const SourceFile& file, Findings& out) {
             if (c == '{')
                 open.push_back(opens_block(line, at) ? Bracket::block : Bracket::first_element);
             if (c == '(') open.push_back(Bracket::round);
-            if ((c == '}' || c == ')') && open.size() > 1) open.pop_back();
+            if (c == '[') open.push_back(Bracket::first_element);
+            if ((c == '}' || c == ')' || c == ']') && open.size() > 1) open.pop_back();
             if (c == ',' && open.back() == Bracket::first_element)
                 open.back() = Bracket::later_element;
             if (c != 'T' || line.compare(at, 4, "TRY(") != 0) continue;
@@ -345,6 +346,7 @@ TEST(TidyTest, FindsATryThatLeaksTheElementsBeforeIt) {
     EXPECT_EQ(first_finding("core/log/x.cpp", "A a{text,\n    TRY(f())};\n"), finding);
     EXPECT_EQ(first_finding("core/log/x.cpp", "g({\n    .a = text, .b = h(TRY(f()))});\n"),
               finding);
+    EXPECT_EQ(first_finding("core/log/x.cpp", "g([text,\n    b = TRY(f())] {});\n"), finding);
     EXPECT_EQ(first_finding("core/log/x.cpp", "return {\n    text, TRY(f())};\n"), finding);
     EXPECT_EQ(first_finding("core/log/x.cpp", "A a = {\n    text, TRY(f())};\n"), finding);
     EXPECT_EQ(first_finding("core/log/x.cpp", "\nif (g(A{text, TRY(f())})) {\n}\n"), finding);
