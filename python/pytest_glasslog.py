@@ -44,9 +44,10 @@ class Glasslog:
             pytest.fail("glasslog is not in PATH; add it, or pass --glasslog PATH", pytrace=False)
         self._program = str(Path(self._program).absolute())
         self._seeds = request.config.getoption("--glasslog-seeds")
-        self._folder = request.path.parent
-        name = request.node.nodeid.rpartition(request.path.name)[2]
-        self._out = self._folder / FAILURES / request.path.stem / re.sub(r"[^\w.-]+", "-", name).strip("-")
+        path = request.node.path
+        self._folder = path.parent
+        name = request.node.nodeid.partition("::")[2]
+        self._out = self._folder / FAILURES / path.stem / re.sub(r"[^\w.-]+", "-", name).strip("-")
         self._brokers = []
 
     def broker(self, settings=None):
@@ -136,3 +137,11 @@ def glasslog(request):
 def bootstrap_servers(glasslog):
     """The address of an empty broker, for one test."""
     return glasslog.broker()
+
+
+@pytest.fixture(scope="session")
+def shared_bootstrap_servers(request):
+    """The address of one broker for all tests, which fixtures of any scope can use."""
+    tool = Glasslog(request)
+    request.addfinalizer(tool._close)
+    return tool.broker()

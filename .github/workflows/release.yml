@@ -23,6 +23,8 @@ jobs:
       - run: ./run release
       - run: ./run release arm64
       - uses: actions/upload-artifact@v4
+        # A failure of the cross-build must not discard the other files.
+        if: ${{ !cancelled() }}
         with:
           name: glasslog-${{ github.ref_name }}
           path: build/dist*

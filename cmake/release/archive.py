@@ -44,7 +44,7 @@ def main(build, out):
         if (page := SOURCE / "build/wasm/bin/page.html").exists():
             programs.copy(page, bundle / "share/glasslog/page.html")
         write_wheel(bundle, version, build.system, Path(scratch), out)
-        programs.copy_sample_settings(bundle)
+        programs.copy_sample_settings(bundle / "config")
         for name in build.tool_names():
             programs.link(bundle / "bin" / name, "glasslog")
         path = out / f"{bundle.name}-linux-{build.system.machine}.tar.gz"

@@ -32,6 +32,12 @@ WRITABLE = [HOME, "/var/lib/kafka/data", "/var/lib/zookeeper/data", "/var/lib/zo
             "/mnt/shared/config", "/opt/kafka/config", "/opt/bitnami/kafka/config/certs"]
 WRITABLE_PARENTS = ["/etc/kafka", "/bitnami", "/opt/bitnami/kafka/config", "/var/lib/kafka", "/var/lib/zookeeper"]
 
+# The sample settings listen only on localhost, where a published port does not lead.
+PUBLISHED_PORTS = {
+    "listeners=PLAINTEXT://localhost:": "# Change the port in both of these lines.\n"
+                                        "advertised.listeners=PLAINTEXT://localhost:9092\nlisteners=PLAINTEXT://:",
+    "clientPortAddress=localhost\n": ""}
+
 START = "exec glasslog container"
 # People append lines to `configure` and `ensure`, such as one that formats with kafka.properties.
 CONFLUENT = "/etc/confluent/docker"
@@ -60,6 +66,19 @@ FILES = {
 }
 
 
+def add_sample_settings(root):
+    for folder in ("etc/kafka", "opt/kafka/config", "opt/bitnami/kafka/config"):
+        programs.copy_sample_settings(root / folder)
+        for file in (root / folder).rglob("*.properties"):
+            text = file.read_text()
+            for local, from_outside in PUBLISHED_PORTS.items():
+                text = text.replace(local, from_outside)
+            file.write_text(text)
+    # `glasslog container` would take these for files that the user has mounted, and add the variables to them.
+    for file in root.glob("opt/**/config/server.properties"):
+        file.unlink()
+
+
 def fill_root(build, root):
     def inside(path):
         return root / str(path).lstrip("/")
@@ -71,8 +90,7 @@ def fill_root(build, root):
     build.make_relocatable(inside("/opt/glasslog"))
     for name, source in DEBIAN_PROGRAMS.items():
         programs.copy(system.file(source), inside(f"/usr/bin/{name}"))
-    files = [f"/usr/lib/{system.machine}-linux-gnu/ossl-modules/legacy.so"]
-    files += system.libraries_of([system.file(source) for source in DEBIAN_PROGRAMS.values()])
+    files = system.libraries_of([system.file(source) for source in DEBIAN_PROGRAMS.values()])
     files += [one for one in system.libraries_of(build.programs) if programs.OF_GLIBC.match(one.name)]
     for file in files:
         programs.copy(system.file(file), inside(file))
@@ -85,9 +103,10 @@ def fill_root(build, root):
     for name in build.tool_names():
         for folder in TOOL_FOLDERS:
             programs.link(inside(f"{folder}/{name}"), PROGRAM)
-    programs.copy_sample_settings(inside("/opt/kafka"))
-    # `glasslog container` would take this file for one that the user has mounted, and add the variables to it.
-    inside("/opt/kafka/config/server.properties").unlink()
+    add_sample_settings(root)
+    # Health checks name tools relative to the root, or to the folder of ZooKeeper.
+    for folder in ("bin", "opt", "usr"):
+        programs.link(inside(f"{HOME}/{folder}"), f"/{folder}")
     for path, text in {**FILES, **{path: f"#!/bin/sh\n{text}\n" for path, text in SCRIPTS.items()}}.items():
         inside(path).parent.mkdir(parents=True, exist_ok=True)
         inside(path).write_text(text)

@@ -11,6 +11,9 @@ SOURCE = Path(__file__).resolve().parent.parent.parent
 # These come with glibc, and must be those of the system on which the program runs.
 OF_GLIBC = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util))\.so")
 
+# These are compiled into the programs, so their licences go along too.
+HEADER_LIBRARIES = [f"/usr/include/{name}" for name in ("CLI", "boost/version.hpp", "nlohmann", "valijson")]
+
 
 def output(*command):
     return subprocess.run(list(map(str, command)), check=True, stdout=subprocess.PIPE, text=True).stdout
@@ -28,7 +31,7 @@ def link(path, target):
 
 def copy_sample_settings(folder):
     """Courses start from the files in Kafka's folder `config`."""
-    shutil.copytree(SOURCE / "cmake/release/config", folder / "config", dirs_exist_ok=True)
+    shutil.copytree(SOURCE / "cmake/release/config", folder, dirs_exist_ok=True)
 
 
 class ThisSystem:
@@ -98,9 +101,11 @@ class Build:
         for library in libraries:
             copy(self.system.file(library), folder / "lib" / library.name)
             output("patchelf", "--set-rpath", "$ORIGIN", folder / "lib" / library.name)
+        legacy = "ossl-modules/legacy.so"  # OpenSSL loads it for the key stores of Java 8.
+        copy(self.system.file(f"/usr/lib/{self.system.machine}-linux-gnu/{legacy}"), folder / "lib" / legacy)
         (folder / "bin").mkdir()
         for program in self.programs:
             output("llvm-strip-19", "-o", folder / "bin" / program.name, program)
             output("patchelf", "--set-rpath", "$ORIGIN/../lib", folder / "bin" / program.name)
         copy(SOURCE / "LICENSE", folder / "share/licenses/glasslog.txt")
-        self.system.copy_licences(libraries, folder / "share/licenses")
+        self.system.copy_licences(libraries + HEADER_LIBRARIES, folder / "share/licenses")

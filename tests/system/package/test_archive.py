@@ -22,11 +22,14 @@ mkdir 'any where' && tar -xf /dist/*.tar.gz -C 'any where' --strip-components 1 
 cd 'any where'
 try() {
     echo hello | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic orders
-    kafka-console-consumer --bootstrap-server localhost:9092 --topic orders --from-beginning --max-messages 1
+    kafka-console-consumer --bootstrap-server localhost:9092 --topic orders --from-beginning --max-messages 1 \
+        --group billing --timeout-ms 60000
     kill $! && wait $!
 }
 kafka-storage.sh format --standalone -t $(kafka-storage.sh random-uuid) -c config/server.properties
-kafka-server-start.sh config/server.properties & try
+OPENSSL_MODULES=/nowhere kafka-server-start.sh config/server.properties \
+    --override listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093,SSL://localhost:9094 \
+    --override ssl.keystore.location=/dist/java-8.p12 --override ssl.keystore.password=secret & try
 kafka-storage.sh format -t $(kafka-storage.sh random-uuid) -c config/kraft/server.properties
 kafka-server-start.sh config/kraft/server.properties & try
 zookeeper-server-start.sh -daemon config/zookeeper.properties
@@ -39,8 +42,9 @@ python3 -m venv venv && venv/bin/pip install --no-index --find-links /dist glass
 venv/bin/glasslog --version
 cat >test_it.py <<END
 import subprocess
-def test_it(glasslog):
-    subprocess.run(["venv/bin/glasslog", "topic", "create", "orders", "-b", glasslog.broker()], check=True)
+def test_it(bootstrap_servers, shared_bootstrap_servers):
+    for address in (bootstrap_servers, shared_bootstrap_servers):
+        subprocess.run(["venv/bin/glasslog", "topic", "create", "orders", "-b", address], check=True)
 END
 venv/bin/pytest test_it.py
 """
@@ -59,7 +63,7 @@ def in_bare_system(request, terminal, tmp_path):
             terminal.of("debootstrap")("--variant=minbase --arch", architecture, request.param, root)
         shutil.rmtree(root / "dist", ignore_errors=True)
         (root / "dist").mkdir()
-        for file in (*DIST.glob("*.whl"), *DIST.glob("*.tar.gz")):
+        for file in (*DIST.glob("*.whl"), *DIST.glob("*.tar.gz"), ROOT / "tests/golden/security/java-8.p12"):
             shutil.copy(file, root / "dist")
         if with_python:
             terminal.of(sys.executable)("-m pip download --quiet pytest --dest", root / "dist")

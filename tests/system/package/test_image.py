@@ -111,7 +111,7 @@ def check_producer_and_group(project, address, settings="", topic="orders"):
 
 
 @pytest.mark.parametrize("name", [
-    pytest.param(path.stem, marks=[pytest.mark.xfail(reason=BROKEN[path.stem])] if path.stem in BROKEN else [])
+    pytest.param(path.stem, marks=pytest.mark.xfail(path.stem in BROKEN, reason=BROKEN.get(path.stem, ""), strict=True))
     for path in sorted(FACTS.glob("*.toml"))])
 def test_a_public_compose_file_serves_a_producer_and_a_group(images, tmp_path, name):
     facts = tomllib.loads((FACTS / f"{name}.toml").read_text())
@@ -155,7 +155,39 @@ def test_records_outlive_their_container_on_each_usual_volume(images, tmp_path, 
         assert kcat(project, "localhost:9092", "", "-C", "-t", "orders", "-c1").stdout == "hello\n"
 
 
+def test_neither_a_further_volume_nor_log_dir_hides_the_data(images, tmp_path):
+    with alone(images, tmp_path, volumes=["data:/var/lib/kafka/data"],
+               environment={"KAFKA_LOG_DIR": "/tmp/x"}) as project:
+        container = project.containers["kafka"]
+        check_producer_and_group(project, "localhost:9092")
+
+        container.stop()
+        container.service["volumes"].append("other:/bitnami")
+        container.start()
+
+        until(lambda: "RUNNING" in container.log(), container.log)
+        assert "orders" in kcat(project, "localhost:9092", "", "-L").stdout
+
+
+def test_a_node_that_waits_for_zookeeper_can_be_stopped(images, tmp_path):
+    with alone(images, tmp_path, environment={"KAFKA_ZOOKEEPER_CONNECT": "localhost:1", "JMX_PORT": "1"}) as project:
+        container = project.containers["kafka"]
+        until(lambda: "JMX_PORT" in container.log(), container.log)
+
+        assert container.stop() in (130, 143)
+
+
+def test_the_sample_settings_serve_a_published_port(images, tmp_path):
+    script = ("zookeeper-server-start -daemon /etc/kafka/zookeeper.properties && "
+              "kafka-server-start /etc/kafka/server-with-zookeeper.properties")
+
+    with alone(images, tmp_path, command=["sh", "-c", script]) as project:
+        check_producer_and_group(project, "localhost:9092")
+        assert project.containers["kafka"].execute("./bin/zkCli.sh", "ls", "-s", "/").returncode == 0
+
+
 HEALTH_CHECKS = [
+    "./opt/kafka/bin/kafka-topics.sh --list --command-config /opt/bitnami/kafka/config/producer.properties",
     "nc -z localhost 9092", "</dev/tcp/localhost/9092", "ps | grep glasslog", "cub kafka-ready -b localhost:9092 1 20",
     "kafka-topics.sh --bootstrap-server localhost:9092 --list",
     "/opt/bitnami/kafka/bin/kafka-topics.sh --list --bootstrap-server=localhost:9092",
