@@ -240,6 +240,7 @@ constexpr UsualSetting usual_settings[]{
     {zoo::tick_time.key},
     {zoo::snap_count.key, Feature::snapshots},
     // These decide whether something expires, or is done in several pieces.
+    {settings::glasslog_partition_producers_max.key, never("no generated load has so many")},
     {settings::producer_id_expiration.key, {}, often},
     {settings::log_retention_check_interval.key, {}, often},  // which also expires producers
     {settings::log_flush_start_offset_checkpoint_interval.key, Feature::deleted_records},
