@@ -71,7 +71,12 @@ Expected<std::string, InputError> Environment::take_output(
 Expected<std::string, InputError> Environment::take_secret(std::string_view name) {
     const std::string value = take({name});
     const std::string path = take({fmt::format("{}_FILE", name)});
-    return path.empty() ? value : read_secret(path);
+    if (path.empty()) return value;
+    // An empty result would stand for the default password, which everybody knows.
+    std::string secret = TRY(read_secret(path));
+    if (!secret.empty()) return secret;
+    return Unexpected{
+        InputError{path, "the file is empty", fmt::format("the value of {}", name), {}}};
 }
 
 Variables Environment::take_all(std::string_view prefix) {

@@ -107,6 +107,8 @@ def test_no_default_weakens_a_protection(translate, tmp_path):
     assert "bitnami" not in str(translate(f"KAFKA_{sasl} KAFKA_CFG_NUM_PARTITIONS=2 KAFKA_CLIENT_PASSWORDS="))
     assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} KAFKA_CLIENT_PASSWORDS_FILE={tmp_path}/secret"))
     assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} EXTRA_ARGS=-Djava.security.auth.login.config=jaas"))
+    (tmp_path / "empty").write_text("\n")
+    assert "the file is empty" in translate(f"KAFKA_CFG_{sasl} KAFKA_CLIENT_PASSWORDS_FILE={tmp_path}/empty", code=2)[1]
     assert "CONTROLLER:PLAINTEXT" not in str(
         translate("KAFKA_LISTENERS=A://:1,CONTROLLER://:2 "
                   "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:PLAINTEXT,CONTROLER:SSL"))
