@@ -271,6 +271,10 @@ Duration Reactor::accept_delay(const std::string& listener) {
     return is_controllers(listener) ? Duration() : charge_accepted(*this, listener);
 }
 
+std::string Reactor::tenant_of(const rpc::ConnectionFacts& from) const {
+    return logins_.tenant_of(from);
+}
+
 void Reactor::handle(const rpc::ConnectionFacts& from, rpc::Request request) {
     const bool is_for_controller = is_controllers(from.listener);
     if ((is_ready_ || is_for_controller) && logins_.intercept(from, request)) return;

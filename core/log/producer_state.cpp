@@ -112,6 +112,11 @@ bool operator==(const ProducerState::Producer& a, const ProducerState::Producer&
     return determined(a) == determined(b);
 }
 
+bool ProducerState::Producer::is_active(WallTime now) const {
+    return has_open_transaction(*this) ||
+           (batch_count > 0 && elapsed_ms(last_append, now) < retry_time_max.milliseconds());
+}
+
 ProducerState::ProducerState(std::size_t producer_count_max, DuplicateRule rule)
     : producer_count_max_(std::max<std::size_t>(producer_count_max, 1)), rule_(rule) {}
 
@@ -152,7 +157,7 @@ Verdict ProducerState::check(const BatchFacts& facts, Writer writer) const {
 std::optional<AbortedTransaction> ProducerState::apply(const BatchFacts& facts) {
     const ProducerId id = facts.producer_id;
     if (id == no_producer_id || (facts.is_control && !facts.marker)) return std::nullopt;
-    Producer& producer = entry(id);
+    Producer& producer = entry(id, facts.appended_at);
     const Offset start = producer.transaction_start;
     if (!facts.is_control) {
         add_batch(producer, facts);
@@ -197,30 +202,33 @@ const ProducerState::Producer* ProducerState::find(ProducerId id) const {
 }
 
 void ProducerState::insert(ProducerId id, Producer producer) {
-    open_.erase({std::exchange(entry(id), producer).transaction_start, id});
+    open_.erase({std::exchange(entry(id, producer.last_append), producer).transaction_start, id});
     if (has_open_transaction(producer)) open_.emplace(producer.transaction_start, id);
 }
 
-ProducerState::Producer& ProducerState::entry(ProducerId id) {
+ProducerState::Producer& ProducerState::entry(ProducerId id, WallTime now) {
     const auto found = producers_.find(id);
     if (found != producers_.end()) return found->second;
-    if (producers_.size() >= producer_count_max_) forget_the_most_silent();
+    if (producers_.size() >= producer_count_max_) forget_the_most_silent(now);
     return producers_[id];
 }
 
 // Removes an eighth at once, so that the cost per new producer is constant. Producers with an open
 // transaction stay: their number is limited by the transaction coordinator.
-void ProducerState::forget_the_most_silent() {
-    std::vector<std::pair<WallTime, ProducerId>> silent;
+// After a restart all have the same last_append, and the order of the log decides.
+void ProducerState::forget_the_most_silent(WallTime now) {
+    std::vector<std::tuple<bool, WallTime, Offset, ProducerId>> silent;
     silent.reserve(producers_.size());
-    for (const auto& [id, producer] : producers_) {
-        if (!has_open_transaction(producer)) silent.emplace_back(producer.last_append, id);
+    for (const auto& [id, one] : producers_) {
+        if (has_open_transaction(one)) continue;
+        const Offset last = one.batch_count == 0 ? no_offset : one.batches().back().last_offset;
+        silent.emplace_back(one.is_active(now), one.last_append, last, id);
     }
     const std::size_t count = std::min(silent.size(), producer_count_max_ / 8 + 1);
     const auto end = silent.begin() + static_cast<std::ptrdiff_t>(count);
     std::partial_sort(silent.begin(), end, silent.end());
     for (auto item = silent.begin(); item != end; ++item)
-        producers_.erase(item->second);
+        producers_.erase(std::get<ProducerId>(*item));
     CHECK(knows_open_transactions(), "a producer with an open transaction is never forgotten");
 }
 

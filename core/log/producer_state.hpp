@@ -27,6 +27,10 @@ namespace glasslog::log {
 // batches in flight.
 inline constexpr std::size_t batch_window = 5;
 
+// For this long after a batch, its producer may send it again. It is the default of librdkafka's
+// message.timeout.ms; Java's delivery.timeout.ms is shorter.
+inline constexpr Duration retry_time_max = Duration::seconds(300);
+
 // The second value is a planted mistake, for the simulator.
 enum class DuplicateRule : std::uint8_t {
     answer_again,  // a duplicate is acknowledged with the offset of the stored batch
@@ -80,12 +84,16 @@ public:
 
         std::span<const Batch> batches() const { return {window.data(), batch_count}; }
 
+        // True if it has batches that it may still repeat, or an open transaction.
+        bool is_active(WallTime now) const;
+
         // Compares what the log determines: all but last_append.
         friend bool operator==(const Producer& a, const Producer& b);
     };
 
     // Beyond producer_count_max, the least recently used producers without an open transaction are
-    // removed, an eighth at a time. Any sequence is accepted from an unknown producer.
+    // removed, an eighth at a time, and active ones last. Any sequence is accepted from an unknown
+    // producer, so the leader admits no more active ones than fit (ProducerAdmission).
     explicit ProducerState(std::size_t producer_count_max = 20'000,
                            DuplicateRule rule = DuplicateRule::answer_again);
 
@@ -111,6 +119,8 @@ public:
 
     const std::map<ProducerId, Producer>& producers() const { return producers_; }
 
+    std::size_t producer_count_max() const { return producer_count_max_; }
+
     friend bool operator==(const ProducerState& a, const ProducerState& b) {
         return a.producers_ == b.producers_;
     }
@@ -119,8 +129,8 @@ public:
     void insert(ProducerId id, Producer producer);
 
 private:
-    Producer& entry(ProducerId id);
-    void forget_the_most_silent();
+    Producer& entry(ProducerId id, WallTime now);
+    void forget_the_most_silent(WallTime now);
     bool knows_open_transactions() const;
 
     std::map<ProducerId, Producer> producers_;

@@ -42,6 +42,8 @@ storage::LogConfig log_config(const metadata::TopicSettings& settings,
         config.retention.size_bytes = static_cast<std::uint64_t>(settings.local_retention_bytes);
     config.file_delete_delay = milliseconds_or_never(settings.file_delete_delay_ms);
     config.producer_expiration = options.producer_expiration;
+    // ProducerAdmission relies on this factor.
+    config.producer_count_max = 2 * static_cast<std::size_t>(options.active_producers_max);
     if (options.tail_budget) config.tail_budget = options.tail_budget;
     // This is more than PartitionConfig::unwritten_bytes_max plus one request, so that no append
     // fails.

@@ -36,6 +36,7 @@ struct ReplicaOptions {
     Duration log_start_checkpoint_interval =
         settings::log_flush_start_offset_checkpoint_interval.default_value;
     Duration producer_expiration = settings::producer_id_expiration.default_value;
+    std::int64_t active_producers_max = settings::glasslog_partition_producers_max.default_value;
     Duration replica_lag_max = settings::replica_lag_time_max.default_value;
     Duration scrub_interval = settings::scrub_interval.default_value;
     std::int64_t scrub_bytes_per_second = settings::scrub_bytes_per_second.default_value;

@@ -9,6 +9,7 @@
 #include "core/replication/partition/next_request.hpp"
 #include "core/replication/replica_observer.hpp"
 #include "core/replication/tiered/remote_log.hpp"
+#include "core/trace/limits.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -496,7 +497,8 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
                           .facts = *facts,
                           .acks = request.acks,
                           .timeout = request.timeout,
-                          .guard = request.guard},
+                          .guard = request.guard,
+                          .tenant = std::move(request.tenant)},
          .batch = std::move(batch),
          .assignment = {.timestamp_type = checked->timestamp_type,
                         .max_timestamp = checked->max_timestamp}});
@@ -575,6 +577,10 @@ void Replica::append_to_log(const Append& append, const Input& input) {
     facts.last_offset = append.base_offset + produce.facts.last_offset.value();
     facts.leader_epoch = append.leader_epoch;
     const Offset upto = facts.last_offset + 1;
+    const State& state = partition_->state();
+    trace::note_use(runtime_,
+                    trace::Limit::producers,
+                    {state.admission.writer_count(), state.led_producers().active_max()});
     if (observer_ != nullptr) observer_->on_append(*this, batch);
     log_.append({.batches = batch, .facts = {&facts, 1}},
                 gate_.wrap([this, upto](Expected<void, IoError> written) {
@@ -593,6 +599,10 @@ void Replica::answer_produce(const Reply& reply, const Input& input) {
     AppendResult result = append_result(waiting, std::get<ProduceReply>(reply.reply));
     // During the step of a Produce, append() has not returned yet.
     const bool is_in_call = std::holds_alternative<Produce>(input.event);
+    if (std::get<ProduceReply>(reply.reply).is_crowded) {
+        trace::note_hit(runtime_, trace::Limit::producers, std::get<Produce>(input.event).tenant);
+        result.message = "this user has too many new producers; reuse them";
+    }
     if (!is_in_call) return waiting.done(std::move(result));
     runtime_.executor.post(
         gate_.wrap([done = std::move(waiting.done), result = std::move(result)]() mutable {

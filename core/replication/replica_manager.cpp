@@ -34,10 +34,23 @@ bool differ(const Map& before, const Map& after) {
     return has_change;
 }
 
+std::uint64_t uncopied_bytes_of(const Replica& replica) {
+    const State& state = *replica.state();
+    if (!replica.log().config().is_tiered || state.role != Role::leader) return 0;
+    const std::vector<storage::SegmentSummary> segments = replica.log().segments();
+    std::uint64_t bytes = 0;
+    for (std::size_t i = 0; i + 1 < segments.size(); ++i) {
+        if (segments[i].end > state.copied_end) bytes += segments[i].size_bytes;
+    }
+    return bytes;
+}
+
 LogSize size_of(const Replica& replica) {
     const Replica::Place& place = replica.place();
     LogSize size{replica.id(), replica.name(), replica.size_bytes(), place.directory, place.wanted};
     size.is_damaged = replica.log().damage().has_value();
+    size.is_uncleanable = replica.log().is_uncleanable();
+    size.uncopied_bytes = uncopied_bytes_of(replica);
     if (place.wanted == place.directory) return size;
     size.moved_bytes = replica.log().moved_bytes();
     std::uint64_t bytes = 0;

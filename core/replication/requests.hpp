@@ -41,6 +41,7 @@ struct AppendRequest {
     Duration timeout;
     protocol::Version version;  // the version of the Produce request
     Guard guard = {};           // set for a transactional batch
+    std::string tenant = {};
 };
 
 // What WriteTxnMarkers appends to one partition.
@@ -176,6 +177,8 @@ struct LogSize {
     std::uint64_t moved_bytes = 0;
     std::int64_t unmoved_count = 0;  // offsets of the segments that are not completely copied
     bool is_damaged = false;
+    bool is_uncleanable = false;
+    std::uint64_t uncopied_bytes = 0;  // a leader's sealed segments that the store lacks
 };
 
 }  // namespace glasslog::replication

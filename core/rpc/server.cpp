@@ -3,6 +3,7 @@
 #include "core/base/clear_in_order.hpp"
 #include "core/rpc/server_connection.hpp"
 #include "core/runtime/gate.hpp"
+#include "core/trace/limits.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -31,6 +32,7 @@ Responder& Responder::operator=(Responder&& other) noexcept {
     if (this == &other) return *this;
     if (is_open()) give(Close{});
     deliver_ = std::move(other.deliver_);
+    account_ = other.account_;
     charged_bytes_ = other.charged_bytes_;
     throttle_time_ = other.throttle_time_;
     return *this;
@@ -85,8 +87,9 @@ public:
 
     Responder make_responder(std::uint64_t number,
                              std::uint64_t sequence,
+                             MemoryAccount& account,
                              std::uint32_t request_bytes) override;
-    void hold_answer(std::size_t bytes) override;
+    void hold_answer(MemoryAccount& account, std::size_t bytes) override;
     void wait_for_memory(std::uint64_t number) override;
     void memory_released() override;
     void offer_overdraft(std::uint64_t number) override;
@@ -111,7 +114,7 @@ private:
     void sweep_at(Instant when);
     void sweep();
     void close_stalled(std::vector<ServerConnection*> stalled);
-    void close_silent(ServerConnection& connection, CloseReason reason, Duration limit);
+    void close_slow(ServerConnection& connection, CloseReason reason, const std::string& why);
     void finish_stop();
 
     std::map<std::uint64_t, std::unique_ptr<ServerConnection>> connections_;
@@ -208,6 +211,7 @@ bool Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
 
 void Server::Reactor::reject_for_count(const runtime::Endpoint& peer) {
     ++counters.rejected_count;
+    trace::note_hit(runtime, trace::Limit::connections, "");
     trace::log(
         runtime.trace,
         trace::LogLevel::warning,
@@ -237,6 +241,11 @@ void Server::Reactor::logged_in(std::uint64_t number) {
     }
     ++member_count_;
     ++members_by_listener_[facts.listener];
+    connection.charge_to(handler.tenant_of(facts));
+    trace::note_use(runtime,
+                    trace::Limit::connections,
+                    {static_cast<std::int64_t>(member_count_),
+                     static_cast<std::int64_t>(limits.connection_count_max)});
 }
 
 void Server::Reactor::close_least_recently_used(std::uint64_t spared) {
@@ -285,11 +294,14 @@ void Server::Reactor::gone(std::uint64_t number) {
 
 Responder Server::Reactor::make_responder(std::uint64_t number,
                                           std::uint64_t sequence,
+                                          MemoryAccount& account,
                                           std::uint32_t request_bytes) {
-    auto deliver = [this, number, sequence](Responder::Answer answer,
-                                            Duration throttle_time,
-                                            std::size_t charged_bytes) {
-        budget.release(charged_bytes);
+    ++account.holder_count;
+    auto deliver = [this, number, sequence, &account](Responder::Answer answer,
+                                                      Duration throttle_time,
+                                                      std::size_t charged_bytes) {
+        budget.release(account, charged_bytes);
+        budget.let_go(account);
         const auto found = connections_.find(number);
         if (found != connections_.end()) {
             if (throttle_time > Duration()) found->second->mute(throttle_time);
@@ -297,7 +309,7 @@ Responder Server::Reactor::make_responder(std::uint64_t number,
         }
         memory_released();
     };
-    return Responder(gate_.wrap(std::move(deliver)), request_bytes);
+    return Responder(gate_.wrap(std::move(deliver)), account, request_bytes);
 }
 
 // --- memory --------------------------------------------------------------------------------------
@@ -309,8 +321,8 @@ std::size_t Server::Reactor::buffered_bytes() const {
     return bytes;
 }
 
-void Server::Reactor::hold_answer(std::size_t bytes) {
-    budget.take(bytes);
+void Server::Reactor::hold_answer(MemoryAccount& account, std::size_t bytes) {
+    budget.take(account, bytes);
     answer_bytes += bytes;
     if (is_short_of_answers()) sweep_at(runtime.clock.now() + limits.stall_max);
 }
@@ -323,7 +335,12 @@ void Server::Reactor::wait_for_memory(std::uint64_t number) {
 
 void Server::Reactor::memory_released() {
     counters.memory_bytes_peak = budget.peak_bytes();
-    if (waiting_.empty() || is_resuming_ || budget.is_used_up()) return;
+    trace::note_use(runtime,
+                    trace::Limit::request_memory,
+                    {static_cast<std::int64_t>(budget.used_bytes()),
+                     static_cast<std::int64_t>(limits.memory_bytes_max)});
+    if (waiting_.empty() || is_resuming_) return;
+    if (!budget.take_relief() && budget.is_used_up()) return;
     is_resuming_ = true;
     runtime.executor.post(gate_.wrap([this] { resume_waiting(); }));
 }
@@ -368,19 +385,28 @@ void Server::Reactor::sweep() {
     const Instant now = runtime.clock.now();
     Instant next = Instant::never();
     std::vector<ServerConnection*> stalled;
+    bool has_grown_share = false;  // because other tenants have left
     for (const auto& [number, connection] : connections_) {
         connection->observe_progress();
         const Duration silence = now - connection->last_moved_at();
         const bool is_idle = connection->is_peers_turn() && silence >= limits.idle_max;
         if (is_idle) {
-            close_silent(*connection, CloseReason::idle, limits.idle_max);
+            close_slow(*connection,
+                       CloseReason::idle,
+                       fmt::format("idle for {} (connections.max.idle.ms)", limits.idle_max));
             continue;
         }
         const Instant since = connection->is_peers_turn() ? connection->last_moved_at() : now;
         next = std::min(next, since + limits.idle_max);
-        const bool is_stalled = silence >= limits.stall_max && connection->may_be_ended();
-        if (is_stalled) stalled.push_back(connection.get());
+        const bool is_stalled = silence >= limits.stall_max ||
+                                now - connection->transfer_began_at() >= limits.transfer_time_max;
+        const bool may_resume = waiting_.contains(number) && budget.is_used_up() &&
+                                budget.share_left(connection->account()) > 0;
+        has_grown_share = has_grown_share || may_resume;
+        if (is_stalled && !may_resume && connection->may_be_ended())
+            stalled.push_back(connection.get());
     }
+    if (has_grown_share) runtime.executor.post(gate_.wrap([this] { resume_waiting(); }));
     if (!waiting_.empty() || is_short_of_answers()) {
         next = std::min(next, now + limits.stall_max / 2);
         close_stalled(std::move(stalled));
@@ -398,22 +424,28 @@ void Server::Reactor::close_stalled(std::vector<ServerConnection*> stalled) {
     std::ranges::stable_sort(stalled, std::greater(), &ServerConnection::held_bytes);
     for (ServerConnection* connection : stalled) {
         if (connection->held_bytes() == 0 || !is_short(limits.memory_bytes_max / 8)) return;
-        close_silent(*connection, CloseReason::stalled, limits.stall_max);
+        const bool is_silent =
+            runtime.clock.now() - connection->last_moved_at() >= limits.stall_max;
+        if (!is_silent && is_within_share(connection->account())) continue;
+        close_slow(*connection,
+                   CloseReason::stalled,
+                   is_silent
+                       ? fmt::format("idle for {} while memory is low", limits.stall_max)
+                       : fmt::format("a request or response takes over {} while memory is low",
+                                     limits.transfer_time_max));
     }
 }
 
-void Server::Reactor::close_silent(ServerConnection& connection,
-                                   CloseReason reason,
-                                   Duration limit) {
+void Server::Reactor::close_slow(ServerConnection& connection,
+                                 CloseReason reason,
+                                 const std::string& why) {
     trace::log(runtime.trace,
                trace::LogLevel::info,
                "rpc",
-               fmt::format("closing the connection from {} on listener {}: idle for {}{}",
+               fmt::format("closing the connection from {} on listener {}: {}",
                            connection.facts().peer.text(),
                            connection.facts().listener,
-                           limit,
-                           reason == CloseReason::idle ? " (connections.max.idle.ms)"
-                                                       : " while memory is low"));
+                           why));
     connection.end(reason);
 }
 
@@ -455,12 +487,14 @@ void Server::stop(Instant deadline, UniqueFunction<void()> done) {
 }
 
 void Server::charge(Responder& responder, std::size_t bytes) {
-    reactor_->budget.take(bytes);
+    CHECK(responder.is_open());
+    reactor_->budget.take(*responder.account_, bytes);
     responder.charged_bytes_ += bytes;
 }
 
 void Server::discharge(Responder& responder) {
-    reactor_->budget.release(std::exchange(responder.charged_bytes_, 0));
+    CHECK(responder.is_open());
+    reactor_->budget.release(*responder.account_, std::exchange(responder.charged_bytes_, 0));
     reactor_->memory_released();
 }
 
@@ -496,6 +530,22 @@ std::size_t Server::answer_bytes_left() const {
     const std::size_t used = reactor_->answer_bytes;
     const std::size_t whole = reactor_->limits.answer_bytes_max;
     return used < whole ? whole - used : 0;
+}
+
+std::size_t Server::room_for(const Responder& responder) const {
+    const std::size_t left = std::min(answer_bytes_left(), memory_bytes_left());
+    if (!responder.is_open() || !reactor_->is_within_share(*responder.account_)) return left;
+    const MemoryAccount& account = *responder.account_;
+    const std::size_t answers = reactor_->limits.answer_bytes_max / 4 - account.bytes;
+    return std::max(left, std::min(answers, reactor_->budget.share_left(account)));
+}
+
+std::size_t Server::share_left(const Responder& responder) const {
+    return responder.is_open() ? reactor_->budget.share_left(*responder.account_) : 0;
+}
+
+const ServerLimits& Server::limits() const {
+    return reactor_->limits;
 }
 
 const ServerCounters& Server::counters() const {

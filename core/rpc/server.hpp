@@ -26,6 +26,8 @@
 
 namespace glasslog::rpc {
 
+struct MemoryAccount;
+
 // Limits of one reactor.
 struct ServerLimits {
     // Further connections are closed.
@@ -54,10 +56,13 @@ struct ServerLimits {
     std::size_t answer_bytes_max = 32 * 1024 * 1024;
 
     // For all connections: unanswered requests and unsent responses (queued.max.request.bytes).
-    // When it is used up, only connections that use almost no memory continue, and a connection
-    // that uses memory without progress for `stall_max` is closed. At least request_bytes_max.
+    // When it is used up, only tenants within their share (core/base/tenants.hpp) and connections
+    // that use almost no memory continue. Those that use most are then closed if they make no
+    // progress for `stall_max`. Beyond their share, they also must not take `transfer_time_max` for
+    // one request or response, after which clients give up by default. At least request_bytes_max.
     std::size_t memory_bytes_max = 128 * 1024 * 1024;
     Duration stall_max = Duration::seconds(5);
+    Duration transfer_time_max = Duration::seconds(30);
 
     // Further memory for the requests that others wait for, such as the Fetch of a follower that
     // ends the wait of Produce requests: any Fetch, AddPartitionsToTxn and WriteTxnMarkers, and all
@@ -138,9 +143,9 @@ public:
 
     Responder() = default;
 
-    // charged_bytes: the memory that the server counts for the request.
-    Responder(Deliver deliver, std::size_t charged_bytes)
-        : deliver_(std::move(deliver)), charged_bytes_(charged_bytes) {}
+    // charged_bytes: the memory that the server counts in `account` for the request.
+    Responder(Deliver deliver, MemoryAccount& account, std::size_t charged_bytes)
+        : deliver_(std::move(deliver)), account_(&account), charged_bytes_(charged_bytes) {}
 
     Responder(Responder&&) noexcept = default;
     Responder& operator=(Responder&& other) noexcept;
@@ -175,6 +180,7 @@ private:
     void give(Answer answer);
 
     Deliver deliver_;
+    MemoryAccount* account_ = nullptr;  // valid while the responder is open
     std::size_t charged_bytes_ = 0;
     Duration throttle_time_;
 };
@@ -206,6 +212,9 @@ public:
 
     // Called after each new connection: how long the next one waits in the backlog of the listener.
     virtual Duration accept_delay(const std::string& /*listener*/) { return {}; }
+
+    // Who pays for the memory of a connection. Called when it stops being a stranger.
+    virtual std::string tenant_of(const ConnectionFacts& /*from*/) const { return {}; }
 
     virtual void handle(const ConnectionFacts& from, Request request) = 0;
 
@@ -265,6 +274,14 @@ public:
 
     // The remaining part of answer_bytes_max. Requests do not reduce it.
     std::size_t answer_bytes_left() const;
+
+    // What the response to a client may use: what is left of both limits, or of its tenant's share.
+    std::size_t room_for(const Responder& responder) const;
+
+    // What the tenant of an open responder may use although others have used up the memory.
+    std::size_t share_left(const Responder& responder) const;
+
+    const ServerLimits& limits() const;
     const ServerCounters& counters() const;
 
 private:

@@ -9,6 +9,7 @@
 #include "core/rpc/message_tag.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/limits.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -34,10 +35,14 @@ std::size_t size_of(const Responder::Answer& answer) {
 
 // A request of a few bytes can have a response of megabytes, and is accepted even without free
 // memory. A Fetch has already limited what it reads.
-bool has_room_for(const ServerContext& context, protocol::ApiKey key, std::size_t bytes) {
+bool has_room_for(const ServerContext& context,
+                  const MemoryAccount& account,
+                  protocol::ApiKey key,
+                  std::size_t bytes) {
     constexpr std::size_t small_bytes_max = 64 * 1024;
     return bytes <= small_bytes_max || key == protocol::FetchRequest::key ||
-           context.answer_bytes / 4 < context.limits.answer_bytes_max;
+           context.answer_bytes / 4 < context.limits.answer_bytes_max ||
+           (context.is_within_share(account) && bytes <= context.budget.share_left(account));
 }
 
 // Requests of brokers that a Produce can wait for: replication, the verification of its
@@ -71,6 +76,7 @@ ServerConnection::ServerConnection(ServerContext& context,
       number_(number),
       connection_(std::move(connection)),
       facts_{connection_->id(), connection_->listener(), connection_->local(), connection_->peer()},
+      account_(&context.budget.hold("")),
       frames_(context.limits.request_bytes_max),
       last_moved_at_(context.runtime.clock.now()) {
     const ServerLimits& limits = context.limits;
@@ -91,6 +97,17 @@ ServerConnection::ServerConnection(ServerContext& context,
 
 ServerConnection::~ServerConnection() {
     if (!is_over_) release_held();
+    context_.budget.let_go(*account_);
+}
+
+void ServerConnection::charge_to(const std::string& tenant) {
+    if (is_over_) return;
+    MemoryBudget& budget = context_.budget;
+    MemoryAccount& former = *std::exchange(account_, &budget.hold(tenant));
+    const std::size_t bytes = buffer_bytes_ + waiting_bytes_ + unsent_bytes_;
+    budget.release(former, bytes);
+    budget.take(*account_, bytes);
+    budget.let_go(former);
 }
 
 void ServerConnection::resume() {
@@ -112,10 +129,10 @@ std::size_t ServerConnection::held_bytes() const {
 
 void ServerConnection::release_held() {
     if (facts_.is_stranger) context_.strangers.remove(facts_.peer.host, number_);
-    context_.budget.release(buffer_bytes_);
+    context_.budget.release(*account_, buffer_bytes_);
     context_.buffer_bytes -= buffer_bytes_;
     context_.reserve_bytes -= reserve_bytes_;
-    context_.release_answer(waiting_bytes_ + unsent_bytes_);
+    context_.release_answer(*account_, waiting_bytes_ + unsent_bytes_);
 }
 
 void ServerConnection::observe_progress() {
@@ -156,6 +173,7 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
     context_.counters.received_bytes += chunk->size();
     if (is_closing_) return read_on();
     last_moved_at_ = context_.runtime.clock.now();
+    if (frames_.held_bytes() == 0) transfer_began_at_ = last_moved_at_;
     check_handshake();
     if (is_finishing_) return;
     frames_.append(std::move(chunk).value());
@@ -165,8 +183,8 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
 
 void ServerConnection::account_buffer() {
     const std::size_t held = frames_.held_bytes();
-    if (held > buffer_bytes_) context_.budget.take(held - buffer_bytes_);
-    if (held < buffer_bytes_) context_.budget.release(buffer_bytes_ - held);
+    if (held > buffer_bytes_) context_.budget.take(*account_, held - buffer_bytes_);
+    if (held < buffer_bytes_) context_.budget.release(*account_, buffer_bytes_ - held);
     const bool was_needed = context_.needs_overdraft();
     context_.buffer_bytes = context_.buffer_bytes - buffer_bytes_ + held;
     buffer_bytes_ = held;
@@ -177,8 +195,9 @@ void ServerConnection::account_buffer() {
 // True if no further request may be read until a response is sent.
 bool ServerConnection::is_full() const {
     if (facts_.is_stranger) return !slots_.empty() || unsent_bytes_ > 0;
+    const bool is_short = context_.is_short_of_answers() && !context_.is_within_share(*account_);
     const std::size_t answer_bytes_max =
-        context_.is_short_of_answers() ? free_bytes : context_.limits.response_queue_bytes_max;
+        is_short ? free_bytes : context_.limits.response_queue_bytes_max;
     return slots_.size() >= context_.limits.in_flight_count_max || awaits_fetch() ||
            waiting_bytes_ + unsent_bytes_ > answer_bytes_max || would_overtake();
 }
@@ -235,7 +254,11 @@ void ServerConnection::pump() {
     is_pumping_ = true;
     while (!is_finishing_ && !is_over_ && !mute_.is_armed() && !is_full()) {
         const bool is_small = held_bytes() + in_work_bytes_ <= free_bytes;
-        if (context_.budget.is_used_up() && !is_small && !take_reserve() && !take_overdraft()) {
+        const bool is_short =
+            context_.budget.is_used_up() && !is_small && context_.budget.share_left(*account_) == 0;
+        if (is_short && !take_reserve() && !take_overdraft()) {
+            if (!std::exchange(account_->is_waiting, true))
+                trace::note_hit(context_.runtime, trace::Limit::request_memory, account_->tenant);
             context_.wait_for_memory(number_);
             break;
         }
@@ -295,20 +318,22 @@ void ServerConnection::accept_frame(const Bytes& frame) {
                                  .api_key = static_cast<std::int16_t>(slot.header.request_api_key),
                                  .api_version = slot.header.request_api_version.value(),
                                  .bytes = static_cast<std::int64_t>(frame.size())});
+    transfer_began_at_ = slot.received_at;
     ++context_.counters.request_count;
-    context_.budget.take(frame.size());
+    context_.budget.take(*account_, frame.size());
     in_work_bytes_ += frame.size();
 
     const std::uint64_t sequence = first_sequence_ + slots_.size();
     // The slot keeps no client id: it can be long, and is not counted after Server::discharge.
     auto client_id = std::exchange(slot.header.client_id, std::nullopt);
-    Request request{
-        .header = slot.header,
-        .body = std::move(opened->body),
-        .received_at = slot.received_at,
-        .event = slot.event,
-        .responder =
-            context_.make_responder(number_, sequence, static_cast<std::uint32_t>(frame.size()))};
+    Request request{.header = slot.header,
+                    .body = std::move(opened->body),
+                    .received_at = slot.received_at,
+                    .event = slot.event,
+                    .responder = context_.make_responder(number_,
+                                                         sequence,
+                                                         *account_,
+                                                         static_cast<std::uint32_t>(frame.size()))};
     request.header.client_id = std::move(client_id);
     const runtime::EventId event = slot.event;
     slots_.push_back(std::move(slot));
@@ -350,7 +375,7 @@ void ServerConnection::answer(std::uint64_t sequence, Responder::Answer answer) 
     in_work_bytes_ -= slot.frame_bytes;
     if (index == 0) context_.reserve_bytes -= std::exchange(reserve_bytes_, 0);
     if (index == 0 && context_.overdrawn == number_) context_.offer_overdraft(number_);
-    if (!has_room_for(context_, slot.header.request_api_key, size_of(answer))) {
+    if (!has_room_for(context_, *account_, slot.header.request_api_key, size_of(answer))) {
         trace::log(context_.runtime.trace,
                    trace::LogLevel::warning,
                    "rpc",
@@ -360,7 +385,7 @@ void ServerConnection::answer(std::uint64_t sequence, Responder::Answer answer) 
         answer = Responder::Close{};
     }
     waiting_bytes_ += size_of(answer);
-    context_.hold_answer(size_of(answer));
+    context_.hold_answer(*account_, size_of(answer));
     const bool closes = std::holds_alternative<Responder::Close>(answer);
     if (index + 1 == slots_.size()) has_interrupted_ = false;
     slot.answer = std::move(answer);
@@ -380,7 +405,7 @@ void ServerConnection::flush() {
                                   // Responses to later requests are discarded.
                                   for (const Slot& later : slots_) {
                                       if (!later.answer.has_value()) continue;
-                                      context_.release_answer(size_of(*later.answer));
+                                      context_.release_answer(*account_, size_of(*later.answer));
                                       waiting_bytes_ -= size_of(*later.answer);
                                   }
                                   first_sequence_ += slots_.size();
@@ -410,8 +435,9 @@ void ServerConnection::send(const Slot& slot, Responder::Body body) {
                         ? frame_of_token(std::move(body.bytes))
                         : protocol::encode_response_frame(request, std::move(body.bytes));
     ++context_.counters.response_count;
-    context_.hold_answer(frame.size() - body_bytes);
+    context_.hold_answer(*account_, frame.size() - body_bytes);
     waiting_bytes_ -= body_bytes;
+    if (unsent_bytes_ == 0) transfer_began_at_ = context_.runtime.clock.now();
     unsent_bytes_ += frame.size();
     const std::size_t frame_bytes = frame.size();
     connection_->write(std::move(frame),
@@ -457,17 +483,18 @@ void ServerConnection::give_up(const Slot& slot, std::size_t body_bytes) {
                            protocol::api_name(slot.header.request_api_key),
                            body_bytes,
                            context_.limits.answer_frame_bytes_max));
-    context_.release_answer(body_bytes);
+    context_.release_answer(*account_, body_bytes);
     waiting_bytes_ -= body_bytes;
     end(CloseReason::handler);
 }
 
 void ServerConnection::written(std::size_t bytes, const Expected<void, IoError>& result) {
     unsent_bytes_ -= bytes;
-    context_.release_answer(bytes);
+    context_.release_answer(*account_, bytes);
     if (!result) return end(CloseReason::peer);
     context_.counters.sent_bytes += bytes;
     last_moved_at_ = context_.runtime.clock.now();
+    transfer_began_at_ = last_moved_at_;
     context_.memory_released();
     const bool is_idle = slots_.empty() && unsent_bytes_ == 0 && frames_.held_bytes() == 0;
     if (is_idle && is_forced(context_.runtime, runtime::RarePath::dropped_idle_connection))

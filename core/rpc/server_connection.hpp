@@ -37,18 +37,24 @@ public:
     // ended.
     virtual Responder make_responder(std::uint64_t number,
                                      std::uint64_t sequence,
+                                     MemoryAccount& account,
                                      std::uint32_t request_bytes) = 0;
 
     // Counts an unsent response, until release_answer.
-    virtual void hold_answer(std::size_t bytes) = 0;
+    virtual void hold_answer(MemoryAccount& account, std::size_t bytes) = 0;
 
-    void release_answer(std::size_t bytes) {
-        budget.release(bytes);
+    void release_answer(MemoryAccount& account, std::size_t bytes) {
+        budget.release(account, bytes);
         answer_bytes -= bytes;
     }
 
     // True if more than half of answer_bytes_max is used.
     bool is_short_of_answers() const { return answer_bytes > limits.answer_bytes_max / 2; }
+
+    // True if others have used up the memory, so that this tenant should not suffer from it.
+    bool is_within_share(const MemoryAccount& account) const {
+        return account.bytes < limits.answer_bytes_max / 4 && budget.share_left(account) > 0;
+    }
 
     bool needs_overdraft() const { return buffer_bytes >= limits.memory_bytes_max; }
 
@@ -111,6 +117,14 @@ public:
 
     Instant last_moved_at() const { return last_moved_at_; }
 
+    // Since when it has been receiving one request, or sending one response.
+    Instant transfer_began_at() const { return transfer_began_at_; }
+
+    const MemoryAccount& account() const { return *account_; }
+
+    // Moves what the connection holds to the account of its tenant.
+    void charge_to(const std::string& tenant);
+
     bool is_over() const { return is_over_; }
 
     // True if no request is unanswered, so that the peer has to act next.
@@ -167,6 +181,7 @@ private:
     std::unique_ptr<runtime::Connection> connection_;
     ConnectionFacts facts_;
 
+    MemoryAccount* account_;  // all strangers have the same one
     FrameBuffer frames_;
     std::size_t buffer_bytes_ = 0;   // the memory of frames_, as counted in context_.budget
     std::size_t reserve_bytes_ = 0;  // for the oldest request, until it is answered
@@ -190,6 +205,7 @@ private:
 
     std::size_t last_queue_bytes_ = 0;
     Instant last_moved_at_;
+    Instant transfer_began_at_;
     Instant muted_until_;
     runtime::Timer mute_;  // armed while the connection is muted
     runtime::Timer linger_;

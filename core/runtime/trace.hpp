@@ -5,7 +5,9 @@
 
 #include "core/base/bytes.hpp"
 #include "core/base/strong.hpp"
+#include "core/runtime/limits.hpp"
 
+#include <array>
 #include <cstdint>
 
 namespace glasslog::runtime {
@@ -64,8 +66,11 @@ public:
 
     DamageCounters& damage_counters() { return damage_counters_; }
 
+    LimitRecord& limit_record(Limit limit) { return limits_.at(static_cast<std::size_t>(limit)); }
+
 private:
     DamageCounters damage_counters_;
+    std::array<LimitRecord, limit_count> limits_;
 };
 
 }  // namespace glasslog::runtime

@@ -109,6 +109,7 @@ constexpr SpecialSetting special_settings[]{
      among({"org.apache.kafka.common.replica.RackAwareReplicaSelector"})},
     {settings::leader_replication_throttled_rate.key, set_by_throttling},
     {settings::follower_replication_throttled_rate.key, set_by_throttling},
+    {settings::glasslog_partition_producers_max.key, never("no generated load has so many")},
     // --- topics
     {settings::cleanup_policy.key, among({"delete", "compact", "compact,delete"})},
     {settings::min_cleanable_dirty_ratio.key, among({"0", "0.01", "0.1", "0.5"})},

@@ -130,6 +130,7 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
     options.fetcher.backoff_max = config.get(settings::replica_fetch_backoff);
     options.fetcher.request_timeout =
         options.fetcher.wait_max + config.get(settings::replica_socket_timeout);
+    options.active_producers_max = config.get(settings::glasslog_partition_producers_max);
     options.producer_expiration = config.get(settings::producer_id_expiration);
     return options;
 }

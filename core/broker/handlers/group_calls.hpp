@@ -35,7 +35,10 @@ void ask_group(Reactor& reactor, coordinator::Request request, AnswerDone<GroupR
 
 template <typename Body>
 coordinator::Client client_of(const Call<Body>& call) {
-    return {call.client_id, "/" + call.access.requester().host, call.version};
+    return {.id = call.client_id,
+            .host = "/" + call.access.requester().host,
+            .version = call.version,
+            .tenant = call.access.requester().tenant()};
 }
 
 // `failed` with the error of a response that is a Failure.

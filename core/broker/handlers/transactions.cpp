@@ -118,6 +118,7 @@ void answer_with_producer(Call<Body>& call, const transaction::Response& respons
 
 template <typename Body>
 void ask_for_producer(Reactor& reactor, Call<Body>& call, transaction::Request request) {
+    request.tenant = call.access.requester().tenant();
     ask_transaction(reactor,
                     std::move(request),
                     [call = std::move(call)](const transaction::Response& response) mutable {
@@ -164,7 +165,9 @@ void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, 
     add.partitions[std::string(coordinator::offsets_topic)] = {
         topic == nullptr ? PartitionIndex(-1)
                          : coordinator::partition_of(call.body.group_id, topic->partitions.size())};
-    transaction::Request request{call.body.transactional_id, std::move(add)};
+    transaction::Request request{.id = call.body.transactional_id,
+                                 .body = std::move(add),
+                                 .tenant = call.access.requester().tenant()};
     ask_transaction(
         reactor,
         std::move(request),
@@ -267,7 +270,9 @@ void handle_add_partitions(Reactor& reactor, Call<AddPartitionsToTxnRequest> cal
         for (const auto& [name, indexes] : one.topics) {
             if (!indexes.empty()) add.partitions[name].insert(indexes.begin(), indexes.end());
         }
-        parts.push_back(transaction_part(reactor, {one.transactional_id, std::move(add)}));
+        transaction::Request request{one.transactional_id, std::move(add)};
+        if (is_from_producer) request.tenant = call.access.requester().tenant();
+        parts.push_back(transaction_part(reactor, std::move(request)));
     }
     ask_transactions(reactor, call, std::move(parts));
 }

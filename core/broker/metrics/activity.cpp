@@ -19,6 +19,10 @@ void ActivityCounters::add(const ActivityCounters& more) {
     replicated_bytes += more.replicated_bytes;
     isr_shrink_count += more.isr_shrink_count;
     isr_expand_count += more.isr_expand_count;
+    election_count += more.election_count;
+    unclean_election_count += more.unclean_election_count;
+    login_count += more.login_count;
+    failed_login_count += more.failed_login_count;
 }
 
 void Activity::apply(const metadata::Image& image) {
@@ -27,7 +31,7 @@ void Activity::apply(const metadata::Image& image) {
         if (after == nullptr) {
             counters_.topics.erase(id);
         } else if (before != nullptr && leader_ != no_node) {
-            count_isr_changes(**before, **after);
+            count_changes(**before, **after);
         }
     };
     Topics::for_each_change(topics_, image.topics_by_id, changed);
@@ -40,13 +44,16 @@ void Activity::count(const Uuid& topic, const TopicTraffic& traffic) {
     if (topics_.find(topic) != nullptr) counters_.topics[topic].add(traffic);
 }
 
-void Activity::count_isr_changes(const metadata::Topic& before, const metadata::Topic& after) {
+void Activity::count_changes(const metadata::Topic& before, const metadata::Topic& after) {
     for (std::size_t i = 0; i < std::min(before.partitions.size(), after.partitions.size()); ++i) {
-        if (after.partitions[i].leader != leader_) continue;
-        const std::size_t old_size = before.partitions[i].isr.size();
-        const std::size_t new_size = after.partitions[i].isr.size();
-        if (new_size < old_size) ++counters_.isr_shrink_count;
-        if (new_size > old_size) ++counters_.isr_expand_count;
+        const metadata::PartitionState& was = before.partitions[i];
+        const metadata::PartitionState& is = after.partitions[i];
+        if (is.leader != leader_) continue;
+        if (is.isr.size() < was.isr.size()) ++counters_.isr_shrink_count;
+        if (is.isr.size() > was.isr.size()) ++counters_.isr_expand_count;
+        if (was.leader == leader_) continue;
+        ++counters_.election_count;
+        if (is.leader_recovery_state != 0) ++counters_.unclean_election_count;
     }
 }
 

@@ -28,14 +28,18 @@ struct ActivityCounters {
     std::int64_t replicated_bytes = 0;    // sent to followers
     std::int64_t isr_shrink_count = 0;
     std::int64_t isr_expand_count = 0;
+    std::int64_t election_count = 0;  // that this broker has won
+    std::int64_t unclean_election_count = 0;
+    std::int64_t login_count = 0;
+    std::int64_t failed_login_count = 0;
 
     void add(const ActivityCounters& more);
 };
 
 class Activity {
 public:
-    // Counts the ISR changes of the partitions that `leader` leads. One reactor does that for the
-    // broker; the others pass no_node.
+    // Counts the elections and ISR changes of the partitions that `leader` leads. One reactor does
+    // that for the broker; the others pass no_node.
     explicit Activity(NodeId leader) : leader_(leader) {}
 
     // Called for each image. The cost is proportional to the changed topics.
@@ -45,12 +49,16 @@ public:
 
     void count_replicated(std::int64_t bytes) { counters_.replicated_bytes += bytes; }
 
+    void count_login() { ++counters_.login_count; }
+
+    void count_failed_login() { ++counters_.failed_login_count; }
+
     const ActivityCounters& counters() const { return counters_; }
 
 private:
     using Topics = metadata::PersistentMap<Uuid, metadata::TopicPtr>;
 
-    void count_isr_changes(const metadata::Topic& before, const metadata::Topic& after);
+    void count_changes(const metadata::Topic& before, const metadata::Topic& after);
 
     NodeId leader_;
     Topics topics_;

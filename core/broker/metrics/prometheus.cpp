@@ -14,8 +14,8 @@ struct Exposition {
     std::vector<MetricDeclaration> metrics;
 };
 
-// Writes metrics whose names have one prefix. Labels are names of topics, APIs and states, which
-// have no characters that must be escaped.
+// Writes metrics whose names have one prefix. It escapes no labels: names of topics, APIs and
+// states do not need it.
 class MetricWriter {
 public:
     MetricWriter(Exposition& to, std::string_view prefix) : to_(to), prefix_(prefix) {}
@@ -99,6 +99,13 @@ void write_replica_metrics(const NodeSample& sample, Exposition& to) {
         .value(sample.activity.isr_shrink_count);
     out.metric("isrexpands_total", "Times that the ISR of a led partition grew")
         .value(sample.activity.isr_expand_count);
+    MetricWriter elections(to, "");
+    elections.metric("glasslog_elections_won_total", "Times that this broker took over a partition")
+        .value(sample.activity.election_count);
+    elections
+        .metric("kafka_controller_controllerstats_uncleanleaderelections_total",
+                "Those of them that were unclean; only in KRaft mode")
+        .value(sample.activity.unclean_election_count);
 }
 
 void write_partition_metrics(const NodeSample& sample, Exposition& to) {
@@ -120,6 +127,56 @@ void write_partition_metrics(const NodeSample& sample, Exposition& to) {
     write("cluster_partition_insyncreplicascount",
           &ReplicaSample::isr_count,
           "Size of the ISR; 0 on a follower");
+    write("topic_partition_current_offset",
+          &ReplicaSample::high_watermark,
+          "High watermark; 0 on a follower");
+    write("cluster_partition_laststableoffsetlag",
+          &ReplicaSample::unstable_count,
+          "Records that open transactions hold back; 0 on a follower");
+}
+
+void write_chore_metrics(const NodeSample& sample, Exposition& to) {
+    std::int64_t uncopied_bytes = 0;
+    for (const ReplicaSample& replica : sample.replicas)
+        uncopied_bytes += replica.uncopied_bytes;
+    MetricWriter out(to, "kafka_");
+    out.metric("server_brokertopicmetrics_remotecopylagbytes",
+               "Bytes of sealed segments that wait for their upload")
+        .value(uncopied_bytes);
+    out.metric("log_logcleanermanager_uncleanable_partitions_count",
+               "Replicas whose compaction has failed")
+        .value(std::ranges::count_if(sample.replicas, &ReplicaSample::is_uncleanable));
+}
+
+// A group id can have any bytes, and Prometheus drops the whole response for one invalid label.
+std::string group_label(std::string_view id) {
+    std::string label;
+    for (const char one : id) {
+        const bool is_plain = one >= ' ' && one <= '~' && one != '"' && one != '\\' && one != '%';
+        label +=
+            is_plain ? std::string(1, one) : fmt::format("%{:02X}", static_cast<std::uint8_t>(one));
+    }
+    return label;
+}
+
+void write_progress_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "");
+    out.metric("kafka_consumergroup_current_offset",
+               "Committed offset; unusual bytes of the group id are percent-encoded",
+               "consumergroup, topic, partition");
+    for (const CommittedSample& one : sample.offsets.listed) {
+        out.value(one.offset,
+                  fmt::format("{{consumergroup=\"{}\",topic=\"{}\",partition=\"{}\"}}",
+                              group_label(one.group),
+                              one.topic,
+                              one.index));
+    }
+    out.metric("glasslog_omitted_group_offsets", "Committed offsets that are too many to list")
+        .value(sample.offsets.omitted_count);
+    out.metric("glasslog_open_transactions", "Open transactions that this broker coordinates")
+        .value(sample.open_transaction_count);
+    out.metric("glasslog_oldest_transaction_ms", "Age of the oldest of them")
+        .value(sample.oldest_transaction_ms);
 }
 
 void write_fetch_metrics(const NodeSample& sample, Exposition& to) {
@@ -249,6 +306,10 @@ void write_socket_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("connection_creation_total", "Accepted connections").value(sample.accepted_count);
     out.metric("incoming_byte_total", "Bytes received on listeners").value(sample.received_bytes);
     out.metric("outgoing_byte_total", "Bytes sent on listeners").value(sample.sent_bytes);
+    out.metric("successful_authentication_total", "Logins with SASL or a certificate")
+        .value(sample.activity.login_count);
+    out.metric("failed_authentication_total", "Rejected logins, without failed TLS handshakes")
+        .value(sample.activity.failed_login_count);
 }
 
 void write_process_metrics(const NodeSample& sample, Exposition& to) {
@@ -268,6 +329,28 @@ void write_own_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("quota_violations_total", "Times that a client exceeded its quota", "quota");
     for (const auto& [quota, count] : sample.quota_violation_counts)
         out.value(count, one_label("quota", quota));
+}
+
+void write_limit_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "glasslog_limit_");
+    const auto write = [&](const char* name, const char* help, auto number_of) {
+        out.metric(name, help, "limit");
+        for (std::size_t i = 0; i < sample.limits.size(); ++i) {
+            const LimitSample& one = sample.limits.at(i);
+            if (one.use.max == 0) continue;  // This node has nothing that it limits.
+            const std::string_view label = trace::limit_name(static_cast<trace::Limit>(i));
+            out.value(number_of(one), one_label("limit", label));
+        }
+    };
+    write("used", "Use of a limit by the fullest reactor or partition", [](auto& one) {
+        return one.use.used;
+    });
+    write("max", "Use from which tenants get only their share", [](auto& one) {
+        return one.use.max;
+    });
+    write("hits_total", "Times that a limit has delayed, refused or evicted", [](auto& one) {
+        return one.hit_count;
+    });
 }
 
 void write_damage_metrics(const NodeSample& sample, Exposition& to) {
@@ -327,7 +410,9 @@ Exposition exposition_of(const NodeSample& sample) {
         write_replica_metrics(sample, to);
         write_partition_metrics(sample, to);
         write_fetch_metrics(sample, to);
+        write_chore_metrics(sample, to);
         write_group_metrics(sample, to);
+        write_progress_metrics(sample, to);
     }
     if (sample.is_controller) write_controller_metrics(sample, to);
     write_quorum_metrics(sample.quorum, to);
@@ -337,6 +422,7 @@ Exposition exposition_of(const NodeSample& sample) {
     write_request_metrics(sample, to);
     write_process_metrics(sample, to);
     write_own_metrics(sample, to);
+    write_limit_metrics(sample, to);
     return to;
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 
 // The metrics of a node in the text format 0.0.4 of Prometheus. A metric that Kafka has is named as
-// the JMX exporter names it with its usual rules for Kafka; the others begin with "glasslog_".
+// the JMX exporter names it with its usual rules for Kafka, and the two for the lag of groups as
+// kafka_exporter names them. The others begin with "glasslog_".
 
 #include "core/broker/metrics/sample.hpp"
 

@@ -6,6 +6,9 @@
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/group/machine/coordinator.hpp"
+#include "core/coordinator/transaction/driver/transaction_service.hpp"
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+#include "core/log/elapsed.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -38,7 +41,25 @@ void sample_node(Broker& node, NodeSample& sample) {
                      .is_active_controller = node.metadata()->is_active()};
 }
 
+trace::LimitUse& use_of(trace::Limit limit, NodeSample& sample) {
+    return sample.limits.at(static_cast<std::size_t>(limit)).use;
+}
+
+void sample_limit(trace::Limit limit, trace::LimitUse use, NodeSample& sample) {
+    trace::LimitUse& fullest = use_of(limit, sample);
+    fullest = {std::max(fullest.used, use.used), use.max};
+}
+
 void sample_server(const rpc::Server& server, NodeSample& sample) {
+    const auto use = [](std::size_t used, std::size_t max) {
+        return trace::LimitUse{static_cast<std::int64_t>(used), static_cast<std::int64_t>(max)};
+    };
+    sample_limit(trace::Limit::connections,
+                 use(server.member_count(), server.limits().connection_count_max),
+                 sample);
+    sample_limit(trace::Limit::request_memory,
+                 use(server.memory_bytes(), server.limits().memory_bytes_max),
+                 sample);
     const rpc::ServerCounters& counters = server.counters();
     sample.connection_count += server.connection_count();
     sample.request_memory_bytes += server.memory_bytes();
@@ -57,7 +78,8 @@ ReplicaSample sample_replica(const replication::LogSize& size, const replication
                           .log_start = state.log_start.value(),
                           .log_end = state.log_end.value(),
                           .is_offline = state.is_failed,
-                          .is_leader = state.role == replication::Role::leader};
+                          .is_leader = state.role == replication::Role::leader,
+                          .is_uncleanable = size.is_uncleanable};
     if (state.role == replication::Role::follower) {
         replica.follower_lag =
             std::max(state.leader_high_watermark, state.log_end).value() - replica.log_end;
@@ -66,10 +88,25 @@ ReplicaSample sample_replica(const replication::LogSize& size, const replication
     replica.replica_count = std::ssize(state.replicas);
     replica.isr_count = std::ssize(state.isr);
     replica.isr_count_min = std::min(state.config.min_insync_replicas, replica.replica_count);
+    replica.high_watermark = state.high_watermark.value();
+    replica.unstable_count = state.high_watermark - state.last_stable_offset();
+    replica.uncopied_bytes = static_cast<std::int64_t>(size.uncopied_bytes);
     return replica;
 }
 
-void sample_replicas(const replication::ReplicaManager& replicas, NodeSample& sample) {
+void sample_producers(const replication::State& state, WallTime now, NodeSample& sample) {
+    const replication::LedProducers led = state.led_producers();
+    const bool may_be_fullest =
+        state.role == replication::Role::leader &&
+        std::ssize(led.table.producers()) > use_of(trace::Limit::producers, sample).used;
+    sample_limit(trace::Limit::producers,
+                 {may_be_fullest ? led.count_writers(now) : 0, led.active_max()},
+                 sample);
+}
+
+void sample_replicas(const replication::ReplicaManager& replicas,
+                     WallTime now,
+                     NodeSample& sample) {
     sample.unopened_replica_count += replicas.unopened_count();
     sample.waiting_fetch_count += replicas.parked_fetch_count();
     for (const replication::LogSize& size : replicas.log_sizes()) {
@@ -77,6 +114,7 @@ void sample_replicas(const replication::ReplicaManager& replicas, NodeSample& sa
         sample.replicas.push_back(sample_replica(size, state));
         sample.replicas.back().is_damaged = size.is_damaged;
         sample.waiting_produce_count += state.produces.size();
+        sample_producers(state, now, sample);
     }
 }
 
@@ -90,6 +128,44 @@ void sample_groups(const coordinator::Service& service, NodeSample& sample) {
             GroupCounts& counts = *by_type.at(static_cast<std::size_t>(group.type()));
             ++counts[std::string(group.summary().state)];
         }
+    }
+}
+
+void sample_offsets(const std::string& id, const coordinator::Group& group, OffsetsSample& sample) {
+    constexpr std::size_t listed_bytes_max = 8 << 20;
+    constexpr std::size_t line_bytes = 80;
+    std::size_t left = group.stored.offsets.size();
+    for (const auto& [partition, committed] : group.stored.offsets) {
+        // A byte of the id can take three in a label.
+        const std::size_t bytes = line_bytes + 3 * id.size() + partition.topic.size();
+        if (sample.listed_bytes + bytes > listed_bytes_max) break;
+        sample.listed_bytes += bytes;
+        sample.listed.push_back({id, partition.topic, partition.index, committed.offset});
+        --left;
+    }
+    sample.omitted_count += left;
+}
+
+// Groups with members come first, so that abandoned ones are omitted.
+void sample_offsets(const coordinator::Service& service, OffsetsSample& sample) {
+    std::vector<const std::pair<const std::string, coordinator::Group>*> groups;
+    for (const coordinator::State* shard : service.states()) {
+        for (const auto& entry : shard->groups)
+            groups.push_back(&entry);
+    }
+    std::ranges::stable_partition(groups, [](auto* one) { return one->second.has_members(); });
+    for (const auto* const one : groups)
+        sample_offsets(one->first, one->second, sample);
+}
+
+void sample_transactions(const coordinator::transaction::State& shard,
+                         WallTime now,
+                         NodeSample& sample) {
+    for (const auto& [id, entry] : shard.entries) {
+        if (!is_open(entry.stored.phase)) continue;
+        ++sample.open_transaction_count;
+        sample.oldest_transaction_ms =
+            std::max(sample.oldest_transaction_ms, log::elapsed_ms(entry.stored.started, now));
     }
 }
 
@@ -108,9 +184,18 @@ void add_sample(Broker& node, ReactorId reactor, NodeSample& sample) {
         const std::string quota(quota_kind_names.at(static_cast<std::size_t>(kind)));
         sample.quota_violation_counts[quota] += count;
     }
+    for (std::size_t i = 0; i < runtime::limit_count; ++i) {
+        const auto limit = static_cast<trace::Limit>(i);
+        sample.limits.at(i).hit_count += here.runtime().trace.limit_record(limit).hit_count;
+    }
     if (!here.is_ready() || here.is_stopping()) return;
-    sample_replicas(here.replicas(), sample);
+    sample_replicas(here.replicas(), here.runtime().clock.wall(), sample);
+    sample_limit(trace::Limit::group_memory, here.groups().memory_use(), sample);
+    sample_limit(trace::Limit::transaction_memory, here.transactions().memory_use(), sample);
     sample_groups(here.groups(), sample);
+    sample_offsets(here.groups(), sample.offsets);
+    for (const coordinator::transaction::State* const shard : here.transactions().states())
+        sample_transactions(*shard, here.runtime().clock.wall(), sample);
 }
 
 Health health_of(Broker& node) {

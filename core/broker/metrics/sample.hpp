@@ -8,7 +8,9 @@
 #include "core/protocol/api.hpp"
 #include "core/rpc/request_times.hpp"
 #include "core/runtime/trace.hpp"
+#include "core/trace/limits.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -30,10 +32,28 @@ struct ReplicaSample {
     bool is_offline = false;
     bool is_damaged = false;
     bool is_leader = false;
-    // These three are 0 unless the replica leads.
+    bool is_uncleanable = false;
+    // The rest is 0 unless the replica leads.
     std::int64_t replica_count = 0;
     std::int64_t isr_count = 0;
     std::int64_t isr_count_min = 0;
+    std::int64_t high_watermark = 0;
+    std::int64_t unstable_count = 0;  // committed records that read_committed holds back
+    std::int64_t uncopied_bytes = 0;
+};
+
+struct CommittedSample {
+    std::string group;
+    std::string topic;
+    PartitionIndex index;
+    Offset offset;
+};
+
+// Clients choose the names and the number of groups, so only some megabytes of them are listed.
+struct OffsetsSample {
+    std::vector<CommittedSample> listed;
+    std::size_t listed_bytes = 0;
+    std::size_t omitted_count = 0;
 };
 
 // The metadata quorum, as this node has it.
@@ -48,6 +68,12 @@ struct QuorumSample {
 
 // Numbers of groups by their state, as ListGroups names it.
 using GroupCounts = std::map<std::string, std::int64_t>;
+
+// A limit applies to each reactor or partition. `use` is that of the fullest one.
+struct LimitSample {
+    trace::LimitUse use;
+    std::int64_t hit_count = 0;
+};
 
 struct NodeSample {
     bool is_broker = false;
@@ -64,8 +90,12 @@ struct NodeSample {
     GroupCounts consumer_groups;
     GroupCounts share_groups;
     GroupCounts streams_groups;
+    OffsetsSample offsets;
+    std::int64_t open_transaction_count = 0;
+    std::int64_t oldest_transaction_ms = 0;
     std::map<protocol::ApiKey, rpc::RequestTimes> requests;
     std::map<std::string, std::int64_t> quota_violation_counts;  // by the name of the quota
+    std::array<LimitSample, runtime::limit_count> limits;
 
     std::uint64_t connection_count = 0;
     std::uint64_t accepted_count = 0;

@@ -30,6 +30,11 @@ struct Requester {
     // Only a client with its own login may create, renew or see delegation tokens. Otherwise the
     // thief of a token could obtain new ones, and keep access after the stolen one has expired.
     bool has_own_login() const { return principal != anonymous_principal && !has_delegation_token; }
+
+    // Who pays for what the client makes the broker keep (core/base/tenants.hpp).
+    const std::string& tenant() const {
+        return principal == anonymous_principal ? host : principal;
+    }
 };
 
 struct AclResource {

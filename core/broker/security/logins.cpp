@@ -1,5 +1,6 @@
 #include "core/broker/security/logins.hpp"
 
+#include "core/broker/metrics/activity.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/security/sasl_authenticate.hpp"
@@ -64,10 +65,20 @@ Requester Logins::requester(const rpc::ConnectionFacts& from) const {
     return {"User:" + identity.user, from.peer.host, identity.has_delegation_token};
 }
 
+// A certificate becomes a session only with the first request, which already needs memory.
+std::string Logins::tenant_of(const rpc::ConnectionFacts& from) const {
+    if (sessions_.contains(from.id) || !from.subject) return requester(from).tenant();
+    return "User:" + user_of_certificate(from).value_or("");
+}
+
+std::optional<std::string> Logins::user_of_certificate(const rpc::ConnectionFacts& from) const {
+    const auto& rules = listener_of(from).user_of_subject;
+    return rules ? rules(*from.subject) : from.subject;
+}
+
 bool Logins::take_certificate(const rpc::ConnectionFacts& from, rpc::Request& request) {
     if (!reactor_.is_connected(from.id)) return true;
-    const auto& rules = listener_of(from).user_of_subject;
-    const std::optional<std::string> user = rules ? rules(*from.subject) : from.subject;
+    const std::optional<std::string> user = user_of_certificate(from);
     if (!user) {
         const std::string why =
             fmt::format("no rule of ssl.principal.mapping.rules matches {:.300}", *from.subject);
@@ -75,6 +86,7 @@ bool Logins::take_certificate(const rpc::ConnectionFacts& from, rpc::Request& re
         return true;
     }
     sessions_[from.id].identity = Identity{*user};
+    reactor_.activity().count_login();
     trace::emit(
         reactor_.runtime().trace,
         trace::kinds::LoggedIn{static_cast<std::int64_t>(from.id), "User:" + *user, "certificate"});
@@ -167,6 +179,7 @@ Duration Logins::begin_session(const rpc::ConnectionFacts& from, Identity identi
                                        "User:" + identity.user,
                                        session.mechanism});
     session.identity = std::move(identity);
+    reactor_.activity().count_login();
     session.exchange = {};
     session.ends_at = lifetime == Duration() ? Instant::never() : runtime.clock.now() + lifetime;
     return lifetime;
@@ -226,6 +239,7 @@ void Logins::close(const rpc::ConnectionFacts& from, rpc::Request request, const
 }
 
 void Logins::report_rejection(const rpc::ConnectionFacts& from, const std::string& why) {
+    reactor_.activity().count_failed_login();
     runtime::Trace& sink = reactor_.runtime().trace;
     trace::log(sink,
                trace::LogLevel::info,

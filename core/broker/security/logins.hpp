@@ -27,6 +27,7 @@ public:
 
     // The sender of a request that intercept() has not taken.
     Requester requester(const rpc::ConnectionFacts& from) const;
+    std::string tenant_of(const rpc::ConnectionFacts& from) const;
 
     void closed(std::uint64_t connection) { sessions_.erase(connection); }
 
@@ -43,6 +44,7 @@ private:
         runtime::Timer delay;  // holds back the verdict
     };
 
+    std::optional<std::string> user_of_certificate(const rpc::ConnectionFacts& from) const;
     bool take_certificate(const rpc::ConnectionFacts& from, rpc::Request& request);
     void shake_hands(const rpc::ConnectionFacts& from, rpc::Request request);
     void authenticate(const rpc::ConnectionFacts& from, rpc::Request request);

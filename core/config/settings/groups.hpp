@@ -159,6 +159,6 @@ inline constexpr Setting<std::int64_t> glasslog_groups_memory_bytes{
     .scope = Scope::file_only,
     .about =
         "The groups of one partition of __consumer_offsets may use this much memory. At the limit, "
-        "new groups, members and offsets are refused."};
+        "new groups, members and offsets of users above their share are refused."};
 
 }  // namespace glasslog::settings

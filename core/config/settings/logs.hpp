@@ -35,6 +35,15 @@ inline constexpr Setting<std::int32_t> default_replication_factor{
         "Each partition of a new topic gets this many replicas, unless the request names a "
         "number."};
 
+inline constexpr Setting<std::int64_t> glasslog_partition_producers_max{
+    .key = "glasslog.partition.producers.max",
+    .default_value = 10'000,
+    .bounds = between(1'000, 1'000'000),
+    .scope = Scope::file_only,
+    .about =
+        "This many producers may write to a partition within five minutes. Beyond that, each user "
+        "gets a share, and further new producers must retry. Use the same value on all brokers."};
+
 inline constexpr Setting<Duration> producer_id_expiration{
     .key = "producer.id.expiration.ms",
     .default_value = Duration::seconds(86'400),

@@ -79,6 +79,6 @@ inline constexpr Setting<std::int64_t> glasslog_transactions_memory_bytes{
     .scope = Scope::file_only,
     .about =
         "The transactional ids of one partition of __transaction_state may use this much memory. "
-        "At the limit, new ids are refused."};
+        "At the limit, the user who has most loses its oldest idle ids, or gets no new ones."};
 
 }  // namespace glasslog::settings

@@ -2,12 +2,15 @@
 
 #include "core/os/network/listening_sockets.hpp"
 
+#include <algorithm>
 #include <microhttpd.h>
+#include <netdb.h>
+#include <sys/socket.h>
 
 namespace glasslog::os {
 namespace {
 
-constexpr unsigned http_connection_count_max = 16;
+constexpr unsigned http_connection_count_max = 32;
 constexpr unsigned http_idle_seconds_max = 5;
 
 // Each response closes its connection, so that scrapers do not keep the few connections.
@@ -34,6 +37,34 @@ MHD_Result on_http_request(
     return queue_response(connection, (*static_cast<HttpHandler*>(handler))(path));
 }
 
+std::string http_address_of(MHD_Connection* connection) {
+    const sockaddr* const peer =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+    const socklen_t size = peer->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
+    char host[NI_MAXHOST] = "";
+    ::getnameinfo(peer, size, host, sizeof host, nullptr, 0, NI_NUMERICHOST);
+    return host;
+}
+
+// The library notices that the socket is shut down, and closes it.
+void on_http_connection(void* all,
+                        MHD_Connection* connection,
+                        void** /*context*/,
+                        MHD_ConnectionNotificationCode change) {
+    HttpPeers& peers = *static_cast<HttpPeers*>(all);
+    const int descriptor =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    std::erase_if(peers, [&](const HttpPeer& one) { return one.descriptor == descriptor; });
+    if (change != MHD_CONNECTION_NOTIFY_STARTED) return;
+    peers.push_back({descriptor, http_address_of(connection)});
+    if (peers.size() <= http_connection_count_max) return;
+    const auto oldest = std::ranges::max_element(peers, {}, [&](const HttpPeer& one) {
+        return std::ranges::count(peers, one.address, &HttpPeer::address);
+    });
+    ::shutdown(oldest->descriptor, SHUT_RDWR);
+    peers.erase(oldest);
+}
+
 }  // namespace
 
 HttpServer::~HttpServer() {
@@ -54,7 +85,10 @@ Expected<runtime::Endpoint, IoError> HttpServer::listen(const runtime::Endpoint&
                                MHD_OPTION_LISTEN_SOCKET,
                                opened.descriptor.release(),
                                MHD_OPTION_CONNECTION_LIMIT,
-                               http_connection_count_max,
+                               2 * http_connection_count_max,
+                               MHD_OPTION_NOTIFY_CONNECTION,
+                               static_cast<MHD_NotifyConnectionCallback>(on_http_connection),
+                               &peers_,
                                MHD_OPTION_CONNECTION_TIMEOUT,
                                http_idle_seconds_max,
                                MHD_OPTION_END);

@@ -1,13 +1,16 @@
 #pragma once
 
 // HttpServer: answers GET and HEAD requests, one at a time, in a thread of its own. It has a few
-// connections, each with limited memory and idle time. HTTP itself is that of libmicrohttpd.
+// connections, each with limited memory and idle time. A further one replaces the oldest of the
+// address that has most, so that nobody can keep health checks out. HTTP itself is that of
+// libmicrohttpd.
 
 #include "core/base/unique_function.hpp"
 #include "core/runtime/transport.hpp"
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 struct MHD_Daemon;
 
@@ -21,6 +24,14 @@ struct HttpResponse {
 
 // path: without the query.
 using HttpHandler = UniqueFunction<HttpResponse(std::string_view path)>;
+
+// An open connection. They are listed oldest first.
+struct HttpPeer {
+    int descriptor = -1;
+    std::string address;
+};
+
+using HttpPeers = std::vector<HttpPeer>;
 
 class HttpServer {
 public:
@@ -38,6 +49,7 @@ public:
 
 private:
     HttpHandler handler_;
+    HttpPeers peers_;  // only the thread uses them
     MHD_Daemon* daemon_ = nullptr;
 };
 

@@ -49,6 +49,7 @@ struct ProduceReply {
     Offset base_offset = no_offset;
     Offset log_start = no_offset;
     WallTime append_time;
+    bool is_crowded = false;  // the partition has no place for a new producer of this tenant
 };
 
 // Without an error, the driver reads [offset, upto) and adds the records. If `diverging` is set,

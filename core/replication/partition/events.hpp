@@ -95,6 +95,7 @@ struct Produce {
     Duration timeout;
     log::Writer writer = log::Writer::client;
     Guard guard = {};
+    std::string tenant = {};
 };
 
 // Deletes the records below `offset`; -1 means the high watermark. The reply waits until the

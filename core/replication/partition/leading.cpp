@@ -78,6 +78,7 @@ void Stepper::stop_leading() {
     state_.deletes.clear();
     state_.followers.clear();
     state_.proposed.reset();
+    state_.admission = {};
 }
 
 // ----------------------------------------------------------------------------------------- produce
@@ -94,7 +95,7 @@ void Stepper::on(const Produce& event) {
     facts.last_offset = state_.log_end + (count - 1);
     facts.leader_epoch = state_.leader_epoch;
     std::visit(overloaded{
-                   [&](const log::AppendIt&) { append(event, facts); },
+                   [&](const log::AppendIt&) { append_if_admitted(event, facts); },
                    [&](const log::Duplicate& duplicate) { answer_duplicate(event, duplicate); },
                    [&](WireError error) {
                        reply_produce(event.token, {.error = error, .log_start = state_.log_start});
@@ -118,6 +119,15 @@ WireError Stepper::produce_error(const Produce& event) const {
 bool Stepper::is_overloaded() const {
     return state_.produces.size() >= state_.config.parked_max ||
            state_.unwritten_bytes >= state_.config.unwritten_bytes_max;
+}
+
+// NOT_ENOUGH_REPLICAS is the error after which every client retries, knowing that nothing is
+// stored.
+void Stepper::append_if_admitted(const Produce& event, const log::BatchFacts& facts) {
+    if (event.writer != log::Writer::client ||
+        state_.admission.admit(state_.led_producers(), facts, event.tenant, now_))
+        return append(event, facts);
+    reply_produce(event.token, {.error = WireError::not_enough_replicas, .is_crowded = true});
 }
 
 void Stepper::append(const Produce& event, const log::BatchFacts& facts) {

@@ -11,6 +11,7 @@
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/protocol/isolation_level.hpp"
+#include "core/replication/partition/producer_admission.hpp"
 
 #include <cstdint>
 #include <deque>
@@ -149,6 +150,7 @@ struct State {
     std::vector<Follower> followers;  // all other replicas
     std::optional<ProposedIsr> proposed;
     std::deque<ParkedDelete> deletes;
+    ProducerAdmission admission;
 
     // Only a follower uses these. resume_at is where an empty log continues, if that is inside a
     // batch.
@@ -193,6 +195,8 @@ struct State {
 
     // Consumers with read_committed read the records below it.
     Offset last_stable_offset() const;
+
+    LedProducers led_producers() const { return {producers, epoch_start}; }
 };
 
 // Followers read the records below it. Only a planted mistake puts local_end above written_end.

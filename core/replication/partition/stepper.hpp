@@ -47,6 +47,7 @@ private:
     void stop_leading();
     WireError produce_error(const Produce& event) const;
     bool is_overloaded() const;
+    void append_if_admitted(const Produce& event, const log::BatchFacts& facts);
     void append(const Produce& event, const log::BatchFacts& facts);
     void answer_duplicate(const Produce& event, const log::Duplicate& duplicate);
     void park(ParkedProduce produce);

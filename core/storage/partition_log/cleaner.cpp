@@ -401,6 +401,10 @@ void PartitionLog::cancel_compaction() {
     state_->cleaner_.cancel();
 }
 
+bool PartitionLog::is_uncleanable() const {
+    return state_->cleaner_.is_uncleanable();
+}
+
 Offset PartitionLog::clean_end() const {
     return state_->cleaner_.clean_end();
 }

@@ -47,6 +47,8 @@ public:
 
     Offset clean_end() const { return clean_end_; }
 
+    bool is_uncleanable() const { return is_uncleanable_; }
+
     // Calls start(done) at once, or after the swap. No swap begins until `done` is called.
     // Otherwise a read could take a position from the old index, and apply it to the new file.
     // `swap` asserts it.

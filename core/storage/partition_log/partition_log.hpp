@@ -233,6 +233,9 @@ public:
     // Compaction has covered the records below this offset. It goes into cleaner-offset-checkpoint.
     Offset clean_end() const;
 
+    // True after a pass has failed, until the log is opened again.
+    bool is_uncleanable() const;
+
     bool has_sealed_segment() const;
 
     // Called every producer.id.expiration.check.interval.ms.

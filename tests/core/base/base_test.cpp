@@ -6,6 +6,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/payload.hpp"
 #include "core/base/random.hpp"
+#include "core/base/tenants.hpp"
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/base/uuid.hpp"
@@ -181,6 +182,26 @@ TEST(ClearInOrderTest, DestroysTheFirstElementFirst) {
 
     EXPECT_EQ(destroyed, (std::vector<int>{1, 2, 3, 4, 5}));
     EXPECT_TRUE(items.empty());
+}
+
+TEST(TenantLedgerTest, SeventyGreedyTenantsLeaveAShareForTheNext) {
+    constexpr std::int64_t limit = 100'000;
+    TenantLedger ledger;
+
+    for (int number = 0; number < 70; ++number) {
+        const std::string tenant = std::to_string(number);
+        while (ledger.use_of(tenant).may_grow(limit))
+            ledger.add(tenant, 1);
+    }
+
+    EXPECT_EQ(ledger.use_of("0").own, limit);
+    EXPECT_EQ(ledger.heaviest(), "0");
+    EXPECT_LT(ledger.total(), 2 * limit);
+    EXPECT_TRUE(ledger.use_of("next").may_grow(limit));
+}
+
+TEST(TenantLedgerTest, NobodyGrowsAtTwiceTheLimit) {
+    EXPECT_FALSE((TenantUse{.own = 0, .total = 200, .tenant_count = 1}.may_grow(100)));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 glasslog_test(partition_test LABEL fast
     SOURCES partition_oracle_test.cpp partition_script.cpp partition/partition_test.cpp fetch/aborted_in_response_test.cpp
+        partition/producer_admission_test.cpp
     DEPENDS core_replication rapidcheck)
 glasslog_test(replica_manager_test LABEL fast
     SOURCES replica_lab.cpp replica_manager_test.cpp replica_test.cpp maintenance/retention_clock_test.cpp

@@ -38,6 +38,9 @@ public:
 
     bool may_overlap(RequestKind, RequestKind) const override { return overlaps; }
 
+    std::string tenant_of(const ConnectionFacts&) const override { return tenant; }
+
+    std::string tenant;  // pays for the next connections
     bool overlaps = true;
     std::optional<std::size_t> answer_bytes;  // if set: responds at once with so many bytes
     std::size_t answered_count = 0;

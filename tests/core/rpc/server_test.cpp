@@ -276,6 +276,71 @@ TEST_F(ServerTest, ClosesConnectionsThatDoNotReadWhenMemoryForResponsesIsShort) 
     EXPECT_EQ(server_->memory_bytes(), 0U);
 }
 
+TEST_F(ServerTest, ServesAnotherTenantWhileOneHasUsedUpTheMemory) {
+    serve({.request_bytes_max = 1 << 20, .memory_bytes_max = 1 << 20});
+    handler_.tenant = "eve";
+    for (int i = 0; i < 15; ++i)
+        send_large(protocol::ProduceRequest::key);
+    const std::size_t taken = handler_.requests.size();
+    ASSERT_LT(taken, 15U);
+
+    handler_.tenant = "shop";
+    for (int i = 0; i < 4; ++i)
+        send_large(protocol::ProduceRequest::key);
+    ASSERT_EQ(handler_.requests.size(), taken + 1) << "its share is an eighth";
+    handler_.requests.back().responder.respond({});
+    world_.run_for(Duration::milliseconds(100));
+
+    EXPECT_GT(handler_.requests.size(), taken + 1);
+    EXPECT_TRUE(has_log_line_with("requests wait for \"eve\""));
+}
+
+TEST_F(ServerTest, LeavesRoomForTheFetchOfAnotherTenant) {
+    handler_.answer_bytes = 2 << 20;
+    serve(
+        {.request_bytes_max = 1024, .answer_bytes_max = 256 << 10, .memory_bytes_max = 512 << 10});
+    handler_.tenant = "eve";
+    connect().send_request(1);
+    ASSERT_TRUE(run_until([&] { return server_->answer_bytes_left() == 0; }));
+    handler_.answer_bytes.reset();
+
+    connect().send_request(2);
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 1; }));
+    handler_.tenant = "shop";
+    connect().send_request(3);
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 2; }));
+
+    EXPECT_EQ(server_->room_for(handler_.requests[0].responder), 0U);
+    EXPECT_GT(server_->room_for(handler_.requests[1].responder), 60'000U);
+}
+
+TEST_F(ServerTest, ClosesATricklingConnectionOnlyWhileMemoryIsShort) {
+    serve({.request_bytes_max = 200'000, .memory_bytes_max = 200'000});
+    const auto begin_request = [&]() -> RawPeer& {
+        RawPeer& peer = connect();
+        peer.read_all();
+        peer.send(length_only(200'000));
+        peer.send(Bytes::from(std::vector<std::uint8_t>(150'000)));
+        return peer;
+    };
+    RawPeer& first = begin_request();
+    const auto trickle = [&](int seconds) {
+        for (int i = 0; i < seconds && !first.is_ended; ++i) {
+            first.send(Bytes::from(std::vector<std::uint8_t>(1)));
+            world_.run_for(Duration::seconds(1));
+        }
+    };
+    trickle(60);
+    ASSERT_FALSE(first.is_ended);
+
+    for (int i = 0; i < 3; ++i) {
+        begin_request();
+        trickle(6);
+    }
+
+    EXPECT_TRUE(first.is_ended);
+}
+
 // The start of the next frame uses memory while the Fetch waits.
 TEST_F(ServerTest, ClosesConnectionsWithAWaitingFetchWhenMemoryIsShort) {
     serve({.request_bytes_max = 64 * 1024,

@@ -265,7 +265,8 @@ public:
         rpc::Server& server = reactor_.server();
         const std::size_t kept = protocol::decoded_size(plan_.response) + call_.client_id.size();
         const bool is_wide = kept > narrow_bytes_max;
-        if (is_wide && server.memory_bytes() >= server.memory_bytes_left()) return false;
+        const bool is_short = server.memory_bytes() >= server.memory_bytes_left();
+        if (is_wide && is_short && kept > server.share_left(call_.responder)) return false;
         release_request(reactor_, call_);
         if (is_wide) server.charge(call_.responder, kept);
         for (const Place& place : plan_.places)

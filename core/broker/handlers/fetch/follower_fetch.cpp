@@ -219,7 +219,7 @@ bool is_from_broker(Reactor& reactor, const Call<FetchRequest>& call) {
 std::size_t answer_bytes_left(Reactor& reactor, const Call<FetchRequest>& call) {
     const rpc::Server& server = reactor.server();
     if (is_from_broker(reactor, call)) return server.answer_bytes_left();
-    return std::min(server.answer_bytes_left(), server.memory_bytes_left());
+    return server.room_for(call.responder);
 }
 
 void release_request(Reactor& reactor, Call<FetchRequest>& call) {

@@ -307,8 +307,7 @@ private:
                 round_.begin() + static_cast<std::ptrdiff_t>(ticket_.turn++ % round_.size()),
                 round_.end());
         // At most half of the free memory, as for a Fetch.
-        const rpc::Server& server = reactor_.server();
-        const std::size_t left = std::min(server.answer_bytes_left(), server.memory_bytes_left());
+        const std::size_t left = reactor_.server().room_for(call_.responder);
         const auto room =
             static_cast<std::int64_t>((left - std::min(left, reactor_.fetch_bytes_reserved())) / 2);
         bytes_left_ = std::max<std::int64_t>(

@@ -1,6 +1,7 @@
 #include "core/coordinator/group/driver/group_shard.hpp"
 
 #include "core/coordinator/group/machine/log_format.hpp"
+#include "core/trace/limits.hpp"
 #include "core/trace/log.hpp"
 
 #include <set>
@@ -98,6 +99,8 @@ GroupShard::Decision GroupShard::handle(Request& request, Token token, Instant n
         input.random = Uuid::version_4(high, low);
     }
     Outcome outcome = coordinator_.handle(request, token, input);
+    if (outcome.has_hit_limit)
+        trace::note_hit(surroundings_.runtime, trace::Limit::group_memory, request.client.tenant);
     empty_if<protocol::JoinGroupRequest>(request);
     empty_if<protocol::SyncGroupRequest>(request);
     if (const auto* commit = std::get_if<CommitInTransaction>(&request.body))
@@ -173,7 +176,9 @@ Context GroupShard::context(Instant now) {
 GroupShard::Decision GroupShard::decide(Outcome outcome,
                                         const Context& input,
                                         const BatchProducer& producer) {
-    report_memory();
+    trace::note_use(surroundings_.runtime,
+                    trace::Limit::group_memory,
+                    {coordinator_.state().memory.total(), surroundings_.options.memory_bytes_max});
     events_ = std::move(outcome.events);
     Decision decision{.replies = std::move(outcome.replies), .wake_at = coordinator_.wake_at()};
     if (outcome.records.empty()) {
@@ -200,19 +205,6 @@ void GroupShard::emit_events() {
         if (auto line = log_line_of(event))
             trace::log(sink, trace::LogLevel::info, "coordinator", std::move(*line));
     }
-}
-
-void GroupShard::report_memory() {
-    const std::int64_t limit = surroundings_.options.memory_bytes_max;
-    const bool is_full = surroundings_.is_full || coordinator_.state().memory_bytes >= limit;
-    if (std::exchange(is_full_, is_full) || !is_full) return;
-    trace::log(surroundings_.runtime.trace,
-               trace::LogLevel::warning,
-               "coordinator",
-               fmt::format("refusing new groups, members and offsets: the groups of a partition of "
-                           "__consumer_offsets use more than {} bytes, or all together four times "
-                           "as much; delete unused groups, or raise glasslog.groups.memory.bytes",
-                           limit));
 }
 
 }  // namespace glasslog::coordinator

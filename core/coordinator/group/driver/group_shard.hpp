@@ -21,7 +21,7 @@ struct Surroundings {
     metadata::ImagePtr image;
     std::uint64_t topics_version = 0;
     replication::RetentionClock wall_clock = {};
-    bool is_full = false;  // all shards together were at their limit before the last request
+    bool is_full = false;  // the tenant of the last request may not grow in all shards together
 };
 
 class GroupShard {
@@ -58,7 +58,6 @@ private:
     Context context(Instant now);
     Decision decide(Outcome outcome, const Context& context, const BatchProducer& producer = {});
     void emit_events();
-    void report_memory();
 
     Surroundings& surroundings_;
     LogReplay loaded_;  // until end_load()
@@ -66,7 +65,6 @@ private:
     // These two belong to the last step, and wait until its batch is appended.
     std::vector<GroupEvent> events_;
     std::optional<CompleteOffsets> marker_;
-    bool is_full_ = false;
 };
 
 }  // namespace glasslog::coordinator

@@ -147,7 +147,11 @@ void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void
         return hosts_.refuse(request, shard::Refusal::overloaded, std::move(done));
     const WireError error = producer_error(*replicas_.find(host.id()), request);
     if (error != WireError::none) return hosts_.answer(Response(Failure{error}), std::move(done));
-    surroundings_->is_full = memory_bytes() / 4 >= surroundings_->options.memory_bytes_max;
+    const TenantUse use = use_of(request.client.tenant);
+    surroundings_->is_full = !use.may_grow(reactor_bytes_max());
+    trace::note_use(surroundings_->runtime,
+                    trace::Limit::group_memory,
+                    {use.total, reactor_bytes_max()});
     copied_bytes_ += bytes;
     auto release = [this, bytes, done = std::move(done)](Response response) mutable {
         copied_bytes_ -= bytes;
@@ -156,12 +160,27 @@ void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void
     host.shard().ask(std::move(request), std::move(release));
 }
 
-std::int64_t Service::memory_bytes() const {
-    std::int64_t bytes = 0;
+// A tenant can have groups in any partition, so the count of the busiest one stands for all.
+TenantUse Service::use_of(std::string_view tenant) const {
+    TenantUse sum;
     hosts_.for_each_active([&](Host<GroupShard>& host) {
-        bytes += host.machine().coordinator().state().memory_bytes;
+        const TenantUse use = host.machine().coordinator().state().memory.use_of(tenant);
+        sum = {sum.own + use.own,
+               sum.total + use.total,
+               std::max(sum.tenant_count, use.tenant_count)};
     });
-    return bytes;
+    return sum;
+}
+
+std::int64_t Service::reactor_bytes_max() const {
+    return 4 * std::min<std::int64_t>(surroundings_->options.memory_bytes_max, INT64_MAX / 4);
+}
+
+trace::LimitUse Service::memory_use() const {
+    std::int64_t bytes = use_of("").total / 4;
+    for (const State* const one : states())
+        bytes = std::max(bytes, one->memory.total());
+    return {bytes, surroundings_->options.memory_bytes_max};
 }
 
 void Service::stop() {

@@ -3,12 +3,14 @@
 // Service: the group coordinators of one reactor, one for each partition of __consumer_offsets that
 // the reactor leads. A new leader reads the whole partition before it handles requests.
 
+#include "core/base/tenants.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/coordinator/group/machine/options.hpp"
 #include "core/coordinator/group/machine/requests.hpp"
 #include "core/coordinator/hosts.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/runtime/runtime.hpp"
+#include "core/trace/limits.hpp"
 
 #include <memory>
 #include <string_view>
@@ -58,8 +60,12 @@ public:
     // Returns one of them, or nullptr.
     const State* state(PartitionIndex partition) const;
 
+    // That of the fullest partition, or a quarter of that of all together if this is more.
+    trace::LimitUse memory_use() const;
+
 private:
-    std::int64_t memory_bytes() const;
+    TenantUse use_of(std::string_view tenant) const;
+    std::int64_t reactor_bytes_max() const;
 
     replication::ReplicaManager& replicas_;
     std::unique_ptr<Surroundings> surroundings_;

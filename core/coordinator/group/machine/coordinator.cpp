@@ -19,6 +19,17 @@ std::int64_t group_bytes(const std::string& id, const Group& group) {
            group.memory_bytes() + group.streams.memory_bytes;
 }
 
+// The first tenant that makes a group grow pays for all of it. If the last one did, two tenants
+// could free each other's share without end.
+void charge(Step& step, TenantLedger& memory) {
+    const std::int64_t bytes = group_bytes(step.id(), step.group);
+    if (bytes == step.former_bytes) return;
+    memory.add(step.group.tenant, -step.former_bytes);
+    if (bytes > step.former_bytes && step.group.tenant.empty())
+        step.group.tenant = step.client.tenant;
+    memory.add(step.group.tenant, bytes);
+}
+
 bool has_only_offsets(const std::vector<Record>& records) {
     return std::ranges::all_of(records, [](const Record& record) {
         return std::holds_alternative<OffsetRecord>(record) ||
@@ -208,8 +219,7 @@ Outcome Coordinator::handle(const Request& request, Token token, const Context& 
         return {.replies = {{token, list_groups(state_)}}};
     if (std::holds_alternative<CompleteOffsets>(request.body))
         return {.replies = {{token, OffsetsCompleted{}}}};
-    Step step = begin_step(request.group, context);
-    step.client = request.client;
+    Step step = begin_step(request.group, context, request.client);
     step.token = token;
     const Status status =
         std::visit(overloaded{[](const ListGroups&) { return Status(); },
@@ -217,6 +227,8 @@ Outcome Coordinator::handle(const Request& request, Token token, const Context& 
                               [&](const auto& body) { return coordinator::handle(step, body); }},
                    request.body);
     if (!status) step.reply(status.error());
+    step.outcome.has_hit_limit =
+        step.is_full && !status && status.error().error == WireError::coordinator_not_available;
     return finish_step(step);
 }
 
@@ -301,12 +313,15 @@ void Coordinator::on_topics_deleted(Instant now) {
     }
 }
 
-Step Coordinator::begin_step(const std::string& id, const Context& context) {
-    const bool is_full =
-        context.is_reactor_full || state_.memory_bytes >= options_.memory_bytes_max;
+Step Coordinator::begin_step(const std::string& id, const Context& context, const Client& client) {
     const auto [entry, is_new] = state_.groups.try_emplace(id);
-    if (!is_new) state_.memory_bytes -= group_bytes(id, entry->second);
-    return {options_, context, entry->second, {.group = id}, is_new, is_full, state_.share_epoch};
+    const std::string& payer = entry->second.tenant.empty() ? client.tenant : entry->second.tenant;
+    const bool is_full =
+        context.is_reactor_full || !state_.memory.use_of(payer).may_grow(options_.memory_bytes_max);
+    Step step{options_, context, entry->second, {.group = id}, is_new, is_full, state_.share_epoch};
+    step.client = client;
+    step.former_bytes = is_new ? 0 : group_bytes(id, step.group);
+    return step;
 }
 
 Outcome Coordinator::finish_step(Step& step) {
@@ -323,13 +338,14 @@ Outcome Coordinator::finish_step(Step& step) {
         state_.with_pending.insert(step.id());
     }
     if (is_unused || step.is_deleted) {
+        state_.memory.add(group.tenant, -step.former_bytes);
         state_.groups.erase(step.id());
         state_.timers.cancel(step.id());
     } else {
         group.timers.set_if_absent({TimerKind::retention},
                                    step.context.now + options_.offsets.retention_check_interval);
         state_.timers.set(step.id(), group.timers.next());
-        state_.memory_bytes += group_bytes(step.id(), group);
+        charge(step, state_.memory);
     }
     last_group_ = step.id();
     undo_ = std::move(step.undo);

@@ -38,6 +38,7 @@
 //
 // Sources: KIP-345, KIP-394, KIP-447, KIP-848; docs/explanation/groups.md.
 
+#include "core/base/tenants.hpp"
 #include "core/coordinator/group/machine/group.hpp"
 #include "core/coordinator/group/machine/options.hpp"
 #include "core/coordinator/group/machine/requests.hpp"
@@ -54,7 +55,7 @@ struct Context {
     const metadata::Image& image;
     std::uint64_t topics_version = 0;  // changes when topics or partitions are added or deleted
     Uuid random;                       // for the id of a new member
-    bool is_reactor_full = false;      // its partitions together have reached their memory limit
+    bool is_reactor_full = false;      // the tenant may not grow in its partitions together
 };
 
 struct Reply {
@@ -76,13 +77,14 @@ struct Outcome {
     std::vector<Record> records;
     std::vector<Reply> replies;
     std::vector<GroupEvent> events;  // for the trace, if the records are appended
+    bool has_hit_limit = false;      // something was refused for lack of memory
 };
 
 struct State {
     std::map<std::string, Group> groups;
     Deadlines<std::string> timers;       // the earliest of each group
     std::set<std::string> with_pending;  // the groups that have offsets of open transactions
-    std::int64_t memory_bytes = 0;       // an estimate
+    TenantLedger memory;                 // in bytes; an estimate
 
     // The highest epoch of any share group. A new group continues from it. Otherwise
     // a leader that still has the state of a deleted group with that name would have the higher
@@ -128,7 +130,7 @@ public:
     const State& state() const { return state_; }
 
 private:
-    Step begin_step(const std::string& id, const Context& context);
+    Step begin_step(const std::string& id, const Context& context, const Client& client = {});
     Outcome finish_step(Step& step);
 
     Options options_;

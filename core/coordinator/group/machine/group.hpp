@@ -145,6 +145,7 @@ struct Group {
     std::optional<Instant> assigned_at;           // when this coordinator last computed a target
     std::optional<std::uint64_t> topics_version;  // with which the subscriptions were resolved
     GroupSummary reported;                        // as the last trace event has shown it
+    std::string tenant;                           // who pays; empty from a load until it grows
 
     bool is_consumer_group() const { return stored.epoch.has_value(); }
 

@@ -98,6 +98,7 @@ struct Client {
     std::string host;
     protocol::Version version;     // the version of the request
     bool requires_stable = false;  // OffsetFetch fails while a transaction may change the offset
+    std::string tenant = {};
 };
 
 struct Request {

@@ -17,7 +17,7 @@ struct Step {
     Group& group;
     Outcome outcome;
     bool is_new = false;           // the group did not exist; it is dropped again if it stays blank
-    bool is_full = false;          // the coordinator has reached its memory limit
+    bool is_full = false;          // the memory limit is reached, and the client has no share left
     std::int32_t share_epoch = 1;  // State::share_epoch
     bool is_deleted = false;
     bool has_new_member = false;
@@ -25,6 +25,7 @@ struct Step {
     Token token = {};
     std::string reason = {};  // for the next change in the trace
     std::vector<Record> undo = {};
+    std::int64_t former_bytes = 0;  // what the group used before this step
 
     const std::string& id() const { return outcome.group; }
 

@@ -12,7 +12,7 @@ constexpr std::int64_t described_bytes_max = 256 << 20;
 // Estimates how much of the state a response copies. This is 0 unless the request only reads.
 std::int64_t bytes_to_describe(const transaction::State& state,
                                const transaction::Request& request) {
-    if (std::holds_alternative<transaction::List>(request.body)) return state.memory_bytes / 3;
+    if (std::holds_alternative<transaction::List>(request.body)) return state.memory.total() / 3;
     if (!std::holds_alternative<transaction::Describe>(request.body)) return 0;
     const auto entry = state.entries.find(request.id);
     return entry == state.entries.end() ? 0 : bytes_of(request.id, entry->second.stored);
@@ -122,6 +122,20 @@ void TransactionService::ask(PartitionIndex partition,
         done(std::move(response));
     };
     host.ask(std::move(request), std::move(release));
+}
+
+trace::LimitUse TransactionService::memory_use() const {
+    trace::LimitUse use{.max = surroundings_->options.memory_bytes_max};
+    for (const transaction::State* const one : states())
+        use.used = std::max(use.used, one->memory.total());
+    return use;
+}
+
+std::vector<const transaction::State*> TransactionService::states() const {
+    std::vector<const transaction::State*> all;
+    hosts_.for_each_active(
+        [&](TransactionHost& host) { all.push_back(&host.machine().coordinator().state()); });
+    return all;
 }
 
 void TransactionService::stop() {

@@ -10,8 +10,10 @@
 #include "core/coordinator/transaction/machine/requests.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/runtime/runtime.hpp"
+#include "core/trace/limits.hpp"
 
 #include <memory>
+#include <vector>
 
 namespace glasslog::replication {
 class ReplicaManager;
@@ -43,11 +45,17 @@ public:
              transaction::Request request,
              UniqueFunction<void(transaction::Response)> done);
 
+    // That of the fullest partition.
+    trace::LimitUse memory_use() const;
+
     // Fails all waiting and later requests with NOT_COORDINATOR.
     void stop();
 
     // Returns nullptr unless the partition is loaded. The state is valid until the next task.
     const transaction::State* state(PartitionIndex partition) const;
+
+    // Those of all loaded partitions.
+    std::vector<const transaction::State*> states() const;
 
 private:
     std::unique_ptr<TransactionSurroundings> surroundings_;

@@ -1,9 +1,9 @@
 #include "core/coordinator/transaction/driver/transaction_shard.hpp"
 
 #include "core/base/overloaded.hpp"
-#include "core/config/settings/transactions.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/kinds/transaction.hpp"
+#include "core/trace/limits.hpp"
 #include "core/trace/log.hpp"
 
 #include <utility>
@@ -127,6 +127,11 @@ void TransactionShard::replay(const Batch&, const shard::Appended& appended) {
     coordinator_.replay(proposed_, appended.base, context());
     emit_change(surroundings_.runtime.trace, proposed_);
     if (surroundings_.options.on_step) surroundings_.options.on_step(coordinator_.state());
+    trace::note_use(surroundings_.runtime,
+                    trace::Limit::transaction_memory,
+                    {coordinator_.state().memory.total(), surroundings_.options.memory_bytes_max});
+    if (proposed_.reason == transaction::eviction_reason)
+        trace::note_hit(surroundings_.runtime, trace::Limit::transaction_memory, proposed_.tenant);
     if (proposed_.reason != transaction::timeout_reason) return;
     trace::log(surroundings_.runtime.trace,
                trace::LogLevel::info,
@@ -190,15 +195,8 @@ void TransactionShard::report(const Request& request, protocol::WireError error)
                                                      producer->epoch,
                                                      static_cast<std::int16_t>(error)});
     }
-    if (error != WireError::coordinator_not_available || std::exchange(is_full_, true)) return;
-    trace::log(surroundings_.runtime.trace,
-               trace::LogLevel::warning,
-               "coordinator",
-               fmt::format("refusing new transactional ids: those of a partition of "
-                           "__transaction_state use more than {} bytes; lower "
-                           "transactional.id.expiration.ms, or raise {}",
-                           surroundings_.options.memory_bytes_max,
-                           settings::glasslog_transactions_memory_bytes.key));
+    if (error == WireError::coordinator_not_available)
+        trace::note_hit(surroundings_.runtime, trace::Limit::transaction_memory, request.tenant);
 }
 
 }  // namespace glasslog::coordinator

@@ -63,7 +63,6 @@ private:
     transaction::Transactions loaded_;  // until end_load()
     transaction::Coordinator coordinator_;
     transaction::Record proposed_;  // the record that the next replay() applies
-    bool is_full_ = false;
 };
 
 }  // namespace glasslog::coordinator

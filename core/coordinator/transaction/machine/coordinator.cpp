@@ -3,6 +3,8 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/coordinator/transaction/machine/step.hpp"
+#include "core/log/elapsed.hpp"
+#include "core/log/producer_state.hpp"
 #include "core/metadata/image/features.hpp"
 
 #include <algorithm>
@@ -41,11 +43,23 @@ Listing list(const State& state, WallTime wall) {
     return listing;
 }
 
+// The oldest idle id of the tenant that uses most memory, or nullptr. No other tenant loses an id:
+// its producer, if it still runs, would fail as after transactional.id.expiration.ms. Nor is a
+// recent one evicted, or the retry of an EndTxn would fail although its transaction has committed.
+const std::string* id_to_evict(const State& state, WallTime now) {
+    const std::string tenant(state.memory.heaviest());
+    const auto oldest =
+        state.idle.lower_bound({tenant, WallTime::from_milliseconds(INT64_MIN), ""});
+    if (oldest == state.idle.end() || std::get<0>(*oldest) != tenant) return nullptr;
+    const std::int64_t idle_ms = log::elapsed_ms(std::get<WallTime>(*oldest), now);
+    return idle_ms < log::retry_time_max.milliseconds() ? nullptr : &std::get<2>(*oldest);
+}
+
 }  // namespace
 
-// The id counts three times, because the two indexes of the timers also hold it.
+// The id counts four times, because the two indexes of the timers and that of idle ids hold it too.
 std::int64_t bytes_of(const std::string& id, const Transaction& stored) {
-    std::int64_t bytes = 400 + 3 * std::ssize(id);
+    std::int64_t bytes = 500 + 4 * std::ssize(id);
     for (const auto& [topic, indexes] : stored.partitions)
         bytes += 100 + std::ssize(topic) + 40 * std::ssize(indexes);
     return bytes;
@@ -62,7 +76,7 @@ std::int16_t feature_level(const metadata::Image& image) {
 // completion. A missing one leaves the transaction open in that partition, and blocks its
 // read_committed consumers forever. The property `no-hanging-transaction` checks it.
 void Coordinator::load(const Record& record, Offset position, const Context& context) {
-    replay(record, position, context);
+    apply(record, position, context);
     if (options_.rules.resumption == Resumption::send_markers) return;
     // The rest is a planted mistake.
     if (!is_prepared(record.value->phase)) return;
@@ -73,35 +87,79 @@ void Coordinator::load(const Record& record, Offset position, const Context& con
 
 Outcome Coordinator::handle(const Request& request, const Context& context) const {
     const auto found = state_.entries.find(request.id);
+    const Entry* const entry = found == state_.entries.end() ? nullptr : &found->second;
+    const std::string& tenant = request.tenant.empty() && entry ? entry->tenant : request.tenant;
+    const bool is_full = state_.memory.total() >= options_.memory_bytes_max;
     const Step step{options_,
                     context,
                     request.id,
-                    found == state_.entries.end() ? nullptr : &found->second,
+                    entry,
                     request.unused_id,
-                    state_.memory_bytes};
-    return std::visit(overloaded{[&](const Describe&) { return Outcome{describe(step)}; },
-                                 [&](const List&) { return Outcome{list(state_, context.wall)}; },
-                                 [&](const auto& body) { return decide(step, body); }},
-                      request.body);
+                    state_.memory.use_of(tenant),
+                    is_full && !entry && id_to_evict(state_, context.wall) != nullptr};
+    Outcome outcome =
+        std::visit(overloaded{[&](const Describe&) { return Outcome{describe(step)}; },
+                              [&](const List&) { return Outcome{list(state_, context.wall)}; },
+                              [&](const auto& body) { return decide(step, body); }},
+                   request.body);
+    if (outcome.record) outcome.record->tenant = tenant;
+    return outcome;
 }
 
 std::optional<Record> Coordinator::on_timer(const Context& context) {
+    if (state_.evict_at <= context.now) {
+        const std::string* const victim = id_to_evict(state_, context.wall);
+        state_.evict_at = victim ? context.now + timer_retry : Instant::never();
+        if (victim)
+            return Record{*victim, {}, {}, eviction_reason, state_.entries.at(*victim).tenant};
+        state_.owed_bytes = 0;
+    }
     const std::optional<std::string> id = state_.timers.take_due(context.now);
     if (!id) return std::nullopt;
     state_.timers.set(*id, context.now + timer_retry);
     return decide_on_timer({options_, context, *id, &state_.entries.at(*id)});
 }
 
-void Coordinator::replay(const Record& record, Offset position, const Context& context) {
-    bool was_ongoing = false;
-    if (const auto before = state_.entries.extract(record.id)) {
-        state_.memory_bytes -= bytes_of(record.id, before.mapped().stored);
-        was_ongoing = before.mapped().stored.phase == Phase::ongoing;
+// Only as much is evicted as new ids take. Open transactions can keep the memory above the limit,
+// and would otherwise cost all idle ids.
+void Coordinator::settle_eviction(const Record& record, Instant now) {
+    const auto entry = state_.entries.find(record.id);
+    if (record.reason == eviction_reason) {
+        state_.owed_bytes -= std::min(state_.owed_bytes, bytes_of(record.id, entry->second.stored));
+    } else if (record.value && entry == state_.entries.end() &&
+               state_.memory.total() >= options_.memory_bytes_max) {
+        state_.owed_bytes += bytes_of(record.id, *record.value);
     }
+    state_.evict_at = state_.owed_bytes > 0 ? now : Instant::never();
+}
+
+void Coordinator::store(const Record& record) {
+    std::string tenant = record.tenant;
+    if (const auto before = state_.entries.extract(record.id)) {
+        const Entry& former = before.mapped();
+        state_.memory.add(former.tenant, -bytes_of(record.id, former.stored));
+        state_.idle.erase({former.tenant, former.stored.updated, record.id});
+        if (tenant.empty()) tenant = former.tenant;
+    }
+    if (!record.value) return;
+    const Transaction& stored = *record.value;
+    state_.memory.add(tenant, bytes_of(record.id, stored));
+    if (!is_open(stored.phase)) state_.idle.emplace(tenant, stored.updated, record.id);
+    state_.entries.emplace(record.id, Entry{stored, record.replaced, {}, std::move(tenant)});
+}
+
+void Coordinator::replay(const Record& record, Offset position, const Context& context) {
+    settle_eviction(record, context.now);
+    apply(record, position, context);
+}
+
+void Coordinator::apply(const Record& record, Offset position, const Context& context) {
+    const auto before = state_.entries.find(record.id);
+    const bool was_ongoing =
+        before != state_.entries.end() && before->second.stored.phase == Phase::ongoing;
+    store(record);
     if (!record.value) return state_.timers.cancel(record.id);
     const Transaction& stored = *record.value;
-    state_.entries.emplace(record.id, Entry{stored, record.replaced});
-    state_.memory_bytes += bytes_of(record.id, stored);
     if (is_prepared(stored.phase)) {
         // The timer of a prepared transaction completes it. If the timeout still ran, it would do
         // so before the markers are written. completion() asserts it.

@@ -26,12 +26,15 @@
 //
 // Sources: KIP-98, KIP-360, KIP-664, KIP-890; docs/explanation/transactions.md.
 
+#include "core/base/tenants.hpp"
 #include "core/coordinator/group/machine/deadlines.hpp"
 #include "core/coordinator/transaction/machine/options.hpp"
 #include "core/coordinator/transaction/machine/requests.hpp"
 #include "core/metadata/image/image.hpp"
 
+#include <algorithm>
 #include <deque>
+#include <tuple>
 
 namespace glasslog::coordinator::transaction {
 
@@ -64,6 +67,7 @@ struct Entry {
     Transaction stored;
     std::optional<Producer> replaced;    // as in the Record that stored it
     std::optional<Partitions> unmarked;  // markers still due, once the decision is committed
+    std::string tenant = {};             // empty from a load until its producer makes a request
 };
 
 // Estimates the memory of an entry.
@@ -73,7 +77,12 @@ struct State {
     std::map<std::string, Entry> entries;
     std::deque<std::pair<Offset, std::string>> uncommitted;  // decisions, by offset
     Deadlines<std::string> timers;                           // timeout, completion or expiry
-    std::int64_t memory_bytes = 0;                           // an estimate
+    TenantLedger memory;                                     // in bytes; an estimate
+
+    // The ids between transactions, by tenant and by the time of their last record.
+    std::set<std::tuple<std::string, WallTime, std::string>> idle;
+    std::int64_t owed_bytes = 0;  // idle ids are evicted for this much of new ones
+    Instant evict_at = Instant::never();
 };
 
 class Coordinator {
@@ -99,11 +108,15 @@ public:
     // These partitions have committed their marker, or need none. Each must be reported once.
     void on_marked(const std::string& id, const Partitions& partitions, Instant now);
 
-    Instant wake_at() const { return state_.timers.next(); }
+    Instant wake_at() const { return std::min(state_.timers.next(), state_.evict_at); }
 
     const State& state() const { return state_; }
 
 private:
+    void apply(const Record& record, Offset position, const Context& context);
+    void store(const Record& record);
+    void settle_eviction(const Record& record, Instant now);
+
     Options options_;
     State state_;
 };

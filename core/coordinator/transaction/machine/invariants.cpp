@@ -18,8 +18,7 @@ bool includes(const Partitions& all, const Partitions& some) {
 
 Violation check_entry(const Entry& entry, bool is_uncommitted, bool has_timer) {
     const Transaction& stored = entry.stored;
-    const bool is_open = stored.phase == Phase::ongoing || is_prepared(stored.phase);
-    if (!is_open && !stored.partitions.empty()) return "PartitionsOnlyWhileOpen";
+    if (!is_open(stored.phase) && !stored.partitions.empty()) return "PartitionsOnlyWhileOpen";
     if (!is_prepared(stored.phase)) {
         if (is_uncommitted || entry.unmarked) return "MarkersOnlyAfterDecision";
         return has_timer ? Violation() : "EveryStateEnds";
@@ -71,7 +70,7 @@ std::optional<std::string_view> check_step(const State& before, const State& aft
         const Transaction& was = entry.stored;
         const auto found = after.entries.find(id);
         if (found == after.entries.end()) {
-            if (was.phase == Phase::ongoing || is_prepared(was.phase)) return "OpenIdNeverExpires";
+            if (is_open(was.phase)) return "OpenIdNeverExpires";
         } else if (was != found->second.stored) {
             if (const auto broken = check_change(was, found->second.stored)) return broken;
         }

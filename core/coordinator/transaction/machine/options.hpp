@@ -51,8 +51,10 @@ struct Options {
     TopicOptions topic;
     Duration timeout_max = settings::transaction_max_timeout.default_value;
     Duration id_expiration = settings::transactional_id_expiration.default_value;
-    // Limits the estimated memory of one partition of __transaction_state. At the limit, new
-    // transactional ids are refused; at twice the limit, so are further partitions in transactions.
+    // Limits the estimated memory of one partition of __transaction_state. At the limit, the
+    // oldest idle id of the tenant that has most makes room for a new one. If it has none, tenants
+    // above their share get no new ids, and at one and a half times the limit no further
+    // partitions.
     std::int64_t memory_bytes_max = settings::glasslog_transactions_memory_bytes.default_value;
     Rules rules;
     StepObserver on_step;  // may be empty

@@ -52,6 +52,7 @@ struct Request {
     std::string id;
     std::variant<InitProducer, AddPartitions, EndTransaction, Describe, List> body;
     std::optional<ProducerId> unused_id;  // is set when repeating after NeedsProducerId
+    std::string tenant = {};              // empty if a broker asks
 };
 
 // Nothing has changed. The request must be repeated with a newly allocated producer id.

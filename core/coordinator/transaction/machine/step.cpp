@@ -13,6 +13,11 @@ constexpr std::int16_t epoch_bump_version = 2;
 // then not meant for the old producer.
 constexpr Producer nobody;
 
+// Ids that exist can go on beyond the limit, but must stop well before the shares of others end.
+std::int64_t with_margin(std::int64_t limit) {
+    return limit + std::min(limit / 2, INT64_MAX - limit);
+}
+
 // Returns the stored transaction in its next phase, as the basis of the next record.
 Transaction successor(const Step& step, Phase phase) {
     CHECK(may_follow(step.entry->stored.phase, phase));
@@ -142,7 +147,7 @@ WireError check_producer(const Step& step, Producer producer) {
 Outcome add(const Step& step, const AddPartitions& request) {
     CHECK(request.producer.id == step.entry->stored.producer.id);
     CHECK(step.entry->stored.producer.epoch <= epoch_max);
-    if (step.memory_bytes / 2 >= step.options.memory_bytes_max)
+    if (!step.memory.may_grow(with_margin(step.options.memory_bytes_max)))
         return {WireError::coordinator_not_available};
     // The timeout counts from the first partition, so that further ones cannot extend it.
     Transaction next = successor(step, Phase::ongoing);
@@ -240,7 +245,9 @@ Outcome decide(const Step& step, const InitProducer& request) {
     if (request.timeout_ms <= 0 || request.timeout_ms > step.options.timeout_max.milliseconds())
         return {WireError::invalid_transaction_timeout};
     if (step.entry == nullptr) {
-        if (step.memory_bytes >= step.options.memory_bytes_max)
+        const std::int64_t limit = step.options.memory_bytes_max;
+        const bool gets_room = step.has_id_to_evict && step.memory.total < with_margin(limit);
+        if (!gets_room && !step.memory.may_grow(limit))
             return {WireError::coordinator_not_available};
         return with_new_id(step, request);
     }

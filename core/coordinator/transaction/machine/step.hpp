@@ -13,7 +13,8 @@ struct Step {
     const std::string& id;
     const Entry* entry = nullptr;
     std::optional<ProducerId> unused_id;
-    std::int64_t memory_bytes = 0;
+    TenantUse memory = {};         // as seen by the tenant that asks
+    bool has_id_to_evict = false;  // is set only for a new id at the limit
 };
 
 Outcome decide(const Step& step, const InitProducer& request);

@@ -39,6 +39,10 @@ constexpr bool is_prepared(Phase phase) {
     return phase == Phase::prepare_commit || phase == Phase::prepare_abort;
 }
 
+constexpr bool is_open(Phase phase) {
+    return phase == Phase::ongoing || is_prepared(phase);
+}
+
 // True if a record with the phase `after` may replace one with the phase `before`.
 constexpr bool may_follow(Phase before, Phase after) {
     if (before == Phase::ongoing) return after == Phase::ongoing || is_prepared(after);
@@ -78,6 +82,7 @@ struct Transaction {
 };
 
 inline constexpr std::string_view timeout_reason = "the transaction has timed out";
+inline constexpr std::string_view eviction_reason = "its memory is needed for other ids";
 
 // A record of __transaction_state. Only `id` and `value` are written to the log.
 struct Record {
@@ -85,6 +90,7 @@ struct Record {
     std::optional<Transaction> value;  // nullopt if the id has expired
     std::optional<Producer> replaced;  // may obtain the new epoch with InitProducerId (KIP-360)
     std::string_view reason;           // a literal, for the trace
+    std::string tenant = {};           // if empty, the id keeps the one that it has
 };
 
 }  // namespace glasslog::coordinator::transaction

@@ -26,9 +26,12 @@ protected:
     }
 
     // With one partition.
-    static metadata::Image image_with(NodeId leader, std::size_t isr_size) {
+    static metadata::Image image_with(NodeId leader,
+                                      std::size_t isr_size,
+                                      bool is_unclean = false) {
         metadata::Topic topic{.name = "t"};
         topic.partitions.push_back({.isr = std::vector<NodeId>(isr_size), .leader = leader});
+        topic.partitions[0].leader_recovery_state = is_unclean ? 1 : 0;
         metadata::Image image;
         image.topics_by_id =
             image.topics_by_id.with(Uuid(), std::make_shared<const metadata::Topic>(topic));
@@ -128,6 +131,17 @@ TEST_F(MetricsTest, CountsIsrChangesOnlyOnTheLeader) {
 
     EXPECT_EQ(activity.counters().isr_shrink_count, 2);
     EXPECT_EQ(activity.counters().isr_expand_count, 1);
+}
+
+TEST_F(MetricsTest, CountsTheElectionsThatItWins) {
+    Activity activity(NodeId(1));
+
+    for (const std::int32_t leader : {1, 2, 1, 1, -1})
+        activity.apply(image_with(NodeId(leader), 1));
+    activity.apply(image_with(NodeId(1), 1, true));
+
+    EXPECT_EQ(activity.counters().election_count, 2);
+    EXPECT_EQ(activity.counters().unclean_election_count, 1);
 }
 
 TEST_F(MetricsTest, KeepsOnlyTheTotalOfADeletedTopic) {

@@ -8,7 +8,10 @@ import socket
 import pytest
 
 from harness.place import ROOT
+from harness.ports import free_port
+from harness.protocol import requests, wire
 from harness.terminal import until
+from tiered.common import TIERED, Topic, directory_config
 
 pytestmark = [pytest.mark.quick, pytest.mark.timeout(180)]
 
@@ -91,6 +94,83 @@ def test_a_broker_reports_its_work_and_stops_cleanly(cluster):
     assert request(node, "/health") == (200, '{"status":"ready"}\n')
     node.stop()
     logged(node, "^(stopped)$")
+
+
+def test_the_lag_of_a_group_follows_from_two_metrics(cluster):
+    node = start(cluster(start=False))
+    peer = requests.Peer(node)
+    peer.produce(peer.create("orders"), requests.batch([(None, b"")] * 5))
+
+    assert peer.commit('fatura\u00e7"\n', "orders", 2) == 0
+
+    values, partition = metrics(node), 'topic="orders",partition="0"'
+    assert values[f"kafka_topic_partition_current_offset{{{partition}}}"] == "5"
+    assert values[f'kafka_consumergroup_current_offset{{consumergroup="fatura%C3%A7%22%0A",{partition}}}'] == "2"
+
+
+def test_long_group_ids_do_not_make_the_metrics_large(cluster):
+    node = start(cluster(start=False))
+    peer = requests.Peer(node)
+    peer.create("orders")
+
+    for number in range(300):
+        assert peer.commit(f"{number:032000}", "orders", 0) == 0
+
+    assert len(request(node, "/metrics")[1]) < 9 << 20
+    assert int(metrics(node)["glasslog_omitted_group_offsets"]) > 0
+
+
+def test_an_open_transaction_shows_what_it_holds_back(cluster):
+    node = start(cluster(start=False))
+    peer = requests.Peer(node)
+    sender = (*peer.init_producer("till"), 0)
+
+    peer.produce(peer.create("orders"), requests.batch([(None, b"")] * 3, sender=sender, is_transactional=True),
+                 transactional_id="till")
+
+    values = metrics(node)
+    assert values["glasslog_open_transactions"] == "1"
+    assert values['kafka_cluster_partition_laststableoffsetlag{topic="orders",partition="0"}'] == "3"
+    until(lambda: int(metrics(node)["glasslog_oldest_transaction_ms"]) > 0, node.log)
+
+
+def test_segments_that_wait_for_the_store_are_counted(cluster, tmp_path):
+    def lag():
+        return int(metrics(node)["kafka_server_brokertopicmetrics_remotecopylagbytes"])
+
+    store = tmp_path / "store"
+    node = start(cluster(config=directory_config(store, False), start=False))
+    away = store.rename(tmp_path / "away")
+
+    Topic(node.address, "orders", TIERED).write(9)
+
+    assert lag() > 0
+    away.rename(store)
+    until(lambda: lag() == 0, node.log)
+
+
+def test_logins_are_counted(cluster):
+    def log_in(password):
+        with wire.connect(logins) as stream:
+            token = b"\0shop\0" + password
+            for frame in (wire.request(17, 1, b"\0\5PLAIN"), wire.request(36, 0, len(token).to_bytes(4) + token)):
+                stream.sendall(frame)
+                wire.read_frame(stream)
+
+    logins = f"127.0.0.1:{free_port()}"
+    node = cluster.configured({
+        "listeners": f"PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://{logins}", "sasl.enabled.mechanisms": "PLAIN",
+        "listener.name.sasl_plaintext.plain.sasl.jaas.config":
+            'org.apache.kafka.common.security.plain.PlainLoginModule required user_shop="right";'}, FLAGS)
+    node.launch()
+    until(lambda: request(node, "/health")[0] == 200, node.log)
+
+    for password in (b"right", b"wrong", b"right"):
+        log_in(password)
+
+    values = metrics(node)
+    assert values["kafka_server_socket_server_metrics_successful_authentication_total"] == "2"
+    assert values["kafka_server_socket_server_metrics_failed_authentication_total"] == "1"
 
 
 def test_the_document_lists_exactly_the_metrics(cluster):

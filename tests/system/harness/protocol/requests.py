@@ -79,14 +79,14 @@ class Peer:
 
     produce_version = 12
 
-    def __init__(self, node):
-        self.address = node.address
+    def __init__(self, node, source=None):
+        self.address, self.source = node.address, source
 
     def ask(self, api, version, **fields):
         request = _built(message_class(api + "Request"), fields)
         request.API_VERSION = version
         request.with_header(1, "reports")
-        answer = wire.ask(self.address, request.encode(header=True, framed=True), WAIT_SECONDS)
+        answer = wire.ask(self.address, request.encode(header=True, framed=True), WAIT_SECONDS, self.source)
         assert answer is not None, f"the broker closed the connection at {api}"
         return message_class(api + "Response").decode(answer, version=version, header=True)
 

@@ -3,9 +3,10 @@ import socket
 import struct
 
 
-def connect(address, timeout=5.0):
+def connect(address, timeout=5.0, source=None):
+    """source: the address from which it comes, such as 127.0.0.2."""
     host, port = address.rsplit(":", 1)
-    return socket.create_connection((host, int(port)), timeout=timeout)
+    return socket.create_connection((host, int(port)), timeout, source and (source, 0))
 
 
 def request(key, version, body=b"", correlation=1, client=b"interop", flexible=False):
@@ -37,9 +38,9 @@ def read_frame(stream):
     return body if len(body) == length else None
 
 
-def ask(address, message, timeout=5.0):
+def ask(address, message, timeout=5.0, source=None):
     """Sends one request on a new connection."""
-    with connect(address, timeout) as stream:
+    with connect(address, timeout, source) as stream:
         stream.sendall(message)
         return read_frame(stream)
 

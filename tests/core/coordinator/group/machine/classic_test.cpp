@@ -153,7 +153,7 @@ TEST_F(ClassicGroupTest, ServesOnlyItsMembersAtTheMemoryLimit) {
     for (int i = 0; i < 100; ++i)
         lab.send(join_request(""));
 
-    EXPECT_LT(lab.state().memory_bytes, 11'000);
+    EXPECT_LT(lab.state().memory.total(), 11'000);
     EXPECT_EQ(lab.error_of(join_request("")), WireError::coordinator_not_available);
     EXPECT_EQ(commit(first, 1), WireError::none);
 }

@@ -291,13 +291,13 @@ TEST_F(ConsumerGroupTest, AClientIdCannotGrowAtTheMemoryLimit) {
         Coordinator machine(lab_options());
         Request request{"g", {"app", "/10.0.0.1", protocol::Version(9)}, join};
         ignore(machine.handle(request, Token(1), roomy), "only the state matters");
-        const std::int64_t before = machine.state().memory_bytes;
+        const std::int64_t before = machine.state().memory.total();
         request.client.id = std::string(30'000, 'c');
 
         const Outcome outcome = machine.handle(request, Token(2), full);
 
         EXPECT_TRUE(std::holds_alternative<Failure>(outcome.replies.at(0).response));
-        EXPECT_EQ(machine.state().memory_bytes, before);
+        EXPECT_EQ(machine.state().memory.total(), before);
     }
 }
 
@@ -307,7 +307,7 @@ TEST_F(ConsumerGroupTest, CountsTheMemoryOfAProtocolType) {
 
     lab.send(join);
 
-    EXPECT_GT(lab.state().memory_bytes, 30'000);
+    EXPECT_GT(lab.state().memory.total(), 30'000);
 }
 
 }  // namespace

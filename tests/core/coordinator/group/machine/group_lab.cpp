@@ -214,7 +214,7 @@ void GroupLab::take(Outcome outcome, const State& before, const BatchProducer& p
     if (LogReplay(log_).take_groups()["g"] != now.stored) note("state-is-the-log");
     if (replies_.size() + now.classic.joining.size() + now.classic.syncing.size() != last_token_)
         note("no-request-lost");
-    if (state().groups.empty() != (state().memory_bytes == 0)) note("memory-released");
+    if (state().groups.empty() != (state().memory.total() == 0)) note("memory-released");
 }
 
 void GroupLab::deliver(std::vector<Reply> replies) {

@@ -271,5 +271,78 @@ TEST_F(TransactionCoordinatorTest, AnUnusedIdExpiresAndFreesItsMemory) {
     EXPECT_EQ(error_of(init({}, "other")), WireError::none);
 }
 
+class FullTransactionCoordinatorTest : public TransactionCoordinatorTest {
+protected:
+    FullTransactionCoordinatorTest() { lab = TransactionLab({.memory_bytes_max = 20'000}); }
+
+    Response start(const std::string& tenant, const std::string& id) {
+        lab.pass(Duration::milliseconds(1));
+        return lab.ask({.id = id, .body = InitProducer{timeout_ms}, .tenant = tenant});
+    }
+
+    // Takes as many ids as it gets, and then adds as many partitions.
+    void open_wide_transactions(const std::string& tenant) {
+        std::vector<Producer> producers;
+        while (producers.size() < 200) {
+            const Response started = start(tenant, std::to_string(producers.size()));
+            if (error_of(started) != WireError::none) break;
+            producers.push_back(std::get<Producer>(started));
+        }
+        for (std::size_t i = 0; i < producers.size(); ++i) {
+            const AddPartitions wide{producers[i], orders({0, 1, 2}), Addition::by_leader};
+            lab.ask({std::to_string(i), wide});
+        }
+    }
+
+    bool is_kept(const std::string& id) const { return lab.state().entries.contains(id); }
+};
+
+TEST_F(FullTransactionCoordinatorTest, TheOldestIdleIdsOfTheHeaviestTenantMakeRoom) {
+    start("shop", "till");
+
+    for (int i = 0; i < 200; ++i) {
+        lab.pass(Duration::seconds(10));
+        ASSERT_EQ(error_of(start("flink", std::to_string(i))), WireError::none);
+    }
+    lab.pass(Duration::milliseconds(1));
+
+    EXPECT_TRUE(is_kept("till"));
+    EXPECT_FALSE(is_kept("0"));
+    EXPECT_TRUE(is_kept("199"));
+    EXPECT_LT(lab.state().memory.total(), 21'000);
+}
+
+TEST_F(FullTransactionCoordinatorTest, AnIdWhoseProducerMayStillRetryIsNotEvicted) {
+    int count = 0;
+    while (count < 200 && error_of(start("flink", std::to_string(count))) == WireError::none)
+        ++count;
+
+    EXPECT_LT(count, 50);
+    EXPECT_TRUE(is_kept("0"));
+}
+
+TEST_F(FullTransactionCoordinatorTest, OpenTransactionsStopOnlyTheirOwnTenant) {
+    start("shop", "till");
+    open_wide_transactions("eve");
+
+    EXPECT_EQ(error_of(start("eve", "more")), WireError::coordinator_not_available);
+    EXPECT_EQ(error_of(start("shop", "scales")), WireError::none);
+    lab.pass(Duration::milliseconds(1));
+    EXPECT_TRUE(is_kept("till") && is_kept("scales") && is_kept("0"));
+}
+
+TEST_F(FullTransactionCoordinatorTest, AFailOverAboveTheLimitEvictsNothing) {
+    start("shop", "till");
+    lab.pass(Duration::seconds(600));
+    open_wide_transactions("eve");
+    lab.commit();
+
+    lab.fail_over(0);
+    lab.pass(Duration::seconds(1));
+
+    EXPECT_GT(lab.state().memory.total(), 20'000);
+    EXPECT_TRUE(is_kept("till"));
+}
+
 }  // namespace
 }  // namespace glasslog::coordinator::transaction

@@ -31,7 +31,8 @@ public:
             lab_.settle();
         }
         if (!lab_.violation().empty()) return lab_.violation();
-        return lab_.state().entries.empty() && lab_.state().memory_bytes == 0 ? "" : "AllIdsExpire";
+        return lab_.state().entries.empty() && lab_.state().memory.total() == 0 ? ""
+                                                                                : "AllIdsExpire";
     }
 
 private:
