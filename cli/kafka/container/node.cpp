@@ -320,9 +320,11 @@ private:
             is_missing && voters.empty() && !has(settings::controller_quorum_bootstrap_servers);
         if (!is_open && !is_local) return;
         const auto maps_it = [&](const std::string& pair) { return pair.starts_with(name + ':'); };
-        if (!map.empty() && std::ranges::none_of(items_of(map), maps_it))
+        const bool needs_entry =
+            !map.empty() || (!is_open && name != "SSL" && !name.starts_with("SASL"));
+        if (needs_entry && std::ranges::none_of(items_of(map), maps_it))
             plan_.settings[settings::listener_security_protocol_map.key] +=
-                fmt::format(",{}:PLAINTEXT", name);
+                fmt::format("{}{}:PLAINTEXT", map.empty() ? "" : ",", name);
         if (!is_missing) return;
         const std::string free_port = listeners.find(":9093") == listeners.npos ? "9093" : "29093";
         plan_.settings[settings::listeners.key] +=

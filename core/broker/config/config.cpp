@@ -258,8 +258,7 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
         config.metrics_endpoint = bind.endpoint;
     }
     TRY(choose_replication_listener(where, config));
-    TRY(read_selector(where, config));
-    return read_security(where, config);
+    return read_selector(where, config);
 }
 
 // A controller needs its own listener, unless the node is a cluster by itself.
@@ -353,6 +352,7 @@ Expected<Config, InputError> config_from(Properties properties,
     TRY(read_groups(where, config));
     TRY(read_listeners(where, config));
     TRY(check_roles(where, config));
+    TRY(read_security(where, config));
     TRY(read_advertised(where, config));
     TRY(complete_advertised(where, own_host, config));
     return config;

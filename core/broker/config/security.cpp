@@ -18,8 +18,20 @@ constexpr std::string_view standard_authorizer =
 constexpr std::string_view zookeeper_authorizers[] = {"kafka.security.authorizer.AclAuthorizer",
                                                       "kafka.security.auth.SimpleAclAuthorizer"};
 
-// Without a map, each name that is not a protocol stands for PLAINTEXT. With one, a missing name
-// may be a misspelled secure listener.
+// As in Kafka, a controller listener needs no map while no listener is named after a secure
+// protocol.
+bool is_plaintext_by_default(const Config& config, const std::string& name) {
+    const std::string controllers = normal_name(config.get(settings::controller_listener_names));
+    std::vector<std::string_view> names = split_list(controllers, ',');
+    if (name != config.quorum.listener_name && std::ranges::count(names, name) == 0) return false;
+    for (const ListenerAddress& listener : config.listeners)
+        names.emplace_back(listener.bind.name);
+    return std::ranges::none_of(names, [](std::string_view one) {
+        return one == "SSL" || one.starts_with("SASL");
+    });
+}
+
+// A name that the map lacks may be meant as a secure listener.
 Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
                                                      const Config& config,
                                                      const std::string& name) {
@@ -41,7 +53,7 @@ Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
     }
     const bool is_protocol = name == "PLAINTEXT" || name == "SSL" || name.starts_with("SASL");
     if (!protocol && is_protocol) protocol = name;
-    if (!protocol && !map.empty()) {
+    if (!protocol && !(map.empty() && is_plaintext_by_default(config, name))) {
         return refuse(
             "has no security protocol",
             fmt::format("add {0}:PLAINTEXT or {0}:SSL to listener.security.protocol.map", name));

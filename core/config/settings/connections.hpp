@@ -35,8 +35,8 @@ inline constexpr Setting<Text> listener_security_protocol_map{
     .effect = Effect::from_file,
     .about =
         "Gives each listener its protocol, as NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or "
-        "SASL_SSL. If you set it, it must contain every listener that is not named after its "
-        "protocol."};
+        "SASL_SSL. It must contain every listener that is not named after its protocol. A node "
+        "with only PLAINTEXT and controller listeners needs no map."};
 
 inline constexpr Setting<std::int32_t> max_connections{
     .key = "max.connections",

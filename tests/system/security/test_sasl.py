@@ -72,6 +72,7 @@ def node(cluster, ports):
         f"listeners=CONTROLLER://{controller},{LISTENERS.format(*ports)}\n{OWN_STORES}{USERS}"
         "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512\n"
         "process.roles=broker,controller\ncontroller.listener.names=CONTROLLER\n"
+        "listener.security.protocol.map=CONTROLLER:PLAINTEXT\n"
         f"controller.quorum.voters=1@{controller}\n"))
     users = [f"--add-scram=SCRAM-SHA-{bits}=[name=alice,password=marked-1]" for bits in (256, 512)]
     wait_until_listening(launch_traced(node.format("-t", CLUSTER_ID, *users), "--reactors", "2"))

@@ -147,7 +147,7 @@ UNPROTECTED = [
     (OWN_STORES + "listener.name.sll.ssl.client.auth=required", "there is no listener SLL"),
     (OWN_STORES + "listener.name.ssl.client.auth=required", "client.auth is not a setting"),
     (OWN_STORES + "listener.name.ssl.plain.sasl.jaas.config=x", "SSL does not have SASL"),
-    (OWN_STORES + "listeners=OUTSIDE://:0\nssl.client.auth=required", "no listener has TLS"),
+    (OWN_STORES + "listeners=PLAINTEXT://:0\nssl.client.auth=required", "no listener has TLS"),
     (OWN_STORES + "ssl.truststore.certificates=x", "both as a file and as text"),
     (OWN_STORES + "ssl.endpoint.identification.algorithm=none", "algorithm is not valid"),
 ]

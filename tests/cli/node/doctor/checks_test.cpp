@@ -39,6 +39,7 @@ TEST_F(DoctorTest, SaysWhatAPowerLossCanTake) {
 
 TEST_F(DoctorTest, WarnsOfAPublicListenerThatAdvertisesLoopback) {
     diagnose_advertised(configured({{"listeners", "A://:1,B://127.0.0.1:2,C://:3"},
+                                    {"listener.security.protocol.map", "A:SSL,B:SSL,C:SSL"},
                                     {"advertised.listeners", "C://shop:3"}}),
                         found_);
 

@@ -195,6 +195,8 @@ TEST(ConfigTest, NeverUsesPlainTextForAListenerThatMayBeMeantAsSecure) {
         {"listeners=A://:1" + map + "A:SSL,A:PLAINTEXT", "two security protocols"},
         {"listeners=A://:1" + map + "B:SSL", "add A:PLAINTEXT"},
         {"listeners=A://:1" + map + "A=SSL", "add A:PLAINTEXT"},
+        {"listeners=A://:1", "add A:PLAINTEXT"},
+        {broker + "\nlisteners=SSL://:1", "add C:PLAINTEXT"},
         {broker + map + "D:SSL", "add C:PLAINTEXT"},
         {"security.inter.broker.protocol=SSL", "listeners does not contain SSL"},
         {"authorizer.class.name=kafka.security.authorizer.AclAuthorizer", "is not supported"}};
@@ -205,6 +207,7 @@ TEST(ConfigTest, NeverUsesPlainTextForAListenerThatMayBeMeantAsSecure) {
         ASSERT_FALSE(config.has_value()) << text;
         EXPECT_THAT(config.error().text(), testing::HasSubstr(words));
     }
+    EXPECT_TRUE(config_of(broker));
     EXPECT_TRUE(config_of("listeners=A://:1,PLAINTEXT://:2" + map + "A:PLAINTEXT,SSL:SSL"));
 }
 

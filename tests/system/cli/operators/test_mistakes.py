@@ -27,11 +27,11 @@ pytestmark = pytest.mark.timeout(180)
 # is only formatted, and `single` is a cluster by itself with the topic orders.
 MISTAKES = [
     # A wrong port.
-    ("single", {"listeners": "A://{client}"}, {}, "address already in use; stop the process"),
-    ("single", {"listeners": "A://192.0.2.1:9092"}, {}, "not have the address; use one of its"),
+    ("single", {"listeners": "PLAINTEXT://{client}"}, {}, "address already in use; stop the process"),
+    ("single", {"listeners": "PLAINTEXT://192.0.2.1:9092"}, {}, "not have the address; use one of its"),
     ("single", {"listeners": "A://:0,A://:1"}, {}, "two listeners have the name A; give each"),
-    ("single", {"listeners": "A://0.0.0.0:0"}, {}, "as 0.0.0.0:0.*set advertised.listeners=A://"),
-    ("single", {"listeners": "A://[::]:0"}, {}, "nobody can connect; set advertised.listeners"),
+    ("single", {"listeners": "PLAINTEXT://0.0.0.0:0"}, {}, "as 0.0.0.0:0.*set advertised.listeners=PLAINTEXT://"),
+    ("single", {"listeners": "PLAINTEXT://[::]:0"}, {}, "nobody can connect; set advertised.listeners"),
     ("single", {"advertised.listeners": "B://b:1"}, {}, "contains B.*; use the same names"),
     ("member", {QUORUM: "{client}"}, {}, "{client} is a port for clients; set controller.quorum"),
     ("member", {QUORUM: "b:1", "advertised.listeners": "b:1"}, {}, "b:1 is a port for clients; "),
