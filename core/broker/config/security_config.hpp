@@ -9,6 +9,7 @@
 #include "core/config/settings/security.hpp"
 #include "core/metadata/access/authorizer.hpp"
 #include "core/metadata/access/tokens.hpp"
+#include "core/metadata/image/security.hpp"
 
 #include <functional>
 #include <map>
@@ -23,6 +24,8 @@ struct Identity {
     std::string user;
     std::optional<WallTime> expires_at = {};  // when the token of the login expires
     bool has_delegation_token = false;
+    // A login with SCRAM lasts only while this user or delegation token is in the metadata.
+    std::optional<metadata::ScramName> credential = {};
 };
 
 // A listener with SASL or TLS.

@@ -40,6 +40,10 @@ bool Logins::intercept(const rpc::ConnectionFacts& from, rpc::Request& request) 
             : refuse_out_of_order(from, std::move(request));
     } else if (may_shake_hands && is_request<SaslHandshakeRequest>(request)) {
         shake_hands(from, std::move(request));
+    } else if (session.identity && is_revoked(from, *session.identity)) {
+        close(from,
+              std::move(request),
+              "its user was removed, or its delegation token has expired");
     } else if (session.identity) {
         if (session.ends_at == Instant::never() || reactor_.runtime().clock.now() < session.ends_at)
             return false;
@@ -56,6 +60,17 @@ bool Logins::intercept(const rpc::ConnectionFacts& from, rpc::Request& request) 
         close(from, std::move(request), api + " before the login; does the client use SASL?");
     }
     return true;
+}
+
+// A new password ends no session, so that it can be replaced without an outage.
+bool Logins::is_revoked(const rpc::ConnectionFacts& from, const Identity& identity) const {
+    if (!identity.credential) return false;
+    const metadata::ImagePtr image = reactor_.image_at(from.listener);
+    if (!identity.has_delegation_token)
+        return image->security.scram_credentials.find(*identity.credential) == nullptr;
+    const auto* const token = image->security.delegation_tokens.find(identity.credential->user);
+    return token == nullptr ||
+           (*token)->expiration_timestamp <= reactor_.runtime().clock.wall().milliseconds();
 }
 
 Requester Logins::requester(const rpc::ConnectionFacts& from) const {

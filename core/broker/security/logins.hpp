@@ -45,6 +45,7 @@ private:
     };
 
     std::optional<std::string> user_of_certificate(const rpc::ConnectionFacts& from) const;
+    bool is_revoked(const rpc::ConnectionFacts& from, const Identity& identity) const;
     bool take_certificate(const rpc::ConnectionFacts& from, rpc::Request& request);
     void shake_hands(const rpc::ConnectionFacts& from, rpc::Request request);
     void authenticate(const rpc::ConnectionFacts& from, rpc::Request request);

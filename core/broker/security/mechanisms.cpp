@@ -134,6 +134,7 @@ private:
                         WallTime::from_milliseconds(record.expiration_timestamp),
                         true};
         }
+        identity.credential = metadata::ScramName{user_, mechanism_};
         return {.token = "v=" + encode_base64(signature), .identity = identity, .guessed = user_};
     }
 

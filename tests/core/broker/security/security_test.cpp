@@ -1,6 +1,7 @@
 // Logins, ACLs and limits of a whole broker. tests/system/security compares every API with Kafka.
 
 #include "core/base/encoding/base64.hpp"
+#include "core/base/security/sha2.hpp"
 #include "core/protocol/api_list.hpp"
 #include "tests/core/broker/broker_lab.hpp"
 
@@ -191,6 +192,38 @@ TEST_F(SecureBrokerTest, ADelegationTokenStandsForItsOwnerUntilItExpires) {
     lab_.run_for(Duration::seconds(50));
     EXPECT_FALSE(is_served(worker));
     EXPECT_FALSE(is_served(lab_.connect_as(login)));
+}
+
+TEST_F(SecureBrokerTest, AConnectionEndsWithItsDelegationToken) {
+    for (const std::int64_t period_ms : {-1, 50}) {
+        const auto token = ask(alice_, protocol::CreateDelegationTokenRequest());
+        rpc::Client& worker = lab_.connect_as(
+            {"SCRAM-SHA-256", token.token_id, Secret(encode_base64(token.hmac.view())), true});
+        ASSERT_TRUE(is_served(worker));
+
+        ask(alice_, protocol::ExpireDelegationTokenRequest{token.hmac, period_ms});
+
+        EXPECT_FALSE(is_served(worker)) << period_ms;
+    }
+}
+
+TEST_F(SecureBrokerTest, AConnectionOutlivesItsPasswordButNotItsUser) {
+    using Alter = protocol::AlterUserScramCredentialsRequest;
+    const auto set_password = [this](std::string_view password) {
+        const Bytes salt = Bytes::copy_of(as_bytes("salt"));
+        const Bytes salted =
+            Bytes::from(pbkdf2(Sha2::sha256, {as_bytes(password), salt.view(), 4096}));
+        ask(admin_, Alter{.upsertions = {{"carol", 1, 4096, salt, salted}}});
+    };
+    set_password("old");
+    rpc::Client& carol = lab_.connect_as({"SCRAM-SHA-256", "carol", Secret("old")});
+    ASSERT_TRUE(is_served(carol));
+    set_password("new");
+    ASSERT_TRUE(is_served(carol));
+
+    ask(admin_, Alter{.deletions = {{"carol", 1}}});
+
+    EXPECT_FALSE(is_served(carol));
 }
 
 TEST_F(SecureBrokerTest, AfterManyWrongPasswordsTheRightOneWaitsButWorks) {
