@@ -84,6 +84,14 @@ inline constexpr Setting<Text> ssl_truststore_certificates{
     .effect = Effect::after_restart,
     .about = "Holds the trusted CAs as PEM text, in place of ssl.truststore.location."};
 
+// Kafka lacks this setting. The name is librdkafka's.
+inline constexpr Setting<Text> ssl_crl_location{
+    .key = "ssl.crl.location",
+    .scope = Scope::file_only,
+    .about =
+        "Names a PEM file with lists of revoked certificates, which is read whenever the stores "
+        "are."};
+
 inline constexpr Setting<Text> ssl_client_auth{
     .key = "ssl.client.auth",
     .default_value = "none",

@@ -39,6 +39,29 @@ Expected<void, InputError> use_trust(SSL_CTX* context, StoreFile file) {
     return {};
 }
 
+// A CA without a list has revoked nothing, and an outdated list still counts. Otherwise a late
+// renewal of the file would lock out all clients and nodes.
+int excuse_missing_crl(int is_valid, X509_STORE_CTX* check) {
+    const int error = X509_STORE_CTX_get_error(check);
+    if (error != X509_V_ERR_UNABLE_TO_GET_CRL && error != X509_V_ERR_CRL_HAS_EXPIRED &&
+        error != X509_V_ERR_CRL_NOT_YET_VALID)
+        return is_valid;
+    X509_STORE_CTX_set_error(check, X509_V_OK);
+    return 1;
+}
+
+Expected<void, InputError> use_crls(SSL_CTX* context, const std::string& path) {
+    X509_STORE* const store = SSL_CTX_get_cert_store(context);
+    X509_LOOKUP* const lookup = X509_STORE_add_lookup(store, X509_LOOKUP_file());
+    ERR_clear_error();
+    if (lookup == nullptr || X509_load_crl_file(lookup, path.c_str(), X509_FILETYPE_PEM) <= 0 ||
+        ERR_peek_error() != 0)
+        return Unexpected{InputError{path, take_openssl_error(), "revocation lists as PEM", {}}};
+    X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+    X509_STORE_set_verify_cb(store, excuse_missing_crl);
+    return {};
+}
+
 // Older versions may be listed, as in many existing files, but stay disabled.
 Expected<void, InputError> use_protocols(SSL_CTX* context, const std::vector<std::string>& names) {
     const auto allows = [&names](const char* name) {
@@ -111,6 +134,7 @@ Expected<TlsContext, InputError> TlsContext::create(const TlsConfig& config) {
     } else {
         SSL_CTX_set_default_verify_paths(context.get());
     }
+    if (!config.crl_path.empty()) TRY(use_crls(context.get(), config.crl_path));
     return context;
 }
 

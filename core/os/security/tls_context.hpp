@@ -25,6 +25,7 @@ struct TlsConfig {
     std::vector<std::string> cipher_suites;  // IANA's names, as in Java; empty: OpenSSL's defaults
     Duration handshake_timeout = Duration::seconds(10);
     bool checks_host_names = true;  // The chain of a server is checked in either case.
+    std::string crl_path = {};      // a PEM file with revocation lists; empty: none
 };
 
 // A context is immutable. Copies share the certificates, and several reactors can use them.

@@ -97,7 +97,8 @@ private:
         if (!text(settings::ssl_engine_factory_class.key).empty())
             return error("ssl.engine.factory.class is not supported", "remove it");
         TlsConfig config{.protocols = list(settings::ssl_enabled_protocols.key),
-                         .cipher_suites = list(settings::ssl_cipher_suites.key)};
+                         .cipher_suites = list(settings::ssl_cipher_suites.key),
+                         .crl_path = text(settings::ssl_crl_location.key)};
         config.key_store = TRY(
             store("ssl.keystore",
                   settings::ssl_keystore_location.key,

@@ -148,6 +148,7 @@ UNPROTECTED = [
     (OWN_STORES + "listener.name.ssl.client.auth=required", "client.auth is not a setting"),
     (OWN_STORES + "listener.name.ssl.plain.sasl.jaas.config=x", "SSL does not have SASL"),
     (OWN_STORES + "listeners=PLAINTEXT://:0\nssl.client.auth=required", "no listener has TLS"),
+    (OWN_STORES + f"ssl.crl.location={STORES}/ca.pem", "revocation lists"),
     (OWN_STORES + "ssl.truststore.certificates=x", "both as a file and as text"),
     (OWN_STORES + "ssl.endpoint.identification.algorithm=none", "algorithm is not valid"),
 ]
@@ -200,3 +201,33 @@ def test_a_trust_store_needs_no_password_for_the_key_in_it(cluster):
     wait_until_listening(launch_traced(node))
 
     assert is_served(port)
+
+
+@pytest.mark.quick
+def test_a_certificate_is_revoked_without_a_restart_even_by_an_outdated_list(cluster, glasslog, tmp_path):
+    def openssl(words):
+        subprocess.run(["openssl", *words.split()], cwd=tmp_path, check=True, capture_output=True)
+
+    request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+    authority = "ca -config ca.cnf -name own -cert ca.pem -keyfile ca.key -md sha256"
+    write(tmp_path / "ca.cnf", "[own]\ndatabase=index\n")
+    (tmp_path / "index").touch()
+    openssl(f"{request} -subj /CN=own -keyout ca.key -out ca.pem")
+    for name in ("bob", "eve"):
+        openssl(f"{request} -subj /CN={name} -CA ca.pem -CAkey ca.key -keyout {name}.pem -out {name}.pem")
+    openssl(f"{authority} -gencrl -crldays 1 -out crl.pem")
+    trusted = write(tmp_path / "trusted.pem", "".join((one / "ca.pem").read_text() for one in (STORES, tmp_path)))
+    [port] = free_ports(1)
+    node = new_node(cluster, 1, (
+        f"listeners=SSL://127.0.0.1:{port}\n{OWN_STORES}ssl.client.auth=requested\n"
+        f"ssl.truststore.location={trusted}\nssl.crl.location={tmp_path}/crl.pem\n"))
+    wait_until_listening(launch_traced(node))
+    assert is_served(port, tmp_path / "eve")
+
+    openssl(f"{authority} -revoke eve.pem")
+    openssl(f"{authority} -gencrl -crl_lastupdate 200101000000Z -crl_nextupdate 200102000000Z -out crl.pem")
+    glasslog("config", "set", "--broker", "1", f"listener.name.ssl.ssl.truststore.location={trusted}",
+             *client(tmp_path, [port]))
+    node.logged("read the key stores and trust stores again")
+
+    assert [is_served(port, name) for name in ("alice", tmp_path / "bob", tmp_path / "eve")] == [True, True, False]
