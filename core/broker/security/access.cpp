@@ -1,5 +1,6 @@
 #include "core/broker/security/access.hpp"
 
+#include "core/metadata/configs/configs.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/log.hpp"
 
@@ -27,6 +28,15 @@ const char* advice_for(AclOperation denied) {
                                                   : "";
 }
 
+// A forged or deleted record of this topic loses the tiered records of any other, so a right on
+// all topics is not enough.
+bool needs_cluster_action(AclOperation operation, const AclResource& resource) {
+    return resource.type == ResourceType::topic &&
+           resource.name == metadata::remote_log_metadata_topic &&
+           (operation == AclOperation::write || operation == AclOperation::remove ||
+            operation == AclOperation::alter);
+}
+
 }  // namespace
 
 protocol::WireError AclResource::denial() const {
@@ -40,13 +50,19 @@ protocol::WireError AclResource::denial() const {
 }
 
 bool Access::may(AclOperation operation, const AclResource& resource) const {
+    if (needs_cluster_action(operation, resource) &&
+        !may(AclOperation::cluster_action, AclResource::cluster()))
+        return false;
     return !is_checked() || scene_.authorizer->decide(query(operation, resource)).is_allowed;
 }
 
 bool Access::require(AclOperation operation, const AclResource& resource) const {
     if (!is_checked()) return true;
     const metadata::AccessVerdict verdict = scene_.authorizer->decide(query(operation, resource));
-    if (verdict.is_allowed) return true;
+    if (verdict.is_allowed) {
+        return !needs_cluster_action(operation, resource) ||
+               require(AclOperation::cluster_action, AclResource::cluster());
+    }
     if (denial_count_ < reported_denials_max) report(operation, resource, verdict.rule);
     return false;
 }

@@ -1,6 +1,7 @@
 // The ACLs of requests about topics and settings.
 
 #include "core/broker/security/screen_parts.hpp"
+#include "core/metadata/configs/configs.hpp"
 
 namespace glasslog::broker {
 
@@ -42,6 +43,12 @@ Screening<Body> screen_settings(const Access& access,
         return true;
     });
     return appending<Body>(std::move(denied), results);
+}
+
+bool names_remote_metadata(const metadata::Image& image, const DeleteTopicsRequest::Topic& asked) {
+    const metadata::Topic* const known = image.find_topic(asked.topic_id);
+    return asked.name == metadata::remote_log_metadata_topic ||
+           (known != nullptr && known->name == metadata::remote_log_metadata_topic);
 }
 
 // The name of a topic that the client gave by its id is returned only if it may describe it.
@@ -147,9 +154,12 @@ Screening<DeleteTopicsRequest> screen_entries(const Access& access,
                                               DeleteTopicsRequest& body,
                                               Version /*version*/) {
     using Response = protocol::DeleteTopicsResponse;
-    if (access.may_delete_all_topics()) return {};
+    const bool may_delete_all = access.may_delete_all_topics();
+    if (may_delete_all && access.may(AclOperation::cluster_action, AclResource::cluster()))
+        return {};
     std::vector<Response::Topic> denied;
     const auto is_denied = [&](const DeleteTopicsRequest::Topic& topic) {
+        if (may_delete_all && !names_remote_metadata(access.image(), topic)) return false;
         auto result = deletion_denial(access, topic);
         if (result) denied.push_back(std::move(*result));
         return result.has_value();

@@ -100,6 +100,30 @@ TEST_F(SecureBrokerTest, ARequestIsCarriedOutOnlyForItsAllowedEntries) {
     EXPECT_EQ(lab_.reactor().image().find_topic("other"), nullptr);
 }
 
+TEST_F(SecureBrokerTest, OnlyNodesChangeTheMetadataOfTieredStorage) {
+    constexpr WireError denied = WireError::topic_authorization_failed;
+    const std::string topic = "__remote_log_metadata";
+    lab_.create(admin_, topic, 1);
+    const Uuid id = lab_.reactor().image().find_topic(topic)->id;
+    allow_alice(AclOperation::all, ResourceType::topic, "*");
+    allow_alice(AclOperation::remove, ResourceType::cluster, "kafka-cluster");
+
+    const auto grown = ask(alice_, protocol::CreatePartitionsRequest{.topics = {{topic, 2}}});
+    const auto cut =
+        ask(alice_,
+            protocol::DeleteRecordsRequest{.topics = {{topic, {{PartitionIndex(0), Offset(0)}}}}});
+    const auto deleted =
+        ask(alice_, protocol::DeleteTopicsRequest{.topics = {{topic}, {std::nullopt, id}}});
+
+    EXPECT_EQ(grown.results.at(0).error_code, denied);
+    EXPECT_EQ(cut.topics.at(0).partitions.at(0).error_code, denied);
+    EXPECT_EQ(deleted.responses.at(0).error_code, denied);
+    EXPECT_EQ(deleted.responses.at(1).error_code, denied);
+    EXPECT_EQ(lab_.produce(alice_, topic, 0, 10), denied);
+    allow_alice(AclOperation::cluster_action, ResourceType::cluster, "kafka-cluster");
+    EXPECT_EQ(lab_.produce(alice_, topic, 0, 10), WireError::none);
+}
+
 TEST_F(SecureBrokerTest, TooManyDeniedEntriesCloseTheConnection) {
     protocol::DeleteTopicsRequest request;
     request.topics.assign(Access::removed_count_max, {"orders"});
