@@ -242,6 +242,10 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
     return false;
 }
 
+std::size_t Reactor::connection_count_max() const {
+    return current_connections_max(*this);
+}
+
 // The kernel spreads connections unevenly, so a share of the limit for each reactor would reject
 // clients that are within it.
 void Reactor::count_connection(const std::string& host, std::int64_t change) {

@@ -74,6 +74,7 @@ public:
 
     bool admit(const rpc::ConnectionFacts& from) override;
     Duration accept_delay(const std::string& listener) override;
+    std::size_t connection_count_max() const override;
     std::string tenant_of(const rpc::ConnectionFacts& from) const override;
     void handle(const rpc::ConnectionFacts& from, rpc::Request request) override;
     bool may_overlap(rpc::RequestKind unanswered, rpc::RequestKind next) const override;

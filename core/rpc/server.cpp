@@ -1,6 +1,7 @@
 #include "core/rpc/server.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "core/base/tenants.hpp"
 #include "core/rpc/server_connection.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/trace/limits.hpp"
@@ -107,9 +108,11 @@ private:
     void accepted(Accepting& accepting,
                   Expected<std::unique_ptr<runtime::Connection>, IoError> connection);
     bool take(std::unique_ptr<runtime::Connection> connection);
+    std::size_t count_max_at(const std::string& listener) const;
+    bool may_replace(const ConnectionFacts& facts) const;
     void reject_for_count(const runtime::Endpoint& peer);
     void close_stranger();
-    void close_least_recently_used(std::uint64_t spared);
+    void close_least_recently_used(std::uint64_t spared, std::optional<std::string_view> tenant);
     void resume_waiting();
     void sweep_at(Instant when);
     void sweep();
@@ -120,6 +123,8 @@ private:
     std::map<std::uint64_t, std::unique_ptr<ServerConnection>> connections_;
     std::map<std::string, std::size_t> members_by_listener_;
     std::size_t member_count_ = 0;
+    std::map<std::uint64_t, std::string> tenants_;  // by member, without protected listeners
+    TenantLedger members_by_tenant_;
     std::uint64_t last_number_ = 0;
     std::vector<std::unique_ptr<Accepting>> accepting_;
 
@@ -187,19 +192,19 @@ void Server::Reactor::accepted(Accepting& accepting,
 
 // Returns true if a stranger was closed to make room.
 bool Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
-    if (member_count_ >= limits.connection_count_max && !is_protected(connection->listener())) {
-        reject_for_count(connection->peer());
-        return false;
-    }
     const std::uint64_t number = ++last_number_;
     auto taken = std::make_unique<ServerConnection>(*this, number, std::move(connection));
-    if (!handler.admit(taken->facts())) {
+    const ConnectionFacts& facts = taken->facts();
+    if (member_count_ >= count_max_at(facts.listener) && !may_replace(facts)) {
+        reject_for_count(facts.peer);
+        return false;
+    }
+    if (!handler.admit(facts)) {
         ++counters.rejected_count;
         return false;
     }
     ++counters.accepted_count;
     ServerConnection& added = *taken;
-    const ConnectionFacts& facts = added.facts();
     const bool is_crowded = facts.is_stranger && strangers.size() >= limits.stranger_count_max;
     if (is_crowded) close_stranger();
     connections_.emplace(number, std::move(taken));
@@ -207,6 +212,20 @@ bool Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
     added.resume();
     sweep_at(runtime.clock.now() + limits.idle_max);
     return is_crowded;
+}
+
+std::size_t Server::Reactor::count_max_at(const std::string& listener) const {
+    if (is_protected(listener)) return limits.connection_count_max;
+    return std::min(limits.connection_count_max, handler.connection_count_max());
+}
+
+// A stranger counts as a new tenant, and is judged again after its login.
+bool Server::Reactor::may_replace(const ConnectionFacts& facts) const {
+    if (is_protected(facts.listener)) return true;
+    const TenantUse use =
+        members_by_tenant_.use_of(facts.is_stranger ? "" : handler.tenant_of(facts));
+    return use.share_left(static_cast<std::int64_t>(count_max_at(facts.listener))) > 0 &&
+           use.own + 1 < members_by_tenant_.use_of(members_by_tenant_.heaviest()).own;
 }
 
 void Server::Reactor::reject_for_count(const runtime::Endpoint& peer) {
@@ -232,36 +251,54 @@ void Server::Reactor::close_stranger() {
 void Server::Reactor::logged_in(std::uint64_t number) {
     ServerConnection& connection = *connections_.at(number);
     const ConnectionFacts& facts = connection.facts();
-    const bool is_full = member_count_ >= limits.connection_count_max;
+    const std::string tenant = handler.tenant_of(facts);
+    const std::size_t count_max = count_max_at(facts.listener);
+    const bool is_full = member_count_ >= count_max;
     if (is_full && is_protected(facts.listener)) {
-        close_least_recently_used(number);
+        close_least_recently_used(number, std::nullopt);
+    } else if (is_full && may_replace(facts)) {
+        trace::note_hit(runtime, trace::Limit::connections, members_by_tenant_.heaviest());
+        close_least_recently_used(number, members_by_tenant_.heaviest());
     } else if (is_full) {
         reject_for_count(facts.peer);
         connection.finish(CloseReason::server);
+        // No limit would bound the connections that wait for their peers to close.
+        runtime.executor.post(gate_.wrap([this, number] {
+            if (connections_.contains(number)) connections_.at(number)->end(CloseReason::server);
+        }));
+    }
+    if (!is_protected(facts.listener)) {
+        tenants_[number] = tenant;
+        members_by_tenant_.add(tenant, 1);
     }
     ++member_count_;
     ++members_by_listener_[facts.listener];
-    connection.charge_to(handler.tenant_of(facts));
-    trace::note_use(runtime,
-                    trace::Limit::connections,
-                    {static_cast<std::int64_t>(member_count_),
-                     static_cast<std::int64_t>(limits.connection_count_max)});
+    connection.charge_to(tenant);
+    trace::note_use(
+        runtime,
+        trace::Limit::connections,
+        {static_cast<std::int64_t>(member_count_), static_cast<std::int64_t>(count_max)});
 }
 
-void Server::Reactor::close_least_recently_used(std::uint64_t spared) {
-    const auto last_use = [spared](const auto& entry) {
+void Server::Reactor::close_least_recently_used(std::uint64_t spared,
+                                                std::optional<std::string_view> tenant) {
+    const auto last_use = [&](const auto& entry) {
+        const auto owner = tenants_.find(entry.first);
+        if (tenant && (owner == tenants_.end() || owner->second != *tenant))
+            return Instant::never();
         const bool is_spared =
             entry.first == spared || entry.second->is_over() || entry.second->facts().is_stranger;
         return is_spared ? Instant::never() : entry.second->last_moved_at();
     };
     const auto oldest = std::ranges::min_element(connections_, {}, last_use);
     if (last_use(*oldest) == Instant::never()) return;
-    trace::log(runtime.trace,
-               trace::LogLevel::warning,
-               "rpc",
-               fmt::format(
-                   "closing the connection from {} to make room for another node (max.connections)",
-                   oldest->second->facts().peer.text()));
+    trace::log(
+        runtime.trace,
+        trace::LogLevel::warning,
+        "rpc",
+        fmt::format("closing the connection from {} to make room for another {} (max.connections)",
+                    oldest->second->facts().peer.text(),
+                    tenant ? "tenant" : "node"));
     oldest->second->end(CloseReason::server);
 }
 
@@ -277,6 +314,8 @@ std::size_t Server::Reactor::member_count_at(const std::string& listener) const 
 void Server::Reactor::gone(std::uint64_t number) {
     runtime.executor.post(gate_.wrap([this, number] {
         waiting_.erase(number);
+        if (const auto tenant = tenants_.extract(number))
+            members_by_tenant_.add(tenant.mapped(), -1);
         if (const auto at = connections_.find(number); at != connections_.end()) {
             const ConnectionFacts& facts = at->second->facts();
             handler.closed(facts);

@@ -30,7 +30,8 @@ struct MemoryAccount;
 
 // Limits of one reactor.
 struct ServerLimits {
-    // Further connections are closed.
+    // Further connections are closed. Descriptors are limited, so a tenant within its share
+    // (core/base/tenants.hpp) does not exceed this, but replaces a connection of the heaviest.
     std::size_t connection_count_max = settings::max_connections.default_value;
     std::size_t request_bytes_max = settings::socket_request_max_bytes.default_value;
 
@@ -209,6 +210,9 @@ public:
 
     // Called for each new connection within ServerLimits. False closes it.
     virtual bool admit(const ConnectionFacts& /*from*/) { return true; }
+
+    // Lowers ServerLimits::connection_count_max for the listeners that are not protected.
+    virtual std::size_t connection_count_max() const { return SIZE_MAX; }
 
     // Called after each new connection: how long the next one waits in the backlog of the listener.
     virtual Duration accept_delay(const std::string& /*listener*/) { return {}; }

@@ -59,14 +59,16 @@ std::size_t share_of_reactor(const Config& config, std::int64_t whole) {
     return static_cast<std::size_t>((whole + config.reactor_count - 1) / config.reactor_count);
 }
 
+std::size_t current_connections_max(const Reactor& reactor) {
+    return share_of_reactor(reactor.config(),
+                            connection_limit(reactor, settings::max_connections.key));
+}
+
 std::optional<std::string> admit_within_limits(Reactor& reactor, const rpc::ConnectionFacts& from) {
     const rpc::Server& server = reactor.server();
     const auto has_reached = [&](std::size_t count, const std::string& key) {
         return count >= share_of_reactor(reactor.config(), connection_limit(reactor, key));
     };
-    if (!server.is_protected(from.listener) &&
-        has_reached(server.member_count(), settings::max_connections.key))
-        return settings::max_connections.key;
     const std::string of_listener = key_of_listener(from.listener, settings::max_connections.key);
     if (has_reached(server.member_count_at(from.listener), of_listener)) return of_listener;
     if (auto exceeded = exceeded_by_host(reactor, from.peer.host)) return exceeded;

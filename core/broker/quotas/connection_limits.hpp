@@ -13,6 +13,9 @@ namespace glasslog::broker {
 // The share of one reactor in a limit of the broker, rounded up.
 std::size_t share_of_reactor(const Config& config, std::int64_t whole);
 
+// This reactor's part of max.connections, which can change at run time. The server enforces it.
+std::size_t current_connections_max(const Reactor& reactor);
+
 // Charges a new connection to the quota of its address, or returns the limit that it exceeds.
 std::optional<std::string> admit_within_limits(Reactor& reactor, const rpc::ConnectionFacts& from);
 

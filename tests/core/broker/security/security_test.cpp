@@ -260,6 +260,23 @@ TEST_F(SecureBrokerTest, AfterManyWrongPasswordsTheRightOneWaitsButWorks) {
     EXPECT_GT(lab_.now() - before, Duration::seconds(3));
 }
 
+TEST_F(SecureBrokerTest, AUserGetsItsShareOfTheConnectionsThatAnotherHasUsedUp) {
+    set("max.connections", "24");
+    const auto count_served = [this](const std::string& user) {
+        int count = 0;
+        for (int i = 0; i < 30; ++i)
+            count += is_served(log_in(user)) ? 1 : 0;
+        return count;
+    };
+    ASSERT_LT(count_served("bob"), 24);
+
+    EXPECT_EQ(count_served("alice"), 2);
+
+    lab_.run_for(Duration::seconds(1));
+    EXPECT_EQ(lab_.reactor().server().member_count(), 24U);
+    EXPECT_TRUE(is_served(admin_));
+}
+
 TEST_F(SecureBrokerTest, AListenerHasItsOwnLimit) {
     set("listener.name.sasl_plaintext.max.connections", "2");
 
