@@ -14,10 +14,12 @@ enum class Limit : std::uint8_t {
     request_memory,
     group_memory,
     transaction_memory,
-    producers
+    producers,
+    fetch_sessions,
+    share_sessions
 };
 
-inline constexpr std::size_t limit_count = 5;
+inline constexpr std::size_t limit_count = 7;
 
 // What one reactor remembers of a limit.
 struct LimitRecord {

@@ -39,7 +39,15 @@ constexpr LimitText limit_texts[] = {
     {"producers",
      "places for the active producers of a partition",
      "new producers must retry",
-     "reuse producers, or raise glasslog.partition.producers.max"}};
+     "reuse producers, or raise glasslog.partition.producers.max"},
+    {"fetch-sessions",
+     "fetch sessions of a reactor",
+     "consumers must send full requests",
+     "raise max.incremental.fetch.session.cache.slots"},
+    {"share-sessions",
+     "share sessions",
+     "new members of share groups must retry",
+     "raise group.share.max.share.sessions"}};
 static_assert(std::size(limit_texts) == runtime::limit_count);
 
 const LimitText& limit_text(Limit limit) {

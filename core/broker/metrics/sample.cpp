@@ -2,6 +2,7 @@
 
 #include "core/broker/broker.hpp"
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
+#include "core/broker/handlers/share/shares.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group/driver/service.hpp"
@@ -191,6 +192,10 @@ void add_sample(Broker& node, ReactorId reactor, NodeSample& sample) {
     if (!here.is_ready() || here.is_stopping()) return;
     sample_replicas(here.replicas(), here.runtime().clock.wall(), sample);
     sample_limit(trace::Limit::group_memory, here.groups().memory_use(), sample);
+    sample_limit(trace::Limit::fetch_sessions,
+                 here.consumer_sessions().use(here.runtime().clock.now()),
+                 sample);
+    sample_limit(trace::Limit::share_sessions, here.shares().session_use(), sample);
     sample_limit(trace::Limit::transaction_memory, here.transactions().memory_use(), sample);
     sample_groups(here.groups(), sample);
     sample_offsets(here.groups(), sample.offsets);

@@ -138,9 +138,10 @@ std::int32_t ConsumerSessions::open(const SessionUser& user,
                                     Instant now) {
     abandon(user.connection);  // so that one connection does not fill the cache
     const std::int32_t id = draw_id_();
-    if (sessions_.contains(id) || !make_room(0, now)) return 0;
+    if (sessions_.contains(id) || !make_room(user.tenant, 0, now)) return 0;
     Session session{.id = id,
                     .principal = std::string(user.principal),
+                    .tenant = std::string(user.tenant),
                     .has_topic_ids = has_topic_ids(version),
                     .used_at = now};
     if (!store(std::move(session), request)) return 0;
@@ -181,12 +182,27 @@ std::size_t ConsumerSessions::partition_count() const {
     return count;
 }
 
-bool ConsumerSessions::make_room(std::size_t bytes, Instant now) {
+trace::LimitUse ConsumerSessions::use(Instant now) const {
+    const auto count = std::ranges::count_if(by_use_, [&](const auto& one) {
+        return one.first && now - *one.first <= limits_.evictable_after;
+    });
+    return {count, static_cast<std::int64_t>(limits_.session_count_max)};
+}
+
+bool ConsumerSessions::has_share(std::string_view tenant, std::int64_t bytes) const {
+    const auto bytes_max = static_cast<std::int64_t>(limits_.memory_bytes_max);
+    const TenantUse memory = memory_.use_of(tenant);
+    return counts_.use_of(tenant).may_grow(static_cast<std::int64_t>(limits_.session_count_max)) &&
+           (memory.total + bytes <= bytes_max || bytes < memory.share_left(bytes_max));
+}
+
+bool ConsumerSessions::make_room(std::string_view tenant, std::size_t bytes, Instant now) {
     while (size() >= limits_.session_count_max ||
-           memory_bytes_ + bytes > limits_.memory_bytes_max) {
+           static_cast<std::size_t>(memory_.total()) + bytes > limits_.memory_bytes_max) {
         if (by_use_.empty()) return false;
         const auto [used_at, id] = *by_use_.begin();
-        if (used_at && now - *used_at <= limits_.evictable_after) return false;
+        if (used_at && now - *used_at <= limits_.evictable_after)
+            return has_share(tenant, static_cast<std::int64_t>(bytes));
         extract(id);
         if (used_at)
             ++eviction_count_;  // evicting an abandoned session is no sign of a small cache
@@ -198,8 +214,10 @@ bool ConsumerSessions::store(Session session, const FetchRequest& request) {
     if (!may_be_stored(request, limits_)) return false;
     session.partitions.update(request);
     if (session.partitions.size() > limits_.partition_count_max) return false;
-    if (!make_room(session.partitions.memory_bytes(), *session.used_at)) return false;
-    memory_bytes_ += session.partitions.memory_bytes();
+    if (!make_room(session.tenant, session.partitions.memory_bytes(), *session.used_at))
+        return false;
+    counts_.add(session.tenant, 1);
+    memory_.add(session.tenant, static_cast<std::int64_t>(session.partitions.memory_bytes()));
     const std::int32_t id = session.id;
     by_use_.emplace(session.used_at, id);
     sessions_.emplace(id, std::move(session));
@@ -210,7 +228,8 @@ ConsumerSessions::Session ConsumerSessions::extract(std::int32_t id) {
     Session session = std::move(sessions_.at(id));
     sessions_.erase(id);
     by_use_.erase({session.used_at, id});
-    memory_bytes_ -= session.partitions.memory_bytes();
+    counts_.add(session.tenant, -1);
+    memory_.add(session.tenant, -static_cast<std::int64_t>(session.partitions.memory_bytes()));
     return session;
 }
 

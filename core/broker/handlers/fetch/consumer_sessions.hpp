@@ -4,11 +4,13 @@
 // partitions of a consumer, so that requests and responses name only those that have changed. Its
 // user can continue it on any connection (session_home.hpp). Source: KIP-227.
 
+#include "core/base/tenants.hpp"
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/internal.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
+#include "core/trace/limits.hpp"
 
 #include <cstdint>
 #include <map>
@@ -68,7 +70,8 @@ private:
     std::size_t memory_bytes_ = 0;
 };
 
-// Beyond a limit a consumer gets no session, and continues with full requests.
+// Beyond a limit and its tenant's share, a consumer gets no session, and continues with full
+// requests.
 struct SessionLimits {
     std::size_t session_count_max =
         settings::max_incremental_fetch_session_cache_slots.default_value;
@@ -80,7 +83,8 @@ struct SessionLimits {
 // The sender of a Fetch.
 struct SessionUser {
     std::uint64_t connection = 0;
-    std::string_view principal;  // only the one that has opened a session can use it
+    std::string_view principal;    // only the one that has opened a session can use it
+    std::string_view tenant = {};  // pays for a new session
 };
 
 class ConsumerSessions {
@@ -114,12 +118,16 @@ public:
 
     std::size_t partition_count() const;
 
+    // Counts the sessions that cannot be evicted.
+    trace::LimitUse use(Instant now) const;
+
     std::int64_t eviction_count() const { return eviction_count_; }
 
 private:
     struct Session {
         std::int32_t id = 0;
         std::string principal;
+        std::string tenant;
         std::int32_t next_epoch = 1;
         bool has_topic_ids = false;
         std::optional<Instant> used_at;  // empty while it is abandoned
@@ -133,7 +141,8 @@ private:
                       Instant now);
 
     // Evicts unused sessions until one more of this size fits. False if it does not.
-    bool make_room(std::size_t bytes, Instant now);
+    bool make_room(std::string_view tenant, std::size_t bytes, Instant now);
+    bool has_share(std::string_view tenant, std::int64_t bytes) const;
 
     // Applies the request to a session that is not in the cache, and inserts it if it fits.
     bool store(Session session, const protocol::FetchRequest& request);
@@ -144,7 +153,8 @@ private:
     std::map<std::int32_t, Session> sessions_;
     std::set<std::pair<std::optional<Instant>, std::int32_t>> by_use_;  // used_at and id
     std::map<std::uint64_t, std::int32_t> latest_;  // the id, by the connection that opened it
-    std::size_t memory_bytes_ = 0;
+    TenantLedger counts_;
+    TenantLedger memory_;
     std::int64_t eviction_count_ = 0;
 };
 

@@ -40,6 +40,15 @@ void expand_elsewhere(Reactor& reactor,
                           });
 }
 
+// A cache without slots is turned off, and deserves no warning.
+void note_session_opening(Reactor& reactor, const SessionUser& user, std::int32_t id) {
+    const runtime::Runtime& runtime = reactor.runtime();
+    const trace::LimitUse use = reactor.consumer_sessions().use(runtime.clock.now());
+    if (use.max == 0) return;
+    trace::note_use(runtime, trace::Limit::fetch_sessions, use);
+    if (id == 0) trace::note_hit(runtime, trace::Limit::fetch_sessions, user.tenant);
+}
+
 }  // namespace
 
 std::int32_t draw_session_id(const runtime::Runtime& runtime) {
@@ -59,10 +68,12 @@ void expand_in_session(Reactor& reactor, Call<FetchRequest>&& call, ReadPartitio
     } else if (home != runtime.reactor) {
         return expand_elsewhere(reactor, home, std::move(call), read);
     }
-    const SessionUser user{call.connection, call.access.requester().principal};
+    const Requester& requester = call.access.requester();
+    const SessionUser user{call.connection, requester.principal, requester.tenant()};
     const WireError error =
         reactor.consumer_sessions().expand(user, call.body, call.version, runtime.clock.now());
     if (error != WireError::none) return call.answer({.error_code = error});
+    if (call.body.session_epoch == 0) note_session_opening(reactor, user, call.body.session_id);
     read(reactor, std::move(call));
 }
 

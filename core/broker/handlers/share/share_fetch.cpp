@@ -486,6 +486,7 @@ bool list_changes(const protocol::ShareFetchRequest& request, ShareVisit& visit)
 void handle_share_fetch(Reactor& reactor, ShareFetchCall call) {
     ShareVisit visit = visit_of(reactor, call);
     visit.is_fetch = true;
+    visit.tenant = call.access.requester().tenant();
     if (!has_share_groups(reactor))
         return call.answer(
             {.error_code = WireError::unsupported_version, .error_message = share_groups_disabled});

@@ -20,18 +20,21 @@ Expected<ShareTicket, WireError> ShareSessions::visit(const ShareVisit& visit) {
 }
 
 ShareSessions::Found ShareSessions::open(const ShareVisit& visit) {
-    if (sessions_.size() >= session_count_max_ && !sessions_.contains(visit.member))
+    if (!counts_.use_of(visit.tenant).may_grow(use().max) && !sessions_.contains(visit.member))
         return Unexpected{WireError::share_session_limit_reached};
     const ShareOpening opening = ++last_opening_;
     const auto [at, is_new] =
-        sessions_.try_emplace(visit.member, Session{coordinator::share::SessionId(opening)});
+        sessions_.try_emplace(visit.member,
+                              Session{coordinator::share::SessionId(opening), visit.tenant});
     Session& session = at->second;
-    if (!is_new) {
+    if (is_new) {
+        counts_.add(session.tenant, 1);
+    } else {
         // The client may never read the response to a fetch that still waits from the session's
         // former opening, so that fetch must end.
         endings_.push_back({visit.member.group, session.id, session.opening, session.fetchers});
         by_opener_.erase({session.opener, visit.member});
-        entry_count_ -= std::exchange(session.partitions, {}).size();
+        entries_.add(session.tenant, -std::ssize(std::exchange(session.partitions, {})));
     }
     session.opening = opening;
     session.opener = visit.from;
@@ -51,25 +54,28 @@ ShareSessions::Found ShareSessions::resume(const ShareVisit& visit) {
     return &session;
 }
 
-// Returns false if this session, or all together, would have too many partitions.
+// Returns false if this session, or its tenant, would have too many partitions.
 bool ShareSessions::update_partitions(Session& session, const ShareVisit& visit) {
-    constexpr std::size_t entry_count_max = 1'000'000;  // about 64 MiB
-    entry_count_ -= session.entry_count();
+    constexpr std::int64_t entry_count_max = 1'000'000;  // about 64 MiB
+    const std::int64_t before = session.entry_count();
     const std::size_t count = session.partitions.size();
     session.partitions.insert(visit.added.begin(), visit.added.end());
     if (session.partitions.size() > count) ++session.revision;
     session.used.insert(visit.added.begin(), visit.added.end());
     for (const replication::PartitionId& partition : visit.forgotten)
         session.partitions.erase(partition);
-    entry_count_ += session.entry_count();
-    return session.used.size() <= session_partitions_max && entry_count_ <= entry_count_max;
+    const std::int64_t growth = session.entry_count() - before;
+    entries_.add(session.tenant, growth);
+    return session.used.size() <= session_partitions_max &&
+           (growth <= 0 || entries_.use_of(session.tenant).may_grow(entry_count_max));
 }
 
 void ShareSessions::close(const ShareMember& member, ShareOpening opening) {
     const auto found = sessions_.find(member);
     if (found == sessions_.end() || found->second.opening != opening) return;
     Session& session = found->second;
-    entry_count_ -= session.entry_count();
+    counts_.add(session.tenant, -1);
+    entries_.add(session.tenant, -session.entry_count());
     by_opener_.erase({session.opener, member});
     endings_.push_back(
         {member.group, session.id, opening, std::move(session.fetchers), std::move(session.used)});

@@ -5,9 +5,11 @@
 // while its ShareFetch waits on the first. It ends when the connection that opened it closes.
 // Source: KIP-932.
 
+#include "core/base/tenants.hpp"
 #include "core/coordinator/share/machine/share_partition.hpp"
 #include "core/protocol/errors.hpp"
 #include "core/replication/requests.hpp"
+#include "core/trace/limits.hpp"
 
 #include <map>
 #include <set>
@@ -44,6 +46,7 @@ struct ShareVisit {
     bool is_fetch = false;
     std::set<replication::PartitionId> added = {};
     std::set<replication::PartitionId> forgotten = {};
+    std::string tenant = {};  // pays for a new session
 };
 
 // Numbers the requests with epoch 0 of a broker. A member that opens its session again keeps its
@@ -87,9 +90,14 @@ public:
     // Returns the sessions that have ended since the last call.
     std::vector<ShareEnding> take_endings() { return std::exchange(endings_, {}); }
 
+    trace::LimitUse use() const {
+        return {counts_.total(), static_cast<std::int64_t>(session_count_max_)};
+    }
+
 private:
     struct Session {
         coordinator::share::SessionId id;
+        std::string tenant;
         ShareOpening opening = 0;
         ShareConnection opener = {};
         std::int32_t next_epoch = 1;
@@ -99,7 +107,7 @@ private:
         std::uint64_t revision = 0;
         std::size_t turn = 0;
 
-        std::size_t entry_count() const { return partitions.size() + used.size(); }
+        std::int64_t entry_count() const { return std::ssize(partitions) + std::ssize(used); }
     };
 
     using Found = Expected<Session*, protocol::WireError>;
@@ -111,7 +119,8 @@ private:
     std::size_t session_count_max_;
     std::map<ShareMember, Session> sessions_;
     std::set<std::pair<ShareConnection, ShareMember>> by_opener_;
-    std::size_t entry_count_ = 0;  // in all sessions together
+    TenantLedger counts_;
+    TenantLedger entries_;
     ShareOpening last_opening_ = 0;
     std::vector<ShareEnding> endings_;
 };

@@ -44,6 +44,11 @@ void Shares::visit_session(ShareVisit visit, UniqueFunction<void(Visited)> done)
     if (visit.epoch == opens_session) openers_.insert(visit.from.id);
     auto work = [visit = std::move(visit)](Reactor& there, AnswerDone<Visited> reply) {
         Visited visited = there.shares().sessions_.visit(visit);
+        trace::note_use(there.runtime(),
+                        trace::Limit::share_sessions,
+                        there.shares().session_use());
+        if (!visited && visited.error() == protocol::WireError::share_session_limit_reached)
+            trace::note_hit(there.runtime(), trace::Limit::share_sessions, visit.tenant);
         // A member sees this when the connection that opened its session has been closed.
         if (visited && visit.epoch > opens_session &&
             is_forced(there.runtime(), runtime::RarePath::dropped_share_session)) {

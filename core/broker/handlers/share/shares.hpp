@@ -40,6 +40,8 @@ public:
 
     coordinator::share::ShareLeaders& leaders() { return leaders_; }
 
+    trace::LimitUse session_use() const { return sessions_.use(); }
+
 private:
     void change_sessions(UniqueFunction<void(ShareSessions&)> change);
     void announce_endings();

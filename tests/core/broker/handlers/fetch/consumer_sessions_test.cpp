@@ -57,6 +57,25 @@ TEST_F(ConsumerSessionsTest, RejectsWrongRequestsAndKeepsTheSession) {
     EXPECT_EQ(expand(1, in_session(id, 1)), WireError::none);
 }
 
+TEST_F(ConsumerSessionsTest, AnotherTenantGetsAShareOfAFullCache) {
+    ConsumerSessions cache({.session_count_max = 16}, [id = 0]() mutable { return ++id; });
+    std::uint64_t connection = 0;
+
+    for (const char* const tenant : {"eve", "shop"}) {
+        for (int i = 0; i < 20; ++i) {
+            FetchRequest request = in_session(0, 0, {0});
+            EXPECT_EQ(cache.expand({++connection, principal_, tenant},
+                                   request,
+                                   protocol::Version(12),
+                                   now_),
+                      WireError::none);
+        }
+    }
+
+    EXPECT_EQ(cache.use(now_).used, 16 + 2);
+    EXPECT_EQ(cache.use(now_ + Duration::seconds(600)).used, 0);
+}
+
 TEST_F(ConsumerSessionsTest, AnotherPrincipalCanNeitherUseNorEndASession) {
     const std::int32_t id = open(1);
     principal_ = "User:eve";

@@ -1,3 +1,4 @@
+#include "core/broker/handlers/share/share_sessions.hpp"
 #include "core/protocol/api_list.hpp"
 #include "tests/core/broker/broker_lab.hpp"
 
@@ -280,6 +281,22 @@ TEST_F(ShareFetchTest, DoesNotWaitAfterAnAcknowledgementHasFailed) {
     EXPECT_EQ(response.responses.at(0).partitions.at(0).acknowledge_error_code,
               WireError::invalid_request);
     EXPECT_LT(lab.now() - before, Duration::seconds(1));
+}
+
+TEST(ShareSessionsTest, AnotherTenantGetsAShareWhenAllAreTaken) {
+    ShareSessions sessions(16);
+    const auto count_opened = [&](const std::string& tenant) {
+        int count = 0;
+        for (int i = 0; i < 20; ++i)
+            count +=
+                sessions.visit({.member = {tenant, std::to_string(i)}, .tenant = tenant}) ? 1 : 0;
+        return count;
+    };
+
+    EXPECT_EQ(count_opened("eve"), 16);
+    EXPECT_EQ(count_opened("shop"), 2);
+    sessions.close_all({});
+    EXPECT_EQ(sessions.use().used, 0);
 }
 
 TEST_F(ShareFetchTest, LimitsThePartitionsOfAllSessionsTogether) {
