@@ -85,6 +85,8 @@ private:
                 continue;
             if (consumer_.heartbeat_error())
                 return fail("consume", *consumer_.heartbeat_error(), flags_.client);
+            if (const auto error = consumer_.storage_error())
+                return fail("consume", *error, flags_.client);
             if (!flags_.messages_max) return ExitCode::done;
             print_notice("glasslog consume: only {} of {} records arrived\n",
                          *flags_.messages_max - left,
@@ -117,6 +119,14 @@ private:
     }
 
     void explain_silence() {
+        if (const auto error = consumer_.storage_error()) {
+            if (std::exchange(has_reported_storage_, true)) return;
+            print_notice(
+                "glasslog consume: {}\n  its leader could not read its disk, or the store of a "
+                "tiered topic; the log of that broker has the cause\n",
+                error->text());
+            return;
+        }
         if (std::exchange(has_explained_, true)) return;
         if (const auto& error = consumer_.heartbeat_error()) {
             print_notice("glasslog consume: not in group {} yet: {}\n",
@@ -143,6 +153,7 @@ private:
     std::size_t unconfirmed_count_ = 0;
     std::string last_error_ = "interrupted";
     bool has_explained_ = false;
+    bool has_reported_storage_ = false;
     bool is_interrupted_ = false;
     client::ShareConsumer consumer_;
 };

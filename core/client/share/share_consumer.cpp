@@ -121,6 +121,7 @@ void ShareConsumer::advance() {
                                : Instant::never();
     bool has_sessions = false;
     for (auto& [broker, session] : sessions_) {
+        if (!wanted.contains(broker)) session.storage_error.reset();
         const bool has_news = !session.unsent.empty() || (is_closing_ && session.epoch > 0);
         if (!session.is_waiting && has_news) send_acknowledgements(broker);
         has_sessions = has_sessions || session.is_waiting;
@@ -288,7 +289,15 @@ void ShareConsumer::send(NodeId broker, Request request) {
         }));
 }
 
+std::optional<ClientError> ShareConsumer::storage_error() const {
+    for (const auto& [broker, session] : sessions_) {
+        if (session.storage_error) return session.storage_error;
+    }
+    return std::nullopt;
+}
+
 void ShareConsumer::take(NodeId broker, const protocol::ShareFetchResponse& response) {
+    sessions_.at(broker).storage_error.reset();
     for (const auto& [topic, partitions] : response.responses) {
         for (const auto& partition : partitions) {
             const TopicView* const known = metadata_.view().find_topic(topic);
@@ -372,6 +381,7 @@ void ShareConsumer::end_session(NodeId broker, const ClientError& why) {
 void ShareConsumer::note_error(NodeId broker, const ClientError& error) {
     if (error.code == WireError::share_session_not_found)
         trace::mark(cluster_.runtime().trace, trace::Mark::lost_share_session);
+    if (error.code == WireError::kafka_storage_error) sessions_.at(broker).storage_error = error;
     if (!passes_in_share_group(error)) failure_ = error;
     sessions_.at(broker).not_before = now() + cluster_.config().retry_backoff;
     refresh_metadata();

@@ -58,6 +58,9 @@ public:
     // Returns the error of the last heartbeat, if it has failed.
     const std::optional<ClientError>& heartbeat_error() const { return heartbeat_error_; }
 
+    // Returns KAFKA_STORAGE_ERROR if a broker's last ShareFetch had it. poll() only retries it.
+    std::optional<ClientError> storage_error() const;
+
 private:
     using PartitionKey = std::pair<Uuid, PartitionIndex>;
 
@@ -78,6 +81,7 @@ private:
         bool is_waiting = false;
         std::size_t requested_count = 0;  // records, in the request that waits
         Instant not_before;
+        std::optional<ClientError> storage_error;
     };
 
     void advance_soon();

@@ -37,6 +37,7 @@ def test_the_tiers_of_a_topic_and_a_missing_store_are_reported(terminal, cluster
     client("config set --topic events local.retention.ms=1")
     client.soon("0-2           -", "topic describe events")
     client.soon('"last_copied": 2', "topic describe events --json")
+    client("group reset workers --share --topic events --to-earliest --execute")
 
     node.stop()
     assert (node.data / ".kafka_cleanshutdown").exists()
@@ -46,5 +47,6 @@ def test_the_tiers_of_a_topic_and_a_missing_store_are_reported(terminal, cluster
     client.soon("KAFKA_STORAGE_ERROR: events-0",
                 "consume events --from-beginning -n 1 --timeout 1000", code=1)
     assert "KAFKA_STORAGE_ERROR" in client("consume events --from-beginning --timeout 2000", code=1)
+    assert "KAFKA_STORAGE_ERROR" in client("consume events --share workers --timeout 12000", code=1)
     node.stop()
     assert (node.data / ".kafka_cleanshutdown").exists()
