@@ -10,6 +10,7 @@
 #include "core/config/protections.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/values.hpp"
+#include "core/metadata/configs/configs.hpp"
 #include "core/metadata/configs/thread_pools.hpp"
 #include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 
@@ -28,31 +29,41 @@ using protocol::ConfigResourceType;
 using protocol::WireError;
 using ResourceKey = std::pair<ConfigResourceType, std::string>;
 
+bool removes_setting(const auto& change) {
+    if constexpr (requires { change.config_operation; }) {
+        if (change.config_operation == protocol::ConfigOperation::remove) return true;
+    }
+    return !change.value;
+}
+
+// The result is only right for settings that are not lists.
+metadata::ConfigValues values_after(const Reactor& reactor, const auto& resource) {
+    metadata::ConfigValues values;
+    if constexpr (requires { resource.configs[0].config_operation; })
+        values = reactor.image().configs_of({resource.resource_type, resource.resource_name});
+    for (const auto& change : resource.configs) {
+        values.erase(change.name);
+        if (!removes_setting(change)) values[change.name] = *change.value;
+    }
+    return values;
+}
+
 // The stores of a listener are read now, so that a wrong path or certificate changes nothing.
 std::optional<std::string> tls_complaint_of(const Reactor& reactor, const auto& resource) {
-    constexpr bool is_incremental = requires { resource.configs[0].config_operation; };
-    metadata::ConfigValues values;
-    if (is_incremental)
-        values = reactor.image().configs_of({resource.resource_type, resource.resource_name});
     bool changes_tls = false;
     for (const auto& change : resource.configs) {
-        bool removes = !change.value;
-        if constexpr (is_incremental)
-            removes = removes || change.config_operation == protocol::ConfigOperation::remove;
         const bool is_of_listener = change.name.starts_with(config::listener_prefix) &&
                                     change.name.find(".ssl.") != std::string::npos;
         if (!is_of_listener && !change.name.starts_with("ssl.")) continue;
-        if (!removes && (!is_of_listener || resource.resource_name.empty())) {
+        if (!removes_setting(change) && (!is_of_listener || resource.resource_name.empty())) {
             return fmt::format(
                 "{:.200} can only be set for one broker, with the prefix listener.name.NAME.",
                 change.name);
         }
         changes_tls = changes_tls || is_of_listener;
-        values.erase(change.name);
-        if (!removes) values[change.name] = *change.value;
     }
     const auto& complaint = reactor.config().security.tls_complaint;
-    return changes_tls && complaint ? complaint(values) : std::nullopt;
+    return changes_tls && complaint ? complaint(values_after(reactor, resource)) : std::nullopt;
 }
 
 // The largest value stands for "no further limit", as in Kafka.
@@ -116,6 +127,10 @@ std::optional<std::string> complaint_of(const Reactor& reactor, const auto& reso
     }
     if (admits_nobody(layers, resource))
         return "max.connections.per.ip=0 admits nobody; set max.connections.per.ip.overrides first";
+    const metadata::ConfigResource changed{resource.resource_type, resource.resource_name};
+    if (auto sentence =
+            metadata::default_retention_complaint(layers, changed, values_after(reactor, resource)))
+        return sentence;
     return tls_complaint_of(reactor, resource);
 }
 

@@ -466,6 +466,31 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
     return settings;
 }
 
+std::optional<std::string> default_retention_complaint(const ConfigLayers& layers,
+                                                       const ConfigResource& resource,
+                                                       ConfigValues after) {
+    const auto conflict_in = [&](const Image& image) {
+        const BrokerLayers broker({image, layers.file, layers.broker});
+        const auto value = [&](const auto& setting) {
+            const auto text = first_configured(setting.key, setting.synonyms, broker, {});
+            return config::parse_integer(text.value_or("")).value_or(setting.default_value);
+        };
+        const RetentionPair time{"ms",
+                                 value(settings::local_retention_ms),
+                                 value(settings::retention_ms)};
+        if (auto sentence = local_retention_complaint(time, {})) return sentence;
+        return local_retention_complaint(
+            {"bytes", value(settings::local_retention_bytes), value(settings::retention_bytes)},
+            {});
+    };
+    Image changed;
+    changed.configs =
+        layers.image.configs.with(resource, std::make_shared<const ConfigValues>(std::move(after)));
+    const auto conflict = conflict_in(changed);
+    if (!conflict || conflict == conflict_in(layers.image)) return std::nullopt;
+    return "the default of " + *conflict;
+}
+
 std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
                                              const TopicConfigChange& change) {
     if (!config::value_in(change.after, settings::remote_storage_enable)) {

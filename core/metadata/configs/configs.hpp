@@ -50,6 +50,12 @@ struct TopicConfigChange {
 std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
                                              const TopicConfigChange& change);
 
+// Returns an error message if these dynamic settings of a broker, or of all, would put the default
+// retention below the default local retention. A conflict that they leave unchanged is accepted.
+std::optional<std::string> default_retention_complaint(const ConfigLayers& layers,
+                                                       const ConfigResource& resource,
+                                                       ConfigValues after);
+
 // Describes the segments in the store of tiered storage.
 inline constexpr std::string_view remote_log_metadata_topic = "__remote_log_metadata";
 

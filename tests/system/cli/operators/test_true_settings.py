@@ -26,6 +26,14 @@ def test_a_change_that_would_not_apply_is_refused(cluster, key, value):
     assert Peer(cluster()).try_alter(THIS_BROKER, key, value) == INVALID_REQUEST
 
 
+@pytest.mark.parametrize("unit", ["ms", "bytes"])
+def test_the_default_retention_cannot_fall_below_the_local_one(cluster, unit):
+    peer = Peer(cluster(config={f"log.local.retention.{unit}": 5000}))
+
+    assert peer.try_alter(THIS_BROKER, f"log.retention.{unit}", "4999") == INVALID_REQUEST
+    assert peer.try_alter(THIS_BROKER, f"log.retention.{unit}", "5000") == 0
+
+
 def test_the_largest_limit_of_connections_is_described_as_the_one_in_effect(cluster):
     peer = Peer(cluster())
     peer.alter(THIS_BROKER, "max.connections", "50")
