@@ -182,7 +182,10 @@ public:
 
     void ask(Request request, Answer<Response> done) {
         if (is_active() && is_forced(runtime_, runtime::RarePath::busy_controller))
-            return refuse_as_busy(request, std::move(done));
+            return refuse_soon(ControllerShard::refuse(request, shard::Refusal::overloaded),
+                               std::move(done));
+        if (auto refusal = refusal_for_voter(request))
+            return refuse_soon(std::move(*refusal), std::move(done));
         const auto level = kraft_version_asked(request);
         const bool is_change =
             level && !is_stopped_ && is_active() && *level != kraft_version_now();
@@ -193,8 +196,21 @@ public:
     }
 
 private:
-    void refuse_as_busy(const Request& request, Answer<Response> done) {
-        Response refusal = ControllerShard::refuse(request, shard::Refusal::overloaded);
+    // An upgrade checks only the registered controllers. It could enable a feature that an
+    // unregistered voter does not support, and the quorum would lose that voter.
+    std::optional<Response> refusal_for_voter(const Request& request) {
+        const auto* const asked = std::get_if<protocol::UnregisterControllerRequest>(&request);
+        if (asked == nullptr || !is_active()) return std::nullopt;
+        const NodeId id = asked->controller_id;
+        if (std::ranges::count(log_.state().voters().all(), id, &raft::Voter::voter_id) == 0)
+            return std::nullopt;
+        return protocol::UnregisterControllerResponse{
+            0,
+            WireError::invalid_request,
+            fmt::format("controller {} is a voter; remove it from the quorum first", id)};
+    }
+
+    void refuse_soon(Response refusal, Answer<Response> done) {
         runtime_.executor.post(
             gate_.wrap([refusal = std::move(refusal), done = std::move(done)]() mutable {
                 done(std::move(refusal));

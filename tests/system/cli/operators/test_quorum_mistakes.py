@@ -1,10 +1,12 @@
 """Mistakes with the disks of a quorum, and what clients report when some of its nodes are away."""
 import re
+import struct
 
 import pytest
 
 from harness.operators import CLUSTER, QUORUM, SECONDS_MAX, formatted, new_node, times_of_change
 from harness.ports import free_address
+from harness.protocol import wire
 from harness.terminal import until
 
 pytestmark = pytest.mark.timeout(180)
@@ -90,6 +92,8 @@ def test_a_controller_is_unregistered_only_after_it_has_left_the_quorum(terminal
 
     assert f"controller {follower.id} is a voter" in refusal
     assert "glasslog quorum remove" in refusal
+    unregister_controller = struct.pack(">ihhihxix", 16, 94, 0, 1, 0, follower.id)
+    assert b"is a voter" in wire.ask(leader.broker, unregister_controller)
     client("quorum remove", follower.id)
     follower.stop()
     assert "unregistered controller" in client("quorum unregister", follower.id)
