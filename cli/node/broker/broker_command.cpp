@@ -264,7 +264,7 @@ ExitCode serve(broker::Config config,
         node.on_terminate(stop_once);
         std::optional<ParentWatch> watch;
         if (parent) watch.emplace(node.runtimes().front(), *parent, stop_once);
-        Monitor monitor(node, broker);
+        Monitor monitor(node, broker, security.tls);
         if (config.metrics_endpoint) {
             const auto listening = monitor.listen(*config.metrics_endpoint);
             if (!listening) return conclude(config, output, listening.error());

@@ -26,8 +26,9 @@ void read_health(broker::Broker& node, ReactorId reactor, broker::Health& health
 
 }  // namespace
 
-Monitor::Monitor(os::OsNode& node, broker::Broker& monitored)
+Monitor::Monitor(os::OsNode& node, broker::Broker& monitored, os::NodeTls tls)
     : broker_(monitored),
+      tls_(std::move(tls)),
       first_reactor_(node.runtimes().front()),
       caller_(node, reactor_wait_max),
       server_([this](std::string_view path) { return respond(path); }) {}
@@ -65,6 +66,8 @@ os::HttpResponse Monitor::respond(std::string_view path) {
 os::HttpResponse Monitor::metrics() {
     auto sample = collect(broker::add_sample);
     if (!sample) return status_response(http_unavailable, "unresponsive");
+    for (const auto& [listener, context] : tls_.listening())
+        sample->certificate_expiry_seconds[listener] = context->current().expiry_seconds();
     const os::ProcessUsage usage = os::process_usage();
     sample->cpu_time = usage.cpu_time;
     sample->resident_bytes = usage.resident_bytes;

@@ -21,11 +21,11 @@ public:
     MetricWriter(Exposition& to, std::string_view prefix) : to_(to), prefix_(prefix) {}
 
     // Begins a metric. It is a counter if its name ends in "_total", a histogram if it ends in
-    // "_seconds", and otherwise a gauge.
+    // "_duration_seconds", and otherwise a gauge.
     MetricWriter& metric(std::string_view name, const char* help, const char* labels = "") {
         name_ = fmt::format("{}{}", prefix_, name);
         const char* type = name.ends_with("_total") ? "counter" : "gauge";
-        if (name.ends_with("_seconds")) type = "histogram";
+        if (name.ends_with("_duration_seconds")) type = "histogram";
         to_.text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, help, type);
         to_.metrics.push_back({name_, type, labels, help});
         return *this;
@@ -321,6 +321,9 @@ void write_process_metrics(const NodeSample& sample, Exposition& to) {
 
 void write_own_metrics(const NodeSample& sample, Exposition& to) {
     MetricWriter out(to, "glasslog_");
+    out.metric("certificate_expiry_timestamp_seconds", "When the certificate expires", "listener");
+    for (const auto& [listener, seconds] : sample.certificate_expiry_seconds)
+        out.value(seconds, one_label("listener", listener));
     out.metric("ready", "1 if /health reports ready").value(sample.is_ready ? 1 : 0);
     out.metric("request_memory_bytes", "Unanswered requests and unsent responses")
         .value(sample.request_memory_bytes);

@@ -112,6 +112,7 @@ struct NodeSample {
     // These two describe the whole process, so add_sample() does not set them.
     Duration cpu_time;
     std::int64_t resident_bytes = 0;
+    std::map<std::string, std::int64_t> certificate_expiry_seconds;  // Unix time, by listener
 };
 
 // Adds the part of one reactor. Called on that reactor, at any time in the life of the node.

@@ -1,6 +1,7 @@
 #include "core/os/security/tls_context.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
@@ -146,6 +147,14 @@ std::string TlsContext::subject() const {
 bool TlsContext::has_expired() const {
     const X509* const certificate = SSL_CTX_get0_certificate(get());
     return certificate != nullptr && X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0;
+}
+
+std::int64_t TlsContext::expiry_seconds() const {
+    const X509* const certificate = SSL_CTX_get0_certificate(get());
+    std::tm end{};
+    if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1)
+        return 0;
+    return timegm(&end);
 }
 
 std::set<std::string> TlsContext::names() const {

@@ -48,6 +48,9 @@ public:
     std::set<std::string> names() const;
     bool has_expired() const;
 
+    // When the certificate expires, in Unix seconds. It is 0 without one.
+    std::int64_t expiry_seconds() const;
+
 private:
     explicit TlsContext(const TlsConfig& config);
 

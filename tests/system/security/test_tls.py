@@ -2,6 +2,7 @@
 import socket
 import ssl
 import subprocess
+import urllib.request
 
 import pytest
 
@@ -231,3 +232,18 @@ def test_a_certificate_is_revoked_without_a_restart_even_by_an_outdated_list(clu
     node.logged("read the key stores and trust stores again")
 
     assert [is_served(port, name) for name in ("alice", tmp_path / "bob", tmp_path / "eve")] == [True, True, False]
+
+
+@pytest.mark.quick
+def test_the_metrics_say_when_a_certificate_expires(cluster):
+    port, http = free_ports(2)
+    node = new_node(cluster, 1, f"listeners=SSL://127.0.0.1:{port}\n{OWN_STORES}")
+    wait_until_listening(launch_traced(node, "--metrics", f"127.0.0.1:{http}"))
+    end = subprocess.check_output(["openssl", "x509", "-in", STORES / "server.pem", "-noout", "-enddate"], text=True)
+    seconds = ssl.cert_time_to_seconds(end.strip().removeprefix("notAfter="))
+
+    with urllib.request.urlopen(f"http://127.0.0.1:{http}/metrics", timeout=SECONDS_MAX) as response:
+        text = response.read().decode()
+
+    name = "glasslog_certificate_expiry_timestamp_seconds"
+    assert f'# TYPE {name} gauge\n{name}{{listener="SSL"}} {seconds}\n' in text
