@@ -323,12 +323,12 @@ bool DiskImage::has_unsynced() const {
     });
 }
 
+// An append that was cut off and repeated counts once.
 std::uint64_t DiskImage::unsynced_bytes(InodeId id) const {
-    std::uint64_t bytes = 0;
-    for (const Change& change : file(id).unsynced) {
-        if (change.is_append) bytes += change.end - change.begin;
-    }
-    return bytes;
+    std::uint64_t synced_end = size(id);
+    for (const Change& change : file(id).unsynced)
+        synced_end = std::min(synced_end, change.begin);
+    return size(id) - synced_end;
 }
 
 void DiskImage::pin(InodeId id) {

@@ -262,5 +262,18 @@ TEST_F(DiskImageTest, FlipsOneBitPermanently) {
     EXPECT_EQ(text("log"), "ac");
 }
 
+TEST(UnsyncedBytesTest, AnAppendThatWasCutOffAndRepeatedCountsOnce) {
+    DiskImage disk;
+    const Bytes four = Bytes::copy_of(as_bytes("four"));
+    disk.put("log", four);
+    const InodeId file = *disk.find("log");
+
+    disk.append_part(file, Payload(four), 3);
+    disk.truncate(file, 4, WallTime());
+    disk.append(file, Payload(four), WallTime());
+
+    EXPECT_EQ(disk.unsynced_bytes(file), 4U);
+}
+
 }  // namespace
 }  // namespace glasslog::sim
