@@ -24,9 +24,9 @@ MUTANTS = {
         "               error == protocol::WireError::not_leader_or_follower;"),
     "a loaded transaction has no timeout": (
         "core/coordinator/transaction/machine/coordinator.cpp",
-        "    replay(record, position, context);\n",
-        "    replay(record, position, context);\n"
-        "    if (record.value->phase == Phase::ongoing) state_.timers.cancel(record.id);\n"),
+        "    if (options_.rules.resumption == Resumption::send_markers) return;\n",
+        "    if (record.value->phase == Phase::ongoing) state_.timers.cancel(record.id);\n"
+        "    if (options_.rules.resumption == Resumption::send_markers) return;\n"),
     "TxnOffsetCommit does not check the member": (
         "core/coordinator/group/machine/offsets.cpp",
         "    TRY(check_producer(step, request.commit, offsets));",

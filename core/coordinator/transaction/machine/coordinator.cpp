@@ -46,13 +46,20 @@ Listing list(const State& state, WallTime wall) {
 // The oldest idle id of the tenant that uses most memory, or nullptr. No other tenant loses an id:
 // its producer, if it still runs, would fail as after transactional.id.expiration.ms. Nor is a
 // recent one evicted, or the retry of an EndTxn would fail although its transaction has committed.
+// An id without a transaction has nothing to retry, and goes once its tenant has thousands of newer
+// ones.
 const std::string* id_to_evict(const State& state, WallTime now) {
     const std::string tenant(state.memory.heaviest());
     const auto oldest =
         state.idle.lower_bound({tenant, WallTime::from_milliseconds(INT64_MIN), ""});
     if (oldest == state.idle.end() || std::get<0>(*oldest) != tenant) return nullptr;
+    constexpr std::int64_t flood_bytes = 1 << 20;
+    const std::string& id = std::get<2>(*oldest);
+    if (state.entries.at(id).stored.phase == Phase::empty &&
+        state.memory.use_of(tenant).own >= flood_bytes)
+        return &id;
     const std::int64_t idle_ms = log::elapsed_ms(std::get<WallTime>(*oldest), now);
-    return idle_ms < log::retry_time_max.milliseconds() ? nullptr : &std::get<2>(*oldest);
+    return idle_ms < log::retry_time_max.milliseconds() ? nullptr : &id;
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ struct Entry {
     Transaction stored;
     std::optional<Producer> replaced;    // as in the Record that stored it
     std::optional<Partitions> unmarked;  // markers still due, once the decision is committed
-    std::string tenant = {};             // empty from a load until its producer makes a request
+    std::string tenant = {};             // empty if Kafka has written its last record
 };
 
 // Estimates the memory of an entry.

@@ -13,6 +13,7 @@ using Key = protocol::TransactionLogKey;
 using Value = protocol::TransactionLogValue;
 
 constexpr std::int8_t dead_status = 6;
+constexpr std::string_view tenant_header = "glasslog.tenant";
 
 Bytes value_bytes(const Transaction& stored, std::int16_t feature_level) {
     Value value{.producer_id = stored.producer.id,
@@ -54,7 +55,9 @@ Transaction from_value(const Value& value) {
     return stored;
 }
 
-Expected<void, DecodeError> apply_record(const protocol::RecordView& record, Transactions& into) {
+Expected<void, DecodeError> apply_record(const protocol::RecordView& record,
+                                         Transactions& into,
+                                         Owners* owners) {
     const std::int16_t type = TRY(prefix_of(record.key.value_or(ByteView())));
     if (type != Key::key) return {};
     const Key key = TRY(after_prefix<Key>(*record.key, 0));
@@ -70,6 +73,11 @@ Expected<void, DecodeError> apply_record(const protocol::RecordView& record, Tra
     } else {
         into[key.transactional_id] = from_value(value);
     }
+    if (owners == nullptr) return {};
+    owners->erase(key.transactional_id);
+    if (protocol::HeaderView header;
+        protocol::HeaderIterator(record).next(header) && header.key == tenant_header)
+        (*owners)[key.transactional_id] = as_text(header.value.value_or(ByteView()));
     return {};
 }
 
@@ -80,15 +88,19 @@ Bytes encode_batch(const Record& record, std::int16_t feature_level, WallTime ti
     const Bytes value = record.value ? value_bytes(*record.value, feature_level) : Bytes();
     protocol::NewRecord view{.timestamp = timestamp.milliseconds(), .key = key.view()};
     if (record.value) view.value = value.view();
+    const protocol::HeaderView owner{tenant_header, as_bytes(record.tenant)};
+    if (record.value && !record.tenant.empty()) view.headers = {&owner, 1};
     protocol::BatchBuilder builder({.compression = protocol::Compression::none});
     builder.append(view);
     return builder.build();
 }
 
-Expected<void, DecodeError> apply_batch(const protocol::BatchView& batch, Transactions& into) {
+Expected<void, DecodeError> apply_batch(const protocol::BatchView& batch,
+                                        Transactions& into,
+                                        Owners* owners) {
     if (batch.is_control()) return {};
     return for_each_record(batch, [&](const protocol::RecordView& record) {
-        return apply_record(record, into);
+        return apply_record(record, into, owners);
     });
 }
 

@@ -321,6 +321,18 @@ TEST_F(FullTransactionCoordinatorTest, AnIdWhoseProducerMayStillRetryIsNotEvicte
     EXPECT_TRUE(is_kept("0"));
 }
 
+TEST_F(FullTransactionCoordinatorTest, AFloodOfUnusedIdsMakesRoomAtOnce) {
+    lab = TransactionLab({.memory_bytes_max = 2 << 20});
+    start("shop", "till");
+
+    for (int i = 0; i < 200; ++i)
+        ASSERT_EQ(error_of(start("flink", std::to_string(i) + std::string(5'000, 'x'))),
+                  WireError::none);
+
+    EXPECT_TRUE(is_kept("till"));
+    EXPECT_LT(lab.state().entries.size(), 110U);
+}
+
 TEST_F(FullTransactionCoordinatorTest, OpenTransactionsStopOnlyTheirOwnTenant) {
     start("shop", "till");
     open_wide_transactions("eve");
