@@ -114,7 +114,7 @@ find_library(CURL curl REQUIRED)
 target_link_libraries(core_os PUBLIC Boost::boost Threads::Threads)
 target_link_libraries(core_os_http PUBLIC ${MICROHTTPD})
 target_link_libraries(core_os_security PUBLIC OpenSSL::SSL ${GSASL} ${CJOSE} ${JANSSON})
-target_link_libraries(core_os_store PUBLIC OpenSSL::Crypto ${CURL})
+target_link_libraries(core_os_store PUBLIC OpenSSL::Crypto ${CURL} ${JANSSON})
 # A few hundred small messages a second need no optimized templates.
 glasslog_cold(core_os_http)
 

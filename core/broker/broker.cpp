@@ -9,6 +9,7 @@
 #include "core/broker/config/node_directories.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/config/security.hpp"
+#include "core/broker/disks/cordons.hpp"
 #include "core/broker/disks/disk_watch.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/broker/start_watch.hpp"
@@ -18,6 +19,7 @@
 #include "core/metadata/image/directories.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
+#include "core/rpc/time_shares.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 
@@ -45,6 +47,7 @@ public:
               runtimes_.front().with(runtimes_.front().transport.to_controllers(), metadata_disk_)),
           directories_(runtimes_.front(), log_directories(config_)) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
+        table_.directories = [this] { return directories(); };
         config_.groups.rules = rules_.groups;
         config_.groups.on_share_step = rules_.on_share_step;
         config_.transactions.rules = rules_.transactions;
@@ -453,6 +456,7 @@ private:
                                  *registrar_,
                                  *service_,
                                  directories_);
+            follow_cordons(*image());
             places_->fail_unopened();
             if (has_lost_disk_) return;
             assignments_->report_missing(*opened_, [this] { open_logs(); });
@@ -495,6 +499,10 @@ private:
         there.replicas().on_online([this, &there](const replication::PartitionId& id) {
             there.tell(first_reactor, [this, id](Reactor&) { report_back(id); });
         });
+        there.replicas().on_late_append(
+            [&there](std::string_view tenant, Instant began, std::size_t bytes) {
+                there.server().time_shares().charge(tenant, began, bytes);
+            });
         there.replicas().on_alter_isr(
             [this, &there](const replication::PartitionId& id, replication::AlterIsr change) {
                 there.tell(first_reactor, [this, id, change = std::move(change)](Reactor&) mutable {
@@ -567,10 +575,20 @@ private:
                 const bool is_tended = id == first_reactor && !is_stopping_;
                 if (is_tended) apply_delete_delay(*image);
                 if (is_tended && assignments_) assignments_->follow_image();
+                if (is_tended && registrar_) follow_cordons(*image);
                 if (is_tended) follow_logs(image);
                 table_.at(id).set_image(std::move(image));
             });
         }
+    }
+
+    void follow_cordons(const metadata::Image& image) {
+        const std::set<std::size_t> cordoned = cordoned_directories(config_, image);
+        std::vector<Uuid> ids;
+        for (const std::size_t index : cordoned)
+            ids.push_back(directories_.opened(index).meta.directory_id);
+        places_->set_cordoned(cordoned);
+        registrar_->report_cordoned(std::move(ids));
     }
 
     void follow_logs(const metadata::ImagePtr& image) {

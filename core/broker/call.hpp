@@ -7,6 +7,7 @@
 #include "core/broker/quotas/ledger.hpp"
 #include "core/broker/security/access.hpp"
 #include "core/protocol/codec/codec.hpp"
+#include "core/protocol/codec/first_error.hpp"
 #include "core/rpc/server.hpp"
 
 #include <optional>
@@ -29,14 +30,17 @@ struct Call {
     // Adds the throttle time of the responder, if the response has a field for it.
     void answer(const typename Body::Response& response) {
         const std::int64_t throttle_ms = responder.throttle_time().milliseconds();
-        if (!amend && throttle_ms == 0)
-            return responder.respond(protocol::encode(response, version));
+        const auto send = [this](const typename Body::Response& whole) {
+            responder.respond(protocol::encode(whole, version),
+                              static_cast<std::int16_t>(protocol::first_error(whole)));
+        };
+        if (!amend && throttle_ms == 0) return send(response);
         typename Body::Response changed = response;
         if (amend) amend(changed);
         if constexpr (requires { changed.throttle_time_ms; }) {
             if (throttle_ms > 0) changed.throttle_time_ms = static_cast<std::int32_t>(throttle_ms);
         }
-        responder.respond(protocol::encode(changed, version));
+        send(changed);
     }
 
     QuotaClient quota_client() const {

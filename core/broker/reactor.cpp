@@ -283,7 +283,13 @@ void Reactor::handle(const rpc::ConnectionFacts& from, rpc::Request request) {
     const bool is_for_controller = is_controllers(from.listener);
     if ((is_ready_ || is_for_controller) && logins_.intercept(from, request)) return;
     if (is_for_controller) return handle_as_controller(from, std::move(request));
-    if (is_ready_) return dispatch(*this, from, std::move(request));
+    if (is_ready_) {
+        const bool outer =
+            std::exchange(serves_light_tenant_, request.tenant_load < ask_count_max / 8);
+        dispatch(*this, from, std::move(request));
+        serves_light_tenant_ = outer;
+        return;
+    }
     if (early_.size() >= early_count_max) return;  // drops the responder: the connection closes
     early_.push_back({from, std::move(request)});
 }

@@ -8,6 +8,7 @@
 #include "core/broker/cluster/producer_ids.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/broker/controller_apis.hpp"
+#include "core/broker/disks/directory_health.hpp"
 #include "core/broker/handlers/fetch/follower_sessions.hpp"
 #include "core/broker/handlers/topic_creations.hpp"
 #include "core/broker/parked.hpp"
@@ -45,6 +46,7 @@ class Verifier;
 // All reactors of a broker. Written before the reactors run.
 struct ReactorTable {
     std::vector<std::unique_ptr<Reactor>> reactors;
+    UniqueFunction<std::vector<DirectoryHealth>()> directories;  // only for reactor 0
 
     Reactor& at(ReactorId id) { return *reactors[static_cast<std::size_t>(id.value())]; }
 };
@@ -92,7 +94,7 @@ public:
             work(*this, std::move(done));
             return true;
         }
-        if (ask_count_ >= ask_count_max) return overloaded();
+        if (ask_count_ >= ask_count_max * (serves_light_tenant_ ? 2 : 1)) return overloaded();
         ++ask_count_;
         const std::uint64_t token =
             parked_.park<Answer>(1, [this, done = std::move(done)](Answer answer) mutable {
@@ -184,6 +186,9 @@ public:
 
     void attach_producer_ids(ProducerIds* producer_ids) { producer_ids_ = producer_ids; }
 
+    // Only reactor 0 may call it.
+    std::vector<DirectoryHealth> directories() const { return table_.directories(); }
+
     // Only on reactor 0, in ZooKeeper mode.
     zookeeper::kafka::Coordination& zookeeper_mode() const { return *zookeeper_mode_; }
 
@@ -239,7 +244,9 @@ private:
     const Config& config_;
     ReactorTable& table_;
     std::size_t fetch_bytes_reserved_ = 0;
-    std::size_t ask_count_ = 0;  // the calls that wait in parked_
+    std::size_t ask_count_ = 0;
+    bool serves_light_tenant_ = false;  // it can ask although another has used up the limit
+                                        // the calls that wait in parked_
     std::uint64_t last_wait_ = 0;
     std::unique_ptr<ConsumerSessions> consumer_sessions_;
     std::unique_ptr<ClientQuotas> quotas_;

@@ -20,12 +20,7 @@ constexpr Protection protection_rows[] = {
     {.key = "client.quota.callback.class",
      .consequence = "its quotas would not apply",
      .alternative = "set quotas with glasslog config"},
-    {.key = "cordoned.log.dirs",
-     .type = Type::list,
-     .default_value = "",
-     .scope = Scope::per_broker,
-     .consequence = "the directory would still get new replicas",
-     .alternative = "move replicas with glasslog reassign"},
+
     {.key = "create.topic.policy.class.name",
      .consequence = "clients could create any topic",
      .alternative = use_acls},

@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <fstream>
 #include <linux/magic.h>
 #include <sched.h>
@@ -89,8 +90,17 @@ ProcessUsage process_usage() {
     std::int64_t all_pages = 0;
     std::int64_t resident_pages = 0;
     std::ifstream("/proc/self/statm") >> all_pages >> resident_pages;
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    std::error_code error;
+    std::int64_t descriptor_count = 0;
+    for (std::filesystem::directory_iterator at("/proc/self/fd", error); at != end(at);
+         at.increment(error))
+        ++descriptor_count;
     return {.cpu_time = Duration::seconds(used.tv_sec) + Duration::nanoseconds(used.tv_nsec),
-            .resident_bytes = resident_pages * ::sysconf(_SC_PAGESIZE)};
+            .resident_bytes = resident_pages * ::sysconf(_SC_PAGESIZE),
+            .descriptor_count = descriptor_count,
+            .descriptor_count_max = static_cast<std::int64_t>(limit.rlim_cur)};
 }
 
 void forbid_core_dumps() {

@@ -36,6 +36,8 @@ std::int64_t processor_count();
 struct ProcessUsage {
     Duration cpu_time;
     std::int64_t resident_bytes = 0;
+    std::int64_t descriptor_count = 0;
+    std::int64_t descriptor_count_max = 0;
 };
 
 ProcessUsage process_usage();

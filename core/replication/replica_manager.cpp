@@ -13,6 +13,7 @@
 #include "core/replication/partition/describe_log.hpp"
 #include "core/replication/replica.hpp"
 #include "core/replication/replica_set.hpp"
+#include "core/replication/tiered/metadata_cleaner.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
 #include "core/replication/tiered/remote_tasks.hpp"
 #include "core/replication/turns.hpp"
@@ -138,15 +139,21 @@ public:
         set_throttles(*image);
         fetchers_.apply(image);
         remote_metadata_.apply(image);
-        replicas_.start(std::move(image), [this, done = std::move(done)]() mutable {
-            // After a stop, this work would change logs that are being closed.
-            if (!is_stopping_) {
-                maintenance_.start();
-                remote_tasks_.start();
-                scrubber_.start();
-            }
-            done();
-        });
+        std::map<storage::PartitionName, std::size_t> interrupted;
+        if (options_.opened) interrupted = options_.opened->interrupted_moves;
+        replicas_.start(
+            std::move(image),
+            [this, interrupted = std::move(interrupted), done = std::move(done)]() mutable {
+                // After a stop, this work would change logs that are being closed.
+                if (!is_stopping_) {
+                    maintenance_.start();
+                    moves_.resume(interrupted);
+                    remote_tasks_.start();
+                    metadata_cleaner_.start();
+                    scrubber_.start();
+                }
+                done();
+            });
     }
 
     void apply(metadata::ImagePtr image) {
@@ -178,6 +185,7 @@ public:
         repairs_.stop();
         scrubber_.stop();
         remote_tasks_.stop();
+        metadata_cleaner_.stop();
         replicas_.close_all([this, done = std::move(done)]() mutable {
             maintenance_.write_all([this, done = std::move(done)](bool is_written) mutable {
                 done(is_written && replicas_.is_clean());
@@ -193,13 +201,24 @@ public:
 
     void on_online(UniqueFunction<void(const PartitionId&)> report) { online_ = std::move(report); }
 
+    void on_late_append(ChargeAppend charge) { charge_ = std::move(charge); }
+
     void append(AppendRequest request, Answer<AppendResult> done) {
         if (appends_.is_full() || is_forced(runtime_, runtime::RarePath::refused_append))
             return reject(WireError::request_timed_out, std::move(done));
         const PartitionId id = request.partition;
-        appends_.run(id,
-                     [this, request = std::move(request), done = std::move(done)](
-                         Turns::Turn) mutable { append_now(std::move(request), std::move(done)); });
+        auto work = [this,
+                     is_late = !appends_.is_free(),
+                     request = std::move(request),
+                     done = std::move(done)](Turns::Turn) mutable {
+            if (!is_late || !charge_) return append_now(std::move(request), std::move(done));
+            const std::string tenant = request.tenant;
+            const std::size_t bytes = request.records.size();
+            const Instant began = runtime_.clock.now();
+            append_now(std::move(request), std::move(done));
+            charge_(tenant, began, bytes);
+        };
+        appends_.run(id, std::move(work));
     }
 
     VerifyReply verify(const PartitionId& partition, const Verify& event) {
@@ -479,6 +498,7 @@ private:
         };
         throttles_.leader.set_rate(now, rate(Role::leader));
         throttles_.follower.set_rate(now, rate(Role::follower));
+        moves_.configure({image, options_.file, options_.node});
         if (runtime_.store == nullptr) return;
         remote_reads_.configure({image, options_.file, options_.node});
         remote_tasks_.configure({image, options_.file, options_.node});
@@ -545,6 +565,7 @@ private:
     LogMaintenance maintenance_;
     ReplicaMoves moves_;
     RemoteTasks remote_tasks_;
+    MetadataCleaner metadata_cleaner_{runtime_, replicas_};
     Repairs repairs_{runtime_, replicas_, *this};
     Scrubber scrubber_{runtime_, replicas_};
     UniqueFunction<void(IoError)> failed_;
@@ -552,6 +573,7 @@ private:
     UniqueFunction<void(const PartitionId&)> online_;
     UniqueFunction<void(const PartitionId&, AlterIsr)> alter_isr_;
     ShardListeners shards_{runtime_.executor};
+    ChargeAppend charge_;
     Turns appends_{runtime_};
     Turns searches_{runtime_};
     bool is_stopping_ = false;
@@ -601,6 +623,10 @@ void ReplicaManager::on_offline(UniqueFunction<void(const PartitionId&)> report)
 
 void ReplicaManager::on_online(UniqueFunction<void(const PartitionId&)> report) {
     core_->on_online(std::move(report));
+}
+
+void ReplicaManager::on_late_append(ChargeAppend charge) {
+    core_->on_late_append(std::move(charge));
 }
 
 void ReplicaManager::on_failure(UniqueFunction<void(IoError)> report) {

@@ -81,6 +81,12 @@ public:
     // `report` is called for a replica that was reported as offline, and can serve again.
     void on_online(UniqueFunction<void(const PartitionId&)> report);
 
+    // `charge` is called after an append that had to wait for its turn (turns.hpp), because the
+    // caller of append() cannot measure its time.
+    using ChargeAppend =
+        UniqueFunction<void(std::string_view tenant, Instant began, std::size_t bytes)>;
+    void on_late_append(ChargeAppend charge);
+
     // `create` is called while a tiered partition needs __remote_log_metadata, and it is missing.
     void on_missing_metadata_topic(UniqueFunction<void()> create);
 

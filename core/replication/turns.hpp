@@ -41,10 +41,12 @@ public:
     // partition, alternating with the other partitions. Requires !is_full().
     template <typename F>
     void run(const PartitionId& partition, F work) {
-        if (!is_taken_ && waiting_.empty() && !pause_.is_armed()) return work(take());
+        if (is_free()) return work(take());
         waiting_[partition].push_back(std::move(work));
         ++waiting_count_;
     }
+
+    bool is_free() const { return !is_taken_ && waiting_.empty() && !pause_.is_armed(); }
 
     bool is_full() const { return waiting_count_ >= waiting_count_max; }
 

@@ -93,6 +93,7 @@ public:
     void hold_answer(MemoryAccount& account, std::size_t bytes) override;
     void wait_for_memory(std::uint64_t number) override;
     void memory_released() override;
+
     void offer_overdraft(std::uint64_t number) override;
     void logged_in(std::uint64_t number) override;
     void gone(std::uint64_t number) override;
@@ -526,7 +527,8 @@ void Server::stop(Instant deadline, UniqueFunction<void()> done) {
 }
 
 void Server::charge(Responder& responder, std::size_t bytes) {
-    CHECK(responder.is_open());
+    // Without a request there is no tenant.
+    if (!responder.is_open()) responder.account_ = &reactor_->budget.hold("");
     reactor_->budget.take(*responder.account_, bytes);
     responder.charged_bytes_ += bytes;
 }
@@ -585,6 +587,10 @@ std::size_t Server::share_left(const Responder& responder) const {
 
 const ServerLimits& Server::limits() const {
     return reactor_->limits;
+}
+
+TimeShares& Server::time_shares() {
+    return reactor_->time_shares;
 }
 
 const ServerCounters& Server::counters() const {

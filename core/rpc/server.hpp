@@ -9,11 +9,12 @@
 #include "core/base/expected.hpp"
 #include "core/base/payload.hpp"
 #include "core/base/time.hpp"
+#include "core/base/time_histogram.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/security.hpp"
+#include "core/protocol/errors.hpp"
 #include "core/protocol/frame.hpp"
-#include "core/rpc/request_times.hpp"
 #include "core/runtime/runtime.hpp"
 
 #include <cstdint>
@@ -27,6 +28,8 @@
 namespace glasslog::rpc {
 
 struct MemoryAccount;
+
+class TimeShares;
 
 // Limits of one reactor.
 struct ServerLimits {
@@ -101,7 +104,8 @@ struct ServerCounters {
     std::uint64_t received_bytes = 0;
     std::uint64_t sent_bytes = 0;
     std::uint64_t memory_bytes_peak = 0;  // maximum of memory_bytes()
-    std::map<protocol::ApiKey, RequestTimes> request_times;
+    std::map<protocol::ApiKey, TimeHistogram> request_times;
+    std::map<std::pair<protocol::ApiKey, protocol::WireError>, runtime::Tally> errors;
 };
 
 // The connection of a request. Valid only during Handler::handle.
@@ -152,8 +156,8 @@ public:
     Responder& operator=(Responder&& other) noexcept;
     ~Responder();
 
-    // body: encoded; the server adds length and header. error: the most severe WireError in the
-    // body, for the trace.
+    // body: encoded; the server adds length and header. error: the first WireError in the
+    // body, for the trace and the metrics.
     void respond(Payload body, std::int16_t error = 0);
 
     // Responds to a connection that has yet to log in. A bare token arrives as the body of a
@@ -194,6 +198,7 @@ struct Request {
     Instant received_at;
     runtime::EventId event;  // RequestReceived in the trace: second cause of a later response
     Responder responder;
+    std::size_t tenant_load = 0;  // the connections and unanswered requests of its tenant
 };
 
 // What the first bytes of a request state. It is not validated.
@@ -287,6 +292,9 @@ public:
 
     const ServerLimits& limits() const;
     const ServerCounters& counters() const;
+
+    // For the work that the requests of other reactors cause on this one.
+    TimeShares& time_shares();
 
 private:
     class Reactor;  // the connections and their common state

@@ -52,6 +52,12 @@ bool is_awaited(protocol::ApiKey key) {
            key == protocol::WriteTxnMarkersRequest::key;
 }
 
+bool has_whole_request(const FrameBuffer& frames) {
+    const std::optional<FrameBuffer::Start> next = frames.peek();
+    return next &&
+           std::cmp_less_equal(next->frame_bytes, frames.held_bytes() - sizeof(std::int32_t));
+}
+
 protocol::RequestFrame as_request(const Bytes& bare_token) {
     protocol::RequestFrame request{{}, bare_token};
     request.header.request_api_key = protocol::SaslAuthenticateRequest::key;
@@ -114,6 +120,14 @@ void ServerConnection::resume() {
     pump();
 }
 
+void ServerConnection::await_turn() {
+    awaits_turn_ = true;
+    context_.time_shares.wait(std::string(account_->tenant), gate_.wrap([this] {
+        awaits_turn_ = false;
+        pump();
+    }));
+}
+
 void ServerConnection::mute(Duration time) {
     if (is_over_) return;
     muted_until_ = std::max(muted_until_, context_.runtime.clock.now() + time);
@@ -166,8 +180,8 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
         // The peer may still read, but a request that waits for days must not keep the socket.
         if (!slots_.empty()) end_after(context_.limits.stall_max);
         look_ahead();
-        if (would_overtake())
-            return;  // pump() finishes after the requests that wait for their turn
+        // pump() finishes after the requests that wait.
+        if (would_overtake() || awaits_turn_) return;
         return finish(CloseReason::peer);
     }
     context_.counters.received_bytes += chunk->size();
@@ -252,14 +266,18 @@ bool ServerConnection::take_overdraft() {
 void ServerConnection::pump() {
     if (is_pumping_) return;
     is_pumping_ = true;
-    while (!is_finishing_ && !is_over_ && !mute_.is_armed() && !is_full()) {
+    while (!is_finishing_ && !is_over_ && !mute_.is_armed() && !awaits_turn_ && !is_full()) {
         const bool is_small = held_bytes() + in_work_bytes_ <= free_bytes;
         const bool is_short =
             context_.budget.is_used_up() && !is_small && context_.budget.share_left(*account_) == 0;
         if (is_short && !take_reserve() && !take_overdraft()) {
+            context_.wait_for_memory(number_);
             if (!std::exchange(account_->is_waiting, true))
                 trace::note_hit(context_.runtime, trace::Limit::request_memory, account_->tenant);
-            context_.wait_for_memory(number_);
+            break;
+        }
+        if (has_whole_request(frames_) && !context_.time_shares.is_open(account_->tenant)) {
+            await_turn();
             break;
         }
         if (!take_next_frame()) {
@@ -298,7 +316,9 @@ bool ServerConnection::take_next_frame() {
         return true;
     }
     account_buffer();
+    const Instant began = context_.runtime.clock.now();
     accept_frame(std::get<Bytes>(next));
+    context_.time_shares.charge(account_->tenant, began, std::get<Bytes>(next).size());
     return true;
 }
 
@@ -335,6 +355,7 @@ void ServerConnection::accept_frame(const Bytes& frame) {
                                                          *account_,
                                                          static_cast<std::uint32_t>(frame.size()))};
     request.header.client_id = std::move(client_id);
+    request.tenant_load = account_->holder_count;
     const runtime::EventId event = slot.event;
     slots_.push_back(std::move(slot));
     // The request is the cause of all events during handle().
@@ -435,6 +456,12 @@ void ServerConnection::send(const Slot& slot, Responder::Body body) {
                         ? frame_of_token(std::move(body.bytes))
                         : protocol::encode_response_frame(request, std::move(body.bytes));
     ++context_.counters.response_count;
+    const auto error = body.login == Responder::Login::rejected
+                           ? protocol::WireError::sasl_authentication_failed
+                           : static_cast<protocol::WireError>(body.error);
+    if (error != protocol::WireError::none)
+        context_.counters.errors[{slot.header.request_api_key, error}].add(
+            context_.runtime.clock.now());
     context_.hold_answer(*account_, frame.size() - body_bytes);
     waiting_bytes_ -= body_bytes;
     if (unsent_bytes_ == 0) transfer_began_at_ = context_.runtime.clock.now();

@@ -6,6 +6,7 @@
 #include "core/rpc/memory_budget.hpp"
 #include "core/rpc/server.hpp"
 #include "core/rpc/strangers.hpp"
+#include "core/rpc/time_shares.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/trace/log.hpp"
 
@@ -82,6 +83,7 @@ public:
     std::size_t buffer_bytes = 0;   // part of budget: received, and not passed to the handler
     std::uint64_t overdrawn = 0;    // the connection that may exceed the budget; 0: none
     Strangers strangers;
+    TimeShares time_shares{runtime};
     ServerCounters counters;
 };
 
@@ -160,6 +162,7 @@ private:
     void release_held();
     bool take_reserve();
     bool take_overdraft();
+    void await_turn();
     void pump();
     void look_ahead();
     bool take_next_frame();
@@ -187,6 +190,7 @@ private:
     std::size_t reserve_bytes_ = 0;  // for the oldest request, until it is answered
     bool is_reading_ = false;
     bool is_pumping_ = false;
+    bool awaits_turn_ = false;
     bool is_finishing_ = false;  // accepts no further requests
     bool is_closing_ = false;    // connection_->close() was called
     bool has_peer_ended_ = false;

@@ -22,6 +22,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/payload.hpp"
 #include "core/base/time.hpp"
+#include "core/base/time_histogram.hpp"
 #include "core/base/unique_function.hpp"
 
 #include <array>
@@ -142,6 +143,9 @@ public:
 
     // Returns what space() has found last, less the bytes of later appends; nothing before that.
     virtual std::optional<Space> estimate_space(const std::string& /*path*/) const { return {}; }
+
+    // How long the syncs of files have taken, if this disk measures that.
+    virtual TimeHistogram sync_times() const { return {}; }
 };
 
 }  // namespace glasslog::runtime

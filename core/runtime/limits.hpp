@@ -3,6 +3,7 @@
 // The limits that clients can reach. core/trace/limits.hpp names them and warns of them.
 
 #include "core/base/time.hpp"
+#include "core/runtime/counters.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -16,14 +17,15 @@ enum class Limit : std::uint8_t {
     transaction_memory,
     producers,
     fetch_sessions,
-    share_sessions
+    share_sessions,
+    share_state
 };
 
-inline constexpr std::size_t limit_count = 7;
+inline constexpr std::size_t limit_count = 8;
 
 // What one reactor remembers of a limit.
 struct LimitRecord {
-    std::int64_t hit_count = 0;
+    Tally hits;
     Instant next_warning_at;  // that it is near
     Instant next_report_at;   // that it was hit
 };

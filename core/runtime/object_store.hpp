@@ -8,7 +8,7 @@
 // - an object exists completely or not at all. After a put has succeeded, it is durable;
 // - a put or a remove that has failed may have taken effect, or may still take effect;
 // - a store may be eventually consistent: for some time, a get can miss a new object, and find a
-//   removed one. The broker writes each key once, and never lists keys.
+//   removed one. So can a list. The broker writes each key once.
 //
 // No call blocks the reactor. Callbacks run on the reactor of the call, after it has returned, and
 // exactly once while the store exists: a call that hangs ends with IoCode::timed_out.
@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <string>
 #include <variant>
+#include <vector>
 
 namespace glasslog::runtime {
 
@@ -36,6 +37,10 @@ struct ByteRange {
     friend auto operator<=>(const ByteRange&, const ByteRange&) = default;
 };
 
+using ObjectNames = std::vector<std::string>;
+
+inline constexpr std::size_t listed_name_count_max = 5'000'000;
+
 class ObjectStore {
 public:
     virtual ~ObjectStore() = default;
@@ -48,6 +53,10 @@ public:
 
     // Also succeeds if the object does not exist.
     virtual void remove(const std::string& key, IoDone<void> done) = 0;
+
+    // Returns the sorted names in a folder, or the folders if `folder` is empty. A folder without
+    // objects has no names. IoCode::full if there are more than listed_name_count_max.
+    virtual void list(const std::string& folder, IoDone<ObjectNames> done) = 0;
 };
 
 }  // namespace glasslog::runtime

@@ -46,4 +46,8 @@ struct Runtime {
     }
 };
 
+inline void count(const Runtime& runtime, Counter counter, std::int64_t amount = 1) {
+    runtime.trace.tally(counter).add(runtime.clock.now(), amount);
+}
+
 }  // namespace glasslog::runtime

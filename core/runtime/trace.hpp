@@ -5,6 +5,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/base/strong.hpp"
+#include "core/runtime/counters.hpp"
 #include "core/runtime/limits.hpp"
 
 #include <array>
@@ -68,8 +69,11 @@ public:
 
     LimitRecord& limit_record(Limit limit) { return limits_.at(static_cast<std::size_t>(limit)); }
 
+    Tally& tally(Counter counter) { return tallies_.at(static_cast<std::size_t>(counter)); }
+
 private:
     DamageCounters damage_counters_;
+    std::array<Tally, counter_count> tallies_;
     std::array<LimitRecord, limit_count> limits_;
 };
 

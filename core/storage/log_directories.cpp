@@ -158,7 +158,10 @@ void LogDirectories::promote(std::size_t index,
                        (i == index || one.topic_id.value_or(*topic_id) == *topic_id);
             });
         }
-        if (!is_needed) return at(index).discard_copy(folder, then_resolve());
+        if (!is_needed) {
+            opened_[index].interrupted_moves[name] = index;
+            return at(index).discard_copy(folder, then_resolve());
+        }
         // The original can be in a failed directory, so a later start decides.
         if (!failures_.empty()) return then_resolve()({});
         OpenedDirectory& opened = opened_[index];
@@ -193,6 +196,7 @@ void LogDirectories::merge() {
         // replaced or restored has another one or none, and the controller must learn that its
         // replicas may lack records before it elects one.
         if (one.clean_shutdown != all.clean_shutdown) all.clean_shutdown.reset();
+        all.interrupted_moves.insert(one.interrupted_moves.begin(), one.interrupted_moves.end());
         for (std::size_t kind = 0; kind < checkpoint_kind_count; ++kind)
             all.checkpoints[kind].insert(one.checkpoints[kind].begin(),
                                          one.checkpoints[kind].end());

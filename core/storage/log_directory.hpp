@@ -75,6 +75,8 @@ struct OpenedDirectory {
     // The disks of these directories have failed, so nobody knows which partitions they have. The
     // key is the position in log.dirs. Only LogDirectories sets it.
     std::map<std::size_t, IoError> failures;
+    // These replicas were on their way to the directory at this position when the node stopped.
+    std::map<PartitionName, std::size_t> interrupted_moves;
 
     // Describes the folder `path` of this directory, with the offsets of its partition in the
     // checkpoints.

@@ -47,7 +47,11 @@ constexpr LimitText limit_texts[] = {
     {"share-sessions",
      "share sessions",
      "new members of share groups must retry",
-     "raise group.share.max.share.sessions"}};
+     "raise group.share.max.share.sessions"},
+    {"share-state",
+     "bytes for the progress of share groups in a partition",
+     "share groups get no further partitions",
+     "delete unused groups, or raise glasslog.groups.memory.bytes"}};
 static_assert(std::size(limit_texts) == runtime::limit_count);
 
 const LimitText& limit_text(Limit limit) {
@@ -84,7 +88,7 @@ void note_use(const runtime::Runtime& runtime, Limit limit, LimitUse use) {
 
 void note_hit(const runtime::Runtime& runtime, Limit limit, std::string_view tenant) {
     runtime::LimitRecord& record = runtime.trace.limit_record(limit);
-    ++record.hit_count;
+    record.hits.add(runtime.clock.now());
     if (!take_turn(runtime, record.next_report_at)) return;
     const LimitText& text = limit_text(limit);
     log(runtime.trace,

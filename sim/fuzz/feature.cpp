@@ -241,7 +241,7 @@ private:
             return open.second == response->api_key;
         });
         if (probed_apis_.contains(response->connection)) probed_apis_[response->connection] = -1;
-        if (is_probed || response->error != 0) return;
+        if (is_probed) return;
         const protocol::Api* const api = protocol::find_api(protocol::ApiKey{response->api_key});
         for (const auto& [name, feature] : telling_requests) {
             if (api == nullptr || api->name != name) continue;

@@ -109,6 +109,8 @@ constexpr SpecialSetting special_settings[]{
      among({"org.apache.kafka.common.replica.RackAwareReplicaSelector"})},
     {settings::leader_replication_throttled_rate.key, set_by_throttling},
     {settings::follower_replication_throttled_rate.key, set_by_throttling},
+    {settings::replica_alter_log_dirs_io_max_bytes_per_second.key, set_by_throttling},
+    {settings::cordoned_log_dirs.key, never("the step drain sets it")},
     {settings::glasslog_partition_producers_max.key, never("no generated load has so many")},
     // --- topics
     {settings::cleanup_policy.key, among({"delete", "compact", "compact,delete"})},
@@ -224,6 +226,7 @@ constexpr UsualSetting usual_settings[]{
     {settings::log_retention_check_interval.key, Feature::tiers},
     {settings::log_retention_check_interval.key, Feature::deleted_records},
     {settings::remote_log_manager_task_interval_ms.key, Feature::tiers},
+    {settings::glasslog_remote_metadata_cleanup_interval.key, Feature::tiers},
     {settings::group_initial_rebalance_delay.key, Feature::classic_groups},
     {settings::group_consumer_session_timeout.key, Feature::consumer_groups},
     {settings::group_consumer_assignment_interval.key, Feature::consumer_groups},

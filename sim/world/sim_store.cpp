@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace glasslog::sim {
@@ -56,6 +57,17 @@ public:
         store_.send(change(key, std::move(done)));
     }
 
+    // It meets the delays and faults of a get for an object that does not exist.
+    void list(const std::string& folder, runtime::IoDone<runtime::ObjectNames> done) override {
+        get(folder,
+            {0, 1},
+            [this, folder, done = std::move(done)](const Expected<Bytes, IoError>& got) mutable {
+                if (!got && got.error().code != IoCode::not_found)
+                    return done(Unexpected{got.error()});
+                done(store_.visible_names(folder));
+            });
+    }
+
 private:
     using Opened = Expected<std::unique_ptr<runtime::File>, IoError>;
 
@@ -101,6 +113,22 @@ SimStore::~SimStore() = default;
 
 runtime::ObjectStore& SimStore::attach(const runtime::Runtime& reactor) {
     return *clients_.emplace_back(std::make_unique<Client>(*this, reactor));
+}
+
+runtime::ObjectNames SimStore::visible_names(const std::string& folder) const {
+    std::map<std::string, bool> is_visible;
+    for (const auto& [key, content] : objects_)
+        is_visible[key] = true;
+    for (const auto& [key, stale] : stale_) {
+        if (stale.until > engine_.now()) is_visible[key] = stale.content.has_value();
+    }
+    std::set<std::string> names;
+    for (const auto& [key, shows] : is_visible) {
+        const std::string home = key.substr(0, key.find('/'));
+        if (shows && folder.empty()) names.insert(home);
+        if (shows && folder == home) names.insert(key.substr(home.size() + 1));
+    }
+    return {names.begin(), names.end()};
 }
 
 // The executor of a process that has ended runs nothing.

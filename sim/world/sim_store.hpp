@@ -40,6 +40,7 @@ private:
         std::optional<Bytes> content;
     };
 
+    runtime::ObjectNames visible_names(const std::string& folder) const;
     void send(Call call);
     void receive(Call call);
     Expected<Bytes, IoError> execute(const Call& call);

@@ -18,6 +18,7 @@
 #include "cli/node/doctor/checks.hpp"
 #include "core/broker/broker.hpp"
 #include "core/broker/config/node_options.hpp"
+#include "core/broker/reactor.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/topics.hpp"
@@ -209,6 +210,19 @@ struct NodeSetup {
     bool is_kafka_format = false;
 };
 
+// Wrong credentials would otherwise show only at the first copy, perhaps a week later. A store that
+// is down must not keep the broker from serving its local records, so this only warns.
+void probe_store(const runtime::Runtime& here) {
+    here.store->list("probe", [here](const Expected<runtime::ObjectNames, IoError>& listed) {
+        if (listed) return;
+        runtime::count(here, runtime::Counter::remote_task_errors);
+        trace::log(here.trace,
+                   trace::LogLevel::warning,
+                   "tiered",
+                   "cannot use the store: " + listed.error().text());
+    });
+}
+
 // For a broker without a store: warns if the cluster has a tiered topic when the broker starts.
 metadata::MetadataFeed missing_store_warning(runtime::Trace& sink) {
     return [&sink, is_first = true](const metadata::ImagePtr& image) mutable {
@@ -264,7 +278,7 @@ ExitCode serve(broker::Config config,
         node.on_terminate(stop_once);
         std::optional<ParentWatch> watch;
         if (parent) watch.emplace(node.runtimes().front(), *parent, stop_once);
-        Monitor monitor(node, broker, security.tls);
+        Monitor monitor(node, broker);
         if (config.metrics_endpoint) {
             const auto listening = monitor.listen(*config.metrics_endpoint);
             if (!listening) return conclude(config, output, listening.error());
@@ -277,6 +291,7 @@ ExitCode serve(broker::Config config,
             broker.subscribe(dynamic_setting_watch(*traces.front()));
             broker.subscribe(certificate_watch(security.tls, config.node_id, *traces.front()));
             broker.subscribe(security_warnings(config, security, *traces.front()));
+            if (setup.store) probe_store(broker.reactor(0).runtime());
             if (!setup.store && config.roles.is_broker)
                 broker.subscribe(missing_store_warning(*traces.front()));
         };
@@ -379,7 +394,8 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
         print_line(*config,
                    trace::LogLevel::info,
                    "the store of tiered storage is " +
-                       (settings->s3 ? settings->s3->base_url : settings->directory));
+                       (settings->s3 ? settings->s3->bucket_url + settings->s3->prefix
+                                     : settings->directory));
     }
     return serve(*config, setup, **output, parent);
 }

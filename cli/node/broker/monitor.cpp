@@ -26,9 +26,8 @@ void read_health(broker::Broker& node, ReactorId reactor, broker::Health& health
 
 }  // namespace
 
-Monitor::Monitor(os::OsNode& node, broker::Broker& monitored, os::NodeTls tls)
+Monitor::Monitor(os::OsNode& node, broker::Broker& monitored)
     : broker_(monitored),
-      tls_(std::move(tls)),
       first_reactor_(node.runtimes().front()),
       caller_(node, reactor_wait_max),
       server_([this](std::string_view path) { return respond(path); }) {}
@@ -66,11 +65,10 @@ os::HttpResponse Monitor::respond(std::string_view path) {
 os::HttpResponse Monitor::metrics() {
     auto sample = collect(broker::add_sample);
     if (!sample) return status_response(http_unavailable, "unresponsive");
-    for (const auto& [listener, context] : tls_.listening())
-        sample->certificate_expiry_seconds[listener] = context->current().expiry_seconds();
     const os::ProcessUsage usage = os::process_usage();
     sample->cpu_time = usage.cpu_time;
     sample->resident_bytes = usage.resident_bytes;
+    sample->descriptors = {usage.descriptor_count, usage.descriptor_count_max};
     return {http_ok, broker::prometheus_text(*sample), "text/plain; version=0.0.4; charset=utf-8"};
 }
 

@@ -5,7 +5,6 @@
 
 #include "core/os/http/http_server.hpp"
 #include "core/os/reactor/reactor_caller.hpp"
-#include "core/os/settings/tls_settings.hpp"
 
 #include <optional>
 #include <string_view>
@@ -19,7 +18,7 @@ namespace glasslog::cli {
 class Monitor {
 public:
     // Destroy it after OsNode::run() has returned, and before the broker.
-    Monitor(os::OsNode& node, broker::Broker& monitored, os::NodeTls tls);
+    Monitor(os::OsNode& node, broker::Broker& monitored);
 
     // Logs the bound address. Call it between OsNode::on_terminate() and OsNode::run().
     Expected<void, IoError> listen(const runtime::Endpoint& endpoint);
@@ -33,7 +32,6 @@ private:
     os::HttpResponse metrics();
 
     broker::Broker& broker_;
-    os::NodeTls tls_;
     runtime::Runtime first_reactor_;
     os::ReactorCaller caller_;
     os::HttpServer server_;  // last, because its thread uses the other members

@@ -127,6 +127,12 @@ Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
     config.security.tls_complaint = [tls = node.tls](const auto& values) {
         return tls.complaint(values);
     };
+    config.security.certificate_expiries = [tls = node.tls] {
+        std::map<std::string, std::int64_t> expiries;
+        for (const auto& [listener, context] : tls.listening())
+            expiries[listener] = context->current().expiry_seconds();
+        return expiries;
+    };
     for (auto& [key, value] : config.properties) {
         if (config::is_secret(key)) value = "[hidden]";
     }

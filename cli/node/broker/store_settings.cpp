@@ -20,6 +20,18 @@ bool is_plain_text(std::string_view text, std::string_view others) {
     });
 }
 
+os::S3CredentialSource credentials_of_environment() {
+    const std::string path_in_ecs = os::environment("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
+    return {.fixed = {os::environment("AWS_ACCESS_KEY_ID"),
+                      os::environment("AWS_SECRET_ACCESS_KEY"),
+                      std::string(trim(os::environment("AWS_SESSION_TOKEN")))},
+            .file = os::environment("AWS_SHARED_CREDENTIALS_FILE"),
+            .url = path_in_ecs.empty() ? os::environment("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+                                       : "http://169.254.170.2" + path_in_ecs,
+            .authorization = os::environment("AWS_CONTAINER_AUTHORIZATION_TOKEN"),
+            .authorization_file = os::environment("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")};
+}
+
 // No message contains the value of a setting of S3: a secret can stand in the wrong line.
 class StoreSettingReader {
 public:
@@ -108,28 +120,42 @@ private:
             return reject("both rsm.config.dir and rsm.config.s3.* are set", "keep only one store");
         os::S3Options s3{
             .region = text(settings::rsm_config_s3_region.key, os::environment("AWS_REGION")),
-            .access_key_id = text(settings::rsm_config_s3_access_key_id.key),
-            .secret_access_key = text(settings::rsm_config_s3_secret_access_key.key),
+
             .ca_file = text(settings::rsm_config_s3_ca_file.key)};
         if (s3.region.empty()) s3.region = settings::rsm_config_s3_region.default_value;
         if (!is_plain_text(s3.region, "-_"))
             return reject("rsm.config.s3.region is not valid", "use a name such as eu-west-1");
-        s3.base_url = TRY(bucket_url(s3.region));
-        s3.base_url += TRY(key_prefix());
-        if (s3.access_key_id.empty() && s3.secret_access_key.empty()) {
-            s3.access_key_id = os::environment("AWS_ACCESS_KEY_ID");
-            s3.secret_access_key = os::environment("AWS_SECRET_ACCESS_KEY");
-            s3.session_token = trim(os::environment("AWS_SESSION_TOKEN"));
-        }
-        if (s3.access_key_id.empty() || s3.secret_access_key.empty()) {
-            return reject("the credentials of S3 are missing",
-                          "set both rsm.config.s3.access.key.id and "
-                          "rsm.config.s3.secret.access.key, or the environment variables "
-                          "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-        }
+        s3.bucket_url = TRY(bucket_url(s3.region));
+        s3.prefix = TRY(key_prefix());
+        s3.credentials = TRY(credential_source());
         if (!s3.ca_file.empty() && !os::path_exists(s3.ca_file))
             return reject("rsm.config.s3.ca.file does not exist", "name a PEM file with the CAs");
         return s3;
+    }
+
+    // The settings come first, and then the environment in the order of AWS's own clients.
+    Expected<os::S3CredentialSource, InputError> credential_source() const {
+        os::S3CredentialSource source{.fixed = {text(settings::rsm_config_s3_access_key_id.key),
+                                                text(settings::rsm_config_s3_secret_access_key.key),
+                                                ""},
+                                      .file = text(settings::rsm_config_s3_credentials_file.key)};
+        if (source.fixed.access_key_id.empty() && source.fixed.secret_access_key.empty() &&
+            source.file.empty())
+            source = credentials_of_environment();
+        if (!os::environment("AWS_PROFILE").empty())
+            source.profile = os::environment("AWS_PROFILE");
+        if (source.fixed.is_complete() || (source.file.empty() && !source.url.empty()))
+            return source;
+        if (source.file.empty()) {
+            return reject("the credentials of S3 are missing",
+                          "set both rsm.config.s3.access.key.id and "
+                          "rsm.config.s3.secret.access.key, or rsm.config.s3.credentials.file, or "
+                          "the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+        }
+        const auto read = os::read_s3_credentials(source);
+        if (read) return source;
+        return reject("the file with the credentials of S3 is unusable: " + read.error().detail,
+                      "correct the file, or rsm.config.s3.credentials.file");
     }
 
     // Ends with a slash.

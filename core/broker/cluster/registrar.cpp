@@ -2,6 +2,8 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/broker/config/node_options.hpp"
+#include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/features.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -55,7 +57,22 @@ void Registrar::carry_out(LifeEffects effects) {
                effects.ask);
 }
 
+// A running broker normally replaces a lost registration, which would undo its decommissioning.
+bool Registrar::stays_away() {
+    const bool is_leaving =
+        stage() == LifeStage::running &&
+        metadata::is_cordoned_by_setting(*service_.image(), registration_.broker_id);
+    if (!std::exchange(is_decommissioned_, is_leaving) && is_leaving)
+        trace::log(runtime_.trace,
+                   trace::LogLevel::info,
+                   "broker",
+                   "this broker has been decommissioned, and serves no partitions any more");
+    return is_leaving;
+}
+
 void Registrar::register_here() {
+    if (stays_away())
+        return runtime_.executor.post(gate_.wrap([this] { tell(ControllerSilent{}); }));
     using Response = protocol::BrokerRegistrationResponse;
     channel_.ask(registration_, gate_.wrap([this](Expected<Response, std::string> got) {
         if (!got || got->error_code == protocol::WireError::not_controller) {
@@ -84,6 +101,11 @@ void Registrar::beat(const Heartbeat& heartbeat) {
     request.broker_epoch = heartbeat.epoch;
     request.current_metadata_offset = service_.image()->offset;
     request.offline_log_dirs = offline_directories_;
+    const metadata::ImagePtr image = service_.image();
+    const metadata::Broker* const self = image->find_broker(request.broker_id);
+    if (self != nullptr && cordoned_ != self->cordoned_directories.value_or(std::vector<Uuid>()) &&
+        metadata::finalized_level(*image, metadata::metadata_version) >= metadata::cordons_since)
+        request.cordoned_log_dirs = cordoned_;
     request.want_fence = heartbeat.wants_fence;
     request.want_shut_down = heartbeat.wants_shut_down;
     channel_.ask(std::move(request), gate_.wrap([this](Expected<Response, std::string> got) {
@@ -110,7 +132,7 @@ std::string registration_failure(protocol::WireError error,
         return fmt::format(
             "the controller rejected the registration, probably because another broker has a "
             "copy of this directory (directory.id {}); unregister that broker with "
-            "kafka-cluster, or format an empty directory for this one",
+            "glasslog decommission, or format an empty directory for this one",
             directory_id);
     }
     if (error == protocol::WireError::inconsistent_cluster_id) {

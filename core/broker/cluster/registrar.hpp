@@ -32,6 +32,9 @@ public:
     // All later heartbeats report this log directory as offline.
     void report_failed(const Uuid& directory);
 
+    // All later heartbeats report these log directories as cordoned.
+    void report_cordoned(std::vector<Uuid> directories) { cordoned_ = std::move(directories); }
+
     void leave() { tell(LeaveAsked{}); }
 
     void controller_changed() { tell(ControllerFound{}); }
@@ -43,6 +46,7 @@ public:
 private:
     void tell(const LifeEvent& event);
     void carry_out(LifeEffects effects);
+    bool stays_away();
     void register_here();
     void warn_of_duplicate(protocol::WireError error);
     void beat(const Heartbeat& heartbeat);
@@ -52,10 +56,12 @@ private:
     metadata::Service& service_;
     protocol::BrokerRegistrationRequest registration_;
     std::vector<Uuid> offline_directories_;
+    std::optional<std::vector<Uuid>> cordoned_;  // unknown until the metadata is loaded
     Lifecycle life_;
     UniqueFunction<void(LifeStage)> entered_;
     UniqueFunction<void(protocol::WireError)> failed_;
     bool has_warned_ = false;
+    bool is_decommissioned_ = false;
     runtime::Timer timer_;
     runtime::Gate gate_;
 };

@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/broker/disks/cordons.hpp"
 #include "core/config/modes.hpp"
 #include "core/config/protections.hpp"
 #include "core/config/settings/connections.hpp"
@@ -355,6 +356,8 @@ Expected<Config, InputError> config_from(Properties properties,
     TRY(read_security(where, config));
     TRY(read_advertised(where, config));
     TRY(complete_advertised(where, own_host, config));
+    if (auto complaint = cordon_complaint(config, config.get(settings::cordoned_log_dirs)))
+        return Unexpected{InputError{where, std::move(*complaint), {}, {}}};
     return config;
 }
 

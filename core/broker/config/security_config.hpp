@@ -54,6 +54,9 @@ struct SecurityConfig {
     // Returns why the listeners could not use TLS with these dynamic settings of this broker, or
     // nothing if they can.
     std::function<std::optional<std::string>(const metadata::ConfigValues&)> tls_complaint;
+
+    // Returns the Unix time in seconds at which the certificate of each listener expires.
+    std::function<std::map<std::string, std::int64_t>()> certificate_expiries;
 };
 
 }  // namespace glasslog::broker

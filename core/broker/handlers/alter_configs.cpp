@@ -4,11 +4,13 @@
 
 #include "core/protocol/messages/configs/alter_configs.hpp"
 
+#include "core/broker/disks/cordons.hpp"
 #include "core/broker/handlers/forward.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/config/protections.hpp"
 #include "core/config/settings/connections.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/configs/thread_pools.hpp"
@@ -98,13 +100,21 @@ bool admits_nobody(const metadata::ConfigLayers& layers, const auto& resource) {
     return metadata::broker_value(layers, settings::max_connections_per_ip_overrides).empty();
 }
 
+// This names no path that its broker would have to check, so even a dead one can be cordoned.
+bool only_cordons_broker(const auto& resource) {
+    constexpr bool is_incremental = requires { resource.configs[0].config_operation; };
+    return is_incremental && resource.configs.size() == 1 &&
+           resource.configs[0].name == settings::cordoned_log_dirs.key &&
+           (removes_setting(resource.configs[0]) || resource.configs[0].value == "*");
+}
+
 std::optional<std::string> complaint_of(const Reactor& reactor, const auto& resource) {
     if (resource.resource_type != ConfigResourceType::broker) return std::nullopt;
     const metadata::ConfigLayers layers{reactor.image(),
                                         reactor.config().properties,
                                         reactor.config().node_id};
     const bool is_this = resource.resource_name == std::to_string(layers.broker.value());
-    if (!is_this && !resource.resource_name.empty()) {
+    if (!is_this && !resource.resource_name.empty() && !only_cordons_broker(resource)) {
         return fmt::format("Unexpected broker id, expected {}, but received {}",
                            layers.broker,
                            resource.resource_name);
@@ -120,6 +130,9 @@ std::optional<std::string> complaint_of(const Reactor& reactor, const auto& reso
         if (auto sentence = config::protection_complaint(change.name, *change.value))
             return sentence;
         if (auto sentence = config::dynamic_complaint(change.name)) return sentence;
+        if (change.name == settings::cordoned_log_dirs.key) {
+            if (auto sentence = cordon_complaint(reactor.config(), *change.value)) return sentence;
+        }
         if (auto sentence = connection_complaint(reactor.config(), change.name, *change.value))
             return sentence;
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))

@@ -11,6 +11,7 @@
 #include "core/broker/scatter.hpp"
 #include "core/broker/verifier.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/rpc/time_shares.hpp"
 
 #include <algorithm>
 
@@ -69,6 +70,7 @@ struct ProducePart {
     AppendRequest append;
     std::uint64_t connection = 0;
     std::optional<Bytes> transactional_id;
+    ReactorId origin;
 };
 
 // The response with all errors that are known before the logs are accessed, and the parts to
@@ -159,7 +161,8 @@ private:
         plan_.parts.push_back({owner,
                                {std::move(part),
                                 call_.connection,
-                                is_in_transaction ? transactional_id_ : std::nullopt}});
+                                is_in_transaction ? transactional_id_ : std::nullopt,
+                                reactor_.runtime().reactor}});
     }
 
     Reactor& reactor_;
@@ -293,6 +296,23 @@ void charge_producer(Reactor& reactor, Call<ProduceRequest>& call) {
     call.responder.throttle(reactor.quotas().charge(kind, call.quota_client(), bytes));
 }
 
+// The server charges a tenant only for the time of the reactor that has its connection.
+void append_in_turn(Reactor& there, ProducePart part, AnswerDone<AppendResult> done) {
+    if (part.origin == there.runtime().reactor)
+        return append_part(there, std::move(part), std::move(done));
+    rpc::TimeShares& time_shares = there.server().time_shares();
+    const std::string tenant = part.append.tenant;
+    auto append =
+        [&there, &time_shares, tenant, part = std::move(part), done = std::move(done)]() mutable {
+            const Instant began = there.runtime().clock.now();
+            const std::size_t bytes = part.append.records.size();
+            append_part(there, std::move(part), std::move(done));
+            time_shares.charge(tenant, began, bytes);
+        };
+    if (time_shares.is_open(tenant)) return append();
+    time_shares.wait(tenant, std::move(append));
+}
+
 void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
     charge_producer(reactor, call);
     if (lacks_transactional_id(call)) {
@@ -303,7 +323,7 @@ void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
     scatter<ProducePart, AppendResult>(
         reactor,
         std::move(plan.parts),
-        append_part,
+        append_in_turn,
         [&reactor,
          call = std::move(call),
          response = std::move(plan.response),

@@ -55,6 +55,55 @@ std::string decimal_seconds(std::int64_t microseconds) {
     return text;
 }
 
+// `label` is empty, or one key with its value, without braces.
+void write_histogram(MetricWriter& out, const TimeHistogram& times, const std::string& label) {
+    const auto bucket = [&](std::string_view bound) {
+        return fmt::format("_bucket{{{}{}le=\"{}\"}}", label, label.empty() ? "" : ",", bound);
+    };
+    std::uint64_t within = 0;
+    for (std::size_t i = 0; i < times.buckets.size(); ++i) {
+        within += times.buckets[i];
+        out.value(within, bucket(decimal_seconds(TimeHistogram::bounds_microseconds[i])));
+    }
+    out.value(times.count, bucket("+Inf"));
+    const std::string labels = label.empty() ? "" : fmt::format("{{{}}}", label);
+    out.value(decimal_seconds(times.sum_microseconds), fmt::format("_sum{}", labels));
+    out.value(times.count, fmt::format("_count{}", labels));
+}
+
+void write_tallies(const NodeSample& sample, Exposition& to) {
+    using enum runtime::Counter;
+    MetricWriter tiers(to, "kafka_server_brokertopicmetrics_");
+    MetricWriter own(to, "glasslog_");
+    MetricWriter share(to, "kafka_server_sharegroupmetrics_");
+    const auto total = [&](runtime::Counter counter) { return sample.tally(counter).total; };
+    tiers.metric("remotecopybytes_total", "Bytes copied to the store")
+        .value(total(remote_copy_bytes));
+    tiers.metric("remotefetchbytes_total", "Bytes read from the store")
+        .value(total(remote_fetch_bytes));
+    tiers.metric("remotecopyerrors_total", "Failed copies, deletions and probes")
+        .value(total(remote_task_errors));
+    tiers.metric("remotefetcherrors_total", "Failed reads from the store")
+        .value(total(remote_fetch_errors));
+    own.metric("unlisted_segments_total", "Times that a stored segment had no metadata")
+        .value(total(unlisted_segments));
+    own.metric("compacted_bytes_total", "Bytes of the segments that compaction has replaced")
+        .value(total(compacted_bytes));
+    own.metric("transactions_total", "Ended transactions", "outcome");
+    own.value(total(committed_transactions), one_label("outcome", "committed"));
+    own.value(total(aborted_transactions) - total(expired_transactions),
+              one_label("outcome", "aborted"));
+    own.value(total(expired_transactions), one_label("outcome", "timed-out"));
+    own.metric("share_deliveries_total", "Records delivered to share groups")
+        .value(total(acquired_records));
+    share.metric("recordacknowledgements_total",
+                 "Ended deliveries; Release includes timeouts, and Reject the delivery limit",
+                 "ackType");
+    share.value(total(accepted_records), one_label("ackType", "Accept"));
+    share.value(total(released_records), one_label("ackType", "Release"));
+    share.value(total(archived_records), one_label("ackType", "Reject"));
+}
+
 void write_topic_metrics(const NodeSample& sample, Exposition& to) {
     MetricWriter out(to, "kafka_server_brokertopicmetrics_");
     const auto write =
@@ -88,8 +137,10 @@ void write_replica_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("offlinereplicacount", "Replicas whose log has failed")
         .value(count([](auto& one) { return one.is_offline; }) +
                static_cast<std::int64_t>(sample.unopened_replica_count));
-    out.metric("underreplicatedpartitions", "Led partitions with a replica outside the ISR")
-        .value(count([](auto& one) { return one.isr_count < one.replica_count; }));
+    out.metric("underreplicatedpartitions",
+               "Led partitions with a replica outside the ISR, except new ones")
+        .value(
+            count([](auto& one) { return one.isr_count < one.replica_count - one.adding_count; }));
     out.metric("underminisrpartitioncount", "Led partitions below min.insync.replicas")
         .value(count([](auto& one) { return one.isr_count < one.isr_count_min; }));
     out.metric("atminisrpartitioncount", "Led partitions at min.insync.replicas")
@@ -161,18 +212,24 @@ std::string group_label(std::string_view id) {
 
 void write_progress_metrics(const NodeSample& sample, Exposition& to) {
     MetricWriter out(to, "");
-    out.metric("kafka_consumergroup_current_offset",
-               "Committed offset; unusual bytes of the group id are percent-encoded",
-               "consumergroup, topic, partition");
-    for (const CommittedSample& one : sample.offsets.listed) {
-        out.value(one.offset,
-                  fmt::format("{{consumergroup=\"{}\",topic=\"{}\",partition=\"{}\"}}",
-                              group_label(one.group),
-                              one.topic,
-                              one.index));
-    }
+    const auto write = [&](const char* name, const OffsetsSample& offsets, const char* help) {
+        out.metric(name, help, "consumergroup, topic, partition");
+        for (const CommittedSample& one : offsets.listed) {
+            out.value(one.offset,
+                      fmt::format("{{consumergroup=\"{}\",topic=\"{}\",partition=\"{}\"}}",
+                                  group_label(one.group),
+                                  one.topic,
+                                  one.index));
+        }
+    };
+    write("kafka_consumergroup_current_offset",
+          sample.offsets,
+          "Committed offset; unusual bytes of the group id are percent-encoded");
+    write("glasslog_share_group_start_offset",
+          sample.share_offsets,
+          "First record that a share group has not finished");
     out.metric("glasslog_omitted_group_offsets", "Committed offsets that are too many to list")
-        .value(sample.offsets.omitted_count);
+        .value(sample.offsets.omitted_count + sample.share_offsets.omitted_count);
     out.metric("glasslog_open_transactions", "Open transactions that this broker coordinates")
         .value(sample.open_transaction_count);
     out.metric("glasslog_oldest_transaction_ms", "Age of the oldest of them")
@@ -283,20 +340,16 @@ void write_request_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("glasslog_request_duration_seconds",
                "Time from a request to its response",
                "request");
-    for (const auto& [key, times] : sample.requests) {
-        const std::string api = protocol::api_name(key);
-        const auto bucket = [&api](std::string_view bound) {
-            return fmt::format("_bucket{{request=\"{}\",le=\"{}\"}}", api, bound);
-        };
-        std::uint64_t within = 0;
-        for (std::size_t i = 0; i < times.buckets.size(); ++i) {
-            within += times.buckets[i];
-            out.value(within, bucket(decimal_seconds(rpc::RequestTimes::bounds_microseconds[i])));
-        }
-        out.value(times.count, bucket("+Inf"));
-        out.value(decimal_seconds(times.sum_microseconds),
-                  fmt::format("_sum{}", one_label("request", api)));
-        out.value(times.count, fmt::format("_count{}", one_label("request", api)));
+    for (const auto& [key, times] : sample.requests)
+        write_histogram(out, times, fmt::format("request=\"{}\"", protocol::api_name(key)));
+    out.metric("kafka_network_requestmetrics_errors_total",
+               "Responses by their first error code",
+               "request, error");
+    for (const auto& [key, tally] : sample.errors) {
+        out.value(tally.total,
+                  fmt::format("{{request=\"{}\",error=\"{}\"}}",
+                              protocol::api_name(key.first),
+                              protocol::name(key.second)));
     }
 }
 
@@ -317,12 +370,14 @@ void write_process_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("cpu_seconds_total", "CPU time of all threads")
         .value(decimal_seconds(sample.cpu_time.nanoseconds() / 1'000));
     out.metric("resident_memory_bytes", "Resident memory").value(sample.resident_bytes);
+    out.metric("open_fds", "Open file descriptors").value(sample.descriptors.used);
+    out.metric("max_fds", "Limit of file descriptors").value(sample.descriptors.max);
 }
 
 void write_own_metrics(const NodeSample& sample, Exposition& to) {
     MetricWriter out(to, "glasslog_");
     out.metric("certificate_expiry_timestamp_seconds", "When the certificate expires", "listener");
-    for (const auto& [listener, seconds] : sample.certificate_expiry_seconds)
+    for (const auto& [listener, seconds] : sample.certificate_expiries)
         out.value(seconds, one_label("listener", listener));
     out.metric("ready", "1 if /health reports ready").value(sample.is_ready ? 1 : 0);
     out.metric("request_memory_bytes", "Unanswered requests and unsent responses")
@@ -330,8 +385,8 @@ void write_own_metrics(const NodeSample& sample, Exposition& to) {
     out.metric("rejected_connections_total", "Connections over max.connections or a quota")
         .value(sample.rejected_count);
     out.metric("quota_violations_total", "Times that a client exceeded its quota", "quota");
-    for (const auto& [quota, count] : sample.quota_violation_counts)
-        out.value(count, one_label("quota", quota));
+    for (const auto& [quota, tally] : sample.quota_violations)
+        out.value(tally.total, one_label("quota", quota));
 }
 
 void write_limit_metrics(const NodeSample& sample, Exposition& to) {
@@ -352,7 +407,7 @@ void write_limit_metrics(const NodeSample& sample, Exposition& to) {
         return one.use.max;
     });
     write("hits_total", "Times that a limit has delayed, refused or evicted", [](auto& one) {
-        return one.hit_count;
+        return one.hits.total;
     });
 }
 
@@ -373,6 +428,9 @@ void write_damage_metrics(const NodeSample& sample, Exposition& to) {
         .value(damage.set_aside_bytes);
     out.metric("scrubbed_bytes_total", "Bytes that the scrubber has verified")
         .value(damage.scrubbed_bytes);
+    write_histogram(out.metric("sync_duration_seconds", "Time that the sync of a file takes"),
+                    sample.syncs,
+                    "");
 }
 
 std::string directory_label(std::string_view path) {
@@ -414,6 +472,7 @@ Exposition exposition_of(const NodeSample& sample) {
         write_partition_metrics(sample, to);
         write_fetch_metrics(sample, to);
         write_chore_metrics(sample, to);
+        write_tallies(sample, to);
         write_group_metrics(sample, to);
         write_progress_metrics(sample, to);
     }

@@ -29,7 +29,7 @@ void sample_node(Broker& node, NodeSample& sample) {
     sample.is_broker = roles.is_broker;
     sample.is_controller = roles.is_controller;
     sample.is_ready = is_ready(health_of(node));
-    sample.directories = node.directories();
+
     const raft::State* const state = open_quorum(node);
     sample.image =
         state == nullptr ? std::make_shared<const metadata::Image>() : node.metadata()->image();
@@ -70,6 +70,8 @@ void sample_server(const rpc::Server& server, NodeSample& sample) {
     sample.sent_bytes += counters.sent_bytes;
     for (const auto& [key, times] : counters.request_times)
         sample.requests[key].add(times);
+    for (const auto& [key, tally] : counters.errors)
+        sample.errors[key].add(tally);
 }
 
 ReplicaSample sample_replica(const replication::LogSize& size, const replication::State& state) {
@@ -105,9 +107,8 @@ void sample_producers(const replication::State& state, WallTime now, NodeSample&
                  sample);
 }
 
-void sample_replicas(const replication::ReplicaManager& replicas,
-                     WallTime now,
-                     NodeSample& sample) {
+void sample_replicas(Reactor& here, NodeSample& sample) {
+    const replication::ReplicaManager& replicas = here.replicas();
     sample.unopened_replica_count += replicas.unopened_count();
     sample.waiting_fetch_count += replicas.parked_fetch_count();
     for (const replication::LogSize& size : replicas.log_sizes()) {
@@ -115,7 +116,11 @@ void sample_replicas(const replication::ReplicaManager& replicas,
         sample.replicas.push_back(sample_replica(size, state));
         sample.replicas.back().is_damaged = size.is_damaged;
         sample.waiting_produce_count += state.produces.size();
-        sample_producers(state, now, sample);
+        sample_producers(state, here.runtime().clock.wall(), sample);
+        const auto* const partition =
+            here.image().find_partition(size.partition.topic, size.partition.index);
+        if (partition != nullptr && sample.replicas.back().is_leader)
+            sample.replicas.back().adding_count = std::ssize(partition->adding_replicas);
     }
 }
 
@@ -132,29 +137,53 @@ void sample_groups(const coordinator::Service& service, NodeSample& sample) {
     }
 }
 
-void sample_offsets(const std::string& id, const coordinator::Group& group, OffsetsSample& sample) {
+// Returns false if the list is full.
+bool list_offset(CommittedSample offset, OffsetsSample& sample) {
     constexpr std::size_t listed_bytes_max = 8 << 20;
     constexpr std::size_t line_bytes = 80;
+    // A byte of the id can take three in a label.
+    const std::size_t bytes = line_bytes + 3 * offset.group.size() + offset.topic.size();
+    if (sample.listed_bytes + bytes > listed_bytes_max) return false;
+    sample.listed_bytes += bytes;
+    sample.listed.push_back(std::move(offset));
+    return true;
+}
+
+void sample_offsets(const std::string& id, const coordinator::Group& group, OffsetsSample& sample) {
     std::size_t left = group.stored.offsets.size();
     for (const auto& [partition, committed] : group.stored.offsets) {
-        // A byte of the id can take three in a label.
-        const std::size_t bytes = line_bytes + 3 * id.size() + partition.topic.size();
-        if (sample.listed_bytes + bytes > listed_bytes_max) break;
-        sample.listed_bytes += bytes;
-        sample.listed.push_back({id, partition.topic, partition.index, committed.offset});
+        if (!list_offset({id, partition.topic, partition.index, committed.offset}, sample)) break;
         --left;
     }
     sample.omitted_count += left;
 }
 
-// Groups with members come first, so that abandoned ones are omitted.
+void sample_share_offsets(Reactor& here, OffsetsSample& sample) {
+    for (const auto* const shard : here.shares().coordinators().states()) {
+        for (const auto& [key, stored] : shard->states) {
+            const metadata::Topic* const topic = here.image().find_topic(key.topic);
+            if (topic == nullptr || stored.progress.start == no_offset) continue;
+            if (sample.omitted_count > 0 ||
+                !list_offset({key.group, topic->name, key.index, stored.progress.start}, sample))
+                ++sample.omitted_count;
+        }
+    }
+}
+
+// The groups of the smallest tenants come first, so that a flood hides only its own tenant's lag.
 void sample_offsets(const coordinator::Service& service, OffsetsSample& sample) {
     std::vector<const std::pair<const std::string, coordinator::Group>*> groups;
+    std::map<std::string_view, std::size_t> sizes;
     for (const coordinator::State* shard : service.states()) {
-        for (const auto& entry : shard->groups)
+        for (const auto& entry : shard->groups) {
             groups.push_back(&entry);
+            sizes[entry.second.tenant] +=
+                (entry.first.size() + 100) * entry.second.stored.offsets.size();
+        }
     }
-    std::ranges::stable_partition(groups, [](auto* one) { return one->second.has_members(); });
+    std::ranges::stable_sort(groups, {}, [&](auto* one) {
+        return std::pair(sizes.at(one->second.tenant), !one->second.has_members());
+    });
     for (const auto* const one : groups)
         sample_offsets(one->first, one->second, sample);
 }
@@ -175,30 +204,49 @@ void sample_transactions(const coordinator::transaction::State& shard,
 void add_sample(Broker& node, ReactorId reactor, NodeSample& sample) {
     if (reactor == ReactorId(0)) sample_node(node, sample);
     Reactor& here = node.reactor(static_cast<std::size_t>(reactor.value()));
+    add_brief_sample(here, sample);
+    if (!here.is_ready() || here.is_stopping()) return;
+    sample_groups(here.groups(), sample);
+    sample_offsets(here.groups(), sample.offsets);
+    sample_share_offsets(here, sample.share_offsets);
+}
+
+void add_brief_sample(Reactor& here, NodeSample& sample) {
+    if (here.runtime().reactor == ReactorId(0)) {
+        sample.directories = here.directories();
+        if (const auto& expiries = here.config().security.certificate_expiries)
+            sample.certificate_expiries = expiries();
+    }
     sample_server(here.server(), sample);
+    sample.syncs.add(here.runtime().disk.sync_times());
+    for (std::size_t i = 0; i < runtime::counter_count; ++i)
+        sample.tallies.at(i).add(here.runtime().trace.tally(static_cast<runtime::Counter>(i)));
     sample.activity.add(here.activity().counters());
     sample.damage.add(here.runtime().trace.damage_counters());
     sample.session_count += here.consumer_sessions().size();
     sample.session_partition_count += here.consumer_sessions().partition_count();
     sample.session_eviction_count += here.consumer_sessions().eviction_count();
-    for (const auto& [kind, count] : here.quotas().violation_counts()) {
+    for (const auto& [kind, tally] : here.quotas().violations()) {
         const std::string quota(quota_kind_names.at(static_cast<std::size_t>(kind)));
-        sample.quota_violation_counts[quota] += count;
+        sample.quota_violations[quota].add(tally);
     }
     for (std::size_t i = 0; i < runtime::limit_count; ++i) {
         const auto limit = static_cast<trace::Limit>(i);
-        sample.limits.at(i).hit_count += here.runtime().trace.limit_record(limit).hit_count;
+        sample.limits.at(i).hits.add(here.runtime().trace.limit_record(limit).hits);
     }
     if (!here.is_ready() || here.is_stopping()) return;
-    sample_replicas(here.replicas(), here.runtime().clock.wall(), sample);
+    sample_replicas(here, sample);
     sample_limit(trace::Limit::group_memory, here.groups().memory_use(), sample);
     sample_limit(trace::Limit::fetch_sessions,
                  here.consumer_sessions().use(here.runtime().clock.now()),
                  sample);
     sample_limit(trace::Limit::share_sessions, here.shares().session_use(), sample);
+    for (const auto* const shard : here.shares().coordinators().states())
+        sample_limit(trace::Limit::share_state,
+                     {shard->memory_bytes, here.config().groups.memory_bytes_max},
+                     sample);
     sample_limit(trace::Limit::transaction_memory, here.transactions().memory_use(), sample);
-    sample_groups(here.groups(), sample);
-    sample_offsets(here.groups(), sample.offsets);
+
     for (const coordinator::transaction::State* const shard : here.transactions().states())
         sample_transactions(*shard, here.runtime().clock.wall(), sample);
 }

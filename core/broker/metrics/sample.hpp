@@ -3,10 +3,10 @@
 // NodeSample: the numbers behind the metrics of a node. One reactor after the other adds its part.
 // The text is formatted afterwards (prometheus.hpp), which takes no time of a reactor.
 
+#include "core/base/time_histogram.hpp"
 #include "core/broker/disks/directory_health.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/protocol/api.hpp"
-#include "core/rpc/request_times.hpp"
 #include "core/runtime/trace.hpp"
 #include "core/trace/limits.hpp"
 
@@ -20,6 +20,7 @@
 namespace glasslog::broker {
 
 class Broker;
+class Reactor;
 
 // A replica on this broker.
 struct ReplicaSample {
@@ -35,6 +36,8 @@ struct ReplicaSample {
     bool is_uncleanable = false;
     // The rest is 0 unless the replica leads.
     std::int64_t replica_count = 0;
+    std::int64_t adding_count = 0;  // a reassignment is adding these replicas
+
     std::int64_t isr_count = 0;
     std::int64_t isr_count_min = 0;
     std::int64_t high_watermark = 0;
@@ -72,7 +75,7 @@ using GroupCounts = std::map<std::string, std::int64_t>;
 // A limit applies to each reactor or partition. `use` is that of the fullest one.
 struct LimitSample {
     trace::LimitUse use;
-    std::int64_t hit_count = 0;
+    runtime::Tally hits;
 };
 
 struct NodeSample {
@@ -91,10 +94,17 @@ struct NodeSample {
     GroupCounts share_groups;
     GroupCounts streams_groups;
     OffsetsSample offsets;
+    OffsetsSample share_offsets;  // start offsets
+
     std::int64_t open_transaction_count = 0;
     std::int64_t oldest_transaction_ms = 0;
-    std::map<protocol::ApiKey, rpc::RequestTimes> requests;
-    std::map<std::string, std::int64_t> quota_violation_counts;  // by the name of the quota
+    std::map<protocol::ApiKey, TimeHistogram> requests;
+    std::map<std::pair<protocol::ApiKey, protocol::WireError>, runtime::Tally> errors;
+    TimeHistogram syncs;
+    std::array<runtime::Tally, runtime::counter_count> tallies;
+    std::map<std::string, std::int64_t> certificate_expiries;  // Unix time in seconds, by listener
+
+    std::map<std::string, runtime::Tally> quota_violations;  // by the name of the quota
     std::array<LimitSample, runtime::limit_count> limits;
 
     std::uint64_t connection_count = 0;
@@ -109,14 +119,21 @@ struct NodeSample {
     std::uint64_t session_partition_count = 0;
     std::int64_t session_eviction_count = 0;
 
-    // These two describe the whole process, so add_sample() does not set them.
+    // These describe the whole process, so add_sample() does not set them.
     Duration cpu_time;
     std::int64_t resident_bytes = 0;
-    std::map<std::string, std::int64_t> certificate_expiry_seconds;  // Unix time, by listener
+    trace::LimitUse descriptors;
+
+    const runtime::Tally& tally(runtime::Counter counter) const {
+        return tallies.at(static_cast<std::size_t>(counter));
+    }
 };
 
 // Adds the part of one reactor. Called on that reactor, at any time in the life of the node.
 void add_sample(Broker& node, ReactorId reactor, NodeSample& sample);
+
+// Like add_sample(), but without the roles, the metadata and the groups.
+void add_brief_sample(Reactor& here, NodeSample& sample);
 
 // A broker is ready while it serves clients, which it also does without a quorum. A node that is
 // only a controller is ready while the quorum has a leader.

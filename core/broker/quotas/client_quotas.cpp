@@ -41,7 +41,7 @@ Duration ClientQuotas::charge(const QuotaAccount& account, std::int64_t amount) 
     const Duration cost = account.cost_of(amount);
     const QuotaAccount charged = ledger_.charge(account, cost, now);
     const Duration wait = ledger_.delay(charged, now);
-    if (wait > Duration()) ++violation_counts_[account.kind];
+    if (wait > Duration()) violations_[account.kind].add(now);
     // The limits are reached only while another reactor does not run.
     if (reactor_.runtime().reactor_count > 1 && unshared_.size() < QuotaLedger::account_count_max) {
         Duration& sum = unshared_[charged];

@@ -6,6 +6,7 @@
 // call reads the clock, allocates or sends anything.
 
 #include "core/broker/quotas/ledger.hpp"
+#include "core/runtime/counters.hpp"
 #include "core/runtime/executor.hpp"
 #include "core/runtime/gate.hpp"
 
@@ -40,7 +41,7 @@ public:
     bool has(QuotaKind kind) const { return rules_.has(kind); }
 
     // How many charges have exceeded a quota.
-    const std::map<QuotaKind, std::int64_t>& violation_counts() const { return violation_counts_; }
+    const std::map<QuotaKind, runtime::Tally>& violations() const { return violations_; }
 
 private:
     using Charges = std::map<QuotaAccount, Duration>;
@@ -53,7 +54,7 @@ private:
     decltype(metadata::Security::quotas) applied_;
     QuotaRules rules_;
     QuotaLedger ledger_;
-    std::map<QuotaKind, std::int64_t> violation_counts_;
+    std::map<QuotaKind, runtime::Tally> violations_;
 
     Charges unshared_;
     std::size_t unconfirmed_count_ = 0;  // reactors that have not received the last charges yet

@@ -120,9 +120,13 @@ inline constexpr Setting<Text> replica_alter_log_dirs_io_max_bytes_per_second{
     .type = Type::int64,
     .bounds = at_least(0),
     .scope = Scope::run_time_only,
-    .effect = Effect::none,
-    .about =
-        "Kafka copies replicas between the data directories of a broker at no more than this "
-        "rate."};
+    .about = "Replicas move between the log directories of a broker at no more than this rate."};
+
+inline constexpr Setting<Text> cordoned_log_dirs{
+    .key = "cordoned.log.dirs",
+    .type = Type::list,
+    .default_value = "",
+    .scope = Scope::per_broker,
+    .about = "These log directories get no new replicas. With *, the whole broker gets none."};
 
 }  // namespace glasslog::settings

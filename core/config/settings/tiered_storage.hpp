@@ -56,6 +56,14 @@ inline constexpr Setting<Text> rsm_config_s3_access_key_id{
     .scope = Scope::file_only,
     .about = "Identifies the access key with which the broker signs its requests to S3."};
 
+inline constexpr Setting<Text> rsm_config_s3_credentials_file{
+    .key = "rsm.config.s3.credentials.file",
+    .default_note = "AWS_SHARED_CREDENTIALS_FILE",
+    .scope = Scope::file_only,
+    .about =
+        "Without an access key, the broker takes its credentials from this file, and follows its "
+        "changes."};
+
 inline constexpr Setting<Text> rsm_config_s3_secret_access_key{
     .key = "rsm.config.s3.secret.access.key",
     .type = Type::password,
@@ -189,5 +197,12 @@ inline constexpr Setting<Text> remote_log_metadata_manager_class_name{
     .about =
         "Kafka keeps track of copied segments with this plug-in. Glasslog refuses to tier with any "
         "but the default."};
+
+inline constexpr Setting<Duration> glasslog_remote_metadata_cleanup_interval{
+    .key = "glasslog.remote.metadata.cleanup.interval.ms",
+    .default_value = Duration::seconds(21'600),
+    .bounds = at_least(100),
+    .scope = Scope::file_only,
+    .about = "The records of deleted segments are removed from __remote_log_metadata this often."};
 
 }  // namespace glasslog::settings

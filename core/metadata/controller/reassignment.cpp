@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/metadata/controller/controller.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <fmt/format.h>
@@ -25,13 +26,17 @@ using protocol::WireError;
 
 using Wanted = AlterPartitionReassignmentsRequest::Partition;
 
-std::optional<std::string> target_complaint(const Image& image, const std::vector<NodeId>& target) {
+std::optional<std::string> target_complaint(const Image& image,
+                                            const PartitionState& before,
+                                            const std::vector<NodeId>& target) {
     if (target.empty()) return "the replica list is empty";
     if (has_repeats(target)) return "the replica list has a duplicate broker";
     for (const NodeId id : target) {
         if (image.find_broker(id) == nullptr) {
             return fmt::format("broker {} in the replica list is not registered", id);
         }
+        if (!contains(before.replicas, id) && is_cordoned(image, id))
+            return fmt::format("broker {} is cordoned, so it takes no new replicas", id);
     }
     return std::nullopt;
 }
@@ -107,7 +112,7 @@ Controller::Outcome Controller::reassign(const AlterPartitionReassignmentsReques
     const PartitionState* before = topic->find(wanted.partition_index);
     if (before == nullptr) return {WireError::unknown_topic_or_partition, "unknown partition"};
     if (!wanted.replicas) return cancel_reassignment(*topic, wanted.partition_index, records);
-    if (auto complaint = target_complaint(image_, *wanted.replicas)) {
+    if (auto complaint = target_complaint(image_, *before, *wanted.replicas)) {
         return {WireError::invalid_replica_assignment, std::move(complaint)};
     }
     const std::size_t factor = before->replicas.size() - before->adding_replicas.size();

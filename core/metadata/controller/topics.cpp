@@ -31,22 +31,10 @@ std::optional<Refusal> name_refusal(std::string_view name) {
     return Refusal{WireError::invalid_topic_exception, std::move(*complaint)};
 }
 
-// Returns true if all directories of the broker are cordoned, and so take no new replicas.
-bool is_cordoned(const Broker& broker) {
-    if (!broker.cordoned_directories || broker.log_directories.empty()) return false;
-    const auto& cordoned = *broker.cordoned_directories;
-    return std::all_of(broker.log_directories.begin(),
-                       broker.log_directories.end(),
-                       [&](const Uuid& one) {
-                           return std::find(cordoned.begin(), cordoned.end(), one) !=
-                                  cordoned.end();
-                       });
-}
-
 std::vector<UsableBroker> usable_brokers(const Image& image) {
     std::vector<UsableBroker> usable;
     image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
-        if (broker->is_in_controlled_shutdown || is_cordoned(*broker)) return;
+        if (broker->is_in_controlled_shutdown || is_cordoned(image, id)) return;
         usable.push_back({id, broker->rack, broker->is_fenced});
     });
     return usable;
@@ -88,6 +76,8 @@ std::optional<Refusal> replicas_refusal(const Image& image, const std::vector<No
             return refuse(
                 fmt::format("broker {} in the manual assignment is not registered", replica));
         }
+        if (is_cordoned(image, replica))
+            return refuse(fmt::format("broker {} in the manual assignment is cordoned", replica));
     }
     const bool has_active = std::any_of(replicas.begin(), replicas.end(), [&](NodeId id) {
         return is_active(image, id);

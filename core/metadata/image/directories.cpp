@@ -1,5 +1,6 @@
 #include "core/metadata/image/directories.hpp"
 
+#include "core/config/settings/replication.hpp"
 #include "core/metadata/image/features.hpp"
 
 #include <algorithm>
@@ -49,6 +50,23 @@ Uuid default_directory(const Image& image, NodeId broker) {
 bool is_active(const Image& image, NodeId broker) {
     const Broker* found = image.find_broker(broker);
     return found != nullptr && !found->is_fenced && !found->is_in_controlled_shutdown;
+}
+
+bool is_cordoned_by_setting(const Image& image, NodeId broker) {
+    const ConfigValues& values =
+        image.configs_of({ConfigResourceType::broker, std::to_string(broker.value())});
+    const auto found = values.find(settings::cordoned_log_dirs.key);
+    return found != values.end() && found->second == "*";
+}
+
+bool is_cordoned(const Image& image, NodeId broker) {
+    if (is_cordoned_by_setting(image, broker)) return true;
+    const Broker* const found = image.find_broker(broker);
+    if (found == nullptr || !found->cordoned_directories || found->log_directories.empty())
+        return false;
+    return std::ranges::all_of(found->log_directories, [&](const Uuid& one) {
+        return std::ranges::count(*found->cordoned_directories, one) > 0;
+    });
 }
 
 }  // namespace glasslog::metadata

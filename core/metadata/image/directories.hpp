@@ -38,4 +38,11 @@ Uuid default_directory(const Image& image, NodeId broker);
 // True if the broker is registered, and neither fenced nor in controlled shutdown.
 bool is_active(const Image& image, NodeId broker);
 
+// True if cordoned.log.dirs=* was set for the broker at run time. That needs no heartbeat, so it
+// holds from the moment of the change, and outlasts the registration.
+bool is_cordoned_by_setting(const Image& image, NodeId broker);
+
+// True if the broker takes no new replicas, because all its directories are cordoned (KIP-1066).
+bool is_cordoned(const Image& image, NodeId broker);
+
 }  // namespace glasslog::metadata

@@ -28,6 +28,7 @@ inline constexpr std::string_view transaction_version = "transaction.version";
 // Levels of metadata.version. New clusters get 4.3-IV0, so that nodes of Kafka 4.3 can join them.
 inline constexpr std::int16_t default_metadata_version = 30;
 inline constexpr std::int16_t elr_records_since = 23;            // 4.0-IV1: KIP-966
+inline constexpr std::int16_t cordons_since = 30;                // 4.3-IV0: KIP-1066
 inline constexpr std::int16_t address_ranges_since = 32;         // in ACLs: KIP-1276
 inline constexpr std::int16_t unregister_controller_since = 33;  // KIP-1312
 

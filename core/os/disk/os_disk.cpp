@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -388,7 +389,10 @@ void OsDisk::begin_sync(const std::shared_ptr<FileNode>& node) {
         [descriptor = *std::move(descriptor)] {
             return ::fdatasync(descriptor->get()) == 0 ? 0 : errno;
         },
-        [this, node, served = std::move(served)](int errno_value) mutable {
+        [this, node, served = std::move(served), began = std::chrono::steady_clock::now()](
+            int errno_value) mutable {
+            const std::chrono::nanoseconds taken = std::chrono::steady_clock::now() - began;
+            sync_times_.add(Duration::nanoseconds(taken.count()));
             end_sync(node, std::move(served), errno_value);
         });
 }

@@ -65,6 +65,8 @@ public:
     runtime::DiskProgress progress(const std::string& path) const override;
     std::optional<Space> estimate_space(const std::string& path) const override;
 
+    TimeHistogram sync_times() const override { return sync_times_; }
+
     // --- for the threads of the reactor
 
     // Executes the requested writes. Their callbacks run before it returns.
@@ -203,6 +205,7 @@ private:
     std::deque<Queue> queues_;  // the first is that of other_paths_
     std::size_t last_queue_ = 0;
     Fifo<Finished> finished_;
+    TimeHistogram sync_times_;
     bool is_finishing_scheduled_ = false;
     WriteQueue writes_;
 };

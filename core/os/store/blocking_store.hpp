@@ -35,6 +35,8 @@ public:
                                          StoreProgress& progress) = 0;
 
     virtual Expected<void, IoError> remove(const std::string& key, StoreProgress& progress) = 0;
+    virtual Expected<runtime::ObjectNames, IoError> list(const std::string& folder,
+                                                         StoreProgress& progress) = 0;
 };
 
 }  // namespace glasslog::os

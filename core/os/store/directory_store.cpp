@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
+#include <filesystem>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -114,6 +115,25 @@ public:
         if (::rmdir(paths.folder.c_str()) == 0) return sync_directory_at(root_);
         auto synced = sync_directory_at(paths.folder);
         return synced || synced.error().code != IoCode::not_found ? synced : check_root();
+    }
+
+    Expected<runtime::ObjectNames, IoError> list(const std::string& folder,
+                                                 StoreProgress& progress) override {
+        TRY(check_root());
+        const std::string path = paths_of(folder + "/").folder;
+        runtime::ObjectNames names;
+        std::error_code error;
+        for (std::filesystem::directory_iterator at(path, error); !error && at != end(at);
+             at.increment(error)) {
+            if (names.size() == runtime::listed_name_count_max)
+                return Unexpected{IoError{IoCode::full, path, 0, "it has too many objects"}};
+            if (!at->path().native().ends_with('~')) names.push_back(at->path().filename());
+            progress.advance();
+        }
+        if (error && error.value() != ENOENT)
+            return Unexpected{io_error(error.value(), path, "list")};
+        std::ranges::sort(names);
+        return names;
     }
 
 private:

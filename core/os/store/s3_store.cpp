@@ -19,7 +19,7 @@ namespace {
 
 using CurlHandle = std::unique_ptr<CURL, decltype(&curl_easy_cleanup)>;
 
-constexpr std::size_t s3_error_bytes_max = 64 << 10;
+constexpr std::size_t s3_document_bytes_max = 4 << 20;  // an error, or a page of a list
 constexpr long s3_buffer_bytes = 256 << 10;
 
 // One request and its response.
@@ -68,7 +68,7 @@ std::size_t append_response(char* bytes, std::size_t, std::size_t count, void* c
     S3Exchange& exchange = *static_cast<S3Exchange*>(context);
     curl_easy_getinfo(exchange.curl, CURLINFO_RESPONSE_CODE, &exchange.status);
     const bool is_object = exchange.is_success() && exchange.range.max_bytes > 0;
-    const std::size_t limit = is_object ? exchange.range.max_bytes : s3_error_bytes_max;
+    const std::size_t limit = is_object ? exchange.range.max_bytes : s3_document_bytes_max;
     if (exchange.response.size() + count > limit) return 0;
     curl_off_t length = -1;
     curl_easy_getinfo(exchange.curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
@@ -104,13 +104,29 @@ Expected<std::string, IoError> hash_request_body(S3Exchange& exchange) {
     return Unexpected{IoError{.subject = exchange.url, .detail = "cannot read the local file"}};
 }
 
+// The texts of the elements with this name. Those that matter here need no escapes.
+std::vector<std::string_view> s3_elements(const S3Exchange& exchange, std::string_view name) {
+    const std::string tag = fmt::format("<{}>", name);
+    std::vector<std::string_view> found;
+    std::string_view rest = as_text(exchange.response);
+    for (std::size_t at = rest.find(tag); at != rest.npos; at = rest.find(tag)) {
+        rest.remove_prefix(at + tag.size());
+        found.push_back(rest.substr(0, rest.find('<')));
+    }
+    return found;
+}
+
+std::string s3_escaped(std::string_view text) {
+    const std::unique_ptr<char, decltype(&curl_free)> escaped(
+        curl_easy_escape(nullptr, std::string(text).c_str(), 0),
+        curl_free);
+    return escaped.get();
+}
+
 // The <Code> of an error document. Its other elements can repeat credentials.
 std::string s3_error_code(const S3Exchange& exchange) {
-    constexpr std::string_view tag = "<Code>";
-    std::string_view text = as_text(exchange.response);
-    const std::size_t at = text.find(tag);
-    if (at == text.npos) return {};
-    text = text.substr(at + tag.size(), 64);
+    const std::vector<std::string_view> codes = s3_elements(exchange, "Code");
+    const std::string_view text = codes.empty() ? "" : codes.front().substr(0, 64);
     return {text.begin(),
             std::ranges::find_if(text, [](unsigned char c) { return std::isalnum(c) == 0; })};
 }
@@ -161,7 +177,7 @@ public:
     Expected<void, IoError> put(const std::string& key,
                                 const runtime::ObjectContent& content,
                                 StoreProgress& progress) override {
-        S3Exchange exchange{.progress = progress, .url = options_.base_url + key, .method = "PUT"};
+        S3Exchange exchange{.progress = progress, .url = url_of(key), .method = "PUT"};
         if (const auto* local = std::get_if<runtime::LocalFile>(&content)) {
             exchange.file = Descriptor(::open(local->path.c_str(), O_RDONLY | O_CLOEXEC));
             exchange.size = exchange.file ? ::lseek(exchange.file.get(), 0, SEEK_END) : -1;
@@ -178,7 +194,7 @@ public:
     Expected<Bytes, IoError> get(const std::string& key,
                                  runtime::ByteRange range,
                                  StoreProgress& progress) override {
-        S3Exchange exchange{.progress = progress, .url = options_.base_url + key, .range = range};
+        S3Exchange exchange{.progress = progress, .url = url_of(key), .range = range};
         TRY(perform(exchange));
         if (exchange.status == 416) return Bytes();  // the range begins at the end, or behind it
         if (!exchange.is_success()) return Unexpected{s3_rejection(exchange)};
@@ -189,23 +205,58 @@ public:
     }
 
     Expected<void, IoError> remove(const std::string& key, StoreProgress& progress) override {
-        S3Exchange exchange{.progress = progress,
-                            .url = options_.base_url + key,
-                            .method = "DELETE"};
+        S3Exchange exchange{.progress = progress, .url = url_of(key), .method = "DELETE"};
         TRY(perform(exchange));
         if (exchange.is_success() || s3_error_code(exchange) == "NoSuchKey") return {};
         return Unexpected{s3_rejection(exchange)};
     }
 
+    Expected<runtime::ObjectNames, IoError> list(const std::string& folder,
+                                                 StoreProgress& progress) override {
+        const std::string prefix = options_.prefix + (folder.empty() ? "" : folder + "/");
+        runtime::ObjectNames names;
+        std::string continuation;
+        for (std::size_t page = 0;
+             std::max(page * 100, names.size()) < runtime::listed_name_count_max;
+             ++page) {
+            // The signature needs sorted parameters, which libcurl 7.88 leaves to its caller.
+            S3Exchange exchange{.progress = progress,
+                                .url = fmt::format("{}?{}delimiter=%2F&list-type=2&prefix={}",
+                                                   options_.bucket_url,
+                                                   continuation,
+                                                   s3_escaped(prefix))};
+            TRY(perform(exchange));
+            if (!exchange.is_success() || s3_elements(exchange, "IsTruncated").empty())
+                return Unexpected{s3_rejection(exchange)};
+            for (std::string_view name : s3_elements(exchange, folder.empty() ? "Prefix" : "Key")) {
+                name.remove_prefix(std::min(prefix.size(), name.size()));
+                if (!name.empty()) names.emplace_back(name.substr(0, name.find('/')));
+            }
+            const std::vector<std::string_view> next =
+                s3_elements(exchange, "NextContinuationToken");
+            if (next.empty() || next.front().empty()) {
+                std::ranges::sort(names);
+                return names;
+            }
+            continuation = fmt::format("continuation-token={}&", s3_escaped(next.front()));
+        }
+        return Unexpected{IoError{IoCode::full, url_of(folder), 0, "it has too many objects"}};
+    }
+
 private:
+    std::string url_of(const std::string& key) const {
+        return options_.bucket_url + options_.prefix + key;
+    }
+
     // An error means that there is no complete response.
     Expected<void, IoError> perform(S3Exchange& exchange) {
         const std::string hash = "x-amz-content-sha256: " + TRY(hash_request_body(exchange));
+        const S3Credentials signer = TRY(credentials_.get());
         const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers(
             curl_slist_append(nullptr, hash.c_str()),
             curl_slist_free_all);
-        if (!options_.session_token.empty()) {
-            const std::string token = "x-amz-security-token: " + options_.session_token;
+        if (!signer.session_token.empty()) {
+            const std::string token = "x-amz-security-token: " + signer.session_token;
             curl_slist_append(headers.get(), token.c_str());
         }
         std::array<char, CURL_ERROR_SIZE> reason{};
@@ -213,11 +264,13 @@ private:
         exchange.curl = handle.get();
         curl_easy_setopt(handle.get(), CURLOPT_HTTPHEADER, headers.get());
         curl_easy_setopt(handle.get(), CURLOPT_ERRORBUFFER, reason.data());
-        set_server_options(handle.get());
+        set_server_options(handle.get(), signer);
         set_transfer_options(exchange);
         const CURLcode code = curl_easy_perform(handle.get());
         curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &exchange.status);
         keep_handle(std::move(handle));
+        // AWS reports an expired token with 400, and an unknown key with 403.
+        if (exchange.status == 400 || exchange.status == 403) credentials_.doubt();
         if (code == CURLE_OK) return {};
         const char* text = reason[0] != 0 ? reason.data() : curl_easy_strerror(code);
         if (code == CURLE_WRITE_ERROR) text = "the response is larger than requested";
@@ -227,12 +280,12 @@ private:
                     .detail = fmt::format("{} failed: {}", exchange.method, text)}};
     }
 
-    void set_server_options(CURL* curl) const {
+    void set_server_options(CURL* curl, const S3Credentials& signer) const {
         // StoreThreads ends a call without any progress earlier.
         const auto stall_seconds = static_cast<long>(options_.stall_max.milliseconds() / 500 + 2);
         curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + options_.region + ":s3").c_str());
-        curl_easy_setopt(curl, CURLOPT_USERNAME, options_.access_key_id.c_str());
-        curl_easy_setopt(curl, CURLOPT_PASSWORD, options_.secret_access_key.c_str());
+        curl_easy_setopt(curl, CURLOPT_USERNAME, signer.access_key_id.c_str());
+        curl_easy_setopt(curl, CURLOPT_PASSWORD, signer.secret_access_key.c_str());
         if (!options_.ca_file.empty())
             curl_easy_setopt(curl, CURLOPT_CAINFO, options_.ca_file.c_str());
         curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
@@ -258,6 +311,7 @@ private:
     }
 
     const S3Options options_;
+    RenewedS3Credentials credentials_{options_.credentials};
 
     std::mutex mutex_;              // guards idle_
     std::vector<CurlHandle> idle_;  // at most one for each thread

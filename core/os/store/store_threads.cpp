@@ -10,7 +10,7 @@
 namespace glasslog::os {
 namespace {
 
-// A put and a remove return no bytes.
+// Only a get returns bytes.
 using StoreResult = Expected<Bytes, IoError>;
 
 StoreResult without_bytes(Expected<void, IoError> result) {
@@ -137,6 +137,19 @@ public:
             return without_bytes(store.remove(key, progress));
         };
         start(shared_.writes, key, std::move(work), ignoring_bytes(std::move(done)));
+    }
+
+    void list(const std::string& folder, runtime::IoDone<runtime::ObjectNames> done) override {
+        const auto names = std::make_shared<runtime::ObjectNames>();
+        auto work = [folder, names](BlockingStore& store, StoreProgress& progress) -> StoreResult {
+            *names = TRY(store.list(folder, progress));
+            return Bytes();
+        };
+        auto listed = [names, done = std::move(done)](const StoreResult& result) mutable {
+            if (!result) return done(Unexpected{result.error()});
+            done(std::move(*names));
+        };
+        start(shared_.reads, folder, std::move(work), std::move(listed));
     }
 
 private:

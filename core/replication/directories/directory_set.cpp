@@ -46,7 +46,11 @@ DirectorySet::DirectorySet(const runtime::Runtime& runtime,
 std::size_t DirectorySet::directory_for(const storage::PartitionName& name) const {
     const auto rank = [](const Member& one) {
         const auto& [is_stalled, is_full] = one.condition;
-        return std::tuple(one.failure.has_value(), is_stalled, is_full, one.replicas.size());
+        return std::tuple(one.failure.has_value(),
+                          one.is_cordoned,
+                          is_stalled,
+                          is_full,
+                          one.replicas.size());
     };
     std::size_t best = first_for_replicas_;
     for (std::size_t index = best; index < members_.size(); ++index) {
@@ -220,6 +224,11 @@ void DirectorySet::set_condition(std::size_t directory, DiskCondition condition)
         for (auto& [number, done] : std::exchange(member.writing, {}))
             done({.stalled = {directory}});
     }
+}
+
+void DirectorySet::set_cordoned(const std::set<std::size_t>& directories) {
+    for (std::size_t index = 0; index < members_.size(); ++index)
+        members_[index].is_cordoned = directories.contains(index);
 }
 
 void DirectorySet::begin_move(const ReplicaFolder& folder, Done done) {

@@ -101,6 +101,9 @@ public:
     // New replicas avoid a directory that is stalled or full.
     void set_condition(std::size_t directory, DiskCondition condition);
 
+    // These directories get a new replica only if no other one can take it.
+    void set_cordoned(const std::set<std::size_t>& directories);
+
     const std::map<PartitionId, std::size_t>& places() const { return places_; }
 
     // Collects the replicas that should be handed over; see DiskGuard::take_without_room().
@@ -122,6 +125,7 @@ private:
         std::set<storage::PartitionName> replicas = {};
         std::optional<IoError> failure = {};
         DiskCondition condition = {};
+        bool is_cordoned = false;
         std::map<std::uint64_t, Done> writing = {};        // the replies to its running checkpoints
         std::set<storage::CheckpointKind> postponed = {};  // during a stall
     };

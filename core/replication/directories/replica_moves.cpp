@@ -1,5 +1,6 @@
 #include "core/replication/directories/replica_moves.hpp"
 
+#include "core/config/settings/replication.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -28,6 +29,21 @@ WireError ReplicaMoves::request(const PartitionId& id, std::size_t directory) {
     waiting_.insert(id);
     if (!running_) begin_next();
     return WireError::none;
+}
+
+void ReplicaMoves::configure(const metadata::ConfigLayers& layers) {
+    std::optional<std::int64_t> rate = config::parse_integer(
+        metadata::broker_value(layers, settings::replica_alter_log_dirs_io_max_bytes_per_second));
+    if (rate) rate = std::max<std::int64_t>(*rate / runtime_.reactor_count, 1);
+    throttle_.set_rate(runtime_.clock.now(), rate);
+}
+
+void ReplicaMoves::resume(const std::map<storage::PartitionName, std::size_t>& interrupted) {
+    for (const auto& [name, directory] : interrupted) {
+        const metadata::Topic* const topic = replicas_.image()->find_topic(name.topic);
+        if (topic != nullptr && replicas_.find({topic->id, name.index}) != nullptr)
+            request({topic->id, name.index}, directory);
+    }
 }
 
 // Returns nullptr if the running move can no longer complete, or is no longer wanted.
@@ -76,13 +92,20 @@ void ReplicaMoves::copy(Replica& replica) {
         .future = to + "/" + storage::future_directory_name(replica.name(), unique),
         .target = directory_.path_of(*running_->directory, replica.name()),
         .deleted = from + "/" + storage::deleted_directory_name(replica.name(), unique),
-        .topic_id = replica.id().topic};
+        .topic_id = replica.id().topic,
+        .throttle = [this](std::size_t bytes) {
+            if (bytes > 0) throttle_.add(runtime_.clock.now(), bytes);
+            return throttle_.free_at(runtime_.clock.now());
+        }};
     // Called by the replica, also when it is being removed.
     replica.move(plan, gate_.wrap([this, plan, &replica](const Expected<void, IoError>& outcome) {
         MoveEnd how{.has_moved = replica.log().directory() == plan.target,
                     .is_offline = replica.has_failed()};
         // After a failed rename, the next start decides which folder is kept.
-        if (!replica.log().failure()) how.leftover = how.has_moved ? plan.deleted : plan.future;
+        // After a stop, the copy tells it which move to resume.
+        const bool is_interrupted = is_stopped_ && !how.has_moved;
+        if (!replica.log().failure() && !is_interrupted)
+            how.leftover = how.has_moved ? plan.deleted : plan.future;
         end(outcome, std::move(how));
     }));
 }

@@ -4,6 +4,7 @@
 // reserves the name in the new directory, adds the replica to the checkpoints there, and lets its
 // log copy itself. The replica keeps its role, so neither clients nor the ISR are affected.
 
+#include "core/replication/fetch/throttle.hpp"
 #include "core/replication/maintenance/log_maintenance.hpp"
 
 #include <optional>
@@ -25,6 +26,11 @@ public:
     // See ReplicaManager::move.
     WireError request(const PartitionId& id, std::size_t directory);
 
+    void configure(const metadata::ConfigLayers& layers);
+
+    // Begins the moves again that the last stop has interrupted. The replicas must be open.
+    void resume(const std::map<storage::PartitionName, std::size_t>& interrupted);
+
     // Called before the logs are closed, which ends the running move.
     void stop() { is_stopped_ = true; }
 
@@ -41,6 +47,7 @@ private:
     LogMaintenance& maintenance_;
     std::set<PartitionId> waiting_;
     std::optional<ReplicaFolder> running_;
+    Throttle throttle_;
     bool is_stopped_ = false;
     runtime::Gate gate_;
 };

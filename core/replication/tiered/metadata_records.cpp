@@ -1,9 +1,11 @@
 #include "core/replication/tiered/metadata_records.hpp"
 
 #include "core/base/encoding/murmur2.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/codec/message_codec.hpp"
+#include "core/storage/names.hpp"
 
 #include <algorithm>
 #include <array>
@@ -73,16 +75,40 @@ PartitionIndex metadata_partition_of(const PartitionId& partition, std::size_t p
 
 // The key has the id of the copy. If two leaders that copy the same offsets shared a key, the one
 // that gives up would remove the objects of the one that has finished. The property
-// `tiers-complete` checks it. The folder's name has at most 255 bytes.
+// `tiers-complete` checks it.
 std::string object_key(const RemoteSegmentId& id, Offset base, std::string_view suffix) {
+    return fmt::format("{}/{:020}-{}{}", object_folder(id.partition), base.value(), id.id, suffix);
+}
+
+// The name has at most 255 bytes.
+std::string object_folder(const RemoteSegmentId::Partition& partition) {
     constexpr std::size_t topic_bytes_max = 220;
-    return fmt::format("{}-{}-{}/{:020}-{}{}",
-                       id.partition.name.substr(0, topic_bytes_max),
-                       id.partition.partition,
-                       id.partition.id,
-                       base.value(),
-                       id.id,
-                       suffix);
+    return fmt::format("{}-{}-{}",
+                       partition.name.substr(0, topic_bytes_max),
+                       partition.partition,
+                       partition.id);
+}
+
+// The records are uploaded last and removed first, so their object vouches for the optional one.
+std::vector<RemoteSegment> stored_segments(const RemoteSegmentId::Partition& partition,
+                                           const std::vector<std::string>& names) {
+    using storage::SegmentFile;
+    std::vector<RemoteSegment> segments;
+    for (const std::string& name : names) {
+        if (!name.ends_with(epochs_suffix)) continue;
+        const std::string stem = name.substr(0, name.size() - epochs_suffix.size());
+        const auto base = parse_digits<std::int64_t>(stem.substr(0, stem.find('-')));
+        const auto id = Uuid::parse(stem.substr(stem.find('-') + 1));
+        const auto has = [&](SegmentFile file) {
+            return std::ranges::binary_search(names, stem + std::string(storage::suffix(file)));
+        };
+        if (base && id && has(SegmentFile::log) && has(SegmentFile::offset_index) &&
+            has(SegmentFile::time_index) && has(SegmentFile::snapshot))
+            segments.push_back({.id = {partition, *id},
+                                .base = Offset(*base),
+                                .has_no_txn_index = !has(SegmentFile::txn_index)});
+    }
+    return segments;
 }
 
 }  // namespace glasslog::replication

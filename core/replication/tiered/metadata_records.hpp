@@ -135,9 +135,17 @@ Expected<RemoteRecord, DecodeError> decode_remote_record(ByteView value);
 // Returns the partition of __remote_log_metadata that has the records of `partition`, as in Kafka.
 PartitionIndex metadata_partition_of(const PartitionId& partition, std::size_t partition_count);
 
+// Returns "orders-0-TOPICID".
+std::string object_folder(const RemoteSegmentId::Partition& partition);
+
 // Returns "orders-0-TOPICID/00000000000000000042-SEGMENTID" and the suffix, such as ".log".
 std::string object_key(const RemoteSegmentId& id, Offset base, std::string_view suffix);
 
 inline constexpr std::string_view epochs_suffix = ".leader_epoch_checkpoint";
+
+// Returns the segments that have all their objects among the sorted names of a partition's folder.
+// Only `id`, `base` and `has_no_txn_index` are set.
+std::vector<RemoteSegment> stored_segments(const RemoteSegmentId::Partition& partition,
+                                           const std::vector<std::string>& names);
 
 }  // namespace glasslog::replication

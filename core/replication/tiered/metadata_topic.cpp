@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
+#include "core/protocol/messages/partitions/list_offsets.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/trace/log.hpp"
 
@@ -24,6 +25,27 @@ const RemoteSegmentId& id_of(const RemoteRecord& record) {
     return std::visit([](const auto& one) -> const RemoteSegmentId& { return one.id; }, record);
 }
 
+// The key of a repeated record is this text, and the offset at which its batch must begin.
+constexpr std::string_view only_at = "only at ";
+
+bool is_out_of_range(const protocol::FetchResponse& response) {
+    const auto& topics = response.responses;
+    return !topics.empty() && !topics.front().partitions.empty() &&
+           topics.front().partitions.front().error_code == WireError::offset_out_of_range;
+}
+
+using ListedStart = Expected<rpc::Answered<protocol::ListOffsetsResponse>, rpc::RpcError>;
+
+Expected<Offset, IoError> listed_start(const ListedStart& answer) {
+    if (!answer) return topic_error(answer.error().text());
+    const auto& topics = answer->response.topics;
+    if (topics.empty() || topics.front().partitions.empty())
+        return topic_error("the response is empty");
+    const auto& partition = topics.front().partitions.front();
+    if (partition.error_code == WireError::none) return partition.offset;
+    return topic_error(std::string(protocol::name(partition.error_code)));
+}
+
 using Produced = Expected<rpc::Answered<protocol::ProduceResponse>, rpc::RpcError>;
 
 Expected<Offset, IoError> produced_offset(const Produced& answer) {
@@ -39,10 +61,13 @@ Expected<Offset, IoError> produced_offset(const Produced& answer) {
 
 }  // namespace
 
-MetadataTopic::MetadataTopic(const runtime::Runtime& runtime, const std::string& listener)
+MetadataTopic::MetadataTopic(const runtime::Runtime& runtime,
+                             const std::string& listener,
+                             Scope scope)
     : runtime_(runtime),
       reads_(runtime, {listener, "remote-log-metadata-reader"}),
-      writes_(runtime, {listener, "remote-log-metadata-writer"}) {}
+      writes_(runtime, {listener, "remote-log-metadata-writer"}),
+      scope_(scope) {}
 
 void MetadataTopic::apply(metadata::ImagePtr image) {
     const metadata::Topic* const topic = image->find_topic(metadata::remote_log_metadata_topic);
@@ -52,6 +77,7 @@ void MetadataTopic::apply(metadata::ImagePtr image) {
     if (topic_ != nullptr && (topic == nullptr || topic->id != topic_->id)) {
         gate_.close();
         logs_.clear();
+        ++load_count_;
         for (auto& [index, reading] : std::exchange(readings_, {})) {
             for (Waiting& waiting : reading.waiting)
                 fail_later(std::move(waiting.done));
@@ -80,6 +106,50 @@ void MetadataTopic::append(const RemoteRecord& record, Done done) {
     const Bytes batch = protocol::single_record_batch(
         {},
         {.timestamp = runtime_.clock.wall().milliseconds(), .value = value.view()});
+    // The first record of a segment is never repeated, because each attempt has another id.
+    write(index, batch, std::holds_alternative<RemoteSegmentUpdate>(record), std::move(done));
+}
+
+std::multimap<Offset, const RemoteSegment*> MetadataTopic::live_segments() const {
+    std::multimap<Offset, const RemoteSegment*> live;
+    for (const auto& [partition, log] : logs_) {
+        for (const auto& [id, segment] : log.segments())
+            live.emplace(origins_.at(id), &segment);
+    }
+    return live;
+}
+
+// Suppose that a segment is deleted while its description is on the way. Without the condition in
+// the key it would return as `copied`, and replicas would rely on objects that are gone.
+void MetadataTopic::repeat(PartitionIndex index,
+                           const std::vector<const RemoteSegment*>& segments,
+                           Done done) {
+    const std::string key = fmt::format("{}{}", only_at, position(index));
+    const std::int64_t now = runtime_.clock.wall().milliseconds();
+    protocol::BatchBuilder batch({});
+    const auto add = [&](const RemoteRecord& record) {
+        batch.append(
+            {.timestamp = now, .key = as_bytes(key), .value = encode_remote_record(record).view()});
+    };
+    for (const RemoteSegment* const segment : segments) {
+        RemoteSegment begun = *segment;
+        begun.state = RemoteState::copying;
+        add(begun);
+        add(RemoteSegmentUpdate{segment->id, segment->broker, now, {}, segment->state});
+        if (batch.size() > metadata_fetch_bytes / 2) break;
+    }
+    write(index, batch.build(), true, std::move(done));
+}
+
+void MetadataTopic::write(PartitionIndex index, const Bytes& batch, bool is_repeatable, Done done) {
+    // After a new load, a position beyond this batch does not prove that its segment is known: the
+    // description may have moved to the end. `upload` would then remove a finished copy's objects.
+    done = [this, load = load_count_, done = std::move(done)](
+               Expected<void, IoError> outcome) mutable {
+        if (outcome && load != load_count_)
+            return done(topic_error("it has been cleaned meanwhile"));
+        done(std::move(outcome));
+    };
     protocol::ProduceRequest request{
         .acks = -1,
         .timeout_ms = static_cast<std::int32_t>(metadata_timeout.milliseconds()),
@@ -91,9 +161,7 @@ void MetadataTopic::append(const RemoteRecord& record, Done done) {
             if (!exists() || topic_->id != topic) return fail_later(std::move(done));
             read_upto(index, {*offset + 1, std::move(done)});
         };
-    // The first record of a segment is never repeated, because each attempt has another id.
-    if (std::holds_alternative<RemoteSegmentUpdate>(record))
-        writes_.allow_late_copy(*image_, topic_->find(index)->leader, request);
+    if (is_repeatable) writes_.allow_late_copy(*image_, topic_->find(index)->leader, request);
     writes_.send(*image_,
                  topic_->find(index)->leader,
                  std::move(request),
@@ -121,29 +189,64 @@ void MetadataTopic::fetch(PartitionIndex index) {
     // This Fetch serves only the callers that wait already. Later ones may need records that are
     // committed after the leader has answered it.
     auto fetched = [this, index, count = begun.waiting.size()](const Fetched& answer) {
+        if (answer && is_out_of_range(answer->response)) return find_start(index, count);
         Reading& reading = readings_.at(index);
         const Offset before = reading.position;
         const Expected<void, IoError> outcome = take(reading, answer);
         if (outcome && reading.position > before) return fetch(index);
-        const auto first = reading.waiting.begin();
-        const auto last = first + static_cast<std::ptrdiff_t>(count);
-        std::vector<Waiting> served(std::make_move_iterator(first), std::make_move_iterator(last));
-        reading.waiting.erase(first, last);
-        if (!reading.waiting.empty()) fetch(index);
-        for (Waiting& one : served) {
-            // A new leader can hide the caller's record behind a stale high watermark. Success
-            // would make the caller believe that it has seen all earlier records. `lead` would then
-            // move the log start past a segment that it does not know, and delete it later. The
-            // property `tiers-complete` checks it.
-            const bool is_behind = outcome && before < one.upto;
-            one.done(is_behind ? topic_error("its leader has changed") : outcome);
-        }
+        serve(index, count, outcome);
     };
     reads_.send(*image_,
                 topic_->find(index)->leader,
                 std::move(request),
                 {.timeout = metadata_timeout},
                 gate_.wrap(std::move(fetched)));
+}
+
+// The records that were cleaned away may have deleted any of the known segments, so all are read
+// again. So they are if the partition has lost its end.
+void MetadataTopic::find_start(PartitionIndex index, std::size_t count) {
+    protocol::ListOffsetsRequest request;
+    request.replica_id = no_node;
+    request.topics.push_back(
+        {topic_->name, {{.partition_index = index, .timestamp = protocol::earliest_timestamp}}});
+    auto listed = [this, index, count](const ListedStart& answer) {
+        const Expected<Offset, IoError> start = listed_start(answer);
+        if (!start) return serve(index, count, Unexpected{start.error()});
+        if (std::exchange(readings_.at(index).position, *start) == *start)
+            return serve(index, count, topic_error("its leader has changed"));
+        ++load_count_;
+        std::erase_if(logs_, [&](const auto& one) {
+            return metadata_partition_of(one.first, topic_->partitions.size()) == index;
+        });
+        fetch(index);
+    };
+    reads_.send(*image_,
+                topic_->find(index)->leader,
+                std::move(request),
+                {.timeout = metadata_timeout},
+                gate_.wrap(std::move(listed)));
+}
+
+// Answers the first `count` callers.
+void MetadataTopic::serve(PartitionIndex index,
+                          std::size_t count,
+                          const Expected<void, IoError>& outcome) {
+    Reading& reading = readings_.at(index);
+    const Offset reached = reading.position;
+    const auto first = reading.waiting.begin();
+    const auto last = first + static_cast<std::ptrdiff_t>(count);
+    std::vector<Waiting> served(std::make_move_iterator(first), std::make_move_iterator(last));
+    reading.waiting.erase(first, last);
+    if (!reading.waiting.empty()) fetch(index);
+    for (Waiting& one : served) {
+        // A new leader can hide the caller's record behind a stale high watermark. Success
+        // would make the caller believe that it has seen all earlier records. `lead` would then
+        // move the log start past a segment that it does not know, and delete it later. The
+        // property `tiers-complete` checks it.
+        const bool is_behind = outcome && reached < one.upto;
+        one.done(is_behind ? topic_error("its leader has changed") : outcome);
+    }
 }
 
 Expected<void, IoError> MetadataTopic::take(Reading& reading, const Fetched& answer) {
@@ -176,6 +279,9 @@ void MetadataTopic::replay(const protocol::BatchView& batch) {
     const auto section = protocol::RecordSection::open(batch, metadata_fetch_bytes);
     if (!section) return;
     for (protocol::RecordIterator records = section->records(); records.next();) {
+        const std::string_view key = as_text(records.record().key.value_or(ByteView()));
+        if (key.starts_with(only_at) && key != fmt::format("{}{}", only_at, batch.base_offset()))
+            return;
         auto record = decode_remote_record(records.record().value.value_or(ByteView()));
         if (!record) {
             trace::log(runtime_.trace,
@@ -188,7 +294,10 @@ void MetadataTopic::replay(const protocol::BatchView& batch) {
             continue;
         }
         const PartitionId id = id_of(*record).partition_id();
-        if (reactor_of(id, runtime_.reactor_count) != runtime_.reactor) continue;
+        if (scope_ == Scope::reactor && reactor_of(id, runtime_.reactor_count) != runtime_.reactor)
+            continue;
+        if (scope_ == Scope::cluster && std::holds_alternative<RemoteSegment>(*record))
+            origins_[id_of(*record).id] = batch.base_offset();
         logs_[id].replay(std::move(*record));
         if (logs_[id].segments().empty()) logs_.erase(id);
     }

@@ -19,8 +19,13 @@ class MetadataTopic {
 public:
     using Done = runtime::IoDone<void>;
 
+    // Whose segments are kept.
+    enum class Scope : std::uint8_t { reactor, cluster };
+
     // `listener` is inter.broker.listener.name.
-    MetadataTopic(const runtime::Runtime& runtime, const std::string& listener);
+    MetadataTopic(const runtime::Runtime& runtime,
+                  const std::string& listener,
+                  Scope scope = Scope::reactor);
 
     void apply(metadata::ImagePtr image);
 
@@ -36,6 +41,22 @@ public:
 
     // The reference is valid until the next task.
     RemoteLog& log_of(const PartitionId& partition) { return logs_[partition]; }
+
+    // Grows whenever what was read is dropped, because the topic has been cleaned or deleted.
+    std::uint64_t load_count() const { return load_count_; }
+
+    // The rest is for MetadataCleaner, and names a partition of the topic itself.
+    void read_all(PartitionIndex index, Done done) {
+        read_upto(index, {Offset(0), std::move(done)});
+    }
+
+    Offset position(PartitionIndex index) const { return readings_.at(index).position; }
+
+    // The segments that are not deleted, by the offset of the last batch that describes each whole.
+    std::multimap<Offset, const RemoteSegment*> live_segments() const;
+
+    // Describes these segments again. That has no effect if another record comes in between.
+    void repeat(PartitionIndex index, const std::vector<const RemoteSegment*>& segments, Done done);
 
 private:
     struct Waiting {
@@ -53,7 +74,10 @@ private:
     using Fetched = Expected<rpc::Answered<protocol::FetchResponse>, rpc::RpcError>;
 
     void read_upto(PartitionIndex index, Waiting waiting);
+    void write(PartitionIndex index, const Bytes& batch, bool is_repeatable, Done done);
     void fetch(PartitionIndex index);
+    void find_start(PartitionIndex index, std::size_t count);
+    void serve(PartitionIndex index, std::size_t count, const Expected<void, IoError>& outcome);
     Expected<void, IoError> take(Reading& reading, const Fetched& answer);
     void replay(const protocol::BatchView& batch);
     void fail_later(Done done);
@@ -61,10 +85,13 @@ private:
     const runtime::Runtime& runtime_;
     metadata::BrokerChannel reads_;
     metadata::BrokerChannel writes_;  // they wait for followers, and must not delay reads
+    Scope scope_;
     metadata::ImagePtr image_;
     const metadata::Topic* topic_ = nullptr;  // in image_
     std::map<PartitionIndex, Reading> readings_;
     std::map<PartitionId, RemoteLog> logs_;
+    std::map<Uuid, Offset> origins_;  // for live_segments(), so only with Scope::cluster
+    std::uint64_t load_count_ = 0;
     runtime::Gate gate_;  // closed when the topic is deleted
     runtime::Gate life_;
 };

@@ -35,7 +35,10 @@ void ObjectCache::prefetch(const Key& key) {
 void ObjectCache::load(const Key& key, int attempt) {
     auto loaded = [this, key, attempt](const Expected<Bytes, IoError>& bytes) {
         if (!bytes && attempt < store_attempt_count) return load(key, attempt + 1);
-        if (bytes) insert(key, *bytes);
+        if (bytes) {
+            insert(key, *bytes);
+            runtime::count(runtime_, runtime::Counter::remote_fetch_bytes, std::ssize(*bytes));
+        }
         auto waiting = loading_.extract(key);
         for (runtime::IoDone<Bytes>& done : waiting.mapped())
             done(bytes);

@@ -189,6 +189,7 @@ bool RemoteReads::try_scan(std::uint64_t ticket, const PartitionId& id, const Re
 
 void RemoteReads::finish(std::uint64_t ticket, Expected<RemoteResult, IoError> result) {
     const Instant now = runtime_.clock.now();
+    if (!result) runtime::count(runtime_, runtime::Counter::remote_fetch_errors);
     if (!result && now >= quiet_until_) {
         quiet_until_ = now + warning_interval;
         if (result.error().code == IoCode::damaged) ++runtime_.trace.damage_counters().found_count;

@@ -17,6 +17,8 @@ namespace glasslog::replication {
 namespace {
 
 constexpr Duration task_warning_interval = Duration::seconds(30);
+constexpr const char* lacks_segments =
+    "it lacks segments that the store has; run glasslog storage rebuild";
 
 bool may_have_remote_segments(const Replica& replica) {
     return replica.settings().is_tiered || replica.settings().deletes_on_disable;
@@ -103,7 +105,8 @@ void RemoteTasks::begin_round() {
 
 void RemoteTasks::activate(const PartitionId& id) {
     Task& task = tasks_.at(id);
-    task.has_read_all = task.has_failed_deleting = false;
+    task.empty_below.reset();
+    task.keeps_log_start = task.has_failed_deleting = false;
     if (!metadata_.exists() || std::exchange(task.is_active, true)) return;
     metadata_.refresh(id, gate_.wrap([this, id](Expected<void, IoError> refreshed) {
         report_copies(id);
@@ -181,12 +184,14 @@ bool RemoteTasks::lead(Replica& replica, Task& task) {
     const Offset first = chain->spans.empty()
                              ? log.local_start()
                              : std::min(chain->spans.front().from, log.local_start());
-    if (first > log.log_start() && !task.has_read_all) {
-        prove_complete(replica);
+    const bool has_gap = first > log.log_start() && !task.keeps_log_start;
+    const bool is_proven = std::exchange(task.empty_below, std::nullopt) >= first &&
+                           task.proven_load == metadata_.load_count();
+    if (has_gap && !is_proven) {
+        prove_empty_below(replica, first);
         return true;
     }
-    task.has_read_all = false;
-    if (first > log.log_start()) {
+    if (has_gap) {
         trace::log(
             runtime_.trace,
             trace::LogLevel::info,
@@ -203,14 +208,41 @@ bool RemoteTasks::lead(Replica& replica, Task& task) {
 }
 
 // Writes a record that has no effect. When it is read back, so are all that were committed before.
-void RemoteTasks::prove_complete(const Replica& replica) {
+void RemoteTasks::prove_empty_below(const Replica& replica, Offset first) {
     const PartitionId id = replica.id();
     const RemoteSegmentId no_segment{{replica.name().topic, id.topic, id.index}, {}};
-    metadata_.append(update_of(no_segment, RemoteState::deleted),
-                     gate_.wrap([this, id](Expected<void, IoError> written) {
-                         tasks_.at(id).has_read_all = written.has_value();
-                         then_continue(id, "read the metadata of the store")(std::move(written));
-                     }));
+    tasks_.at(id).proven_load = metadata_.load_count();
+    auto read = [this, id, no_segment, first](Expected<void, IoError> written) {
+        if (written) return look_for_unlisted(no_segment.partition, first);
+        then_continue(id, "read the metadata of the store")(std::move(written));
+    };
+    metadata_.append(update_of(no_segment, RemoteState::deleted), gate_.wrap(read));
+}
+
+// Suppose that __remote_log_metadata is deleted, or its disks are lost. All segments then seem to
+// be gone, and a log start that passed them could never return when the metadata is rebuilt.
+void RemoteTasks::look_for_unlisted(const RemoteSegmentId::Partition& partition, Offset first) {
+    auto listed = [this, partition, first](const Expected<runtime::ObjectNames, IoError>& names) {
+        const PartitionId id{partition.id, partition.partition};
+        const auto is_unlisted = [&](const RemoteSegment& one) {
+            return one.base < first && state_of(one.id) == RemoteState::deleted;
+        };
+        Task& task = tasks_.at(id);
+        task.keeps_log_start =
+            !names || std::ranges::any_of(stored_segments(partition, *names), is_unlisted);
+        if (!task.keeps_log_start) {
+            task.empty_below = first;
+        } else if (!names) {
+            warn(id, "list the store", names.error());
+        } else {
+            warn(id,
+                 "serve its oldest records",
+                 {.subject = std::string(metadata::remote_log_metadata_topic),
+                  .detail = lacks_segments});
+        }
+        end_step(id, true);
+    };
+    runtime_.store->list(object_folder(partition), gate_.wrap(listed));
 }
 
 // Also deletes records that were never copied, so a store that is down does not fill the disks for
@@ -294,6 +326,13 @@ RemoteTasks::Done RemoteTasks::then_continue(const PartitionId& id, const char* 
 
 void RemoteTasks::warn(const PartitionId& id, const char* action, const IoError& error) {
     const Instant now = runtime_.clock.now();
+    if (error.detail == lacks_segments)
+        runtime::count(runtime_, runtime::Counter::unlisted_segments);
+    // An error about a topic is not the store's. Each restart of a broker causes some.
+    const metadata::Topic* const topic = replicas_.image()->find_topic(id.topic);
+    if (error.subject != metadata::remote_log_metadata_topic &&
+        (topic == nullptr || error.subject != topic->name))
+        runtime::count(runtime_, runtime::Counter::remote_task_errors);
     if (now < tasks_.at(id).quiet_until) return;
     tasks_.at(id).quiet_until = now + task_warning_interval;
     const Replica* const replica = replicas_.find(id);

@@ -25,7 +25,8 @@
 //    PartitionLog::apply_retention).
 // 4. A finished copy is deleted only below the log start, or if the topic or its tiering has ended
 //    (next_to_delete). A broker reads its own record back before it acts (delete_segment).
-// 5. The log start skips a missing segment only when all metadata is known to be read (lead).
+// 5. The log start skips a missing segment only when all metadata is known to be read, and the
+//    store does not have it either (lead).
 // 6. A follower that skips to the store takes over its epochs and producers
 //    (RemoteReads::read_history), and a read finds every abort (RemoteScan::find_aborted).
 //
@@ -62,7 +63,11 @@ private:
     struct Task {
         bool is_active = false;  // in queue_, or running
         bool is_topic_deleted = false;
-        bool has_read_all = false;            // in this round, proved by a record of its own
+        // A proof in this round that the store has nothing below this offset. It is void once the
+        // metadata has been loaded again.
+        std::optional<Offset> empty_below;
+        std::uint64_t proven_load = 0;
+        bool keeps_log_start = false;         // that proof has failed in this round
         bool has_failed_deleting = false;     // in this round; copying goes on
         std::optional<WallTime> disabled_at;  // when remote.storage.enable was seen turned off
         Instant quiet_until;                  // no further warning before it
@@ -83,7 +88,8 @@ private:
     void step(const PartitionId& id);
     Replica* report_copies(const PartitionId& id);
     bool lead(Replica& replica, Task& task);
-    void prove_complete(const Replica& replica);
+    void prove_empty_below(const Replica& replica, Offset first);
+    void look_for_unlisted(const RemoteSegmentId::Partition& partition, Offset first);
     void apply_retention(Replica& replica, const Chain& chain);
     const RemoteSegment* next_to_delete(const PartitionId& id, const Task& task);
     void check_deletable(const PartitionId& id, const Task& task, const RemoteSegment& segment);

@@ -172,6 +172,7 @@ void RemoteTasks::upload(const RemoteSegment& segment,
             if (state_of(segment.id) != RemoteState::copied)
                 return give_up(replaced, std::move(done));
             trace_segment<trace::kinds::SegmentCopied>(runtime_.trace, segment);
+            runtime::count(runtime_, runtime::Counter::remote_copy_bytes, segment.size_bytes);
             report_copies(segment.id.partition_id());
             done({});
         };

@@ -282,6 +282,9 @@ void PartitionLog::Cleaner::swap() {
     // it closes it.
     for (const Offset base : cleaned.bases)
         log_.find_segment(base)->file.reset();
+    runtime::count(log_.runtime_,
+                   runtime::Counter::compacted_bytes,
+                   static_cast<std::int64_t>(cleaned.bytes_before));
     trace::emit(log_.runtime_.trace,
                 trace::kinds::SegmentsCompacted{
                     .topic = log_.name_.topic,

@@ -146,9 +146,22 @@ void PartitionLog::Mover::copy_next() {
 
 void PartitionLog::Mover::copy_file() {
     left_bytes_ -= to_copy_.begin()->second.end - to_copy_.begin()->second.begin;
+    resume_file();
+}
+
+Instant PartitionLog::Mover::throttled_until() const {
+    return plan_.throttle && !is_last_pass_ ? plan_.throttle(0) : Instant();
+}
+
+void PartitionLog::Mover::resume_file() {
+    if (const Instant until = throttled_until(); until > log_.runtime_.clock.now()) {
+        pause_ = log_.runtime_.executor.at(until, [this] { resume_file(); });
+        return;
+    }
     step_count_ = 0;
     run([this](Completion completion) { return copy_step(std::move(completion)); },
         [this] {
+            if (std::exchange(is_paused_, false)) return resume_file();
             to_copy_.erase(to_copy_.begin());
             copy_next();
         });
@@ -174,12 +187,15 @@ Step PartitionLog::Mover::copy_step(Completion completion) {
     }
     const std::uint64_t left = range.end - range.begin;
     if (step % 2 == 0 && left > 0) {
+        is_paused_ = throttled_until() > log_.runtime_.clock.now();
+        if (is_paused_) return Finished{};
         const std::uint64_t size = std::min<std::uint64_t>(left, chunk_bytes_max);
         return DiskOp(ReadFile{original_slot, range.begin, static_cast<std::size_t>(size)});
     }
     if (!completion.bytes.empty()) {
         range.begin += completion.bytes.size();
         pass_bytes_ += completion.bytes.size();
+        if (plan_.throttle) plan_.throttle(completion.bytes.size());
         if (name.ends_with(".log")) moved_bytes_ += completion.bytes.size();
         return DiskOp(AppendFile{copy_slot, Payload(std::move(completion.bytes))});
     }

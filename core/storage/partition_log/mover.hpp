@@ -49,6 +49,8 @@ private:
     void compare(const Entries& copies, bool are_outdated);
     void copy_next();
     void copy_file();
+    void resume_file();
+    Instant throttled_until() const;
     Step copy_step(Completion completion);
     void end_pass();
     void begin_last_pass();
@@ -70,6 +72,8 @@ private:
     bool is_cancelled_ = false;
     bool is_last_pass_ = false;
     bool is_renaming_ = false;
+    bool is_paused_ = false;  // the job has ended in the middle of its file
+    runtime::Timer pause_;
     runtime::Gate gate_;
 };
 

@@ -32,6 +32,7 @@
 #include "core/storage/retention.hpp"
 #include "core/storage/segment/segment.hpp"
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -135,6 +136,10 @@ struct MovePlan {
     std::string target;   // the log after the move
     std::string deleted;  // the original after the move
     Uuid topic_id;
+
+    // Counts the copied bytes, and returns when to ask again, or a time up to now to go on. It may
+    // be empty. The last pass does not wait, because it holds up the appends.
+    std::function<Instant(std::size_t bytes)> throttle = {};
 };
 
 class PartitionLog {

@@ -50,7 +50,7 @@ void Interpreter::see_network(const trace::Event& event, const trace::AnyKind& k
 void Interpreter::see_answer(const trace::Event& event, const kinds::RequestAnswered& answer) {
     const auto request = requests_.extract(event.second_cause);
     const auto connection = connections_.find(answer.connection);
-    if (!request || connection == connections_.end() || answer.error != 0) return;
+    if (!request || connection == connections_.end()) return;
     if (protocol::ApiKey(answer.api_key) == protocol::FetchRequest::key)
         return see_fetch(event, request.mapped());
     const auto card = cards_.find(connection->second.client);

@@ -1,5 +1,6 @@
 #include "sim/checkers/promises/retention_checks.hpp"
 
+#include "core/metadata/configs/configs.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/checkers/tiers.hpp"
 
@@ -78,6 +79,8 @@ void RetentionChecks::see_log_start(PromiseModel::Found found) {
     }
     // The share coordinator deletes the records that its snapshots have replaced (KIP-932).
     if (partition->name.topic == metadata::share_state_topic) return;
+    // So does MetadataCleaner. If it deletes too much, the segments cannot be read any more.
+    if (partition->name.topic == metadata::remote_log_metadata_topic) return;
     const TopicLimits& limits = replica->limits.loosest();
     const CommittedBatch* const young = last_young_batch(*partition, limits.retention_ms, no_node);
     if (young == nullptr) return report_deletion(found, std::nullopt);

@@ -173,8 +173,10 @@ void add_partition_apis(Table& t) {
         .echoes(Echo::partitions).waits(delete_records_waits).checks(check_delete_records);
     t.add(api<protocol::DescribeProducersRequest>, of_logs, {invalid_topic_exception})
         .echoes(Echo::partitions).waits(never_waits).checks(check_described_producers);
+    // A cordoned directory refuses with the last of these errors (KIP-1066).
     t.add(api<protocol::AlterReplicaLogDirsRequest>, of_logs,
-          {log_dir_not_found, replica_not_available, invalid_topic_exception})
+          {log_dir_not_found, replica_not_available, invalid_topic_exception,
+           invalid_replica_assignment})
         .echoes(Echo::partitions).waits(never_waits);
     t.add(api<protocol::DescribeLogDirsRequest>, {}, {kafka_storage_error}).waits(never_waits);
     const Errors of_topics{unknown_topic_or_partition, unknown_topic_id, invalid_topic_exception,

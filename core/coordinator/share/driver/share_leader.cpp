@@ -26,6 +26,20 @@ WireError error_for_members(WireError error) {
     return is_temporary ? WireError::not_leader_or_follower : WireError::unknown_server_error;
 }
 
+void count_change(const runtime::Runtime& here, const SharePartition::Change& change) {
+    using enum runtime::Counter;
+    const auto& [range, record] = change;
+    const auto add = [&, amount = range.count()](runtime::Counter to) {
+        runtime::count(here, to, amount);
+    };
+    // Markers and gaps are archived without having been delivered.
+    if (record.delivery.count == 0) return;
+    if (record.delivery.state == RecordState::acquired) add(acquired_records);
+    if (record.delivery.state == RecordState::acknowledged) add(accepted_records);
+    if (record.delivery.state == RecordState::available) add(released_records);
+    if (record.delivery.state == RecordState::archived) add(archived_records);
+}
+
 }  // namespace
 
 ShareSettings ShareSettings::of(const metadata::Image& image,
@@ -348,6 +362,8 @@ void ShareLeader::write_letters() {
 void ShareLeader::report(SessionId actor) {
     runtime::Trace& sink = surroundings_.runtime.trace;
     const auto changes = partition_->take_changes();
+    for (const SharePartition::Change& change : changes)
+        count_change(surroundings_.runtime, change);
     if (!sink.wants(runtime::TraceLevel::state)) return;
     const Instant now = surroundings_.runtime.clock.now();
     for (const auto& [range, record] : changes) {

@@ -95,4 +95,11 @@ const StateCoordinator::State* StateService::state(PartitionIndex partition) con
     return host == nullptr ? nullptr : &host->machine().coordinator().state();
 }
 
+std::vector<const StateCoordinator::State*> StateService::states() const {
+    std::vector<const StateCoordinator::State*> all;
+    hosts_.for_each_active(
+        [&](StateHost& host) { all.push_back(&host.machine().coordinator().state()); });
+    return all;
+}
+
 }  // namespace glasslog::coordinator::share

@@ -47,6 +47,7 @@ public:
 
     // Returns nullptr unless the partition is loaded. The state is valid until the next task.
     const StateCoordinator::State* state(PartitionIndex partition) const;
+    std::vector<const StateCoordinator::State*> states() const;
 
 private:
     std::unique_ptr<StateSurroundings> surroundings_;

@@ -1,6 +1,7 @@
 #include "core/coordinator/share/driver/state_shard.hpp"
 
 #include "core/base/check.hpp"
+#include "core/trace/limits.hpp"
 
 namespace glasslog::coordinator::share {
 
@@ -24,6 +25,8 @@ StateShard::Decision StateShard::handle(const Request& request,
     auto [result, batches] =
         coordinator_.handle(request,
                             {surroundings_.runtime.clock.wall(), *surroundings_.image, log_end});
+    if (result.error == protocol::WireError::coordinator_not_available)
+        trace::note_hit(surroundings_.runtime, trace::Limit::share_state, request.key.group);
     Decision decision{.replies = {{token, std::move(result)}}};
     for (Bytes& batch : batches)
         decision.batches.push_back({std::move(batch)});
@@ -34,6 +37,9 @@ void StateShard::replay(const Batch& batch, const shard::Appended& appended) {
     const auto replayed =
         coordinator_.replay(*protocol::BatchView::read(batch.bytes.view()), appended.base);
     CHECK(replayed.has_value());
+    trace::note_use(surroundings_.runtime,
+                    trace::Limit::share_state,
+                    {coordinator_.state().memory_bytes, surroundings_.options.memory_bytes_max});
 }
 
 StateResult StateShard::refuse(const Request& /*request*/, shard::Refusal why) {

@@ -41,6 +41,14 @@ void emit_change(runtime::Trace& sink, const transaction::Record& record) {
     trace::emit(sink, event);
 }
 
+void count_outcome(const runtime::Runtime& here, const transaction::Record& record) {
+    using enum runtime::Counter;
+    if (!record.value || !is_prepared(record.value->phase)) return;
+    const bool is_commit = record.value->phase == transaction::Phase::prepare_commit;
+    runtime::count(here, is_commit ? committed_transactions : aborted_transactions);
+    if (record.reason == transaction::timeout_reason) runtime::count(here, expired_transactions);
+}
+
 std::optional<Producer> producer_of(const transaction::Request& request) {
     using Found = std::optional<Producer>;
     return std::visit(
@@ -81,7 +89,7 @@ TransactionShard::TransactionShard(Surroundings& surroundings)
     : surroundings_(surroundings), coordinator_(surroundings.options) {}
 
 Expected<void, DecodeError> TransactionShard::load(const protocol::BatchView& batch) {
-    return transaction::apply_batch(batch, loaded_);
+    return transaction::apply_batch(batch, loaded_, &owners_);
 }
 
 // A loaded decision may not be committed yet. If its markers were sent and this leader then failed,
@@ -90,10 +98,12 @@ Expected<void, DecodeError> TransactionShard::load(const protocol::BatchView& ba
 // committed. The property `decision-durable` checks it.
 void TransactionShard::end_load(Offset log_end) {
     const transaction::Context input = context();
+    transaction::Owners owners = std::exchange(owners_, {});
     for (auto& [id, stored] : std::exchange(loaded_, {})) {
         const transaction::Record record{.id = id,
                                          .value = std::move(stored),
-                                         .reason = trace::kinds::TransactionChanged::loaded};
+                                         .reason = trace::kinds::TransactionChanged::loaded,
+                                         .tenant = std::move(owners[id])};
         coordinator_.load(record, log_end - 1, input);
         emit_change(surroundings_.runtime.trace, record);
     }
@@ -126,6 +136,7 @@ TransactionShard::Decision TransactionShard::on_timer(Instant, Offset) {
 void TransactionShard::replay(const Batch&, const shard::Appended& appended) {
     coordinator_.replay(proposed_, appended.base, context());
     emit_change(surroundings_.runtime.trace, proposed_);
+    count_outcome(surroundings_.runtime, proposed_);
     if (surroundings_.options.on_step) surroundings_.options.on_step(coordinator_.state());
     trace::note_use(surroundings_.runtime,
                     trace::Limit::transaction_memory,
@@ -180,6 +191,10 @@ TransactionShard::Decision TransactionShard::decide(std::optional<transaction::R
                                                     const transaction::Context& input) {
     if (!record) return {.wake_at = coordinator_.wake_at()};
     proposed_ = std::move(*record);
+    // Compaction keeps only the last record, which is often the coordinator's own.
+    const auto& entries = coordinator_.state().entries;
+    if (proposed_.tenant.empty() && entries.contains(proposed_.id))
+        proposed_.tenant = entries.at(proposed_.id).tenant;
     const std::int16_t level = transaction::feature_level(input.image);
     return {.batches = {{transaction::encode_batch(proposed_, level, input.wall)}},
             .wake_at = input.now};

@@ -61,6 +61,7 @@ private:
 
     Surroundings& surroundings_;
     transaction::Transactions loaded_;  // until end_load()
+    transaction::Owners owners_;        // likewise
     transaction::Coordinator coordinator_;
     transaction::Record proposed_;  // the record that the next replay() applies
 };

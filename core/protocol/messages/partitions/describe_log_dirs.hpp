@@ -5,6 +5,8 @@
 #include "core/protocol/api.hpp"
 #include "core/protocol/codec/walk.hpp"
 #include "core/protocol/errors.hpp"
+#include "core/protocol/messages/cluster/log_report.hpp"
+#include "core/protocol/messages/cluster/trouble.hpp"
 
 namespace glasslog::protocol {
 
@@ -31,8 +33,12 @@ struct DescribeLogDirsRequest {
     };
 
     std::optional<std::vector<Topic>> topics;
+    bool wants_status = false;  // Kafka ignores it
 
-    static void walk(auto& self, auto& w) { w.array("topics", self.topics, nullable()); }
+    static void walk(auto& self, auto& w) {
+        w.array("topics", self.topics, nullable());
+        w.field("wants_status", self.wants_status, tagged(first_own_tag));
+    }
 
     friend bool operator==(const DescribeLogDirsRequest&, const DescribeLogDirsRequest&) = default;
 };
@@ -96,11 +102,16 @@ struct DescribeLogDirsResponse {
     std::int32_t throttle_time_ms = 0;
     WireError error_code = WireError::none;
     std::vector<Directory> results;
+    // These two are only set with wants_status.
+    BrokerEpoch broker_epoch{-1};
+    std::vector<Trouble> troubles = {};
 
     static void walk(auto& self, auto& w) {
         w.field("throttle_time_ms", self.throttle_time_ms);
         w.field("error_code", self.error_code, since(3));
         w.array("results", self.results);
+        w.field("broker_epoch", self.broker_epoch, tagged(first_own_tag, -1));
+        w.array("troubles", self.troubles, tagged(first_own_tag + 1));
     }
 
     friend bool operator==(const DescribeLogDirsResponse&,

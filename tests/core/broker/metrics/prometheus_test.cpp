@@ -116,9 +116,9 @@ TEST_F(MetricsTest, WritesCumulativeBucketsInSeconds) {
     for (const std::int64_t microseconds : {100, 101, 40'000'000})
         sample_.requests[protocol::FetchRequest::key].add(Duration::microseconds(microseconds));
 
-    EXPECT_EQ(value_of("le=\"0.0001\"}"), "1");
-    EXPECT_EQ(value_of("le=\"30\"}"), "2");
-    EXPECT_EQ(value_of("le=\"+Inf\"}"), "3");
+    EXPECT_EQ(value_of("Fetch\",le=\"0.0001\"}"), "1");
+    EXPECT_EQ(value_of("Fetch\",le=\"30\"}"), "2");
+    EXPECT_EQ(value_of("Fetch\",le=\"+Inf\"}"), "3");
     EXPECT_EQ(value_of("seconds_sum{request=\"Fetch\"}"), "40.000201");
 }
 

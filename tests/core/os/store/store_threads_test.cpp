@@ -23,6 +23,10 @@ public:
         return Bytes::copy_of(as_bytes(key));
     }
 
+    Expected<runtime::ObjectNames, IoError> list(const std::string&, StoreProgress&) override {
+        return runtime::ObjectNames();
+    }
+
     Expected<void, IoError> remove(const std::string&, StoreProgress&) override {
         is_hanging = true;
         is_hanging.notify_all();

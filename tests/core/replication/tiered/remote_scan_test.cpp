@@ -16,6 +16,8 @@ public:
 
     void put(const std::string&, runtime::ObjectContent, runtime::IoDone<void>) override { FAIL(); }
 
+    void list(const std::string&, runtime::IoDone<runtime::ObjectNames>) override { FAIL(); }
+
     void remove(const std::string&, runtime::IoDone<void>) override { FAIL(); }
 
     void get(const std::string& key,

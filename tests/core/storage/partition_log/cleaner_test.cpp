@@ -437,7 +437,7 @@ TEST_F(CleanerTest, LeavesACorruptLogAsItIs) {
 
     EXPECT_EQ(as_text(lab_.contents(Offset(0), SegmentFile::log).view()), bytes);
     EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
-    EXPECT_TRUE(lab_.log().is_uncleanable());
+    EXPECT_TRUE(lab_.log().damage().has_value());
     EXPECT_FALSE(lab_.log().failure().has_value());
 }
 

@@ -1,8 +1,8 @@
-#include "core/rpc/request_times.hpp"
+#include "core/base/time_histogram.hpp"
 
-namespace glasslog::rpc {
+namespace glasslog {
 
-void RequestTimes::add(Duration time) {
+void TimeHistogram::add(Duration time) {
     const std::int64_t microseconds = time.nanoseconds() / 1'000;
     ++count;
     sum_microseconds += microseconds;
@@ -12,11 +12,11 @@ void RequestTimes::add(Duration time) {
     if (index < buckets.size()) ++buckets[index];
 }
 
-void RequestTimes::add(const RequestTimes& more) {
+void TimeHistogram::add(const TimeHistogram& more) {
     count += more.count;
     sum_microseconds += more.sum_microseconds;
     for (std::size_t i = 0; i < buckets.size(); ++i)
         buckets[i] += more.buckets[i];
 }
 
-}  // namespace glasslog::rpc
+}  // namespace glasslog

@@ -1,15 +1,15 @@
 #pragma once
 
-// RequestTimes: a histogram of the times from receiving a request until its handler has responded.
+// TimeHistogram counts durations, such as those of requests or syncs, for the metrics.
 
 #include "core/base/time.hpp"
 
 #include <array>
 #include <cstdint>
 
-namespace glasslog::rpc {
+namespace glasslog {
 
-struct RequestTimes {
+struct TimeHistogram {
     static constexpr std::array<std::int64_t, 12> bounds_microseconds{100,
                                                                       250,
                                                                       1'000,
@@ -25,11 +25,11 @@ struct RequestTimes {
 
     // Times above the previous bound, up to and including this one.
     std::array<std::uint64_t, bounds_microseconds.size()> buckets{};
-    std::uint64_t count = 0;  // all requests, also those above the last bound
+    std::uint64_t count = 0;  // also those above the last bound
     std::int64_t sum_microseconds = 0;
 
     void add(Duration time);
-    void add(const RequestTimes& more);
+    void add(const TimeHistogram& more);
 };
 
-}  // namespace glasslog::rpc
+}  // namespace glasslog
