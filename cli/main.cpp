@@ -92,10 +92,14 @@ void add_commands(App& app, glasslog::cli::Action& action) {
     glasslog::cli::add_doctor_command(app, action);
     glasslog::cli::add_up_command(app, action);
     glasslog::cli::add_cluster_command(app, action);
+    glasslog::cli::add_status_command(app, action);
     glasslog::cli::add_quorum_command(app, action);
     glasslog::cli::add_topic_command(app, action);
     glasslog::cli::add_elect_command(app, action);
     glasslog::cli::add_reassign_command(app, action);
+    glasslog::cli::add_rebalance_command(app, action);
+    glasslog::cli::add_decommission_command(app, action);
+    glasslog::cli::add_restart_command(app, action);
     glasslog::cli::add_produce_command(app, action);
     glasslog::cli::add_consume_command(app, action);
     glasslog::cli::add_offsets_command(app, action);
@@ -105,6 +109,8 @@ void add_commands(App& app, glasslog::cli::Action& action) {
     glasslog::cli::add_user_command(app, action);
     glasslog::cli::add_acl_command(app, action);
     glasslog::cli::add_perf_command(app, action);
+    glasslog::cli::add_backup_command(app, action);
+    glasslog::cli::add_restore_command(app, action);
     glasslog::cli::add_dump_command(app, action);
     glasslog::cli::add_verify_command(app, action);
     glasslog::cli::add_storage_command(app, action);

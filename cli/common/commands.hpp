@@ -30,9 +30,13 @@ void add_up_command(CLI::App& app, Action& action);
 void add_zk_command(CLI::App& app, Action& action);
 void add_quorum_command(CLI::App& app, Action& action);
 void add_cluster_command(CLI::App& app, Action& action);
+void add_status_command(CLI::App& app, Action& action);
 void add_topic_command(CLI::App& app, Action& action);
 void add_elect_command(CLI::App& app, Action& action);
 void add_reassign_command(CLI::App& app, Action& action);
+void add_rebalance_command(CLI::App& app, Action& action);
+void add_decommission_command(CLI::App& app, Action& action);
+void add_restart_command(CLI::App& app, Action& action);
 void add_produce_command(CLI::App& app, Action& action);
 void add_consume_command(CLI::App& app, Action& action);
 void add_offsets_command(CLI::App& app, Action& action);
@@ -42,12 +46,17 @@ void add_config_command(CLI::App& app, Action& action);
 void add_user_command(CLI::App& app, Action& action);
 void add_acl_command(CLI::App& app, Action& action);
 void add_perf_command(CLI::App& app, Action& action);
+void add_backup_command(CLI::App& app, Action& action);
+void add_restore_command(CLI::App& app, Action& action);
 void add_dump_command(CLI::App& app, Action& action);
 void add_storage_command(CLI::App& app, Action& action);
 void add_wire_command(CLI::App& app, Action& action);
 void add_sim_command(CLI::App& app, Action& action);
 void add_reference_command(CLI::App& app, Action& action);
 void add_completion_command(CLI::App& app, Action& action);
+
+// A command of `glasslog storage`.
+void add_rebuild_command(CLI::App& storage, Action& action);
 
 // A command of `glasslog txn`.
 void add_copy_command(CLI::App& txn, Action& action);

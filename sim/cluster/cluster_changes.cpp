@@ -368,6 +368,14 @@ void ScenarioCluster::roll(Instant restarted_at) {
     world_.at(world_.now() + restart_check_interval, [this, restarted_at] { roll(restarted_at); });
 }
 
+bool ScenarioCluster::begin_restart(NodeId server) {
+    if (is_removed(server) || !world_.is_running(server) || world_.is_paused(server) ||
+        is_stopping(server))
+        return false;
+    restart_cleanly(server);
+    return true;
+}
+
 void ScenarioCluster::restart_cleanly(NodeId node) {
     if (is_stopping(node)) return;
     restarting_.insert(node);

@@ -193,8 +193,7 @@ public:
 
     bool has_backup(const std::string& name) const { return backups_.contains(name); }
 
-    // True while the node is stopping.
-    bool is_stopping(NodeId node);
+    bool is_stopping(NodeId node) override;
 
     // --- the end of a run
     void finish_loads();
@@ -280,6 +279,7 @@ private:
     bool is_voter(NodeId server) override;
     const TopicSpec* wanted_topic(const std::string& name) override;
     void wake(NodeId broker) override;
+    bool begin_restart(NodeId server) override;
     bool retire(NodeId broker) override;
     bool is_forgotten(NodeId broker) override;
     Seeker seek(const SeekStep& step, std::uint64_t id, std::function<void()> done) override;

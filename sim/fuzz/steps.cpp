@@ -561,6 +561,11 @@ std::optional<Feature> feature_of(const AdminKind& kind) {
         case AdminOperation::cancel_reassignment:
         case AdminOperation::throttle:
             return Feature::reassignment;
+        case AdminOperation::rebalance:
+        case AdminOperation::drain:
+        case AdminOperation::uncordon:
+        case AdminOperation::rolling_restart:
+            return Feature::broker_changes;
         case AdminOperation::add_voter:
         case AdminOperation::remove_voter:
             return Feature::voters;

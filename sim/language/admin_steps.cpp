@@ -22,6 +22,10 @@ constexpr AdminParameter a_topic{.type = AdminType::topic};
 constexpr AdminParameter a_group{.type = AdminType::group};
 constexpr AdminParameter a_controller{.type = AdminType::controller};
 constexpr AdminParameter a_user{.type = AdminType::user};
+constexpr AdminParameter a_broker{.type = AdminType::broker};
+// After this time, the operator interrupts the command.
+constexpr AdminParameter an_interruption{
+    .keyword = "for", .type = AdminType::time, .is_optional = true, .drawn = {100, 30'000}};
 
 // Without it, the step removes the limit.
 constexpr AdminParameter a_rate{"to", AdminType::number, true, {1, INT32_MAX}, {500, 200'000}};
@@ -127,6 +131,23 @@ constexpr AdminKind admin_table[]{
      .operation = AdminOperation::issue_token,
      .parameters = {AdminParameter{.keyword = "for", .type = AdminType::time, .drawn = {1, 9'000}}},
      .example = "issue-token for 2s"},
+    {.name = "rebalance",
+     .operation = AdminOperation::rebalance,
+     .parameters = {an_interruption},
+     .example = "rebalance for 2s"},
+    {.name = "drain",
+     .operation = AdminOperation::drain,
+     .parameters = {a_broker, an_interruption},
+     .example = "drain b3",
+     .undone_by = AdminOperation::uncordon},
+    {.name = "uncordon",
+     .operation = AdminOperation::uncordon,
+     .parameters = {a_broker},
+     .example = "uncordon b3"},
+    {.name = "rolling-restart",
+     .operation = AdminOperation::rolling_restart,
+     .parameters = {an_interruption},
+     .example = "rolling-restart"},
 };
 
 std::vector<std::string> quota_owners(const Scenario& setup) {
@@ -173,6 +194,7 @@ std::string admin_argument_text(AdminType type, const AdminStep& step) {
         case AdminType::number:
             return step.number ? std::to_string(*step.number) : "";
         case AdminType::time:
+            return step.time ? duration_text(*step.time) : "";
         case AdminType::position:
             if (step.time) return duration_text(*step.time);
             return step.number == protocol::earliest_timestamp ? "earliest" : "latest";

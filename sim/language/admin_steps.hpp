@@ -42,6 +42,10 @@ enum class AdminOperation : std::uint8_t {
     add_user,
     remove_user,
     issue_token,
+    rebalance,
+    drain,
+    uncordon,
+    rolling_restart,
 };
 
 // One argument of a step. The comments name the field of AdminStep that holds it.

@@ -129,6 +129,7 @@ std::vector<Branch> drawn_preparation(const AdminStep& step,
 AdminStep drawn_undoing(AdminStep step, const Scenario& setup, const Draw& draw) {
     step.kind = &kind_of(*step.kind->undone_by);
     step.number.reset();
+    step.time.reset();
     if (step.kind->operation == AdminOperation::feature)
         step.number = metadata::default_level(supported_feature(step.subject));
     if (step.kind->operation == AdminOperation::move_replica)

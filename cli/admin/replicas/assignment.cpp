@@ -16,9 +16,19 @@ InputError malformed(const std::string& where, const std::string& what) {
             "as written by: glasslog reassign … --dry-run --json"};
 }
 
-bool has_log_dirs(const Json& entry) {
-    if (!entry.contains("log_dirs")) return false;
-    return std::ranges::any_of(entry["log_dirs"], [](const Json& one) { return one != "any"; });
+// Returns false unless log_dirs is missing, or has a text for each replica.
+bool read_log_dirs(const Json& entry,
+                   const TopicPartition& partition,
+                   const std::vector<NodeId>& replicas,
+                   WantedDirectories& into) {
+    if (!entry.contains("log_dirs")) return true;
+    const Json& paths = entry["log_dirs"];
+    if (!paths.is_array() || paths.size() != replicas.size()) return false;
+    for (std::size_t i = 0; i < replicas.size(); ++i) {
+        if (!paths[i].is_string()) return false;
+        if (paths[i] != "any") into[{partition, replicas[i]}] = paths[i].get<std::string>();
+    }
+    return true;
 }
 
 // Returns nothing unless the entry lists distinct node ids.
@@ -38,12 +48,12 @@ std::vector<NodeId> replicas_of(const Json& entry) {
 
 }  // namespace
 
-Expected<Assignment, InputError> parse_assignment(std::string_view text, const std::string& where) {
+Expected<PlanFile, InputError> parse_assignment(std::string_view text, const std::string& where) {
     const Json json = Json::parse(text, nullptr, false);
     const bool is_plan =
         json.is_object() && json.contains("partitions") && json["partitions"].is_array();
     if (!is_plan) return Unexpected{malformed(where, "not a reassignment plan")};
-    Assignment assignment;
+    PlanFile plan;
     for (const Json& entry : json["partitions"]) {
         const bool is_named = entry.is_object() && entry.contains("topic") &&
                               entry["topic"].is_string() && entry.contains("partition") &&
@@ -61,17 +71,16 @@ Expected<Assignment, InputError> parse_assignment(std::string_view text, const s
                           fmt::format("the replicas of {} are not a list of different node ids",
                                       partition.text()))};
         }
-        if (has_log_dirs(entry)) {
+        if (!read_log_dirs(entry, partition, replicas, plan.directories)) {
             return Unexpected{
                 malformed(where,
-                          fmt::format("{} names log directories, which is not supported; remove "
-                                      "log_dirs, or use \"any\"",
+                          fmt::format("log_dirs of {} needs a path or \"any\" for each replica",
                                       partition.text()))};
         }
-        if (assignment.emplace(partition, std::move(replicas)).second) continue;
+        if (plan.replicas.emplace(partition, std::move(replicas)).second) continue;
         return Unexpected{malformed(where, fmt::format("{} is listed twice", partition.text()))};
     }
-    if (!assignment.empty()) return assignment;
+    if (!plan.replicas.empty()) return plan;
     return Unexpected{malformed(where, "the plan has no partitions")};
 }
 
@@ -89,35 +98,6 @@ Json json_of(const Assignment& assignment) {
         json["partitions"].push_back(std::move(entry));
     }
     return json;
-}
-
-Assignment current_assignment(const std::vector<client::TopicView>& topics,
-                              const client::Reassignments& ongoing) {
-    Assignment assignment;
-    for (const client::TopicView& topic : topics) {
-        for (const auto& [index, partition] : topic.partitions)
-            assignment[{topic.name, index}] = partition.replicas;
-    }
-    for (const auto& [partition, reassignment] : ongoing) {
-        std::vector<NodeId> target = reassignment.replicas;
-        std::erase_if(target,
-                      [&](NodeId id) { return std::ranges::count(reassignment.removing, id) > 0; });
-        assignment[partition] = std::move(target);
-    }
-    return assignment;
-}
-
-std::size_t copy_count(const Assignment& before, const Assignment& after) {
-    std::size_t count = 0;
-    for (const auto& [partition, replicas] : after) {
-        const auto old = before.find(partition);
-        for (const NodeId replica : replicas) {
-            const bool is_there =
-                old != before.end() && std::ranges::count(old->second, replica) > 0;
-            if (!is_there) ++count;
-        }
-    }
-    return count;
 }
 
 }  // namespace glasslog::cli

@@ -1,6 +1,7 @@
 #include "cli/admin/replicas/reassign.hpp"
 
 #include "cli/admin/replicas/log_ends.hpp"
+#include "core/client/operations/balance.hpp"
 #include "core/os/process.hpp"
 
 #include <fmt/format.h>
@@ -25,17 +26,24 @@ constexpr std::size_t plan_bytes_max = 256u << 20;
 bool is_throttled(const std::vector<client::ConfigEntry>& configs) {
     return std::ranges::any_of(configs, [](const client::ConfigEntry& config) {
         return config.source == protocol::ConfigSource::dynamic_topic &&
-               (config.name == leader_replicas || config.name == follower_replicas);
+               (config.name == operations::leader_replicas ||
+                config.name == operations::follower_replicas);
     });
 }
 
-Assignment changed_part(const Assignment& before, Assignment target) {
-    std::erase_if(target, [&](const auto& one) { return before.at(one.first) == one.second; });
-    return target;
+Expected<Assignment, InputError> balance_or_explain(const operations::BalanceWish& wish) {
+    auto plan = operations::balance(wish);
+    if (plan) return std::move(*plan);
+    const auto& [partition, wanted, present] = plan.error();
+    return Unexpected{
+        InputError{wish.replication_factor ? "--replication-factor" : "--brokers",
+                   fmt::format("{0} replicas need {0} brokers, and there are {1}", wanted, present),
+                   "at least as many brokers as replicas",
+                   "name more brokers, or a lower replication factor"}};
 }
 
 void print_changes(const Assignment& before, const Assignment& target) {
-    const Assignment changed = changed_part(before, target);
+    const Assignment changed = operations::changed_part(before, target);
     for (const auto& [partition, replicas] : changed) {
         const std::vector<NodeId>& old = before.at(partition);
         fmt::print("{}: {} -> {}\n", partition.text(), nodes_text(old), nodes_text(replicas));
@@ -43,7 +51,7 @@ void print_changes(const Assignment& before, const Assignment& target) {
     fmt::print("partitions to change: {}, unchanged: {}, replicas to copy: {}\n",
                changed.size(),
                target.size() - changed.size(),
-               copy_count(before, target));
+               operations::copy_count(before, target));
 }
 
 // A plan file can name partitions that do not exist.
@@ -107,7 +115,7 @@ Reassigner::Result<Reassigner::Situation> Reassigner::look() {
 
 Expected<Assignment, InputError> Reassigner::balanced_target(const Situation& situation,
                                                              const Assignment& chosen) const {
-    BalanceWish wish{.current = chosen, .brokers = {}};
+    operations::BalanceWish wish{.current = chosen, .brokers = {}};
     if (flags_.replication_factor)
         wish.replication_factor = static_cast<std::size_t>(*flags_.replication_factor);
     if (flags_.brokers.empty()) {
@@ -119,7 +127,7 @@ Expected<Assignment, InputError> Reassigner::balanced_target(const Situation& si
         std::erase_if(wish.current, [&](const auto& one) {
             return one.second.size() == wish.replication_factor;
         });
-        Assignment target = TRY(balance(wish));
+        Assignment target = TRY(balance_or_explain(wish));
         target.insert(chosen.begin(), chosen.end());
         return target;
     }
@@ -129,15 +137,16 @@ Expected<Assignment, InputError> Reassigner::balanced_target(const Situation& si
         situation.brokers,
         std::back_inserter(wish.brokers),
         [&](const client::BrokerView& broker) { return std::ranges::count(ids, broker.id) > 0; });
-    return balance(wish);
+    return balance_or_explain(wish);
 }
 
 Expected<Assignment, InputError> Reassigner::find_target(const Situation& situation,
-                                                         const Assignment& current) const {
+                                                         const Assignment& current) {
     if (!flags_.plan_file.empty()) {
         const auto text = os::read_file(flags_.plan_file, plan_bytes_max);
         if (!text) return Unexpected{unreadable(text.error(), "a plan in JSON")};
-        Assignment target = TRY(parse_assignment(as_text(text->view()), flags_.plan_file));
+        auto [target, directories] = TRY(parse_assignment(as_text(text->view()), flags_.plan_file));
+        directories_ = std::move(directories);
         TRY(check_known(current, target, flags_.plan_file));
         TRY(check_brokers(situation.brokers, target, flags_.plan_file));
         return target;
@@ -165,7 +174,8 @@ Expected<Assignment, InputError> Reassigner::find_target(const Situation& situat
 ExitCode Reassigner::start() {
     const auto situation = look();
     if (!situation) return report(situation.error());
-    const Assignment current = current_assignment(situation->topics, situation->ongoing);
+    const Assignment current =
+        operations::current_assignment(situation->topics, situation->ongoing);
     const auto target = find_target(*situation, current);
     if (!target) return complain("reassign", target.error());
     Assignment before;
@@ -179,7 +189,7 @@ ExitCode Reassigner::start() {
         }
         return ExitCode::done;
     }
-    const Assignment changed = changed_part(before, *target);
+    const Assignment changed = operations::changed_part(before, *target);
     for (const client::BrokerView& broker : situation->brokers) {
         const bool is_target = std::ranges::any_of(changed, [&](const auto& one) {
             return std::ranges::count(one.second, broker.id) > 0;
@@ -203,7 +213,7 @@ Reassigner::Result<client::PartitionResults> Reassigner::send(const Assignment& 
 
 // Brokers first: their rate has no effect without the settings of a topic. A broker that is not
 // running cannot be changed, and copies nothing.
-Reassigner::Result<void> Reassigner::apply(const ThrottleChanges& changes,
+Reassigner::Result<void> Reassigner::apply(const operations::ThrottleChanges& changes,
                                            const Situation& situation) {
     for (const client::BrokerView& broker : situation.brokers) {
         const auto change = changes.brokers.find(broker.id);
@@ -216,15 +226,33 @@ Reassigner::Result<void> Reassigner::apply(const ThrottleChanges& changes,
         [&](auto done) { replicas_.alter_topics(changes.topics, std::move(done)); });
 }
 
+Reassigner::Result<void> Reassigner::move_to_directories() {
+    if (directories_.empty()) return {};
+    TRY(session_.wait<void>([&](auto done) { replicas_.cluster().refresh(std::move(done)); }));
+    for (const auto& wanted : directories_) {
+        TRY(session_.wait<void>([&](auto done) {
+            replicas_.move_to_directory(wanted.first.second,
+                                        wanted.first.first,
+                                        wanted.second,
+                                        std::move(done));
+        }));
+    }
+    if (!flags_.is_json)
+        fmt::print("moves between log directories: {}; glasslog status shows the unfinished ones\n",
+                   directories_.size());
+    return {};
+}
+
 ExitCode Reassigner::carry_out(const Situation& situation,
                                const Assignment& before,
                                const Assignment& target) {
     if (flags_.throttle) {
         const auto throttled =
-            apply(throttle(before, target, situation.ongoing, *flags_.throttle), situation);
+            apply(operations::throttle(before, target, situation.ongoing, *flags_.throttle),
+                  situation);
         if (!throttled) return report(throttled.error());
     }
-    const auto results = send(changed_part(before, target));
+    const auto results = send(operations::changed_part(before, target));
     if (!results) return report(results.error());
     if (flags_.is_json) {
         Json json;
@@ -243,6 +271,7 @@ ExitCode Reassigner::carry_out(const Situation& situation,
         if (target.contains(partition) && !results->contains(partition)) moving.insert(partition);
     }
     const ExitCode code = report_results(*results, "started");
+    if (const auto moved = move_to_directories(); !moved) return report(moved.error());
     if (flags_.waits) {
         const ExitCode waited = wait_for(moving);
         return code == ExitCode::done ? waited : code;
@@ -420,7 +449,7 @@ Reassigner::Result<void> Reassigner::unthrottle_all() {
         if (configs && is_throttled(*configs)) throttled.push_back(topic.name);
     }
     if (throttled.empty()) return {};
-    const auto removed = apply(unthrottle(throttled, situation->brokers), *situation);
+    const auto removed = apply(operations::unthrottle(throttled, situation->brokers), *situation);
     if (!removed) return Unexpected{removed.error()};
     if (!flags_.is_json) fmt::print("removed the replication throttle\n");
     return {};

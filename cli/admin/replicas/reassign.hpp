@@ -4,10 +4,10 @@
 
 #include "cli/admin/replicas/assignment.hpp"
 #include "cli/admin/replicas/selection.hpp"
-#include "cli/admin/replicas/throttle.hpp"
 #include "cli/common/session.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
+#include "core/client/operations/throttle.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -66,13 +66,14 @@ private:
 
     Result<Situation> look();
     Expected<Assignment, InputError> find_target(const Situation& situation,
-                                                 const Assignment& current) const;
+                                                 const Assignment& current);
     Expected<Assignment, InputError> balanced_target(const Situation& situation,
                                                      const Assignment& chosen) const;
     Result<client::PartitionResults> send(const Assignment& target);
     Result<Progresses> find_progress();
-    Result<void> apply(const ThrottleChanges& changes, const Situation& situation);
+    Result<void> apply(const operations::ThrottleChanges& changes, const Situation& situation);
     Result<void> unthrottle_all();
+    Result<void> move_to_directories();
     ExitCode carry_out(const Situation& situation,
                        const Assignment& before,
                        const Assignment& target);
@@ -87,6 +88,7 @@ private:
     const ReassignFlags& flags_;
     client::Admin admin_;
     client::ReplicaAdmin replicas_;
+    WantedDirectories directories_;  // the plan file names them
 };
 
 }  // namespace glasslog::cli

@@ -442,6 +442,7 @@ void add_storage_command(CLI::App& app, Action& action) {
         "  glasslog storage random-uuid");
     auto flags = std::make_shared<StorageFlags>();
     add_format(*storage, flags, action);
+    add_rebuild_command(*storage, action);
 
     CLI::App* command =
         storage->add_subcommand("info",

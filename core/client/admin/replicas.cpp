@@ -1,6 +1,9 @@
 #include "core/client/admin/replicas.hpp"
 
+#include "core/protocol/codec/first_error.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
+#include "core/protocol/messages/cluster/unregister_broker.hpp"
+#include "core/protocol/messages/partitions/alter_replica_log_dirs.hpp"
 #include "core/protocol/messages/partitions/describe_log_dirs.hpp"
 #include "core/protocol/messages/partitions/list_offsets.hpp"
 #include "core/protocol/messages/topics/alter_partition_reassignments.hpp"
@@ -51,21 +54,6 @@ Expected<void, ClientError> check(const Response& response) {
     return Unexpected{refused(response.error_code, std::move(detail))};
 }
 
-Expected<std::vector<BrokerView>, ClientError> brokers_of(
-    const protocol::DescribeClusterResponse& response) {
-    TRY(check(response));
-    std::vector<BrokerView> brokers;
-    for (const auto& broker : response.brokers) {
-        const auto port = static_cast<std::uint16_t>(broker.port);
-        brokers.push_back({.id = broker.broker_id,
-                           .endpoint = {.host = broker.host, .port = port},
-                           .rack = broker.rack,
-                           .is_fenced = broker.is_fenced});
-    }
-    std::ranges::sort(brokers, {}, &BrokerView::id);
-    return brokers;
-}
-
 Expected<PartitionResults, ClientError> elected(const protocol::ElectLeadersResponse& response) {
     TRY(check(response));
     PartitionResults results;
@@ -91,20 +79,6 @@ Expected<PartitionResults, ClientError> reassigned(
     return results;
 }
 
-Expected<Reassignments, ClientError> ongoing(
-    const protocol::ListPartitionReassignmentsResponse& response) {
-    TRY(check(response));
-    Reassignments found;
-    for (const auto& topic : response.topics) {
-        for (const auto& one : topic.partitions) {
-            found[{topic.name, one.partition_index}] = {.replicas = one.replicas,
-                                                        .adding = one.adding_replicas,
-                                                        .removing = one.removing_replicas};
-        }
-    }
-    return found;
-}
-
 ClientError not_running(NodeId broker) {
     return refused(WireError::broker_not_available, fmt::format("node {} is not running", broker));
 }
@@ -120,6 +94,35 @@ Expected<void, ClientError> altered(const protocol::IncrementalAlterConfigsRespo
 }
 
 }  // namespace
+
+Expected<std::vector<BrokerView>, ClientError> brokers_of(
+    const protocol::DescribeClusterResponse& response) {
+    TRY(check(response));
+    std::vector<BrokerView> brokers;
+    for (const auto& broker : response.brokers) {
+        const auto port = static_cast<std::uint16_t>(broker.port);
+        brokers.push_back({.id = broker.broker_id,
+                           .endpoint = {.host = broker.host, .port = port},
+                           .rack = broker.rack,
+                           .is_fenced = broker.is_fenced});
+    }
+    std::ranges::sort(brokers, {}, &BrokerView::id);
+    return brokers;
+}
+
+Expected<Reassignments, ClientError> reassignments_of(
+    const protocol::ListPartitionReassignmentsResponse& response) {
+    TRY(check(response));
+    Reassignments found;
+    for (const auto& topic : response.topics) {
+        for (const auto& one : topic.partitions) {
+            found[{topic.name, one.partition_index}] = {.replicas = one.replicas,
+                                                        .adding = one.adding_replicas,
+                                                        .removing = one.removing_replicas};
+        }
+    }
+    return found;
+}
 
 ReplicaAdmin::ReplicaAdmin(const runtime::Runtime& runtime, const ClusterConfig& cluster)
     : cluster_(runtime, cluster), retries_(cluster_) {}
@@ -293,8 +296,10 @@ void ReplicaAdmin::elect_leaders(protocol::ElectionType type,
 
 void ReplicaAdmin::reassign(
     const std::map<TopicPartition, std::optional<std::vector<NodeId>>>& targets,
-    ClientDone<PartitionResults> done) {
+    ClientDone<PartitionResults> done,
+    ReplicaCount count) {
     protocol::AlterPartitionReassignmentsRequest request;
+    request.allow_replication_factor_change = count == ReplicaCount::may_change;
     request.timeout_ms = timeout_ms(cluster_);
     group_by_topic(targets, request.topics, [](auto& topic, const auto& target) {
         topic.name = target.first.topic;
@@ -309,7 +314,7 @@ void ReplicaAdmin::list_reassignments(ClientDone<Reassignments> done) {
     protocol::ListPartitionReassignmentsRequest request;
     request.timeout_ms = timeout_ms(cluster_);
     retries_.ask<protocol::ListPartitionReassignmentsResponse, Reassignments>(request,
-                                                                              &ongoing,
+                                                                              &reassignments_of,
                                                                               std::move(done));
 }
 
@@ -345,6 +350,32 @@ void ReplicaAdmin::alter_broker(NodeId broker, const ConfigChange& change, Clien
             }));
         },
         std::move(done));
+}
+
+void ReplicaAdmin::move_to_directory(NodeId broker,
+                                     const TopicPartition& partition,
+                                     const std::string& path,
+                                     ClientDone<void> done) {
+    using Response = protocol::AlterReplicaLogDirsResponse;
+    if (cluster_.view().find_broker(broker) == nullptr)
+        return done(Unexpected{not_running(broker)});
+    protocol::AlterReplicaLogDirsRequest request;
+    request.dirs.push_back({path, {{partition.topic, {partition.partition}}}});
+    const auto read = [=](const Response& response) -> Expected<void, ClientError> {
+        const WireError error = protocol::first_error(response);
+        if (error == WireError::none) return {};
+        return Unexpected{
+            refused(error,
+                    fmt::format("broker {} cannot move {} to {}", broker, partition.text(), path))};
+    };
+    retries_.ask<Response, void>(broker, request, read, std::move(done));
+}
+
+void ReplicaAdmin::unregister_broker(NodeId broker, ClientDone<void> done) {
+    using Response = protocol::UnregisterBrokerResponse;
+    retries_.ask<Response, void>(protocol::UnregisterBrokerRequest{broker},
+                                 &check<Response>,
+                                 std::move(done));
 }
 
 }  // namespace glasslog::client

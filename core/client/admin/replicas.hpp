@@ -18,6 +18,11 @@
 #include <string>
 #include <vector>
 
+namespace glasslog::protocol {
+struct DescribeClusterResponse;
+struct ListPartitionReassignmentsResponse;
+}  // namespace glasslog::protocol
+
 namespace glasslog::client {
 
 struct BrokerView {
@@ -65,6 +70,14 @@ using PartitionResults = std::map<TopicPartition, PartitionResult>;
 using Reassignments = std::map<TopicPartition, Reassignment>;
 using ReplicaLogs = std::map<TopicPartition, ReplicaLog>;
 
+Expected<std::vector<BrokerView>, ClientError> brokers_of(
+    const protocol::DescribeClusterResponse& response);
+Expected<Reassignments, ClientError> reassignments_of(
+    const protocol::ListPartitionReassignmentsResponse& response);
+
+// With `stays`, the controller refuses a target with another number of replicas (KIP-860).
+enum class ReplicaCount : std::uint8_t { may_change, stays };
+
 // Calls are retried as by Admin.
 class ReplicaAdmin {
 public:
@@ -85,7 +98,8 @@ public:
     // The new replicas of each partition, the preferred leader first; nullopt cancels the current
     // reassignment.
     void reassign(const std::map<TopicPartition, std::optional<std::vector<NodeId>>>& targets,
-                  ClientDone<PartitionResults> done);
+                  ClientDone<PartitionResults> done,
+                  ReplicaCount count = ReplicaCount::may_change);
 
     void list_reassignments(ClientDone<Reassignments> done);
 
@@ -98,6 +112,17 @@ public:
     using ConfigChange = protocol::IncrementalAlterConfigsRequest::Resource;
     void alter_topics(const std::vector<ConfigChange>& changes, ClientDone<void> done);
     void alter_broker(NodeId broker, const ConfigChange& change, ClientDone<void> done);
+
+    // Begins a move between the log directories of a broker, which must be in the view of
+    // cluster().
+    void move_to_directory(NodeId broker,
+                           const TopicPartition& partition,
+                           const std::string& path,
+                           ClientDone<void> done);
+
+    void unregister_broker(NodeId broker, ClientDone<void> done);
+
+    Cluster& cluster() { return cluster_; }
 
 private:
     struct Logs;

@@ -2,6 +2,8 @@
 
 #include "core/client/admin/access.hpp"
 #include "core/client/admin/quotas.hpp"
+#include "core/client/operations/rebalance.hpp"
+#include "core/client/operations/rolling_restart.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/access/scram.hpp"
@@ -15,6 +17,7 @@
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/workloads/changes/change_queue.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -23,7 +26,13 @@
 namespace glasslog::sim {
 namespace {
 
+namespace operations = client::operations;
+
 constexpr Duration attempt_timeout = Duration::seconds(2);
+constexpr Duration operation_interval = Duration::milliseconds(100);
+
+// An interrupted rebalance leaves its throttle behind, so this is above any simulated load.
+constexpr std::int64_t rebalance_throttle = 50'000'000;
 
 // The clients repeat a call only if their pause ends before their timeout.
 client::ClusterConfig single_try_config(const runtime::Endpoint& broker) {
@@ -157,6 +166,16 @@ void AdminAttempt::send() {
                                       end());
         case AdminOperation::issue_token:
             return issue_token();
+        case AdminOperation::rebalance:
+            return operate(std::make_unique<operations::Rebalance>(
+                operations::RebalanceWish{.throttle = rebalance_throttle}));
+        case AdminOperation::drain:
+            return operate(std::make_unique<operations::Rebalance>(
+                operations::RebalanceWish{{node_}, false, rebalance_throttle}));
+        case AdminOperation::uncordon:
+            return operate(std::make_unique<operations::Uncordon>(std::set{node_}));
+        case AdminOperation::rolling_restart:
+            return operate(std::make_unique<operations::RollingRestart>());
     }
 }
 
@@ -277,7 +296,8 @@ void AdminAttempt::throttle() {
     if (step_.number) rate = std::to_string(*step_.number);
     admin_.alter_configs({.name = "", .type = protocol::ConfigResourceType::broker},
                          {{settings::leader_replication_throttled_rate.key, rate},
-                          {settings::follower_replication_throttled_rate.key, rate}},
+                          {settings::follower_replication_throttled_rate.key, rate},
+                          {settings::replica_alter_log_dirs_io_max_bytes_per_second.key, rate}},
                          then(mark_replicas));
 }
 
@@ -473,6 +493,46 @@ void AdminAttempt::renew_token(const Bytes& hmac) {
         ask(protocol::ExpireDelegationTokenRequest{hmac, step_.time->milliseconds()},
             [this] { done_(Result()); });
     });
+}
+
+// --- long operations ----------------------------------------------------------------------------
+
+void AdminAttempt::operate(std::unique_ptr<operations::Operation> operation) {
+    is_operating_ = true;
+    operations::RunnerOptions options{.interval = operation_interval,
+                                      .patience = Duration::seconds(20)};
+    options.restart = [this](const operations::actions::Restart& order,
+                             client::ClientDone<void> done) {
+        if (context_.machines->begin_restart(order.node))
+            return await_stop(order.node, std::move(done));
+        done(Unexpected{
+            client::ClientError{client::Cause::closed, {}, order.host + " cannot be restarted"}});
+    };
+    operation_ = std::move(operation);
+    runner_.emplace(runtime_, admin_.cluster().config(), *operation_, std::move(options));
+    runner_->run([this](const Result& result) {
+        is_operating_ = false;
+        done_(result);
+    });
+    if (step_.time)
+        interruption_ =
+            runtime_.executor.at(runtime_.clock.now() + *step_.time, [this] { interrupt(); });
+    if (context_.is_finished) interrupt();
+}
+
+void AdminAttempt::await_stop(NodeId node, client::ClientDone<void> done) {
+    if (!context_.machines->is_stopping(node)) return done(Result());
+    stop_check_ = runtime_.executor.at(
+        runtime_.clock.now() + operation_interval,
+        [this, node, done = std::move(done)]() mutable { await_stop(node, std::move(done)); });
+}
+
+void AdminAttempt::interrupt() {
+    if (step_.kind->operation == AdminOperation::uncordon || !std::exchange(is_operating_, false))
+        return;
+    stop_check_.cancel();
+    runner_.reset();
+    done_(Unexpected{client::ClientError{client::Cause::closed, {}, "interrupted"}});
 }
 
 }  // namespace glasslog::sim

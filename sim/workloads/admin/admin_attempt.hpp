@@ -8,6 +8,7 @@
 #include "core/client/admin/group_admin.hpp"
 #include "core/client/admin/quorum.hpp"
 #include "core/client/admin/replicas.hpp"
+#include "core/client/operations/operation_runner.hpp"
 #include "core/client/transaction/transaction_admin.hpp"
 #include "sim/history/operator_history.hpp"
 #include "sim/language/scenario.hpp"
@@ -21,6 +22,8 @@
 
 namespace glasslog::sim {
 
+class Machines;
+
 // A step whose roles are resolved. `node` is the server that its subject names, if it names one.
 struct AdminOrder {
     AdminStep step;
@@ -31,6 +34,7 @@ struct AdminOrder {
 struct AdminContext {
     const Scenario& setup;
     OperatorHistory& history;
+    Machines* machines = nullptr;  // AdminQueue sets it
 
     // For each feature that a step has tried to lower, the highest level that it has had.
     std::map<std::string, std::int16_t> highest_levels = {};
@@ -48,6 +52,9 @@ public:
                  AdminOrder order,
                  AdminContext& context,
                  client::ClientDone<void> done);
+
+    // Ends a rebalance, a drain or a rolling restart, as Ctrl-C does. Other steps go on.
+    void interrupt();
 
 private:
     using Producers = std::vector<client::PartitionProducer>;
@@ -77,6 +84,8 @@ private:
     void set_feature(std::int16_t present);
     void issue_token();
     void renew_token(const Bytes& hmac);
+    void operate(std::unique_ptr<client::operations::Operation> operation);
+    void await_stop(NodeId node, client::ClientDone<void> done);
 
     const client::ClusterView& view() { return admin_.cluster().view(); }
 
@@ -110,6 +119,11 @@ private:
     std::optional<client::GroupAdmin> group_;
     std::optional<client::CoordinatorLink> link_;
     std::list<client::TransactionAdmin> coordinators_;
+    std::unique_ptr<client::operations::Operation> operation_;
+    std::optional<client::operations::OperationRunner> runner_;
+    runtime::Timer interruption_;
+    runtime::Timer stop_check_;
+    bool is_operating_ = false;
 };
 
 }  // namespace glasslog::sim

@@ -34,7 +34,11 @@ void AdminQueue::push(AdminOrder order) {
     if (order.step.kind->is_hindrance && order.step.kind->operation != AdminOperation::feature) {
         AdminStep release = order.step;
         release.number.reset();
-        releases_.emplace(print_admin_step(release), release);
+        releases_.emplace(print_admin_step(release), AdminOrder{release});
+    }
+    if (order.step.kind->operation == AdminOperation::drain) {
+        const AdminStep release{&kind_of(AdminOperation::uncordon), order.step.subject};
+        releases_.emplace(print_admin_step(release), AdminOrder{release, order.node});
     }
     add(std::move(order), errand_patience);
 }
@@ -49,11 +53,13 @@ void AdminQueue::finish() {
                                context_.highest_levels.contains(step.subject);
         return step.kind->is_hindrance && !(is_undone && one.second.attempt != nullptr);
     });
-    for (auto& [id, errand] : open_)
+    for (auto& [id, errand] : open_) {
         errand.deadline = runtime_.clock.now();
+        if (errand.attempt) errand.attempt->interrupt();
+    }
     begin_ready_ones();
     for (const auto& [text, release] : std::exchange(releases_, {}))
-        add({release}, undoing_patience);
+        add(release, undoing_patience);
     for (const auto& [feature, level] : context_.highest_levels) {
         add({{.kind = &kind_of(AdminOperation::feature), .subject = feature, .number = level}},
             undoing_patience);
@@ -86,6 +92,9 @@ void AdminQueue::attempt(std::uint64_t id) {
         std::ranges::count(staying, errand.order.node, &Machines::Broker::node) == 0)
         return end(id, trace::LogLevel::warning, "it is not a controller that stays");
     std::vector<Machines::Broker> brokers = machines_.brokers();
+    if (errand.order.step.kind->operation == AdminOperation::uncordon &&
+        std::ranges::count(brokers, errand.order.node, &Machines::Broker::node) == 0)
+        return end(id, trace::LogLevel::warning, "it is not a broker that stays");
     if (std::ranges::any_of(brokers, &Machines::Broker::is_running))
         std::erase_if(brokers, [](const Machines::Broker& broker) { return !broker.is_running; });
     errand.attempt = std::make_unique<AdminAttempt>(

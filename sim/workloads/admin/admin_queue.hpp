@@ -19,7 +19,9 @@ namespace glasslog::sim {
 class AdminQueue {
 public:
     AdminQueue(const runtime::Runtime& runtime, Machines& machines, AdminContext context)
-        : runtime_(runtime), machines_(machines), context_(std::move(context)) {}
+        : runtime_(runtime), machines_(machines), context_(std::move(context)) {
+        context_.machines = &machines;
+    }
 
     ~AdminQueue();
 
@@ -54,7 +56,7 @@ private:
     std::map<std::uint64_t, Errand> open_;  // by id, which counts the steps
     std::uint64_t last_id_ = 0;
     std::size_t attempt_count_ = 0;
-    std::map<std::string, AdminStep> releases_;  // they lift quotas and throttles; by their text
+    std::map<std::string, AdminOrder> releases_;  // they lift quotas, throttles and cordons
 };
 
 }  // namespace glasslog::sim

@@ -108,6 +108,12 @@ public:
     // Starts a broker that is being removed, because its data is needed.
     virtual void wake(NodeId broker) = 0;
 
+    // Stops a server, and starts it again. Returns false if it is not simply running.
+    virtual bool begin_restart(NodeId server) = 0;
+
+    // True while the node is stopping.
+    virtual bool is_stopping(NodeId node) = 0;
+
     // Shuts down a broker that is being removed. Returns true once it is gone.
     virtual bool retire(NodeId broker) = 0;
 

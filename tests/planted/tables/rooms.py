@@ -174,7 +174,7 @@ MUTANTS = {
         "return t < e.time;",
         "return t <= e.time;", "trace", "boundary"),
     "a reassignment also throttles the followers that are in sync": (
-        "cli/admin/replicas/throttle.cpp",
+        "core/client/operations/throttle.cpp",
         "            if (std::ranges::count(sources, id) > 0) continue;\n",
         "", "cli", "check"),
     "a new drift of a clock is set before the elapsed time is read": (

@@ -2,12 +2,14 @@
 
 #include "cli/admin/replicas/assignment.hpp"
 
-#include "cli/admin/replicas/throttle.hpp"
 #include "core/base/random.hpp"
+#include "core/client/operations/balance.hpp"
+#include "core/client/operations/throttle.hpp"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <bit>
 #include <set>
 
 namespace glasslog::cli {
@@ -15,6 +17,12 @@ namespace {
 
 using client::BrokerView;
 using client::TopicPartition;
+using operations::balance;
+using operations::BalanceWish;
+using operations::copy_count;
+using operations::current_assignment;
+using operations::throttle;
+using operations::ThrottleChanges;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using Replicas = std::vector<NodeId>;
@@ -46,12 +54,14 @@ std::string complaint(std::string_view text) {
 TEST(AssignmentTest, ReadsThePlansOfKafka) {
     const auto plan = parse_assignment(
         R"({"version":1,"partitions":[{"topic":"orders","partition":1,"replicas":[2,1],)"
-        R"("log_dirs":["any","any"]}]})",
+        R"("log_dirs":["any","/d"]}]})",
         "plan.json");
 
     ASSERT_TRUE(plan.has_value());
-    EXPECT_EQ(*plan, (Assignment{{orders(1), nodes({2, 1})}}));
-    EXPECT_EQ(*parse_assignment(to_line(json_of(*plan)), "again"), *plan);
+    EXPECT_EQ(plan->replicas, (Assignment{{orders(1), nodes({2, 1})}}));
+    EXPECT_EQ(plan->directories, (WantedDirectories{{{orders(1), NodeId(1)}, "/d"}}));
+    EXPECT_EQ(parse_assignment(to_line(json_of(plan->replicas)), "again")->replicas,
+              plan->replicas);
 }
 
 TEST(AssignmentTest, NamesTheMistakeInAPlan) {
@@ -61,8 +71,8 @@ TEST(AssignmentTest, NamesTheMistakeInAPlan) {
     EXPECT_THAT(complaint(R"({"partitions":[{"topic":"orders"}]})"), HasSubstr("has no partition"));
     EXPECT_THAT(complaint(begin + R"(,"replicas":[1,1]}]})"), HasSubstr("different node ids"));
     EXPECT_THAT(complaint(begin + R"(,"replicas":["1"]}]})"), HasSubstr("different node ids"));
-    EXPECT_THAT(complaint(begin + R"(,"replicas":[1],"log_dirs":["/d"]}]})"),
-                HasSubstr("log directories"));
+    EXPECT_THAT(complaint(begin + R"(,"replicas":[1],"log_dirs":["/d","/e"]}]})"),
+                HasSubstr("for each replica"));
 }
 
 TEST(AssignmentTest, ContinuesFromTheTargetOfACurrentReassignment) {
@@ -98,7 +108,8 @@ TEST(BalanceTest, NeedsABrokerForEachReplica) {
         {.current = {{orders(0), nodes({1})}}, .brokers = brokers(2, 1), .replication_factor = 3});
 
     ASSERT_FALSE(plan.has_value());
-    EXPECT_THAT(plan.error().text(), HasSubstr("3 replicas need 3 brokers, and there are 2"));
+    EXPECT_EQ(plan.error().replica_count, 3U);
+    EXPECT_EQ(plan.error().broker_count, 2U);
 }
 
 std::pair<std::int64_t, std::int64_t> extremes(const std::map<NodeId, std::int64_t>& counts) {
@@ -161,6 +172,79 @@ TEST(BalanceTest, PutsTheReplicasOfAPartitionOnDifferentRacks) {
             racks.insert(id.value() % 3);
         EXPECT_EQ(racks.size(), 3U) << partition.text();
     }
+}
+
+// The criteria of balance(), in their order. A sum of squares is smallest for even numbers.
+std::array<std::size_t, 3> faults_of(const BalanceWish& wish, const Assignment& plan) {
+    std::array<std::size_t, 3> faults{0, 0, copy_count(wish.current, plan)};
+    std::map<NodeId, std::size_t> loads;
+    for (const auto& [partition, replicas] : plan) {
+        std::map<std::string, std::size_t> racks;
+        for (const NodeId id : replicas) {
+            faults[0] +=
+                2 * racks[*std::ranges::find(wish.brokers, id, &BrokerView::id)->rack]++ + 1;
+            faults[1] += 2 * loads[id]++ + 1;
+        }
+    }
+    return faults;
+}
+
+Replicas nodes_in(std::uint64_t bits) {
+    Replicas replicas;
+    for (std::int32_t i = 0; i < 8; ++i) {
+        if ((bits >> i & 1) != 0) replicas.emplace_back(i + 1);
+    }
+    return replicas;
+}
+
+std::array<std::size_t, 3> fewest_faults(const BalanceWish& wish,
+                                         Assignment& plan,
+                                         Assignment::iterator next) {
+    if (next == plan.end()) return faults_of(wish, plan);
+    std::array<std::size_t, 3> best{SIZE_MAX};
+    for (unsigned bits = 1; bits < 1U << wish.brokers.size(); ++bits) {
+        if (std::popcount(bits) != std::ssize(next->second)) continue;
+        next->second = nodes_in(bits);
+        best = std::min(best, fewest_faults(wish, plan, std::next(next)));
+    }
+    return best;
+}
+
+// Node 5 leaves.
+TEST(BalanceTest, NoAssignmentIsBetterAndASecondPlanChangesNothing) {
+    for (std::uint64_t seed = 0; seed < 150; ++seed) {
+        std::uint64_t draws = 0;
+        const auto draw = [&] { return keyed_draw(seed, "best", "", draws++); };
+        BalanceWish wish{.current = {}, .brokers = brokers(4, 1)};
+        for (BrokerView& broker : wish.brokers)
+            broker.rack = std::to_string(draw() % (1 + seed % 3));
+        for (std::int32_t i = 0; i < 4; ++i)
+            wish.current[orders(i)] = nodes_in(1 + draw() % 30);
+        Assignment tried = wish.current;
+
+        const Assignment plan = *balance(wish);
+
+        EXPECT_EQ(faults_of(wish, plan), fewest_faults(wish, tried, tried.begin())) << seed;
+        EXPECT_EQ(*balance({plan, wish.brokers}), plan) << seed;
+    }
+}
+
+TEST(BalanceTest, ANewBrokerGetsSomeOfEachTopicAndACordonedOneStaysAsItIs) {
+    Assignment current{{{"old", PartitionIndex(0)}, nodes({3})}};
+    for (std::int32_t i = 0; i < 8; ++i)
+        current[orders(i)] = current[{"clicks", PartitionIndex(i)}] = nodes({1});
+
+    const Assignment plan = *balance({current, brokers(3, 1), {}, {NodeId(3)}});
+
+    std::map<std::string, int> counts;
+    for (const auto& [partition, replicas] : plan)
+        ++counts[fmt::format("{} {}", partition.topic, replicas.front())];
+    EXPECT_EQ(counts,
+              (std::map<std::string, int>{{"clicks 1", 4},
+                                          {"clicks 2", 4},
+                                          {"old 3", 1},
+                                          {"orders 1", 4},
+                                          {"orders 2", 4}}));
 }
 
 TEST(ThrottleTest, ChangesTheSettingsOfKafkaReassignPartitions) {

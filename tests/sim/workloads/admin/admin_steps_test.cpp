@@ -298,5 +298,30 @@ TEST(AdminStepsTest, AUserCanLogInOnlyWhileItExists) {
     EXPECT_THAT(run.operator_lines, Contains("issue-token for 1s: done"));
 }
 
+TEST(AdminStepsTest, AnInterruptedDrainIsFinishedByAnotherAndUndoneByARebalance) {
+    const WatchedRun run(
+        "cluster brokers 3 controllers 1\ntopic orders partitions 3 replicas 2\n"
+        "load p1 produce orders rate 20/s idempotent\n"
+        "at 2s drain b3 for 400ms\nat 3s drain b3\n"
+        "at 6s uncordon b3\nat 8s rebalance\nend at 12s");
+
+    EXPECT_THAT(run.operator_lines,
+                ElementsAre(HasSubstr("interrupted"),
+                            "drain b3: done",
+                            "uncordon b3: done",
+                            "rebalance: done",
+                            "uncordon b3: done"));
+}
+
+TEST(AdminStepsTest, ARollingRestartWaitsForABrokerThatIsDown) {
+    const WatchedRun run(
+        "cluster brokers 3 controllers 3\ntopic orders replicas 3\n"
+        "load p1 produce orders rate 20/s idempotent\n"
+        "at 2s crash b3 for 4s\nat 3s rolling-restart\n"
+        "at 5.9s check running(b1) == 1\n check running(b2) == 1\nend at 40s");
+
+    EXPECT_THAT(run.operator_lines, ElementsAre("rolling-restart: done"));
+}
+
 }  // namespace
 }  // namespace glasslog::sim

@@ -1,10 +1,10 @@
 #pragma once
 
-// The replication throttle of `glasslog reassign`: the settings that kafka-reassign-partitions
+// The replication throttle: the settings that kafka-reassign-partitions
 // changes (KIP-73). This file does no I/O.
 
-#include "cli/admin/replicas/assignment.hpp"
 #include "core/client/admin/replicas.hpp"
+#include "core/client/operations/assignment.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
 
@@ -13,11 +13,11 @@
 #include <string>
 #include <vector>
 
-namespace glasslog::cli {
+namespace glasslog::client::operations {
 
 struct ThrottleChanges {
-    std::map<NodeId, client::ReplicaAdmin::ConfigChange> brokers;
-    std::vector<client::ReplicaAdmin::ConfigChange> topics;
+    std::map<NodeId, ReplicaAdmin::ConfigChange> brokers;
+    std::vector<ReplicaAdmin::ConfigChange> topics;
 };
 
 inline constexpr const char* leader_rate = settings::leader_replication_throttled_rate.key;
@@ -31,11 +31,11 @@ inline constexpr const char* follower_replicas =
 // changes replace the lists of throttled replicas, so they also cover the `ongoing` reassignments.
 ThrottleChanges throttle(Assignment before,
                          Assignment after,
-                         const client::Reassignments& ongoing,
+                         const Reassignments& ongoing,
                          std::int64_t rate);
 
 // Removes all four settings.
 ThrottleChanges unthrottle(const std::vector<std::string>& topics,
-                           const std::vector<client::BrokerView>& brokers);
+                           const std::vector<BrokerView>& brokers);
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::client::operations

@@ -1,4 +1,4 @@
-#include "cli/admin/replicas/throttle.hpp"
+#include "core/client/operations/throttle.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -6,13 +6,12 @@
 #include <algorithm>
 #include <set>
 
-namespace glasslog::cli {
+namespace glasslog::client::operations {
 namespace {
 
-using client::TopicPartition;
 using protocol::ConfigOperation;
 using protocol::ConfigResourceType;
-using Change = client::ReplicaAdmin::ConfigChange;
+using Change = ReplicaAdmin::ConfigChange;
 
 Change change_of(ConfigResourceType type, const std::string& name) {
     Change change;
@@ -41,7 +40,7 @@ struct ThrottledReplicas {
 
 ThrottleChanges throttle(Assignment before,
                          Assignment after,
-                         const client::Reassignments& ongoing,
+                         const Reassignments& ongoing,
                          std::int64_t rate) {
     // A partition that is moving is still copied from its original replicas.
     for (const auto& [partition, move] : ongoing) {
@@ -81,14 +80,14 @@ ThrottleChanges throttle(Assignment before,
 }
 
 ThrottleChanges unthrottle(const std::vector<std::string>& topics,
-                           const std::vector<client::BrokerView>& brokers) {
+                           const std::vector<BrokerView>& brokers) {
     ThrottleChanges changes;
     for (const std::string& name : topics) {
         Change& change = changes.topics.emplace_back(change_of(ConfigResourceType::topic, name));
         remove(change, leader_replicas);
         remove(change, follower_replicas);
     }
-    for (const client::BrokerView& broker : brokers) {
+    for (const BrokerView& broker : brokers) {
         Change& change = changes.brokers[broker.id] =
             change_of(ConfigResourceType::broker, fmt::format("{}", broker.id));
         remove(change, leader_rate);
@@ -97,4 +96,4 @@ ThrottleChanges unthrottle(const std::vector<std::string>& topics,
     return changes;
 }
 
-}  // namespace glasslog::cli
+}  // namespace glasslog::client::operations
