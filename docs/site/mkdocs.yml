@@ -59,7 +59,10 @@ nav:
           - how-to/deploy.md
           - how-to/secure.md
           - how-to/monitor.md
+          - how-to/runbooks.md
+          - how-to/resize.md
           - how-to/upgrade.md
+          - how-to/back-up.md
           - how-to/manage-disks.md
           - how-to/use-tiered-storage.md
           - how-to/run-zookeeper.md
@@ -88,6 +91,7 @@ nav:
           - reference/access-rights.md
           - reference/compatibility.md
           - reference/limitations.md
+          - reference/fixes.md
       - Simulator:
           - reference/scenario-language.md
           - reference/scenario-clusters.md

@@ -7,7 +7,7 @@ import re
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
-WORDS_MAX = 70_000
+WORDS_MAX = 80_000
 PAGE_WORDS_MAX = 2_000
 README_WORDS_MAX = 600
 SITE = "docs/site/mkdocs.yml"

@@ -38,8 +38,8 @@ SPECIMENS = [
     ({"README.md": "word " * 601}, "README.md has 601 words, at most 600"),
     ({"docs/guides/a.md": "word " * 2001}, "docs/guides/a.md has 2001 words, at most 2000"),
     ({"README.md": "", "docs/index.md": "",
-      **{f"docs/guides/{number}.md": "word " * 2000 for number in range(36)}},
-     "the documentation has 72000 words, at most 70000"),
+      **{f"docs/guides/{number}.md": "word " * 2000 for number in range(41)}},
+     "the documentation has 82000 words, at most 80000"),
 ]
 
 
