@@ -118,3 +118,14 @@ def test_the_http_port_cannot_be_held(cluster, node, source):
 
     closed, _, _ = select.select(held, [], [], 0)
     assert len(held) - len(closed) > 16, "the answer has waited until idle connections were closed"
+
+
+def test_transactional_ids_still_count_for_their_tenant_after_a_restart(node, shop, greedy):
+    def take(name):
+        return greedy.ask("InitProducerId", 4, transactional_id=name, transaction_timeout_ms=60_000).error_code
+
+    shop.init_producer("till")
+    assert [take(f"checkpoint-{number}") for number in range(200)][-1] == COORDINATOR_NOT_AVAILABLE
+    node.stop().start()
+    shop.init_producer("scales")
+    assert take("one-more") == COORDINATOR_NOT_AVAILABLE

@@ -8,7 +8,7 @@ from harness.loads.group_history import check_commits
 from harness.protocol import batches
 
 
-def audit(site, transactors=(), members=(), compacted=()):
+def audit(site, transactors=(), members=(), compacted=(), tiered=()):
     """Stops the loads. Yields {topic: [Record]} for each replica, as read_committed receives it."""
     site.stop(*site.loads)
     assert site.kill_count > 0, "no node was killed"
@@ -28,7 +28,8 @@ def audit(site, transactors=(), members=(), compacted=()):
         for topic in compacted:
             assert tables[topic] == first[topic], f"the replicas of {topic} have different tables"
         yield logs
-    for topic in set(site.topics) - compacted:
+    # The replicas of a tiered topic delete their local segments at different times.
+    for topic in set(site.topics) - compacted - set(tiered):
         check_files(site, topic)
 
 

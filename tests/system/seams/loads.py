@@ -36,7 +36,7 @@ class Writer(traffic.Producer):
     """An idempotent producer. With `is_table`, ten records in a row have one key, which is never
     used again, and every third key ends with a tombstone."""
 
-    def __init__(self, servers, name, topic, *, per_second=50, size=100, is_table=False):
+    def __init__(self, servers, name, topic, *, per_second=50, size=100, is_table=False, linger_ms=5):
         super().__init__(servers, topic, len(PARTITIONS), per_second=per_second)
         self.name_in_history, self.size, self.is_table = name, size, is_table
         self.name = name
@@ -44,7 +44,7 @@ class Writer(traffic.Producer):
         self.throttle_count = 0
         self.producer = Producer({
             **CLIENT, "bootstrap.servers": servers, "client.id": name, "enable.idempotence": True,
-            "batch.size": BATCH_BYTES, "throttle_cb": self.count_throttle})
+            "batch.size": BATCH_BYTES, "linger.ms": linger_ms, "throttle_cb": self.count_throttle})
 
     def count_throttle(self, event):
         self.throttle_count += event.throttle_time > 0

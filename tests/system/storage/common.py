@@ -1,4 +1,5 @@
 """What several tests of storage use: Kafka on our directory, its dump tool, and mounts."""
+import contextlib
 import ctypes
 import errno
 import re
@@ -142,3 +143,29 @@ def fill(path):
                     file.write(bytes(size))
             except OSError as problem:
                 assert problem.errno == errno.ENOSPC, f"cannot fill {path}: {problem}"
+
+
+@contextlib.contextmanager
+def small_disks():
+    """Yields a function that mounts a small ext4 for a node, and returns a log directory on it."""
+    separate_mounts()
+    with contextlib.ExitStack() as undo:
+        def add(node, name, megabytes=32):
+            image, path = node.scratch / f"{name}.img", node.scratch / name
+            with open(image, "wb") as file:
+                file.truncate(megabytes << 20)
+            subprocess.run(["mkfs.ext4", "-q", "-m0", image], check=True)
+            path.mkdir()
+            mount("-o", "loop", image, path)
+            undo.callback(subprocess.run, ["umount", "--lazy", path], check=False)
+            return path / "data"
+        yield add
+
+
+@contextlib.contextmanager
+def frozen(directory):
+    subprocess.run(["fsfreeze", "-f", directory.parent], check=True)
+    try:
+        yield
+    finally:
+        subprocess.run(["fsfreeze", "-u", directory.parent], check=True)

@@ -1,9 +1,7 @@
 """Disks that hang, that another program fills, or that cannot be read, and a disk of its own for
 the metadata log. Needs root."""
-import contextlib
 import os
 import shutil
-import subprocess
 import time
 import urllib.error
 import urllib.request
@@ -12,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from confluent_kafka import KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
-from storage.common import fill, mount, separate_mounts
+from storage.common import fill, frozen, mount, small_disks
 
 from harness.ports import free_port
 from harness.waiting import eventually
@@ -24,18 +22,7 @@ SOON = {"glasslog.disk.stall.timeout.ms": 2000}
 
 @pytest.fixture
 def disks():
-    """Mounts a small ext4 for a node, and returns a log directory on it."""
-    separate_mounts()
-    with contextlib.ExitStack() as undo:
-        def add(node, name, megabytes=32):
-            image, path = node.scratch / f"{name}.img", node.scratch / name
-            with open(image, "wb") as file:
-                file.truncate(megabytes << 20)
-            subprocess.run(["mkfs.ext4", "-q", "-m0", image], check=True)
-            path.mkdir()
-            mount("-o", "loop", image, path)
-            undo.callback(subprocess.run, ["umount", "--lazy", path], check=False)
-            return path / "data"
+    with small_disks() as add:
         yield add
 
 
@@ -52,15 +39,6 @@ def get(node, path):
         return opener.open(f"http://{node.http}{path}", timeout=10).read().decode()
     except urllib.error.HTTPError as error:
         return error.read().decode()
-
-
-@contextlib.contextmanager
-def frozen(directory):
-    subprocess.run(["fsfreeze", "-f", directory.parent], check=True)
-    try:
-        yield
-    finally:
-        subprocess.run(["fsfreeze", "-u", directory.parent], check=True)
 
 
 def create(nodes, topic, *replicas):

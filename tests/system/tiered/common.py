@@ -1,5 +1,6 @@
 """Settings and helpers for the tests of tiered storage."""
 import random
+import shutil
 import struct
 import time
 from typing import NamedTuple
@@ -9,6 +10,7 @@ from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, C
 from queues.common import flush, wait_until
 
 from harness import place
+from harness.programs import Command
 from harness.protocol import questions, wire
 
 LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED, PENDING_UPLOAD = range(-1, -7, -1)
@@ -169,3 +171,15 @@ class Topic:
                 assert last == offset and batch[-VALUE_BYTES - 1:-1] == value_of(offset), \
                     f"{self.name} has a wrong record at {offset}"
                 offset += 1
+
+
+def lose_metadata(node):
+    """Restarts a single node without the files of __remote_log_metadata."""
+    node.stop()
+    for folder in node.data.glob("__remote_log_metadata-*"):
+        shutil.rmtree(folder)
+    node.start().logged("no other replica of __remote_log_metadata")
+    node.stop()
+    for folder in node.data.glob("__remote_log_metadata-*"):
+        Command(node.binary)("verify", "--accept-loss", "--yes", folder)
+    node.start()

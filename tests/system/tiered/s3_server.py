@@ -1,4 +1,4 @@
-"""A small server with three calls of S3, for one bucket. It checks AWS Signature Version 4 and the
+"""A small server with four calls of S3, for one bucket. It checks AWS Signature Version 4 and the
 hash of each body by itself, and can fail, be slow, or hang."""
 import collections
 import hashlib
@@ -10,6 +10,7 @@ import ssl
 import sys
 import threading
 import time
+import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from harness.ports import free_port
@@ -20,6 +21,7 @@ AUTHORIZATION = re.compile(r"AWS4-HMAC-SHA256 Credential=([^/]+)/([^,]+), ?"
                            r"SignedHeaders=([^,]+), ?Signature=(\w+)")
 # "late": the call takes effect, and reports an error. "cut": the connection ends in the response.
 FAULTS = ("early", "late", "cut")
+PAGE_SIZE = 7
 
 
 class S3Server(ThreadingHTTPServer):
@@ -96,6 +98,8 @@ class Handler(BaseHTTPRequestHandler):
             server.counts["faults"] += 1
         if self.fault == "early":
             return self.reject(503, "SlowDown")
+        if key.startswith("?"):
+            return self.list(dict(urllib.parse.parse_qsl(key[1:])))
         return {"PUT": self.put, "GET": self.get, "DELETE": self.delete}[self.command](
             server.root / key, body)
 
@@ -117,7 +121,9 @@ class Handler(BaseHTTPRequestHandler):
         if body_hash != hashlib.sha256(body).hexdigest():
             return "XAmzContentSHA256Mismatch"
         headers = "".join(f"{name}:{self.headers[name].strip()}\n" for name in sorted(names))
-        request = "\n".join([self.command, self.path, "", headers, signed, body_hash])
+        path, _, query = self.path.partition("?")
+        query = urllib.parse.urlencode(sorted(urllib.parse.parse_qsl(query, True)), quote_via=urllib.parse.quote)
+        request = "\n".join([self.command, path, query, headers, signed, body_hash])
         text = "\n".join(["AWS4-HMAC-SHA256", date, scope,
                           hashlib.sha256(request.encode()).hexdigest()])
         key = f"AWS4{SECRET}".encode()
@@ -145,6 +151,16 @@ class Handler(BaseHTTPRequestHandler):
             return self.reject(416, "InvalidRange")
         content_range = f"bytes {first}-{first + len(part) - 1}/{size}"
         return self.respond(206, part, [("Content-Range", content_range)])
+
+    def list(self, query):
+        """The objects of one folder, in small pages."""
+        keys = sorted(query["prefix"] + path.name for path in (self.server.root / query["prefix"]).glob("*"))
+        keys = [key for key in keys if key > query.get("continuation-token", "")]
+        text = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in keys[:PAGE_SIZE])
+        text += f"<IsTruncated>{str(len(keys) > PAGE_SIZE).lower()}</IsTruncated>"
+        if len(keys) > PAGE_SIZE:
+            text += f"<NextContinuationToken>{keys[PAGE_SIZE - 1]}</NextContinuationToken>"
+        self.respond(200, f"<ListBucketResult>{text}</ListBucketResult>".encode())
 
     def delete(self, path, _body):
         path.unlink(missing_ok=True)

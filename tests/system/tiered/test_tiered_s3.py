@@ -1,8 +1,12 @@
 """The settings of the stores, and the store for S3 against a server that checks signatures: that
 of s3_server.py, or the one of --s3."""
 import contextlib
+import functools
+import http.server
+import json
 import os
 import subprocess
+import threading
 import time
 
 import pytest
@@ -175,3 +179,40 @@ def test_a_hanging_server_does_not_block_the_broker(cluster, tmp_path):
             check_reports(broker, topic, "has not responded for 300 ms")
             server.is_responding.set()
             check_round_trip(topic)
+
+
+@pytest.mark.usefixtures("without_credentials")
+@pytest.mark.parametrize("source", ["profile", "container"])
+def test_temporary_credentials_are_renewed(cluster, tmp_path, monkeypatch, source):
+    server = cluster.enter(S3Server(tmp_path / "store"))
+
+    def issue(token):
+        (tmp_path / "profile").write_text(
+            f"[default]\naws_access_key_id = {s3_server.KEY_ID}\naws_secret_access_key = {s3_server.SECRET}\n"
+            f"aws_session_token = {token}\n[other]\naws_access_key_id = wrong\n")
+        (tmp_path / "container").write_text(json.dumps(
+            {"AccessKeyId": s3_server.KEY_ID, "SecretAccessKey": s3_server.SECRET, "Token": token}))
+        server.token = token
+
+    settings = {key: value for key, value in server.settings().items() if "access" not in key}
+    if source == "profile":
+        settings["rsm.config.s3.credentials.file"] = tmp_path / "profile"
+    else:
+        files = functools.partial(http.server.SimpleHTTPRequestHandler, directory=tmp_path)
+        agent = http.server.HTTPServer(("127.0.0.1", 0), files)
+        threading.Thread(target=agent.serve_forever, daemon=True).start()
+        monkeypatch.setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", f"http://127.0.0.1:{agent.server_port}/container")
+    issue("morning")
+    with written_topic(cluster, settings) as (broker, topic):
+        check_round_trip(topic)
+        issue("evening")
+        topic.write(3)
+        check_round_trip(topic)
+        check_hides(broker, topic, s3_server.SECRET)
+
+
+@pytest.mark.usefixtures("without_credentials")
+def test_wrong_credentials_show_at_the_start(cluster, tmp_path):
+    server = cluster.enter(S3Server(tmp_path / "store"))
+    broker = cluster(config={**common.broker_config(), **server.settings(), SECRET_KEY: "wrong"})
+    broker.logged("cannot use the store.*SignatureDoesNotMatch")

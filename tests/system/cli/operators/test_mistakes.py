@@ -75,8 +75,8 @@ MISTAKES = [
     ("member", {"zookeeper.connect": "zoo:2181"}, {}, "process.roles is for KRaft; remove one"),
     ("single", {"zookeeper.conect": "zoo:2181"}, {}, "did you mean 'zookeeper.connect'"),
     # Protection that is not implemented.
-    *[("single", {key: value}, {}, f"{key} is not supported, so .*; remove the setting, and ")
-      for key, value in [("cordoned.log.dirs", "*"), ("principal.builder.class", "Own")]],
+    ("single", {"principal.builder.class": "Own"}, {}, "class is not supported, so .*; remove the setting, and "),
+    ("single", {"cordoned.log.dirs": "/nowhere"}, {}, "/nowhere is not among log.dirs; spell it"),
     ("single", {"authorizer.class.name": "Own"}, {}, "is not supported; use .*StandardAuthorizer"),
     *[("single", {key: "User:a"}, {}, f"{key} would be ignored")
       for key in ["super.users", "authorizer.class"]],

@@ -6,12 +6,12 @@ import re
 import socket
 
 import pytest
+from tiered.common import TIERED, Topic, directory_config
 
 from harness.place import ROOT
 from harness.ports import free_port
 from harness.protocol import requests, wire
 from harness.terminal import until
-from tiered.common import TIERED, Topic, directory_config
 
 pytestmark = [pytest.mark.quick, pytest.mark.timeout(180)]
 

@@ -120,11 +120,11 @@ def test_a_setting_works_or_is_rejected_or_causes_a_warning(cluster):
     node.logged("preallocate is stored, but has no effect")
     node.run("topic", "delete", "gone")
 
-    rejected = node.run("config", "set", "--broker", 1, "cordoned.log.dirs=*", code=1)
+    rejected = node.run("config", "set", "--broker", 1, "principal.builder.class=Own", code=1)
     accepted = node.run("config", "set", "--broker", 1, "log.segment.delete.delay.ms=1",
                         "producer.id.expiration.ms=5")
 
-    assert "cordoned.log.dirs is not supported" in rejected.stderr
+    assert "principal.builder.class is not supported" in rejected.stderr
     assert "producer.id.expiration.ms is stored, but has no effect" in accepted.stderr
     node.logged("producer.id.expiration.ms is stored, .*; set it in server.properties")
     assert node.log().count("is stored") == 2

@@ -1,0 +1,254 @@
+"""glasslog backup and restore. librdkafka writes the records, and compares the clusters."""
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+import threading
+
+import pytest
+from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient
+from kafka.record.util import calc_crc32c
+
+from harness.waiting import eventually
+
+AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+              "allow.everyone.if.no.acl.found": "true"}
+FAST = {"broker.session.timeout.ms": 2000, "broker.heartbeat.interval.ms": 200,
+        "offsets.topic.num.partitions": 3, "transaction.state.log.num.partitions": 3,
+        "log.cleaner.backoff.ms": 50}
+
+
+def run(nodes, line, **more):
+    return nodes.run(*line.split(), **more)
+
+
+def client(kind, nodes, **more):
+    return kind({"bootstrap.servers": nodes.bootstrap(), "log_level": 0,
+                 **{key.replace("_", "."): value for key, value in more.items()}})
+
+
+def read(nodes, topic, partition=0, group="none"):
+    """The committed records that the group has not read yet."""
+    consumer = client(Consumer, nodes, group_id=group, enable_auto_commit=False,
+                      enable_partition_eof=True, auto_offset_reset="earliest", fetch_wait_max_ms=10)
+    with contextlib.closing(consumer):
+        consumer.assign([TopicPartition(topic, partition)])
+        records = []
+        while not (one := consumer.poll(30)).error():
+            records.append((one.key(), one.value(), one.headers(), one.timestamp()[1]))
+        assert one.error().code() == KafkaError._PARTITION_EOF
+        return records
+
+
+def begin(nodes):
+    producer = client(Producer, nodes, transactional_id="writer")
+    producer.list_topics()
+    producer.init_transactions(30)
+    producer.begin_transaction()
+    return producer
+
+
+@pytest.fixture
+def launch(glasslog):
+    """Starts a command, and returns its process as soon as it has printed `until`."""
+    with contextlib.ExitStack() as stack:
+        def start(nodes, line, until):
+            words = [glasslog.path, *line.split(), "-b", nodes.bootstrap()]
+            process = stack.enter_context(subprocess.Popen(words, stderr=subprocess.PIPE, text=True))
+            stack.callback(process.kill)
+            assert not until or any(until in printed for printed in process.stderr)
+            return process
+        yield start
+
+
+@pytest.mark.quick
+def test_a_restored_cluster_has_the_records_offsets_settings_and_acls(cluster, tmp_path):
+    old, new = cluster(config=AUTHORIZER), cluster(config=AUTHORIZER)
+    run(old, "topic create orders --partitions 2 --config retention.ms=-1")
+    run(old, "topic create stamped --config message.timestamp.type=LogAppendTime")
+    run(old, "produce stamped --compression zstd", input="x" * 900_000 + "\n")
+    producer = begin(old)
+    for number in range(3):
+        for key, value in (None, b""), (b"", None), (b"\xff", b"%d" % number):
+            producer.produce("orders", value, key, 0, timestamp=9 - number,
+                             headers=[("a", None), ("a", b"\0")])
+        producer.flush()
+        (producer.abort_transaction if number == 1 else producer.commit_transaction)()
+        producer.begin_transaction()
+    for line in ("config set --topic orders message.timestamp.before.max.ms=1 max.message.bytes=70",
+                 "config set --topic stamped cleanup.policy=compact",
+                 "config set --all-brokers log.cleaner.backoff.ms=12345",
+                 "config set --group billing consumer.session.timeout.ms=50000",
+                 "config set --client importer producer_byte_rate=1048576",
+                 "acl add --user bob --consumer --group pay --prefixed --host 10.0.0.1",
+                 "group reset billing --topic orders --partition 0 --to-offset 9 --execute",
+                 "group reset done --topic orders --to-latest --execute",
+                 "group reset jobs --share --topic orders --partition 0 --to-offset 5 --execute"):
+        run(old, line)
+    run(old, "user add alice --password-file /dev/stdin", input="secret\n")
+
+    run(old, f"backup {tmp_path}/old")
+    summary = json.loads(run(new, f"restore {tmp_path}/old --json").stdout)
+
+    assert summary["records"] == 7 and summary["users_without_password"] == ["alice"]
+    assert not any(path.stat().st_mode & 0o77 for path in tmp_path.glob("old/**/*"))
+    for topic, group in ("orders", "none"), ("orders", "billing"), ("stamped", "none"):
+        assert read(new, topic, group=group) == read(old, topic, group=group)
+    for line in ("acl list", *(f"config describe --{what}" for what in (
+            "topic orders", "topic stamped", "all-brokers", "group billing", "client importer"))):
+        assert run(new, line).stdout == run(old, line).stdout
+    run(new, f"backup {tmp_path}/new")
+    groups = json.loads((tmp_path / "new/manifest.json").read_text())["backup"]["groups"]
+    assert {name: (one["share"], one["offsets"][0]["offset"]) for name, one in groups.items()} == {
+        "billing": (False, 4), "done": (False, 6), "jobs": (True, 3)}
+    assert "already has the topic" in run(new, f"restore {tmp_path}/old", code=1).stderr
+    assert "not empty" in run(old, f"backup {tmp_path}/old", code=2).stderr
+    assert "--skip-acls" in run(cluster(), f"restore {tmp_path}/old", code=1).stderr
+    run(old, "acl add --user * --deny --operation All --topic stamp --prefixed")
+    assert "hide topics" in run(old, f"backup {tmp_path}/some", code=1).stderr
+    assert "1 topic with 6 records" in run(old, f"backup {tmp_path}/some --topic orders").stdout
+
+
+def test_a_damaged_backup_is_refused_before_anything_changes(cluster, tmp_path):
+    node, good, bad = cluster(), tmp_path / "good", tmp_path / "bad"
+    for topic in "a", "b":
+        run(node, f"topic create {topic}")
+        run(node, f"produce {topic}", input="one\ntwo\n")
+    run(node, f"backup {good}")
+    for topic in "a", "b":
+        run(node, f"topic delete {topic}")
+    log, manifest = (good / "topics/b/0.log").read_bytes(), (good / "manifest.json").read_bytes()
+    forged = json.loads(manifest.replace(b'"b"', b'"b/../../../good/topics/b"'))
+    forged["crc32c"] = calc_crc32c(json.dumps(forged["backup"], separators=(",", ":")).encode())
+    flips = [log[:at] + bytes([log[at] ^ 64]) + log[at + 1:] for at in (0, 7, 8, 11, 13, 16, 70)]
+
+    for file, contents in {
+        "topics/b/0.log": [None, b"", log[:-1], log + log, log + b"\0", *flips],
+        "manifest.json": [None, manifest[:-9], manifest.replace(b'"records": 2', b'"records": []'),
+                          b'{"a":' + b"[" * 10**6 + b"]" * 10**6 + b',"b":1}',
+                          json.dumps(forged).encode()],
+    }.items():
+        shutil.copytree(good, bad, dirs_exist_ok=True)
+        (bad / file).unlink()
+        for content in contents:
+            if content is not None:
+                (bad / file).write_bytes(content)
+            refusal = run(node, f"restore {bad}", code=2).stderr
+            assert file in refusal
+
+    assert "invalid topic" in refusal
+    assert "verified 2 topics" in run(node, f"restore {good} --dry-run").stdout
+    assert not node.run("topic", "list").stdout
+    # An invalid retention stops a restore at its last step, which is then done for one topic.
+    run(node, f"restore {good} --config retention.ms=never", code=1)
+    run(node, "config unset --topic a retention.bytes")
+    run(node, f"restore {good}")
+    assert len(read(node, "a")) == len(read(node, "b")) == 2
+
+
+def test_transactions_compaction_and_retention_cause_no_silent_loss(cluster, launch, tmp_path):
+    old, new = cluster(config=FAST), cluster()
+    run(old, "topic create blocked")
+    run(old, "topic create expiring")
+    run(old, "topic create table --config cleanup.policy=compact --config segment.ms=1 "
+             "--config min.cleanable.dirty.ratio=0")
+    producer = begin(old)
+    producer.produce("blocked", b"aborted")
+    producer.flush()
+    for topic in "blocked", "expiring", "table":
+        run(old, f"produce {topic} --key-separator :", input="a:old\nb:old\n")
+    assert "transaction is open" in run(old, f"backup {tmp_path}/hasty --wait 0", code=1).stderr
+    strict = launch(old, f"backup {tmp_path}/strict", "transaction is open")
+    lenient = launch(old, f"backup {tmp_path}/lenient --allow-expired", "transaction is open")
+
+    admin = client(AdminClient, old)
+    for deleted in admin.delete_records([TopicPartition("expiring", 0, 1)]).values():
+        deleted.result()
+    for key in "ac":
+        run(old, "produce table --key-separator :", input=f"{key}:new\n")
+    eventually(lambda: len(read(old, "table")) == 3, "the table is not compacted")
+    producer.abort_transaction()
+
+    assert strict.wait(30) == 1 and "--allow-expired" in strict.stderr.read()
+    assert "no manifest" in run(new, f"restore {tmp_path}/strict", code=2).stderr
+    assert lenient.wait(30) == 0
+    assert "0 to 0 of expiring-0 were deleted" in run(new, f"restore {tmp_path}/lenient").stdout
+    for topic in "blocked", "expiring", "table":
+        assert read(new, topic) == read(old, topic)
+
+
+def test_a_backup_under_load_survives_a_killed_broker(cluster, launch, tmp_path):
+    old, new = cluster(3, FAST), cluster()
+    for topic in "in", "out":
+        run(old, f"topic create {topic} --replica-assignment 1:2:3 --config min.insync.replicas=2")
+    run(old, "topic create blocked --replica-assignment 2:3")
+    run(old, "topic create single --replica-assignment 1")
+    blocker, producer, is_over = begin(old), client(Producer, old), threading.Event()
+    blocker.produce("blocked", b"open")
+    blocker.flush()
+
+    def load():
+        while not is_over.wait(0.002):
+            producer.produce("in", os.urandom(16))
+
+    threading.Thread(target=load).start()
+    try:
+        launch(old, "txn copy --from in --to out --group copier --transactional-id copier", None)
+        eventually(lambda: len(read(old, "out")) > 200, "nothing is copied")
+        before = read(old, "in")
+        backup = launch(old, f"backup {tmp_path}/some --topic blocked --topic in --topic out",
+                        "transaction is open")
+        old.node(1).kill()
+        blocker.commit_transaction(30)
+        assert backup.wait(60) == 0, backup.stderr.read()
+    finally:
+        is_over.set()
+    assert "of in is lowered from 2 to 1" in run(new, f"restore {tmp_path}/some --replication-factor 1").stdout
+
+    records, unread = read(new, "in"), read(new, "in", group="copier")
+    assert records[:len(before)] == before and len(unread) < len(records)
+    assert {one[1] for one in records} <= {one[1] for one in unread + read(new, "out")}
+    assert "1 group" in run(old, f"backup {tmp_path}/degraded --topic in").stdout
+    offline = run(old, f"backup {tmp_path}/all --wait 0 --request-timeout 1500", code=1)
+    assert "single-0 has no leader" in offline.stderr
+
+
+def test_a_killed_restore_continues_without_duplicates(cluster, launch, tmp_path):
+    old, new = cluster(), cluster(3, FAST)
+    run(old, "topic create big")
+    run(old, "produce big", input="".join(os.urandom(2000).hex() + "\n" for _ in range(5000)))
+    run(old, f"backup {tmp_path}/all")
+    line = f"restore {tmp_path}/all --replication-factor 3 --client-id slow"
+    run(new, "config set --client slow producer_byte_rate=500000")
+
+    # A paused follower keeps the last batch of the killed process above the high watermark.
+    first = launch(new, line, "restoring big-0")
+    leader = new.node(new.topic("big")[0][1])
+    follower = next(one for one in new.nodes if one.id not in (leader.id, new.quorum().leader))
+    segment = leader.data / f"big-0/{0:020}.log"
+    follower.pause()
+    copy = follower.data / segment.relative_to(leader.data)
+    eventually(lambda: segment.stat().st_size > copy.stat().st_size, "no batch is in flight")
+    first.kill()
+    second = launch(new, f"{line} --request-timeout 1000", "big-0")
+    follower.resume()
+    new.wait_until_in_sync("big")
+    assert second.poll() is None
+    leader.kill()
+    eventually(lambda: run(new, "config unset --client slow producer_byte_rate"), "no controller")
+
+    assert second.wait(60) == 0, second.stderr.read()
+    assert (run(new, "consume big --from-beginning --exit-at-end").stdout
+            == run(old, "consume big --from-beginning --exit-at-end").stdout)
+
+
+def test_names_that_are_not_utf8_are_kept(cluster, tmp_path):
+    old, new, names = cluster(), cluster(), [os.fsdecode(name) for name in (b"a\xff", b"a\xfe", b"base64:YQ==")]
+    run(old, "topic create orders")
+    for name in names:
+        run(old, f"group reset {name} --topic orders --to-earliest --execute", input=b"")
+    run(old, f"backup {tmp_path}/all")
+    assert "3 groups" in run(new, f"restore {tmp_path}/all").stdout
+    assert run(new, "group list", input=b"").stdout == run(old, "group list", input=b"").stdout
