@@ -18,6 +18,7 @@
 #include "core/config/settings/internal.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/transaction/driver/transaction_service.hpp"
+#include "core/rpc/time_shares.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -286,7 +287,9 @@ void Reactor::handle(const rpc::ConnectionFacts& from, rpc::Request request) {
     if (is_ready_) {
         const bool outer =
             std::exchange(serves_light_tenant_, request.tenant_load < ask_count_max / 8);
+        Payer outer_payer = std::exchange(payer_, {std::move(request.tenant), request.body.size()});
         dispatch(*this, from, std::move(request));
+        payer_ = std::move(outer_payer);
         serves_light_tenant_ = outer;
         return;
     }
@@ -331,6 +334,11 @@ void Reactor::tell(ReactorId target, UniqueFunction<void(Reactor& there)> task) 
     if (target == runtime_.reactor) return runtime_.executor.post(std::move(message));
     outbox_.push_back({target, std::move(message)});
     flush_outbox();
+}
+
+void Reactor::run_in_turn(const Payer& payer, runtime::Task task) {
+    if (payer.tenant.empty()) return task();
+    server_.time_shares().run(payer.tenant, payer.request_bytes, std::move(task));
 }
 
 void Reactor::flush_outbox() {

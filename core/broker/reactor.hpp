@@ -58,6 +58,12 @@ using AnswerDone = UniqueFunction<void(Answer)>;
 template <typename Answer>
 using RemoteWork = UniqueFunction<void(Reactor& there, AnswerDone<Answer> reply)>;
 
+// The request for which work is done. Without a tenant, it is the broker's own work.
+struct Payer {
+    std::string tenant;
+    std::size_t request_bytes = 0;
+};
+
 class Reactor final : public rpc::Handler {
 public:
     Reactor(const runtime::Runtime& runtime, const Config& config, ReactorTable& table);
@@ -111,6 +117,13 @@ public:
              });
         return true;
     }
+
+    // Who pays for work that the running handler sends to `owner`. It has no tenant in a later
+    // callback, or for this reactor, whose time the server charges.
+    Payer payer_on(ReactorId owner) const { return owner == runtime_.reactor ? Payer() : payer_; }
+
+    // The task may have to wait, and keeps its order only among those of its tenant.
+    void run_in_turn(const Payer& payer, runtime::Task task);
 
     // Runs `task` on the other reactor, in the order of the calls. Retries while its mailbox is
     // full, so the caller must limit the number of tasks.
@@ -245,6 +258,7 @@ private:
     ReactorTable& table_;
     std::size_t fetch_bytes_reserved_ = 0;
     std::size_t ask_count_ = 0;
+    Payer payer_;
     bool serves_light_tenant_ = false;  // it can ask although another has used up the limit
                                         // the calls that wait in parked_
     std::uint64_t last_wait_ = 0;

@@ -198,6 +198,7 @@ struct Request {
     Instant received_at;
     runtime::EventId event;  // RequestReceived in the trace: second cause of a later response
     Responder responder;
+    std::string tenant = {};
     std::size_t tenant_load = 0;  // the connections and unanswered requests of its tenant
 };
 

@@ -355,6 +355,7 @@ void ServerConnection::accept_frame(const Bytes& frame) {
                                                          *account_,
                                                          static_cast<std::uint32_t>(frame.size()))};
     request.header.client_id = std::move(client_id);
+    request.tenant = account_->tenant;
     request.tenant_load = account_->holder_count;
     const runtime::EventId event = slot.event;
     slots_.push_back(std::move(slot));

@@ -55,6 +55,16 @@ void TimeShares::charge(std::string_view tenant, Instant began, std::size_t byte
     plan_turn(now + contention_time);
 }
 
+void TimeShares::run(const std::string& tenant, std::size_t bytes, runtime::Task task) {
+    auto charged = [this, tenant, bytes, task = std::move(task)]() mutable {
+        const Instant began = runtime_.clock.now();
+        task();
+        charge(tenant, began, bytes);
+    };
+    if (is_open(tenant)) return charged();
+    wait(tenant, std::move(charged));
+}
+
 // Unlike a posted task, a timer lets the event loop look at the sockets first.
 void TimeShares::plan_turn(Instant when) {
     if (when >= turn_at_) return;

@@ -34,6 +34,9 @@ public:
     // not logged in have no tenant, and must not delay each other.
     void charge(std::string_view tenant, Instant began, std::size_t bytes);
 
+    // Runs `task` in the tenant's turn, which may be now, and charges its time.
+    void run(const std::string& tenant, std::size_t bytes, runtime::Task task);
+
 private:
     struct Debtor {
         Instant paid_at;

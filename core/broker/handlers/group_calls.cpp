@@ -5,7 +5,10 @@
 namespace glasslog::broker {
 
 void ask_coordinator(Reactor& there, GroupPart part, AnswerDone<GroupResponse> done) {
-    there.groups().ask(part.partition, std::move(part.request), std::move(done));
+    const Payer payer = std::move(part.payer);
+    there.run_in_turn(payer, [&there, part = std::move(part), done = std::move(done)]() mutable {
+        there.groups().ask(part.partition, std::move(part.request), std::move(done));
+    });
 }
 
 Owned<GroupPart> group_part(const Reactor& reactor, coordinator::Request request) {
@@ -13,8 +16,12 @@ Owned<GroupPart> group_part(const Reactor& reactor, coordinator::Request request
     if (topic == nullptr)
         return {reactor.runtime().reactor, {PartitionIndex(-1), std::move(request)}};
     const PartitionIndex index = coordinator::partition_of(request.group, topic->partitions.size());
-    return {replication::reactor_of({topic->id, index}, reactor.runtime().reactor_count),
-            {index, std::move(request)}};
+    const ReactorId owner =
+        replication::reactor_of({topic->id, index}, reactor.runtime().reactor_count);
+    // Only the coordinator counts the memory of these two, so they must not queue up before it.
+    const bool takes_turn = !std::holds_alternative<protocol::JoinGroupRequest>(request.body) &&
+                            !std::holds_alternative<protocol::SyncGroupRequest>(request.body);
+    return {owner, {index, std::move(request), takes_turn ? reactor.payer_on(owner) : Payer()}};
 }
 
 void ask_group(Reactor& reactor, coordinator::Request request, AnswerDone<GroupResponse> done) {

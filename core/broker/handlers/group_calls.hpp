@@ -15,6 +15,7 @@ using GroupResponses = std::vector<GroupResponse>;
 struct GroupPart {
     PartitionIndex partition;
     coordinator::Request request;
+    Payer payer = {};
 };
 
 // Without the topic, any reactor returns NOT_COORDINATOR.

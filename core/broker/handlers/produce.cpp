@@ -11,7 +11,6 @@
 #include "core/broker/scatter.hpp"
 #include "core/broker/verifier.hpp"
 #include "core/protocol/batch/record_batch.hpp"
-#include "core/rpc/time_shares.hpp"
 
 #include <algorithm>
 
@@ -300,17 +299,10 @@ void charge_producer(Reactor& reactor, Call<ProduceRequest>& call) {
 void append_in_turn(Reactor& there, ProducePart part, AnswerDone<AppendResult> done) {
     if (part.origin == there.runtime().reactor)
         return append_part(there, std::move(part), std::move(done));
-    rpc::TimeShares& time_shares = there.server().time_shares();
-    const std::string tenant = part.append.tenant;
-    auto append =
-        [&there, &time_shares, tenant, part = std::move(part), done = std::move(done)]() mutable {
-            const Instant began = there.runtime().clock.now();
-            const std::size_t bytes = part.append.records.size();
-            append_part(there, std::move(part), std::move(done));
-            time_shares.charge(tenant, began, bytes);
-        };
-    if (time_shares.is_open(tenant)) return append();
-    time_shares.wait(tenant, std::move(append));
+    const Payer payer{part.append.tenant, part.append.records.size()};
+    there.run_in_turn(payer, [&there, part = std::move(part), done = std::move(done)]() mutable {
+        append_part(there, std::move(part), std::move(done));
+    });
 }
 
 void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {

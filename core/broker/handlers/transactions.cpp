@@ -43,6 +43,7 @@ constexpr int id_pattern_size_max = 1'000;
 struct TransactionPart {
     PartitionIndex partition;
     transaction::Request request;
+    Payer payer = {};
 };
 
 void allocate_producer_id(Reactor& reactor, AnswerDone<AllocatedId> done) {
@@ -58,16 +59,19 @@ void allocate_producer_id(Reactor& reactor, AnswerDone<AllocatedId> done) {
 void ask_transaction_shard(Reactor& there,
                            TransactionPart part,
                            AnswerDone<transaction::Response> done) {
-    there.transactions().ask(part.partition, std::move(part.request), std::move(done));
+    const Payer payer = std::move(part.payer);
+    there.run_in_turn(payer, [&there, part = std::move(part), done = std::move(done)]() mutable {
+        there.transactions().ask(part.partition, std::move(part.request), std::move(done));
+    });
 }
 
 // Without the topic, any reactor returns NOT_COORDINATOR.
 Owned<TransactionPart> transaction_part(const Reactor& reactor, transaction::Request request) {
     const auto home = coordinator::find_transaction_home(reactor.image(), request.id);
     if (!home) return {reactor.runtime().reactor, {PartitionIndex(-1), std::move(request)}};
-    return {
-        replication::reactor_of({home->topic_id, home->partition}, reactor.runtime().reactor_count),
-        {home->partition, std::move(request)}};
+    const ReactorId owner =
+        replication::reactor_of({home->topic_id, home->partition}, reactor.runtime().reactor_count);
+    return {owner, {home->partition, std::move(request), reactor.payer_on(owner)}};
 }
 
 // The response is never NeedsProducerId.

@@ -53,6 +53,19 @@ TEST_F(TimeSharesTest, SmallButCostlyRequestsGetAFifthOfTheTime) {
     EXPECT_GT(wait_of_flood(1'000), Duration::seconds(8));
 }
 
+TEST_F(TimeSharesTest, WorkFromAnotherReactorWaitsOnlyIfItsTenantOwes) {
+    charge("shop", 1);
+    charge("eve", 5);
+    std::string order;
+
+    shares_->run("eve", 100, [&] { order += "1"; });
+    shares_->run("eve", 100, [&] { order += "2"; });
+    shares_->run("shop", 100, [&] { order += "s"; });
+    world_.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(order, "s12");
+}
+
 TEST_F(TimeSharesTest, APauseOfTheProcessHoldsNobodyUp) {
     charge("eve", 1);
     charge("shop", 30'000);
