@@ -43,15 +43,37 @@ Listing list(const State& state, WallTime wall) {
     return listing;
 }
 
+auto oldest_idle_from(const State& state, const std::string& tenant) {
+    return state.idle.lower_bound({tenant, WallTime::from_milliseconds(INT64_MIN), ""});
+}
+
+// The ids that Kafka has written name no tenant, and may belong to many light ones. If they use
+// most, this returns the heaviest tenant beyond its share that has an idle id, or "".
+std::string tenant_to_shrink(const State& state, std::int64_t limit) {
+    std::string chosen(state.memory.heaviest());
+    if (!chosen.empty()) return chosen;
+    std::int64_t most = 0;
+    for (auto at = state.idle.begin(); at != state.idle.end();) {
+        const std::string& tenant = std::get<0>(*at);
+        const TenantUse use = state.memory.use_of(tenant);
+        if (!tenant.empty() && !use.may_grow(limit) && use.own > most) {
+            chosen = tenant;
+            most = use.own;
+        }
+        at = oldest_idle_from(state, tenant + '\0');
+    }
+    return chosen;
+}
+
 // The oldest idle id of the tenant that uses most memory, or nullptr. No other tenant loses an id:
 // its producer, if it still runs, would fail as after transactional.id.expiration.ms. Nor is a
 // recent one evicted, or the retry of an EndTxn would fail although its transaction has committed.
 // An id without a transaction has nothing to retry, and goes once its tenant has thousands of newer
 // ones.
-const std::string* id_to_evict(const State& state, WallTime now) {
-    const std::string tenant(state.memory.heaviest());
-    const auto oldest =
-        state.idle.lower_bound({tenant, WallTime::from_milliseconds(INT64_MIN), ""});
+const std::string* id_to_evict(const State& state, std::int64_t limit, WallTime now) {
+    const std::string tenant = tenant_to_shrink(state, limit);
+    if (tenant.empty()) return nullptr;
+    const auto oldest = oldest_idle_from(state, tenant);
     if (oldest == state.idle.end() || std::get<0>(*oldest) != tenant) return nullptr;
     constexpr std::int64_t flood_bytes = 1 << 20;
     const std::string& id = std::get<2>(*oldest);
@@ -103,7 +125,8 @@ Outcome Coordinator::handle(const Request& request, const Context& context) cons
                     entry,
                     request.unused_id,
                     state_.memory.use_of(tenant),
-                    is_full && !entry && id_to_evict(state_, context.wall) != nullptr};
+                    is_full && !entry &&
+                        id_to_evict(state_, options_.memory_bytes_max, context.wall) != nullptr};
     Outcome outcome =
         std::visit(overloaded{[&](const Describe&) { return Outcome{describe(step)}; },
                               [&](const List&) { return Outcome{list(state_, context.wall)}; },
@@ -115,7 +138,8 @@ Outcome Coordinator::handle(const Request& request, const Context& context) cons
 
 std::optional<Record> Coordinator::on_timer(const Context& context) {
     if (state_.evict_at <= context.now) {
-        const std::string* const victim = id_to_evict(state_, context.wall);
+        const std::string* const victim =
+            id_to_evict(state_, options_.memory_bytes_max, context.wall);
         state_.evict_at = victim ? context.now + timer_retry : Instant::never();
         if (victim)
             return Record{*victim, {}, {}, eviction_reason, state_.entries.at(*victim).tenant};

@@ -321,6 +321,19 @@ TEST_F(FullTransactionCoordinatorTest, AnIdWhoseProducerMayStillRetryIsNotEvicte
     EXPECT_TRUE(is_kept("0"));
 }
 
+TEST_F(FullTransactionCoordinatorTest, IdsWithoutATenantAreNotEvicted) {
+    for (int i = 0; i < 30; ++i)
+        start("", "from-kafka-" + std::to_string(i));
+
+    for (int i = 0; i < 50; ++i) {
+        lab.pass(Duration::seconds(600));
+        ASSERT_EQ(error_of(start("flink", std::to_string(i))), WireError::none);
+    }
+
+    EXPECT_TRUE(is_kept("from-kafka-0"));
+    EXPECT_EQ(error_of(start("shop", "till")), WireError::none);
+}
+
 TEST_F(FullTransactionCoordinatorTest, AFloodOfUnusedIdsMakesRoomAtOnce) {
     lab = TransactionLab({.memory_bytes_max = 2 << 20});
     start("shop", "till");
