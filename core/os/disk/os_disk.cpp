@@ -48,6 +48,15 @@ Expected<void, IoError> make_private_directory(const std::string& path) {
     return Unexpected{io_error(errno, path, "set the permissions")};
 }
 
+// A log directory that has vanished must not return as an empty parent. The broker would go on
+// acknowledging appends to its open files, which no restart can find.
+Expected<void, IoError> make_directory_in(const DiskLane& lane, const std::string& path) {
+    const std::string& root = lane.directory();
+    if (!root.empty() && path != root && ::access(root.c_str(), F_OK) != 0)
+        return Unexpected{io_error(errno, root, "find the directory")};
+    return make_private_directory(path);
+}
+
 Expected<Descriptor, IoError> open_file(const std::string& path, runtime::OpenMode mode) {
     Descriptor opened(::open(path.c_str(), flags_of(mode) | O_CLOEXEC, private_file_mode));
     if (!opened) return Unexpected{io_error(errno, path, "open")};
@@ -152,7 +161,9 @@ void OsDisk::make_directory(const std::string& path, IoDone<void> done) {
     DiskLane& lane = lane_of(full);
     run_job<Expected<void, IoError>>(
         {lane, DiskWork::name_change},
-        [&lane, full] { return using_ballast(lane, [&] { return make_private_directory(full); }); },
+        [&lane, full] {
+            return using_ballast(lane, [&] { return make_directory_in(lane, full); });
+        },
         std::move(done));
 }
 

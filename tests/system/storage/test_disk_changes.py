@@ -100,6 +100,16 @@ def test_a_replica_that_was_moved_by_hand_from_a_retired_disk_leads_again(nodes)
                "records are missing")
 
 
+def test_a_directory_that_vanishes_is_not_created_again(nodes):
+    _, leader, _ = nodes
+    (leader.scratch / "b").rename(leader.scratch / "gone")
+
+    ask(leader, Connection.create_topic, "more", replicas=[[1, 2], [1, 2]])
+
+    leader.logged("log directory .*b has failed")
+    assert not (leader.scratch / "b").exists()
+
+
 @pytest.mark.quick
 def test_the_error_for_a_new_disk_names_the_command_that_adds_it(cluster, glasslog):
     node = new_node(cluster, {}, "a")
