@@ -187,7 +187,9 @@ Step PartitionLog::Mover::copy_step(Completion completion) {
     }
     const std::uint64_t left = range.end - range.begin;
     if (step % 2 == 0 && left > 0) {
-        is_paused_ = throttled_until() > log_.runtime_.clock.now();
+        // A free throttle returns the present time, so the clock must be read after it.
+        const Instant until = throttled_until();
+        is_paused_ = until > log_.runtime_.clock.now();
         if (is_paused_) return Finished{};
         const std::uint64_t size = std::min<std::uint64_t>(left, chunk_bytes_max);
         return DiskOp(ReadFile{original_slot, range.begin, static_cast<std::size_t>(size)});
