@@ -17,6 +17,7 @@
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/features.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
 #include "core/rpc/time_shares.hpp"
@@ -439,6 +440,8 @@ private:
                                          protocol_number(config_.listeners[i])});
         }
         request.features = registered_features(rules_);
+        if (runtimes_.front().store != nullptr)
+            request.features.push_back({std::string(metadata::cleaned_remote_metadata), 0, 1});
         if (const std::string* rack = config_.find(settings::broker_rack)) request.rack = *rack;
         return request;
     }

@@ -25,6 +25,10 @@ inline constexpr std::string_view streams_version = "streams.version";
 // transaction, and leaders add partitions for them (KIP-890).
 inline constexpr std::string_view transaction_version = "transaction.version";
 
+// A broker with tiered storage registers this if it can read a cleaned __remote_log_metadata. It is
+// never finalized.
+inline constexpr std::string_view cleaned_remote_metadata = "glasslog.cleaned.remote.metadata";
+
 // Levels of metadata.version. New clusters get 4.3-IV0, so that nodes of Kafka 4.3 can join them.
 inline constexpr std::int16_t default_metadata_version = 30;
 inline constexpr std::int16_t elr_records_since = 23;            // 4.0-IV1: KIP-966

@@ -1,7 +1,9 @@
 #include "core/replication/tiered/metadata_cleaner.hpp"
 
 #include "core/config/settings/tiered_storage.hpp"
+#include "core/metadata/image/features.hpp"
 #include "core/replication/replica.hpp"
+#include "core/trace/log.hpp"
 
 namespace glasslog::replication {
 namespace {
@@ -10,6 +12,17 @@ namespace {
 constexpr std::int64_t records_per_segment_max = 4;
 constexpr std::size_t repeated_segment_count_max = 1'000;
 constexpr int repeats_per_round_max = 100;
+
+// Version 0.1.0 reads from offset 0, so after a cleaning it could serve no remote segment. A broker
+// that is down counts too, because it may return unchanged. In ZooKeeper mode none lists features.
+NodeId find_older_reader(const metadata::Image& image) {
+    const std::string feature(metadata::cleaned_remote_metadata);
+    NodeId found = no_node;
+    image.brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
+        if (!broker->features.empty() && !broker->features.contains(feature)) found = id;
+    });
+    return found;
+}
 
 }  // namespace
 
@@ -40,6 +53,17 @@ void MetadataCleaner::visit_next() {
         return replicas_.image()->find_topic(one.first.topic) == nullptr;
     });
     if (due_.empty()) return start();
+    if (const NodeId older = find_older_reader(*replicas_.image()); older != no_node) {
+        trace::log(runtime_.trace,
+                   trace::LogLevel::warning,
+                   "tiered",
+                   fmt::format("{} is not cleaned, because broker {} is older or has no store; "
+                               "upgrade it, enable tiered storage on it, or decommission it",
+                               metadata::remote_log_metadata_topic,
+                               older));
+        due_.clear();
+        return start();
+    }
     repeats_left_ = repeats_per_round_max;
     reader_.emplace(runtime_, replicas_.options().fetcher.listener, MetadataTopic::Scope::cluster);
     reader_->apply(replicas_.image());

@@ -28,6 +28,19 @@ bool is_from_later_leader(const RemoteSegment& segment, const State& state) {
     return !segment.epochs.empty() && segment.epochs.back().epoch > state.leader_epoch;
 }
 
+// Suppose that the replicas delete a local segment because its copy has finished, and then the
+// record `copied` is lost with a disk or with the power. The only copy now looks abandoned.
+bool may_be_only_copy(const RemoteSegment& segment,
+                      const Replica& replica,
+                      RemoteLog& remote,
+                      TieringRule rule) {
+    if (segment.state != RemoteState::copying || !replica.settings().is_tiered) return false;
+    const Lineage lineage = replica.lineage();
+    const Offset upto = std::min(matching_end(segment, lineage), replica.log().local_start());
+    return remote.chain(lineage, rule)->covered_from(std::max(segment.base, lineage.log_start)) <
+           upto;
+}
+
 }  // namespace
 
 RemoteTasks::RemoteTasks(const runtime::Runtime& runtime,
@@ -91,7 +104,8 @@ void RemoteTasks::begin_round() {
     std::erase_if(tasks_, [this](const auto& entry) {
         const Replica* const replica = replicas_.find(entry.first);
         const bool is_needed = replica != nullptr && may_have_remote_segments(*replica);
-        return !is_needed && !entry.second.is_active && !entry.second.is_topic_deleted;
+        return !is_needed && !entry.second.is_active && !entry.second.is_topic_deleted &&
+               !entry.second.given_up;
     });
     bool has_tiered = false;
     replicas_.for_each([&](const Replica& replica) {
@@ -148,6 +162,7 @@ void RemoteTasks::step(const PartitionId& id) {
     } else if (leads && !task.disabled_at) {
         task.disabled_at = runtime_.clock.wall();
     }
+    if (task.given_up) return withdraw(id, then_continue(id, "give up a copy"));
     // Only the leader deletes, because a follower would take the leader's running upload for an
     // abandoned one, and abort it. A deleted topic has no leader, and no upload that matters. After
     // a failure, deleting pauses for this round, so that it cannot keep the copies from their turn.
@@ -184,14 +199,15 @@ bool RemoteTasks::lead(Replica& replica, Task& task) {
     const Offset first = chain->spans.empty()
                              ? log.local_start()
                              : std::min(chain->spans.front().from, log.local_start());
-    const bool has_gap = first > log.log_start() && !task.keeps_log_start;
+    const bool has_gap =
+        chain->covered_from(log.log_start()) < log.local_start() && !task.keeps_log_start;
     const bool is_proven = std::exchange(task.empty_below, std::nullopt) >= first &&
                            task.proven_load == metadata_.load_count();
     if (has_gap && !is_proven) {
         prove_empty_below(replica, first);
         return true;
     }
-    if (has_gap) {
+    if (has_gap && first > log.log_start()) {
         trace::log(
             runtime_.trace,
             trace::LogLevel::info,
@@ -224,25 +240,44 @@ void RemoteTasks::prove_empty_below(const Replica& replica, Offset first) {
 void RemoteTasks::look_for_unlisted(const RemoteSegmentId::Partition& partition, Offset first) {
     auto listed = [this, partition, first](const Expected<runtime::ObjectNames, IoError>& names) {
         const PartitionId id{partition.id, partition.partition};
-        const auto is_unlisted = [&](const RemoteSegment& one) {
-            return one.base < first && state_of(one.id) == RemoteState::deleted;
-        };
-        Task& task = tasks_.at(id);
-        task.keeps_log_start =
-            !names || std::ranges::any_of(stored_segments(partition, *names), is_unlisted);
-        if (!task.keeps_log_start) {
-            task.empty_below = first;
-        } else if (!names) {
-            warn(id, "list the store", names.error());
-        } else {
-            warn(id,
-                 "serve its oldest records",
-                 {.subject = std::string(metadata::remote_log_metadata_topic),
-                  .detail = lacks_segments});
-        }
+        if (names) return judge_stored(id, stored_segments(partition, *names), first);
+        tasks_.at(id).keeps_log_start = true;
+        warn(id, "list the store", names.error());
         end_step(id, true);
     };
     runtime_.store->list(object_folder(partition), gate_.wrap(listed));
+}
+
+// `stored` are the segments of which the store has all objects.
+void RemoteTasks::judge_stored(const PartitionId& id,
+                               const std::vector<RemoteSegment>& stored,
+                               Offset first) {
+    Task& task = tasks_.at(id);
+    const Replica* const replica = report_copies(id);
+    if (replica == nullptr || !replica->is_leader() || task.proven_load != metadata_.load_count())
+        return end_step(id, true);
+    RemoteLog& remote = metadata_.log_of(id);
+    const ChainPtr chain = remote.chain(replica->lineage(), rule_);
+    bool has_unlisted = false;
+    for (const RemoteSegment& one : stored) {
+        const auto known = remote.segments().find(one.id.id);
+        if (known == remote.segments().end()) {
+            has_unlisted |= one.base < replica->log().local_start() &&
+                            chain->covered_from(one.base) == one.base;
+        } else if (may_be_only_copy(known->second, *replica, remote, rule_)) {
+            return metadata_.append(update_of(one.id, RemoteState::copied),
+                                    gate_.wrap(then_continue(id, "finish a copy")));
+        }
+    }
+    if (has_unlisted)
+        warn(id,
+             "serve its oldest records",
+             {.subject = std::string(metadata::remote_log_metadata_topic),
+              .detail = lacks_segments});
+    // The log start cannot skip a hole between two segments.
+    task.keeps_log_start = has_unlisted || first <= replica->log().log_start();
+    if (!task.keeps_log_start) task.empty_below = first;
+    end_step(id, true);
 }
 
 // Also deletes records that were never copied, so a store that is down does not fill the disks for
@@ -283,6 +318,8 @@ const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Ta
             trace::mark(runtime_.trace, trace::Mark::copy_of_later_leader);
             return false;
         }
+        if (may_be_only_copy(segment, *replicas_.find(id), metadata_.log_of(id), rule_))
+            return false;
         // Three kinds of segment are due:
         // - It is `copying` or `deleting`, so no replica relies on it. A partition takes one step
         //   at a time, so this task is not uploading it. If another broker still is, the order of

@@ -26,7 +26,8 @@
 // 4. A finished copy is deleted only below the log start, or if the topic or its tiering has ended
 //    (next_to_delete). A broker reads its own record back before it acts (delete_segment).
 // 5. The log start skips a missing segment only when all metadata is known to be read, and the
-//    store does not have it either (lead).
+//    store does not have it either (lead). A copy whose `copied` was lost is finished again
+//    (may_be_only_copy).
 // 6. A follower that skips to the store takes over its epochs and producers
 //    (RemoteReads::read_history), and a read finds every abort (RemoteScan::find_aborted).
 //
@@ -70,7 +71,9 @@ private:
         bool keeps_log_start = false;         // that proof has failed in this round
         bool has_failed_deleting = false;     // in this round; copying goes on
         std::optional<WallTime> disabled_at;  // when remote.storage.enable was seen turned off
-        Instant quiet_until;                  // no further warning before it
+        std::optional<RemoteSegment>
+            given_up;         // an upload of this broker, until withdraw() succeeds
+        Instant quiet_until;  // no further warning before it
     };
 
     // A call to the store. Without content it removes the object.
@@ -90,6 +93,9 @@ private:
     bool lead(Replica& replica, Task& task);
     void prove_empty_below(const Replica& replica, Offset first);
     void look_for_unlisted(const RemoteSegmentId::Partition& partition, Offset first);
+    void judge_stored(const PartitionId& id,
+                      const std::vector<RemoteSegment>& stored,
+                      Offset first);
     void apply_retention(Replica& replica, const Chain& chain);
     const RemoteSegment* next_to_delete(const PartitionId& id, const Task& task);
     void check_deletable(const PartitionId& id, const Task& task, const RemoteSegment& segment);
@@ -107,6 +113,7 @@ private:
                 LeaderEpoch epoch,
                 Done done);
     void verify_source(const RemoteSegment& segment, Offset from, std::uint64_t damage_count, Done);
+    void withdraw(const PartitionId& id, Done done);
     void delete_segment(const RemoteSegment& segment, Done done);
     void remove_objects(const RemoteSegment& segment, Done done);
     void change_objects(std::vector<ObjectChange> changes, int attempt, Done done);

@@ -147,9 +147,11 @@ void RemoteTasks::upload(const RemoteSegment& segment,
     // Another leader may have abandoned this copy and removed its objects before they were all
     // uploaded. Nobody else would remove the later ones.
     const auto give_up = [this, segment](const IoError& error, Done failed) {
-        remove_objects(segment, [error, failed = std::move(failed)](const auto&) mutable {
-            failed(Unexpected{error});
-        });
+        tasks_.at(segment.id.partition_id()).given_up = segment;
+        withdraw(segment.id.partition_id(),
+                 [error, failed = std::move(failed)](const auto&) mutable {
+                     failed(Unexpected{error});
+                 });
     };
     const IoError replaced{.subject = segment.id.partition.name,
                            .detail = "the leader has changed"};
@@ -212,6 +214,20 @@ void RemoteTasks::verify_source(const RemoteSegment& segment,
         verify_source(segment, result->next, damage_count, std::move(done));
     };
     replica->scrub(from, storage::chunk_bytes_max, gate_.wrap(std::move(scrubbed)));
+}
+
+// Another leader may take a complete upload for one whose `copied` was lost, and finish it. So even
+// the uploader removes its objects only when that can no longer happen.
+void RemoteTasks::withdraw(const PartitionId& id, Done done) {
+    RemoteSegmentUpdate abort = update_of(tasks_.at(id).given_up->id, RemoteState::deleting);
+    abort.custom_metadata = Bytes::copy_of(as_bytes(only_if_copying));
+    auto marked = [this, id, done = std::move(done)](Expected<void, IoError> written) mutable {
+        if (!written) return done(std::move(written));
+        const RemoteSegment segment = *std::exchange(tasks_.at(id).given_up, std::nullopt);
+        if (state_of(segment.id) == RemoteState::copied) return done({});
+        remove_objects(segment, std::move(done));
+    };
+    metadata_.append(abort, gate_.wrap(std::move(marked)));
 }
 
 // The objects are removed only when `deleting` has been read back and has taken effect. Suppose

@@ -103,6 +103,11 @@ MUTANTS = {
         "RemoteState::copied || segment.end() <= state.log_start ||",
         "RemoteState::copied ||",
         "tiers.scenario", "tiers-advance"),
+    "the cleaner deletes the metadata of segments that exist": (
+        "core/replication/tiered/metadata_cleaner.cpp",
+        "live.empty() ? end : live.begin()->first;",
+        "end;",
+        "cleaned-tiers.scenario", "tiers-complete"),
     "a replica ignores new settings of its topic": (
         "core/replication/replica_set.cpp",
         "            if (topic != nullptr) configure_topic(*topic);\n",

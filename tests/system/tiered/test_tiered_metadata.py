@@ -45,6 +45,34 @@ def test_lost_metadata_is_rebuilt(cluster, tmp_path, kind):
     eventually(lambda: not common.objects(store, "orders"), "the rebuilt segments are never deleted")
 
 
+def lose_record(node, glasslog, offset):
+    """Damages one batch of the only partition of the metadata, and gives it up."""
+    node.stop()
+    path = min(node.data.glob(f"{METADATA}-0/*.log"))
+    content, end = bytearray(path.read_bytes()), 0
+    for _ in range(offset + 1):
+        end += 12 + int.from_bytes(content[end + 8:end + 12], "big")
+    content[end - 2] ^= 1
+    path.write_bytes(content)
+    glasslog("verify", "--accept-loss", "--yes", path.parent)
+    node.start()
+
+
+@pytest.mark.parametrize("segment", [0, 1, 2])
+@pytest.mark.parametrize("state", ["copying", "copied"])
+def test_a_lost_record_costs_no_segment(cluster, glasslog, tmp_path, segment, state):
+    node = cluster(config={**common.directory_config(tmp_path / "store", False),
+                           "rlmm.config.remote.log.metadata.topic.num.partitions": 1})
+    topic = stored_topic(node, "orders", 9)
+
+    lose_record(node, glasslog, 2 * segment + (state == "copied"))
+
+    if state == "copying":
+        node.logged("run glasslog storage rebuild")
+        assert "added 1 segment;" in node.run("storage", "rebuild", "-c", node.config_path).stdout
+    topic.check_records()
+
+
 def test_the_records_of_deleted_segments_go_although_older_segments_stay(cluster, tmp_path):
     node = cluster(config={**common.directory_config(tmp_path / "store", False),
                            "rlmm.config.remote.log.metadata.topic.num.partitions": 1,
@@ -56,3 +84,24 @@ def test_the_records_of_deleted_segments_go_although_older_segments_stay(cluster
     node.kill()
     node.start()
     kept.check_records()
+
+
+def test_cleaning_waits_for_a_broker_that_cannot_read_the_result(cluster, tmp_path):
+    nodes = cluster(1, {**common.directory_config(tmp_path / "store", False),
+                        "rlmm.config.remote.log.metadata.topic.num.partitions": 1,
+                        "glasslog.remote.metadata.cleanup.interval.ms": 100})
+    node = nodes.node(1)
+    # Without a store, it registers the same features as version 0.1.0.
+    other = nodes.add("broker", {"remote.log.storage.system.enable": "false"}).start()
+    nodes.wait_until_calm()
+    other.stop()
+    stored_topic(node, "passing", 9).delete()
+    eventually(lambda: not common.objects(tmp_path / "store", "passing"), "the segments stay")
+    stored_topic(node, "later", 9)
+    node.logged(f"is not cleaned, because broker {other.id}")
+    peer = Peer(node)
+    assert peer.offset(METADATA, EARLIEST) == 0
+
+    node.run("decommission", other.id)
+
+    eventually(lambda: peer.offset(METADATA, EARLIEST) > 0, "it is not cleaned")
