@@ -107,7 +107,7 @@ MUTANTS = {
         "core/replication/tiered/metadata_cleaner.cpp",
         "live.empty() ? end : live.begin()->first;",
         "end;",
-        "cleaned-tiers.scenario", "tiers-complete"),
+        "cleaned-tiers.scenario", "groups-converge"),
     "a replica ignores new settings of its topic": (
         "core/replication/replica_set.cpp",
         "            if (topic != nullptr) configure_topic(*topic);\n",
