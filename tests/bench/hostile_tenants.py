@@ -3,8 +3,9 @@
 
     tests/bench/hostile_tenants.py GLASSLOG [--rounds N] [--reactors N] [--only NAME]
 
-The broker has one core, and no quotas. Both tenants share another core, on which the honest one
-has priority. It has the default settings of a producer. Tenants differ by their loopback addresses.
+The broker has a core for each reactor, and no quotas. Both tenants share the last core, on which
+the honest one has priority. It has the default settings of a producer. Tenants differ by their
+loopback addresses. If the reactors need all cores, run this as root.
 """
 import argparse
 import contextlib
@@ -135,15 +136,19 @@ def run_attack(attack, address):
     attack(address)
 
 
-def measure(broker):
+def measure(broker, shares_a_core):
     """Records per second at full speed, and the p99 in milliseconds at 2,000 records a second."""
+    # Otherwise the producer would measure how long Linux lets it wait behind a busy reactor.
+    if shares_a_core:
+        os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
     fast, steady = (json.loads(broker.run("perf", "produce", "honest", "--json", "--record-bytes", 200, *more).stdout)
                     for more in (("-n", 500_000), ("-n", 4000, "--rate", 2000)))
+    os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
     return fast["records_per_second"], steady["latency_ms"]["p99"]
 
 
 def compare(options, attack, cores):
-    os.sched_setaffinity(0, cores[:1])
+    os.sched_setaffinity(0, cores[:options.reactors])
     with Broker(options.glasslog, {**CONFIG, "glasslog.reactors": options.reactors}) as broker:
         os.sched_setaffinity(0, cores[-1:])
         peer = Peer(broker)
@@ -152,11 +157,12 @@ def compare(options, attack, cores):
         broker.run("perf", "produce", "hostile", "-n", 20_000)
         peer.commit("first", "hostile", 0)
         peer.init_producer("first")
-        alone = measure(broker)
+        shares_a_core = options.reactors >= len(cores)
+        alone = measure(broker, shares_a_core)
         attacker = multiprocessing.Process(target=run_attack, args=(attack, broker.address), daemon=True)
         attacker.start()
         time.sleep(3)
-        beside = measure(broker)
+        beside = measure(broker, shares_a_core)
         assert attacker.is_alive(), f"{attack.__name__} has ended early"
         attacker.kill()
     return beside[0] / alone[0], alone[1], beside[1], beside[1] / alone[1]
