@@ -91,13 +91,14 @@ def unread_responses(address):
 def all_connections(address):
     with contextlib.ExitStack() as held:
         for _ in range(600):
-            held.enter_context(wire.connect(address, source=SOURCE))
+            with contextlib.suppress(ConnectionResetError):
+                held.enter_context(wire.connect(address, source=SOURCE))
         time.sleep(ATTACK_SECONDS_MAX)
 
 
 def new_connections(address):
     while True:
-        with wire.connect(address, source=SOURCE) as stream:
+        with contextlib.suppress(ConnectionResetError), wire.connect(address, source=SOURCE) as stream:
             stream.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
 
