@@ -8,13 +8,60 @@
 #include <lz4frame.h>
 #include <memory>
 #include <snappy.h>
+#include <span>
+#include <vector>
 #include <zlib.h>
 #include <zstd.h>
 
 namespace glasslog::protocol::codecs {
 namespace {
 
-constexpr std::size_t first_room = 4096;
+// An output buffer that grows up to a limit. It is not cleared, so room costs nothing until it is
+// written, and the first guess can be generous: most batches then never move.
+class Output {
+public:
+    Output(ByteView in, std::size_t bytes_max)
+        : bytes_max_(bytes_max),
+          guessed_bytes_(room_bytes_min +
+                         usual_ratio_max * std::min(in.size(), usual_input_bytes_max)) {}
+
+    // The free space after the content: at least `wanted` bytes, as far as the limit allows. It is
+    // valid until the next call.
+    std::span<std::uint8_t> room(std::size_t wanted = 1) {
+        if (capacity_ - size_ < wanted && capacity_ < bytes_max_)
+            grow(std::min(std::max({size_ + wanted, 2 * capacity_, guessed_bytes_}), bytes_max_));
+        return {buffer_.get() + size_, capacity_ - size_};
+    }
+
+    void written(std::size_t count) { size_ += count; }
+
+    std::size_t left() const { return bytes_max_ - size_; }
+
+    // A reader may keep the result for long, so it must not hold a buffer that is mostly empty.
+    Bytes finish() {
+        const ByteView content(buffer_.get(), size_);
+        if (size_ < capacity_ / 4) return Bytes::copy_of(content);
+        return Bytes::sharing(std::move(buffer_), content);
+    }
+
+private:
+    static constexpr std::size_t room_bytes_min = 4096;
+    static constexpr std::size_t usual_ratio_max = 6;
+    static constexpr std::size_t usual_input_bytes_max = 512 << 10;
+
+    void grow(std::size_t capacity) {
+        auto larger = std::make_shared_for_overwrite<std::uint8_t[]>(capacity);
+        std::copy_n(buffer_.get(), size_, larger.get());
+        buffer_ = std::move(larger);
+        capacity_ = capacity;
+    }
+
+    std::size_t bytes_max_;
+    std::size_t guessed_bytes_;
+    std::shared_ptr<std::uint8_t[]> buffer_;
+    std::size_t capacity_ = 0;
+    std::size_t size_ = 0;
+};
 
 Unexpected<DecompressFault> corrupt() {
     return {DecompressFault::corrupt};
@@ -66,17 +113,9 @@ std::optional<DecompressFault> append_snappy_block(ByteView block, Output& out) 
         return DecompressFault::corrupt;
     }
     if (size > out.left()) return DecompressFault::too_large;
-    std::vector<std::uint8_t> content(size);
-    if (!::snappy::RawUncompress(chars(block.data()), block.size(), chars(content.data()))) {
+    if (!::snappy::RawUncompress(chars(block.data()), block.size(), chars(out.room(size).data())))
         return DecompressFault::corrupt;
-    }
-    for (std::size_t copied = 0; copied < size;) {
-        const std::span<std::uint8_t> room = out.room();
-        const std::size_t step = std::min(room.size(), size - copied);
-        std::copy_n(content.data() + copied, step, room.data());
-        out.written(step);
-        copied += step;
-    }
+    out.written(size);
     return std::nullopt;
 }
 
@@ -100,23 +139,10 @@ struct ZstdDeleter {
 
 }  // namespace
 
-std::span<std::uint8_t> Output::room() {
-    if (size_ == buffer_.size() && size_ < bytes_max_) {
-        const std::size_t wanted = std::max(first_room, buffer_.size() * 2);
-        buffer_.resize(std::min(wanted, bytes_max_));
-    }
-    return std::span(buffer_).subspan(size_);
-}
-
-Bytes Output::finish() {
-    buffer_.resize(size_);
-    return Bytes::from(std::move(buffer_));
-}
-
 Unpacked gunzip(ByteView in, std::size_t bytes_max) {
     Inflater inflater;
     z_stream& stream = inflater.stream;
-    Output out(bytes_max);
+    Output out(in, bytes_max);
     std::size_t taken = 0;
     for (;;) {
         const std::span<std::uint8_t> room = out.room();
@@ -143,7 +169,7 @@ Unpacked gunzip(ByteView in, std::size_t bytes_max) {
 }
 
 Unpacked unsnappy(ByteView in, std::size_t bytes_max) {
-    Output out(bytes_max);
+    Output out(in, bytes_max);
     const bool is_framed = in.size() >= xerial_header.size() &&
                            std::ranges::equal(in.first(xerial_magic_size),
                                               std::span(xerial_header).first(xerial_magic_size));
@@ -171,7 +197,7 @@ Unpacked unlz4(ByteView in, std::size_t bytes_max) {
     const std::unique_ptr<LZ4F_dctx, Lz4Deleter> context(raw);
     const auto header_size = lz4_header_size(context.get(), in);
     if (!header_size) return corrupt();
-    Output out(bytes_max);
+    Output out(in, bytes_max);
     std::size_t taken = *header_size;
     for (;;) {
         const std::span<std::uint8_t> room = out.room();
@@ -207,7 +233,7 @@ Unpacked unzstd(ByteView in, std::size_t bytes_max) {
                                       window_log_highest);
     CHECK(ZSTD_isError(ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, window_log)) ==
           0);
-    Output out(bytes_max);
+    Output out(in, bytes_max);
     ZSTD_inBuffer input{in.data(), in.size(), 0};
     std::size_t hint = 1;
     while (input.pos < input.size || hint != 0) {

@@ -159,5 +159,40 @@ TEST(CompressionTest, HasTheNamesOfCompressionType) {
     EXPECT_EQ(compression_named("producer"), std::nullopt);
 }
 
+// libdeflate 1.14 reads the reserved length symbol 286 like 285. Consumers use zlib, and could not
+// get past a stored batch that has it. Source: RFC 1951, section 3.2.6.
+TEST(CompressionTest, RefusesGzipThatOnlyALenientLibraryReads) {
+    std::vector<std::uint8_t> packed{0x1f, 0x8b, 8, 0,    0,    0,    0,    0, 2, 3, 0x4b,
+                                     0x1c, 5,    0, 0x56, 0xfa, 0xc2, 0x34, 3, 1, 0, 0};
+    ASSERT_EQ(decompress(Compression::gzip, packed, 1000)->size(), 259U);
+
+    packed[12] = 3;
+
+    EXPECT_EQ(decompress(Compression::gzip, packed, 1000).error(), DecompressFault::corrupt);
+}
+
+TEST(CompressionTest, DecompressesAUsualBatchIntoOneBuffer) {
+    const std::vector<std::uint8_t> original = content(500'000);
+    for (const Compression codec : every_codec) {
+        const Bytes packed = compress(codec, original);
+        const auto before = support::allocations();
+
+        const auto result = decompress(codec, packed.view(), 128U << 20);
+
+        EXPECT_EQ((support::allocations() - before).count, 1U) << name(codec);
+        EXPECT_EQ(result->size(), original.size()) << name(codec);
+    }
+}
+
+TEST(CompressionTest, KeepsTheContentWhenItsBufferGrows) {
+    std::vector<std::uint8_t> original = content(1000);
+    original.resize(1'000'000, 'x');
+    for (const Compression codec : every_codec) {
+        const auto back = decompress(codec, compress(codec, original).view(), 128U << 20);
+
+        EXPECT_TRUE(std::ranges::equal(back->view(), original)) << name(codec);
+    }
+}
+
 }  // namespace
 }  // namespace glasslog::protocol
