@@ -475,6 +475,9 @@ void PartitionLog::State::close(runtime::IoDone<void> done) {
     remover_.cancel();
     in_order([this, done = std::move(done)]() mutable {
         is_exclusive_ = true;
+        // Recovery removes an epoch without records, which costs four syncs for each idle log. If
+        // it is already saved, removing it here would only move that work to the stop.
+        if (!is_incomplete()) stored_epochs_.truncate_from_end(log_end_);
         save_epochs();
         when_settled([this, done = std::move(done)]() mutable { close_now(std::move(done)); });
     });

@@ -23,6 +23,7 @@ namespace {
 
 constexpr std::size_t read_bytes_max = 8 << 20;   // per read, unless one batch is larger
 constexpr std::size_t read_bytes_min = 16 << 10;  // at least this much per system call
+constexpr std::size_t shortened_read_bytes_min = 64 << 10;
 constexpr WallTime no_timestamp = WallTime::from_milliseconds(-1);
 
 // Calls `visit` for each record of the batch at or after `from`, until it returns true.
@@ -119,7 +120,7 @@ private:
             is_forced(log_.runtime_, runtime::RarePath::short_disk_read)
                 ? 1
                 : std::clamp(request_.max_bytes, read_bytes_min, read_bytes_max);
-        wanted_ = std::min<std::uint64_t>(std::max(asked, needed_), left);
+        wanted_ = std::min<std::uint64_t>(std::max(useful_part_of(asked), needed_), left);
         located_.file->read_at(
             located_.position,
             static_cast<std::size_t>(wanted_),
@@ -127,6 +128,28 @@ private:
                 if (!bytes) return self->fail(bytes.error());
                 self->parse(std::move(*bytes));
             }));
+    }
+
+    // A batch that the chunk cuts is read in vain, which can be half of a large read. A batch that
+    // begins more than an interval after an entry of the index has an entry itself, so none ends
+    // between that point and the next entry. Where a restart or another interval has left out an
+    // entry, the result is merely shorter.
+    std::size_t useful_part_of(std::size_t asked) const {
+        const std::uint64_t end = located_.position + asked;
+        const Segment* const segment = log_.find_segment(located_.segment);
+        if (asked < shortened_read_bytes_min || end >= located_.end || segment == nullptr)
+            return asked;
+        std::span<const OffsetIndexEntry> entries;
+        if (segment->index != nullptr) entries = segment->index->offsets.entries();
+        if (segment == &log_.segments_.back()) entries = log_.active_->offsets().entries();
+        const auto position_of = [](OffsetIndexEntry one) {
+            return static_cast<std::uint64_t>(one.position);
+        };
+        const auto next = std::ranges::upper_bound(entries, end, {}, position_of);
+        if (next == entries.begin() || position_of(next[-1]) <= located_.position) return asked;
+        const std::uint64_t useful_end =
+            position_of(next[-1]) + log_.config_.indexes.interval_bytes;
+        return static_cast<std::size_t>(std::min(end, useful_end) - located_.position);
     }
 
     void parse(Bytes chunk) {

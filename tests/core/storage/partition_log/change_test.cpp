@@ -410,5 +410,21 @@ TEST(PartitionLogChangeTest, ARollBelowTheSavedRecoveryPointSyncsTheOldSegmentFi
     EXPECT_EQ(lab.read_all(Offset(0)), kept);
 }
 
+TEST(PartitionLogTest, AnEpochWithoutRecordsAddsNoWorkToTheNextStart) {
+    const auto work_of_start = [](bool is_elected) {
+        StorageLab lab;
+        lab.must_open();
+        EXPECT_TRUE(lab.append({}));
+        if (is_elected) lab.log().assign_epoch(LeaderEpoch(4), Offset(1));
+        EXPECT_TRUE(lab.close());
+        const std::uint64_t before = lab.lab().boundaries();
+        lab.must_open({.shutdown = Shutdown::clean});
+        EXPECT_EQ(lab.log().epochs().latest(), LeaderEpoch(0));
+        return lab.lab().boundaries() - before;
+    };
+
+    EXPECT_EQ(work_of_start(true), work_of_start(false));
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test

@@ -237,5 +237,30 @@ TEST(PartitionLogTest, HasNoLargestTimestampWithoutTimestamps) {
     EXPECT_FALSE((**found).has_value());
 }
 
+// The index shortens such a read, and most small batches have no entry in it.
+TEST(PartitionLogTest, ALargeReadReturnsEveryBatchThatFits) {
+    constexpr std::size_t max_bytes = 70'000;
+    StorageLab lab(small_segments(1 << 20));
+    lab.must_open();
+    std::vector<std::size_t> positions{0};
+    for (int i = 0; i < 80; ++i) {
+        const BatchSpec spec{.base = i, .value_bytes = i % 9 == 0 ? 40'000U : 700U};
+        ASSERT_TRUE(lab.append(spec));
+        positions.push_back(positions.back() + make_batch(spec).size());
+    }
+
+    for (Offset from(0); from < Offset(80);) {
+        const auto read = lab.await<ReadResult>([&](auto done) {
+            lab.log().read({.from = from, .upto = Offset(80), .max_bytes = max_bytes},
+                           std::move(done));
+        });
+
+        const auto beyond =
+            std::ranges::upper_bound(positions, positions.begin()[from.value()] + max_bytes);
+        from = (*read)->next;
+        ASSERT_EQ(from, Offset(beyond - positions.begin() - 1));
+    }
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test
