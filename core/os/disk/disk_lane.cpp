@@ -6,6 +6,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <linux/openat2.h>
+#include <sys/syscall.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 namespace glasslog::os {
@@ -14,6 +18,13 @@ namespace {
 
 constexpr std::uint64_t ballast_bytes_max = 8 << 20;
 constexpr std::uint64_t between_measurements_bytes_min = 64 << 10;
+
+// RESOLVE_CACHED exists since Linux 5.12.
+Descriptor open_from_cache(int folder, const char* path, int flags, std::uint64_t resolve) {
+    open_how how{.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC),
+                 .resolve = resolve | RESOLVE_CACHED};
+    return Descriptor(static_cast<int>(::syscall(SYS_openat2, folder, path, &how, sizeof how)));
+}
 
 Descriptor open_ballast(const std::string& directory) {
     return Descriptor(::open((directory + "/.lock").c_str(), O_WRONLY | O_CLOEXEC));
@@ -28,6 +39,30 @@ bool is_out_of_space(int errno_value) {
 bool DiskLane::contains(const std::string& path) const {
     return path.starts_with(directory_) &&
            (path.size() == directory_.size() || path[directory_.size()] == '/');
+}
+
+// A link or a mount in the directory can lead to any file system, so the path must not leave this
+// one. O_NONBLOCK refuses to wait for a lease, and does not affect reads and writes of a file.
+Descriptor DiskLane::open_cached(const std::string& path, int flags) const {
+    if (file_system_ != FileSystem::local || path.size() <= directory_.size())
+        return Descriptor(-1);
+    const Descriptor folder = open_from_cache(AT_FDCWD, directory_.c_str(), O_PATH, 0);
+    if (!folder) return Descriptor(-1);
+    const char* const inner = &path[directory_.size() + 1];
+    return open_from_cache(folder.get(),
+                           inner,
+                           flags | O_NONBLOCK,
+                           RESOLVE_NO_XDEV | RESOLVE_BENEATH);
+}
+
+// NFS and FUSE ask their server even for a cached path, and would stop the reactor when it hangs.
+void DiskLane::detect_file_system() {
+    if (directory_.empty() || file_system_ != FileSystem::unknown) return;
+    struct statfs status{};
+    if (::statfs(directory_.c_str(), &status) != 0) return;
+    const bool is_local = status.f_type == EXT4_SUPER_MAGIC || status.f_type == XFS_SUPER_MAGIC ||
+                          status.f_type == TMPFS_MAGIC;
+    file_system_ = is_local ? FileSystem::local : FileSystem::other;
 }
 
 // The ends are read first, so that they never exceed the beginnings.

@@ -8,6 +8,7 @@
 // for the deletion of a topic.
 
 #include "core/os/disk/worker_pool.hpp"
+#include "core/os/process.hpp"
 #include "core/runtime/disk.hpp"
 
 #include <array>
@@ -49,7 +50,15 @@ public:
     Expected<runtime::Disk::Space, IoError> measure();
     void free_ballast();
 
+    // Opens an existing file if that needs no disk, as for a path that the kernel has cached. It
+    // returns no descriptor otherwise, nor before a local file system has been detected.
+    Descriptor open_cached(const std::string& path, int flags) const;
+    // This can block.
+    void detect_file_system();
+
 private:
+    enum class FileSystem : std::uint8_t { unknown, local, other };
+
     void allocate_ballast(const runtime::Disk::Space& space);
 
     using Counter = std::atomic<std::uint64_t>;
@@ -64,6 +73,7 @@ private:
     // At these values of requested_bytes_, the disk is full, and is measured again.
     Counter full_at_ = 0;
     Counter measure_at_ = UINT64_MAX;
+    std::atomic<FileSystem> file_system_ = FileSystem::unknown;
     std::mutex ballast_mutex_;
     bool has_ballast_ = false;
 };

@@ -108,17 +108,28 @@ void OsDisk::open(const std::string& path,
     const Access access = mode == runtime::OpenMode::read ? Access::reading : Access::appending;
     const bool creates = access == Access::appending && mode != runtime::OpenMode::append;
     DiskLane& lane = lane_of(full);
+    const auto adopt = [this, &lane, path, full, access](Expected<Descriptor, IoError> opened)
+        -> Expected<std::unique_ptr<runtime::File>, IoError> {
+        Descriptor descriptor = TRY(std::move(opened));
+        std::shared_ptr<FileNode> node = TRY(files_.adopt(full, std::move(descriptor), access));
+        if (node->lane == nullptr) node->lane = &lane;
+        return std::unique_ptr<runtime::File>(
+            std::make_unique<OsFile>(*this, std::move(node), path, access));
+    };
+    // The way to a worker and back costs several times as much as the system call.
+    if (Descriptor cached = creates ? Descriptor(-1) : lane.open_cached(full, flags_of(mode))) {
+        return executor_.post([file = adopt(std::move(cached)), done = std::move(done)]() mutable {
+            done(std::move(file));
+        });
+    }
     run_opening_job<Descriptor>(
         {lane, creates ? DiskWork::name_change : DiskWork::read},
-        [&lane, full, mode] { return using_ballast(lane, [&] { return open_file(full, mode); }); },
-        [this, &lane, path, full, access, done = std::move(done)](
-            Expected<Descriptor, IoError> opened) mutable {
-            if (!opened) return done(Unexpected{std::move(opened.error())});
-            auto node = files_.adopt(full, *std::move(opened), access);
-            if (!node) return done(Unexpected{std::move(node.error())});
-            if ((*node)->lane == nullptr) (*node)->lane = &lane;
-            done(std::unique_ptr<runtime::File>(
-                std::make_unique<OsFile>(*this, *std::move(node), path, access)));
+        [&lane, full, mode] {
+            lane.detect_file_system();
+            return using_ballast(lane, [&] { return open_file(full, mode); });
+        },
+        [adopt, done = std::move(done)](Expected<Descriptor, IoError> opened) mutable {
+            done(adopt(std::move(opened)));
         });
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
 // The files and directories of one reactor. Appends and truncations run after the task that
-// requested them (write_queue.hpp), and reads from the page cache inside the call, with their
-// callbacks in a later task. Syncs, reads from disk and work on directories run in worker threads.
+// requested them (write_queue.hpp), and opens and reads of what is cached inside the call, with
+// their callbacks in a later task. All other work runs in worker threads.
 // Each log directory has its own workers and queues, so a disk that hangs delays no other one.
 
 #include "core/os/disk/completion.hpp"

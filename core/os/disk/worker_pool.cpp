@@ -14,16 +14,19 @@ WorkerPool::~WorkerPool() {
 }
 
 void WorkerPool::submit(Job job) {
-    const std::lock_guard guard(mutex_);
+    std::unique_lock lock(mutex_);
     if (is_stopping_) return;
     waiting_.push_back(std::move(job));
+    // A worker that woke up before this would go back to sleep at the mutex.
+    lock.unlock();
     changed_.notify_one();
 }
 
 void WorkerPool::submit_first(Job job) {
-    const std::lock_guard guard(mutex_);
+    std::unique_lock lock(mutex_);
     if (is_stopping_) return;
     waiting_.push_front(std::move(job));
+    lock.unlock();
     changed_.notify_one();
 }
 

@@ -280,5 +280,37 @@ TEST_F(OsDiskTest, AFailedSyncIsRememberedWhenTheFileIsReopened) {
     EXPECT_EQ(append(open("file"), "after"), IoCode::poisoned);
 }
 
+// The lane has no threads, so only the reactor can open the file.
+TEST_F(OsDiskTest, OpensACachedFileWithoutAWorker) {
+    append(open("file"), "content");
+    WorkerPool nobody(0);
+    DiskLane lane(root(), nobody);
+    EXPECT_FALSE(lane.open_cached(path("file"), O_RDONLY)) << "the file system is unknown";
+    lane.detect_file_system();
+    if (!lane.open_cached(path("file"), O_RDONLY))
+        GTEST_SKIP() << "it needs Linux 5.12 with ext4, XFS or tmpfs";
+    OsDisk disk(executor_, nobody, {.root = root(), .lanes = {&lane}});
+    std::optional<std::uint64_t> size;
+
+    disk.open("file", OpenMode::append, [&](auto opened) { size = (*opened)->size(); });
+    EXPECT_FALSE(size) << "the callback runs after the call";
+    executor_.run_some(Duration());
+
+    EXPECT_EQ(size, 7U);
+}
+
+TEST_F(OsDiskTest, LeavesOtherFileSystemsToTheWorkers) {
+    ASSERT_EQ(::symlink("/dev/null", path("link").c_str()), 0);
+    ASSERT_TRUE(Descriptor(::open(path("link").c_str(), O_RDONLY)));
+    DiskLane local(root(), workers_);
+    DiskLane other("/proc", workers_);
+
+    local.detect_file_system();
+    other.detect_file_system();
+
+    EXPECT_FALSE(local.open_cached(path("link"), O_RDONLY));
+    EXPECT_FALSE(other.open_cached("/proc/version", O_RDONLY));
+}
+
 }  // namespace
 }  // namespace glasslog::os
