@@ -1,322 +1,223 @@
 #!/usr/bin/env python3
-"""Measures the costs of the broker, and those of Apache Kafka when KAFKA_PEER names one.
+"""Measures the CPU time that a record costs Glasslog, a warm Apache Kafka, and the floor.
 
-Runs are interleaved (ours, Kafka, ours, Kafka, ...), each on a fresh data directory; the table
-shows the median of the rounds and their range. What is measured:
+Both brokers get the same loads from librdkafka (load.cpp), in turns. First Kafka runs them until
+they stop getting cheaper, because a young JVM spends most of its time compiling. The floor (floor.cpp)
+handles the batches that Glasslog has just stored, on one connection and without a protocol. It checks
+what it serves, which Kafka does not.
 
-  start              s from the start of the process to the first accepted record, new directory
-  idle memory        MiB resident ten seconds later
-  produce            CPU seconds of the broker per GB (1e9 bytes) of values of 1 KiB, acks 1 and all
-  consume            the same, read back from the page cache
-  small records      CPU seconds per million produced records of 100 bytes
-  latency            at 5,000 records of 100 bytes a second, acks all: until acknowledged, and
-                     until a consumer has it
-  system calls       per batch of 16 KiB: one at a time, and 20 in flight
-  memory under load  MiB at the highest, over the whole run
+The table has medians, and the range of the rounds' ratios. Loads include connecting. A run
+needs idle cores for about ten minutes.
 
-Glasslog runs with one reactor and with two. On x86-64 the floor runs, too (floor.c): a program
-that only receives bytes, computes their CRC and writes them. The goals at the end are ratios.
-
-With --replicated: three processes, three replicas, acks all, values of 1 KiB. CPU seconds are those
-of all three, and the latency is measured at 1,000 records a second.
-
-The load comes from librdkafka (load.cpp), the same for both. A page that a virtual machine has not
-touched before costs more than all else, so free memory is touched once at the start (--warm-gib).
+    KAFKA_PEER=DIR ./run bench
+    ./run bench --only lz4 --rounds 5
 """
 import argparse
+import contextlib
+import itertools
 import json
 import mmap
 import os
-import platform
-import re
-import shutil
-import signal
+import resource
 import statistics
 import subprocess
 import sys
 import time
+from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple
 
-import pytest
+import measurement  # It comes first, because it makes the harness importable.
+import raw
+import servers
 
-HERE = Path(__file__).resolve().parent
-sys.dont_write_bytecode = True
-sys.path.insert(0, str(HERE.parent / "system"))
+from harness.protocol.requests import Peer
 
-import raw  # noqa: E402  (the path is set above)
-import servers  # noqa: E402
+TOOLS = Path(os.environ.get("GLASSLOG_BENCH_DIR", measurement.ROOT / "build/bench"))
+WARM_PASSES_MIN, WARM_PASSES_MAX, FLAT_PASSES = 5, 20, 2
+STILL_FALLING = 0.97
+AT_ONCE = {"linger.ms": 0, "socket.nagle.disable": "true"}
 
-PARTITIONS = 6
-START_SECONDS = 60
 
-# name: (text, unit, digits after the point)
-METRICS = {
-    "start_s": ("start to first accepted record", "s", 3),
-    "idle_mib": ("memory, idle", "MiB", 1),
-    "produce_acks1_cpu_s_per_gb": ("produce 1 KiB, acks 1", "CPU s/GB", 3),
-    "produce_all_cpu_s_per_gb": ("produce 1 KiB, acks all", "CPU s/GB", 3),
-    "produce_all_system_s_per_gb": ("  of it in the kernel", "CPU s/GB", 3),
-    "produce_all_mb_per_s": ("  throughput", "MB/s", 0),
-    "consume_cpu_s_per_gb": ("consume 1 KiB", "CPU s/GB", 3),
-    "consume_mb_per_s": ("  throughput", "MB/s", 0),
-    "small_cpu_s_per_million": ("produce 100 B, acks all", "CPU s/million", 3),
-    "acknowledged_p50_us": ("acknowledged, p50", "us", 0),
-    "acknowledged_p99_us": ("acknowledged, p99", "us", 0),
-    "through_p50_us": ("through to a consumer, p50", "us", 0),
-    "through_p99_us": ("through to a consumer, p99", "us", 0),
-    "syscalls_per_batch_alone": ("system calls per batch, one at a time", "", 2),
-    "syscalls_per_batch_pipelined": ("system calls per batch, 20 under way", "", 2),
-    "peak_mib": ("memory, highest under load", "MiB", 1),
-}
+@dataclass
+class Load:
+    """`options` go to load.cpp, and `floor` has the modes of floor.cpp whose times add up. A load
+    that consumes reads what the one before it has produced."""
+    name: str
+    records: int
+    size: int = 1024
+    options: dict = field(default_factory=dict)
+    verb: str = "produce"
+    floor: tuple = ("store",)
+    partitions: int = 6
+    replicas: int = 1
+    has_tls: bool = False
 
-# (metric, numerator, denominator, the largest ratio that meets the goal)
-GOALS = [
-    ("produce_all_cpu_s_per_gb", "glasslog", "kafka", 1 / 6),
-    ("produce_all_cpu_s_per_gb", "glasslog", "floor", 1.5),
-    ("produce_all_cpu_s_per_gb", "2 reactors", "glasslog", 1.1),
-    ("small_cpu_s_per_million", "glasslog", "kafka", 1 / 6),
-    ("consume_cpu_s_per_gb", "glasslog", "kafka", 1 / 5),
-    ("acknowledged_p99_us", "glasslog", "kafka", 1 / 20),
+
+# The loads of a series share a topic.
+SERIES = [
+    [Load("produce 1 KiB", 400_000),
+     Load("consume 1 KiB", 400_000, verb="consume", floor=("serve",)),
+     Load("consume cold data", 400_000, verb="consume", floor=("cold",))],
+    [Load("produce 100 B", 1_500_000, 100)],
+    [Load("produce 300 B, lz4", 800_000, 300, {"compression.codec": "lz4"})],
+    [Load("produce 300 B, zstd", 500_000, 300, {"compression.codec": "zstd"})],
+    [Load("produce 300 B, gzip", 200_000, 300, {"compression.codec": "gzip", "compression.level": 1})],
+    [Load("one record a request", 30_000, 100, {**AT_ONCE, "batch.num.messages": 1, "enable.idempotence": "false"})],
+    [Load("5,000 records a second", 15_000, 100, {**AT_ONCE, "rate": 5000})],
+    [Load("TLS", 200_000, has_tls=True)],
+    [Load("transactions of 1,000", 50_000, options={"transaction": 1000, "transactional.id": "bench"})],
+    [Load("100 producers", 100_000, options={"producers": 100})],
+    [Load("1,000 partitions", 100_000, partitions=1000)],
+    [Load("three replicas", 200_000, replicas=3, floor=("store", "forward", "store", "forward", "store"))],
 ]
+topic_numbers = itertools.count()
 
 
-def parse():
-    parser = argparse.ArgumentParser(description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--broker-bin", default=HERE.parent.parent / "build/release/bin/glasslog",
-                        help="the glasslog program (default %(default)s)")
-    parser.add_argument("--kafka-peer", default=os.environ.get("KAFKA_PEER"), metavar="DIR",
-                        help="an Apache Kafka to run beside; the default is KAFKA_PEER")
-    parser.add_argument("--load-bin", required=True, help="the compiled load.cpp (run.sh does it)")
-    parser.add_argument("--replicated", action="store_true", help="measure a cluster of three")
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--gib", type=float, default=1.0, help="size of each large load")
-    parser.add_argument("--warm-gib", type=float, default=None,
-                        help="free memory to touch first; default: half of what is free, 0: none")
-    parser.add_argument("--json", metavar="FILE", help="write every figure of every round")
-    return parser.parse_args()
+class Sample(NamedTuple):
+    """Nanoseconds of CPU time for each record. Only a load with a rate has a latency."""
+    cpu_ns: float
+    floor_ns: float
+    p99_us: int
 
 
-def warm(gib):
-    """Touches this much free memory once and releases it."""
-    if gib is None:
-        with open("/proc/meminfo", encoding="ascii") as info:
-            free = int(re.search(r"MemFree:\s+(\d+)", info.read())[1])
-        gib = free / 2 / (1 << 20)
-    size = int(gib * (1 << 30)) // mmap.PAGESIZE * mmap.PAGESIZE
-    if size == 0:
-        return
-    began = time.monotonic()
-    with mmap.mmap(-1, size) as memory:
-        for at in range(0, size, mmap.PAGESIZE):
-            memory[at] = 1
-    print(f"touched {gib:.1f} GiB of free memory in {time.monotonic() - began:.1f} s")
+def progress(text):
+    print(text, file=sys.stderr, flush=True)
 
 
-class Run:
-    """Starts one broker and runs all measurements."""
-    replicas = 1
+def run_load(address, verb, options):
+    """The figures that load.cpp prints."""
+    words = [f"{name}={value}" for name, value in {"bootstrap": address, **options}.items()]
+    return json.loads(subprocess.check_output([TOOLS / "load", verb, *words], timeout=600))
 
-    def __init__(self, server, options):
-        self.server, self.options = server, options
-        self.figures = {}
-        self.topics = 0
 
-    def measure(self):
-        self.server.prepare()
-        try:
-            self.start()
-            self.large()
-            self.small()
-            os.sync()  # otherwise the kernel writes those loads during the next one
-            for _ in ("warm-up", "measurement"):
-                self.latency()
-            self.system_calls()
-            self.figures["peak_mib"] = self.server.memory_kib("VmHWM") / 1024
-            self.server.stop()
-        finally:
-            if self.server.process and self.server.process.poll() is None:
-                self.server.kill()
-            shutil.rmtree(self.server.scratch, ignore_errors=True)
-        return self.figures
+def new_topic(address, partitions, replicas):
+    name = f"bench{next(topic_numbers)}"
+    raw.create_topic(address, name, partitions, replicas)
+    return name
 
-    def start(self):
-        began = time.monotonic()
-        self.server.launch()
-        raw.first_produce(self.server.address, "first", began + START_SECONDS)
-        self.figures["start_s"] = time.monotonic() - began
-        time.sleep(10)
-        self.figures["idle_mib"] = self.server.memory_kib() / 1024
 
-    def new_topic(self):
-        self.topics += 1
-        name = f"bench-{self.topics}"
-        raw.create_topic(self.server.address, name, PARTITIONS, self.replicas)
-        return name
+def touch_free_memory(size):
+    """A page that a virtual machine has given back to its host costs more than all other work on it."""
+    mmap.mmap(-1, size, mmap.MAP_PRIVATE | mmap.MAP_POPULATE).close()
 
-    def cpu_seconds(self):
-        return servers.cpu_seconds(self.server.process.pid)
 
-    def load(self, verb, **options):
-        """Runs the load; returns its figures and the CPU seconds (user, system) of the broker."""
-        words = [f"{k}={v}" for k, v in {
-            "bootstrap": self.server.address, "partitions": PARTITIONS, "acks": -1, "linger_ms": 5,
-            "batch_bytes": 131_072, **options}.items()]
-        before = self.cpu_seconds()
-        done = subprocess.run([self.options.load_bin, verb, *words], capture_output=True,
-                              text=True, check=False, timeout=600)
-        after = self.cpu_seconds()
-        if done.returncode:
-            raise AssertionError(
-                f"{self.server.label}: load {verb} {' '.join(words)}: {done.stderr}")
-        return json.loads(done.stdout), after[0] - before[0], after[1] - before[1]
+def evict(segments):
+    for path in segments:
+        with open(path, "rb") as file:
+            os.fsync(file)
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
-    def large(self, modes=(("acks1", 1), ("all", -1))):
-        records = int(self.options.gib * (1 << 20))
-        # Warm up: code is compiled and caches are filled before the measurement.
-        self.load("produce", topic=self.new_topic(), records=records // 3, size=1024)
-        for name, acks in modes:
-            topic = self.new_topic()
-            got, user, system = self.load("produce", topic=topic, records=records, size=1024,
-                                          acks=acks)
-            gb = got["bytes"] / 1e9
-            self.figures[f"produce_{name}_cpu_s_per_gb"] = (user + system) / gb
-            self.figures[f"produce_{name}_system_s_per_gb"] = system / gb
-            self.figures[f"produce_{name}_mb_per_s"] = gb * 1000 / got["seconds"]
-        self.load("consume", topic=topic, records=records // 3)
-        got, user, system = self.load("consume", topic=topic, records=records)
-        self.figures["consume_cpu_s_per_gb"] = (user + system) / (got["bytes"] / 1e9)
-        self.figures["consume_mb_per_s"] = got["bytes"] / 1e6 / got["seconds"]
 
-    def small(self):
-        records = int(self.options.gib * 3_000_000)
-        self.load("produce", topic=self.new_topic(), records=records // 4, size=100)
-        got, user, system = self.load("produce", topic=self.new_topic(), records=records, size=100)
-        # A CPU second has 100 ticks; less than one tick cannot be measured.
-        self.figures["small_cpu_s_per_million"] = max(user + system, 0.01) / got["records"] * 1e6
+def floor_seconds(cluster, load, mode, segments):
+    touch_free_memory(3 * load.records * load.size)
+    words = [mode, cluster.scratch, str(load.options.get("rate", 0)), cluster.pem if load.has_tls else "-"]
+    return float(subprocess.check_output([TOOLS / "floor", *words, *segments], timeout=600))
 
-    def latency(self, rate=5_000, size=100):
-        got, _, _ = self.load("latency", topic=self.new_topic(), records=11 * rate, rate=rate,
-                              size=size, linger_ms=0)
-        self.figures.update({k: v for k, v in got.items() if k in METRICS})
 
-    def system_calls(self):
-        if not shutil.which("strace"):
-            print("  strace is not installed: system calls are not counted")
+def measure(cluster, load, topic):
+    options = {"topic": topic, "partitions": load.partitions, "records": load.records, "size": load.size}
+    if load.verb == "produce":
+        options["enable.idempotence"] = "true"
+    if load.has_tls:
+        options |= {"security.protocol": "ssl", "ssl.ca.location": cluster.pem}
+    if "cold" in load.floor:
+        evict(cluster.segments(topic))
+    touch_free_memory((load.replicas + 1) * load.records * load.size)
+    before = cluster.cpu_seconds()
+    figures = run_load(cluster.tls_address if load.has_tls else cluster.address, load.verb, options | load.options)
+    seconds = cluster.cpu_seconds() - before
+    floor = sum(floor_seconds(cluster, load, mode, cluster.segments(topic))
+                for mode in load.floor if not cluster.is_kafka)
+    return Sample(seconds / load.records * 1e9, floor / load.records * 1e9, figures.get("acknowledged_p99_us", 0))
+
+
+def wait_until_quiet(cluster):
+    """Creating and deleting logs goes on after the response, and belongs to no load."""
+    for _ in range(300):
+        before = cluster.cpu_seconds()
+        time.sleep(0.1)
+        if cluster.cpu_seconds() - before < 0.01:
             return
-        topic = "bench-calls"
-        raw.first_produce(self.server.address, topic, time.monotonic() + START_SECONDS)
-        records = raw.batch(16, 1000, int(time.time() * 1000))
-        for name, depth in (("alone", 1), ("pipelined", 20)):
-            raw.produce_many(self.server.address, topic, records, 200, depth)
-            count = 2_000
-            calls = count_calls(self.server.process.pid, lambda c=count, d=depth: raw.produce_many(
-                self.server.address, topic, records, c, d))
-            if calls is not None:
-                self.figures[f"syscalls_per_batch_{name}"] = calls / count
+    progress("the broker is still busy after 30 s, which adds to the next load")
 
 
-class ReplicatedRun(Run):
-    """The same for servers.ThreeNodes."""
-    replicas = 3
-
-    def measure(self):
-        with self.server:
-            self.large(modes=(("all", -1),))
-            os.sync()  # otherwise the kernel writes that load during the next one
-            for _ in ("warm-up", "measurement"):
-                self.latency(rate=1_000, size=1024)
-            self.figures["peak_mib"] = max(n.memory_kib("VmHWM") for n in self.server.nodes) / 1024
-        return self.figures
-
-    def cpu_seconds(self):
-        each = [servers.cpu_seconds(node.process.pid) for node in self.server.nodes]
-        return tuple(map(sum, zip(*each)))
+def run_series(cluster, series):
+    """{name of a load: Sample}"""
+    topic = new_topic(cluster.address, series[0].partitions, series[0].replicas)
+    wait_until_quiet(cluster)
+    samples = {load.name: measure(cluster, load, topic) for load in series}
+    assert Peer(cluster).delete(topic) == 0, f"cannot delete {topic}"
+    wait_until_quiet(cluster)
+    return samples
 
 
-def count_calls(pid, act):
-    """System calls of a process and its threads while `act` runs; None if strace is forbidden."""
-    tracer = subprocess.Popen(["strace", "-c", "-f", "-q", "-p", str(pid)],
-                              stderr=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True)
-    time.sleep(1.0)  # it attaches thread by thread and does not say when it has them all
-    if tracer.poll() is not None:
-        print(f"  strace cannot attach: {tracer.stderr.read().strip()[:200]}")
-        return None
-    act()
-    tracer.send_signal(signal.SIGINT)
-    text = tracer.communicate(timeout=30)[1]
-    total = re.search(r"^100\.00.*?(\d+)(?:\s+\d+)?\s+total$", text, re.M)
-    return int(total[1]) if total else None
+def warm_up(kafka, chosen):
+    """Until the last passes are no cheaper than the best before them."""
+    costs = []
+    while len(costs) < WARM_PASSES_MIN or min(costs[-FLAT_PASSES:]) < STILL_FALLING * min(costs[:-FLAT_PASSES]):
+        assert len(costs) < WARM_PASSES_MAX, f"Kafka still gets faster after {WARM_PASSES_MAX} passes"
+        costs.append(statistics.geometric_mean(
+            sample.cpu_ns for series in chosen for sample in run_series(kafka, series).values()))
+        progress(f"warming Kafka: pass {len(costs)} costs {costs[-1] / costs[0]:.2f} of the first")
 
 
-def table(results):
-    labels = list(results)
-    print("")
-    print(f"{'':40}" + "".join(f" {label:>27}" for label in labels) + "  unit")
-    for name, (text, unit, digits) in METRICS.items():
-        cells = []
-        for label in labels:
-            values = [row[name] for row in results[label] if name in row]
-            if not values:
-                cells.append("-")
-                continue
-            low, high = min(values), max(values)
-            cells.append(f"{statistics.median(values):,.{digits}f} "
-                         f"({low:,.{digits}f}-{high:,.{digits}f})")
-        if set(cells) != {"-"}:
-            print(f"{text:40}" + "".join(f" {cell:>27}" for cell in cells) + f"  {unit}")
+def median_of(samples):
+    return Sample(*map(statistics.median, zip(*samples))) if samples else None
 
 
-def goals(results):
-    print("")
-    for name, first, second, goal in GOALS:
-        if first not in results or second not in results:
-            continue
-        ratio = statistics.median(a[name] / b[name] for a, b in zip(results[first], results[second]))
-        print(f"{METRICS[name][0]:28}{first + ' / ' + second:24}{ratio:7.3f}   goal {goal:.3f}   "
-              + ("met" if ratio <= goal else "missed"))
+def print_row(name, our_rounds, kafka_rounds=()):
+    ours, kafka, beside = median_of(our_rounds), median_of(kafka_rounds), ["-"] * 3
+    if kafka:
+        ratios = [one.cpu_ns / other.cpu_ns for one, other in zip(our_rounds, kafka_rounds)]
+        beside = [f"{kafka.cpu_ns:.0f}", f"{ours.cpu_ns / kafka.cpu_ns:.2f}", f"{min(ratios):.2f}-{max(ratios):.2f}"]
+    latency = " and ".join(f"{one.p99_us:.0f}" for one in (ours, kafka) if one and one.p99_us) or "-"
+    print(name, f"{ours.cpu_ns:.0f}", *beside, f"{ours.floor_ns:.0f}", f"{ours.cpu_ns / ours.floor_ns:.2f}", latency,
+          sep="\t", flush=True)
+
+
+def compare(options, node_count, chosen):
+    samples = {load.name: {} for series in chosen for load in series}
+    with contextlib.ExitStack() as stack:
+        clusters = [stack.enter_context(servers.Nodes(node_count, binary=options.broker_bin))]
+        if options.kafka_peer:
+            clusters.append(stack.enter_context(servers.Nodes(node_count, home=options.kafka_peer)))
+            warm_up(clusters[-1], chosen)
+        for number in range(1, options.rounds + 1):
+            progress(f"round {number} of {options.rounds}")
+            for series, cluster in itertools.product(chosen, clusters):
+                for name, sample in run_series(cluster, series).items():
+                    samples[name].setdefault(cluster, []).append(sample)
+    for name, by_cluster in samples.items():
+        print_row(name, *by_cluster.values())
 
 
 def main():
-    options = parse()
-    run, ours, kafka = Run, servers.Glasslog, servers.Kafka
-    if options.replicated:
-        run, ours, kafka = ReplicatedRun, servers.ThreeNodes, servers.ThreeNodes
-    makers = [lambda: ours(options.broker_bin)]
-    if not options.replicated:
-        makers.append(lambda: servers.TwoReactors(options.broker_bin))
-    if options.kafka_peer:
-        makers.append(lambda: kafka(home=options.kafka_peer))
-    else:
-        print("KAFKA_PEER is not set: no Apache Kafka to compare with")
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--broker-bin", default=measurement.ROOT / "build/release/bin/glasslog")
+    parser.add_argument("--kafka-peer", default=os.environ.get("KAFKA_PEER"), metavar="DIR",
+                        help="the folder of an Apache Kafka (default: KAFKA_PEER)")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--only", default="", metavar="TEXT", help="the loads whose name contains this")
+    options = parser.parse_args()
+    chosen = [series for series in SERIES if any(options.only in load.name for load in series)]
+    if not chosen:
+        parser.error("--only must match one of: " + "; ".join(load.name for series in SERIES for load in series))
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
+    if not options.kafka_peer:
+        progress("KAFKA_PEER is not set, so only the floor is compared")
     if os.getloadavg()[0] > 1:
-        print(
-            f"the load average is {os.getloadavg()[0]:.1f}: others use this machine, do not trust "
-            "the figures")
-    warm(options.warm_gib)
-    results = {}
-    for number in range(1, options.rounds + 1):
-        for make in makers:
-            server = make()
-            print(f"round {number}: {server.label}")
-            results.setdefault(server.label, []).append(run(server, options).measure())
-        if platform.machine() == "x86_64" and not options.replicated:
-            results.setdefault("floor", []).append({"produce_all_cpu_s_per_gb": servers.floor()})
-    table(results)
-    if not options.replicated:
-        goals(results)
-    if options.json:
-        about = {"load_average": os.getloadavg(), "cores": os.cpu_count(), "gib": options.gib}
-        Path(options.json).write_text(json.dumps({"about": about, "rounds": results}, indent=1))
-    return 0
+        progress("this machine has just been busy; other work distorts the figures")
+    resource.setrlimit(resource.RLIMIT_NOFILE, resource.getrlimit(resource.RLIMIT_NOFILE)[1:] * 2)
+    print("load", "Glasslog, ns", "Kafka, ns", "over Kafka", "range", "floor, ns", "over the floor", "p99, us",
+          sep="\t")
+    for node_count, some in itertools.groupby(chosen, lambda series: series[0].replicas):
+        compare(options, node_count, list(some))
 
 
 if __name__ == "__main__":
     try:
-        sys.exit(main())
-    except pytest.skip.Exception as reason:
-        print(f"skipped: {reason}")
-        sys.exit(77)
-    except AssertionError as failure:
-        print(f"FAILED: {failure}")
-        sys.exit(1)
+        main()
+    except (AssertionError, OSError, subprocess.SubprocessError) as problem:
+        sys.exit(f"bench: {problem}")

@@ -12,15 +12,15 @@ Runs are interleaved. The tables show the median of the rounds and their range.
            page cache, where the checks weigh most. The scrubber is off: its rate does not
            depend on consumers.
 
---load-bin is the compiled load.cpp; run.sh builds it in build/bench.
+It needs the load that ./run bench compiles.
 """
 import argparse
 import os
 import statistics
 import sys
-from pathlib import Path
 
 import bench
+import measurement
 import servers
 
 CHECK_COST_MAX = 1.1
@@ -31,11 +31,10 @@ def parse():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("part", choices=["acks", "checks"])
-    add("--broker-bin", default=bench.HERE.parent.parent / "build/release/bin/glasslog")
+    add("--broker-bin", default=measurement.ROOT / "build/release/bin/glasslog")
     add("--unchecked-bin", help="checks: the glasslog program to compare with")
     add("--kafka-peer", default=os.environ.get("KAFKA_PEER"), metavar="DIR",
         help="acks: an Apache Kafka to run beside; the default is KAFKA_PEER")
-    add("--load-bin", default=bench.HERE.parent.parent / "build/bench/load")
     add("--rounds", type=int, help="the default is 3 for acks, and 30 for checks")
     add("--gib", type=float, default=1.0, help="size of each large load")
     add("--seconds", type=int, default=10, help="acks: duration of the measurement of latency")
@@ -47,39 +46,43 @@ def parse():
     return options
 
 
-class AcksRun(bench.ReplicatedRun):
-    def measure(self):
-        records = int(self.options.gib * (1 << 20))
-        with self.server:
-            for count in (records // 3, records):  # the first load warms up
-                got, _, _ = self.load("produce", topic=self.new_topic(), records=count, size=1024)
-                os.sync()  # otherwise the kernel writes this load during the next one
-            throughput = got["bytes"] / 1e6 / got["seconds"]
-            rate = self.options.rate
-            for seconds in (3 * self.options.seconds, self.options.seconds):  # so does this one
-                got, _, _ = self.load("latency", topic=self.new_topic(), rate=rate, size=1024,
-                                      records=(seconds + 1) * rate, linger_ms=0)
-        return throughput, got["acknowledged_p50_us"] / 1e3, got["acknowledged_p99_us"] / 1e3
+def new_target(cluster, records):
+    """The options of a load on a new topic."""
+    topic = bench.new_topic(cluster.address, 6, len(cluster.nodes))
+    return {"topic": topic, "partitions": 6, "size": 1024, "records": records}
 
 
-class ChecksRun(bench.Run):
-    def prepare(self):
-        self.records, self.topic = int(self.options.gib * (1 << 20)), self.new_topic()
-        self.load("produce", topic=self.topic, records=self.records, size=1024)
-        self.server.stop()
-        self.server.set("glasslog.scrub.bytes.per.second", 0)
-        self.server.start()
-        self.measure()  # This warms up.
-
-    def measure(self):
-        got, user, system = self.load("consume", topic=self.topic, records=self.records)
-        return (user + system) * 1e9 / got["bytes"], got["bytes"] / 1e6 / got["seconds"]
+def produce(cluster, target):
+    return bench.run_load(cluster.address, "produce", {
+        **target, "batch.size": 131_072, "queue.buffering.max.kbytes": 65_536})
 
 
-def three_nodes(settings, **which):
-    cluster = servers.ThreeNodes(**which)
-    cluster.config = {"min.insync.replicas": 2, **settings}
-    return cluster
+def acks_figures(cluster, options):
+    records = int(options.gib * (1 << 20))
+    with cluster:
+        for count in (records // 3, records):  # the first load warms up
+            got = produce(cluster, new_target(cluster, count))
+            os.sync()  # otherwise the kernel writes this load during the next one
+        throughput = got["bytes"] / 1e6 / got["seconds"]
+        for seconds in (3 * options.seconds, options.seconds):  # so does this one
+            target = new_target(cluster, (seconds + 1) * options.rate)
+            got = bench.run_load(cluster.address, "latency", {**target, "rate": options.rate, "linger.ms": 0})
+    return throughput, got["acknowledged_p50_us"] / 1e3, got["acknowledged_p99_us"] / 1e3
+
+
+def filled_reader(cluster, options):
+    """Fills a topic, and returns a function that reads it from the files."""
+    target = new_target(cluster, int(options.gib * (1 << 20)))
+    produce(cluster, target)
+    cluster.node(1).stop()
+    cluster.node(1).start()
+
+    def read():
+        before = cluster.cpu_seconds()
+        got = bench.run_load(cluster.address, "consume", target)
+        return (cluster.cpu_seconds() - before) * 1e9 / got["bytes"], got["bytes"] / 1e6 / got["seconds"]
+    read()  # This warms up.
+    return read
 
 
 def compare(measures, round_count, columns):
@@ -100,7 +103,7 @@ def compare(measures, round_count, columns):
 
 def measure_acks(options):
     def measure(settings, **which):
-        return lambda: AcksRun(three_nodes(settings, **which), options).measure()
+        return lambda: acks_figures(servers.Nodes(3, config={"min.insync.replicas": 2, **settings}, **which), options)
     measures = {
         "Glasslog": measure({}, binary=options.broker_bin),
         "Glasslog, durable": measure({"glasslog.durable.acks": "true"}, binary=options.broker_bin)}
@@ -113,12 +116,11 @@ def measure_acks(options):
 
 def measure_checks(options):
     """The difference is smaller than the drift of a shared machine, so many short reads alternate."""
-    checked, unchecked = (ChecksRun(servers.Glasslog(Path(binary)), options)
+    checked, unchecked = (servers.Nodes(1, binary, config={"glasslog.scrub.bytes.per.second": 0})
                           for binary in (options.broker_bin, options.unchecked_bin))
-    with checked.server, unchecked.server:
-        checked.prepare()
-        unchecked.prepare()
-        results = compare({"with checks": checked.measure, "without": unchecked.measure},
+    with checked, unchecked:
+        results = compare({"with checks": filled_reader(checked, options),
+                           "without": filled_reader(unchecked, options)},
                           options.rounds or 30, {"CPU s/GB": 3, "MB/s": 0})
     with_checks, without = (sum(cpu for cpu, _ in rounds) for rounds in results.values())
     ratio = with_checks / without

@@ -18,6 +18,8 @@ KILLS = 50
 PER_SECOND = 200
 SERVED_SECONDS = 60
 CALM_SECONDS = 0.5
+# The advice of docs/explanation/speed.md.
+REFRESHING = {"topic.metadata.refresh.interval.ms": 100, "metadata.max.age.ms": 900_000}
 
 
 def run(cluster, options, scratch):
@@ -28,7 +30,9 @@ def run(cluster, options, scratch):
         admin.create(name, 1, {"min.insync.replicas": "2"}, replicas=3)
     nodes.wait_until_in_sync(name)
     to = (nodes.bootstrap(), name, 1)
-    producers = [traffic.Librdkafka(*to, per_second=PER_SECOND),
+    refreshing = traffic.Librdkafka(*to, per_second=PER_SECOND, settings=REFRESHING)
+    refreshing.name_in_history = "refreshing"
+    producers = [traffic.Librdkafka(*to, per_second=PER_SECOND), refreshing,
                  traffic.JavaProducer(scratch, *to, per_second=PER_SECOND)]
     if nodes.binary:
         producers.append(traffic.OurProducer(nodes.binary, *to, per_second=PER_SECOND))

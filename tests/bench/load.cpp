@@ -4,7 +4,9 @@
 //
 // produce writes `records` values of `size` bytes as fast as the broker accepts them; consume reads
 // this many from offset 0; latency writes `rate` values a second and reads them at the same time.
-// Prints one line of JSON. On an error, exits with status 1 and prints the reason to stderr.
+// produce also takes `rate`, `producers`, and the records of one `transaction`. A name with a dot
+// is a setting of librdkafka. Prints one line of JSON. On an error, exits with status 1 and prints
+// the reason to stderr.
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -13,6 +15,7 @@
 #include <cstring>
 #include <librdkafka/rdkafka.h>
 #include <map>
+#include <random>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -42,6 +45,14 @@ const std::string& text_of(const Options& options, const std::string& name) {
 
 std::int64_t number_of(const Options& options, const std::string& name) {
     return std::stoll(text_of(options, name));
+}
+
+std::int64_t number_or(const Options& options, const std::string& name, std::int64_t otherwise) {
+    return options.contains(name) ? number_of(options, name) : otherwise;
+}
+
+void check(rd_kafka_error_t* error) {
+    if (error != nullptr) fail(rd_kafka_error_string(error));
 }
 
 // Round-trip times of a run. All are kept, so percentiles are exact.
@@ -80,7 +91,13 @@ void on_delivery(rd_kafka_t* /*client*/, const rd_kafka_message_t* message, void
     delivered.times.add(now() - reinterpret_cast<Nanoseconds>(message->_private));
 }
 
-rd_kafka_t* open_client(rd_kafka_type_t type, const Options& settings, Delivered* delivered) {
+rd_kafka_t* open_client(rd_kafka_type_t type,
+                        const Options& options,
+                        Options settings,
+                        Delivered* delivered) {
+    for (const auto& [name, value] : options) {
+        if (name.find('.') != std::string::npos) settings[name] = value;
+    }
     char problem[512];
     rd_kafka_conf_t* conf = rd_kafka_conf_new();
     for (const auto& [name, value] : settings) {
@@ -96,29 +113,25 @@ rd_kafka_t* open_client(rd_kafka_type_t type, const Options& settings, Delivered
 }
 
 rd_kafka_t* open_producer(const Options& options, Delivered* delivered) {
-    return open_client(RD_KAFKA_PRODUCER,
-                       {{"bootstrap.servers", text_of(options, "bootstrap")},
-                        {"acks", text_of(options, "acks")},
-                        {"linger.ms", text_of(options, "linger_ms")},
-                        {"batch.size", text_of(options, "batch_bytes")},
-                        {"batch.num.messages", "1000000"},
-                        {"queue.buffering.max.messages", "1000000"},
-                        {"queue.buffering.max.kbytes", "65536"},
-                        {"log_level", "3"}},
-                       delivered);
+    return open_client(
+        RD_KAFKA_PRODUCER,
+        options,
+        {{"bootstrap.servers", text_of(options, "bootstrap")}, {"acks", "all"}, {"log_level", "3"}},
+        delivered);
 }
 
-// Random values, which cannot be compressed.
-std::vector<char> noise(std::size_t size) {
-    std::vector<char> out(size);
-    std::uint64_t state = 88172645463325252U;
-    for (char& byte : out) {
-        state ^= state << 13U;
-        state ^= state >> 7U;
-        state ^= state << 17U;
-        byte = static_cast<char>(state >> 32U);
+// Lines of JSON, which compress about as well as real events.
+std::string events(std::size_t size) {
+    std::minstd_rand draw;
+    std::string text;
+    while (text.size() < size) {
+        text += "{\"parcel\":" + std::to_string(draw());
+        text += ",\"depot\":\"d-" + std::to_string(draw() % 20'000);
+        text += draw() % 4 == 0 ? "\",\"state\":\"delivered\"" : "\",\"state\":\"loaded\"";
+        text += ",\"grams\":" + std::to_string(draw() % 30'000) + "}\n";
     }
-    return out;
+    text.resize(size);
+    return text;
 }
 
 struct Record {
@@ -145,12 +158,28 @@ void send(rd_kafka_t* producer, const std::string& topic, const Record& record) 
     }
 }
 
-void finish(rd_kafka_t* producer, const Delivered& delivered, std::int64_t records) {
-    if (rd_kafka_flush(producer, wait_ms_max) != RD_KAFKA_RESP_ERR_NO_ERROR)
-        fail("not everything was acknowledged within a minute");
+void finish(const std::vector<rd_kafka_t*>& producers,
+            const Delivered& delivered,
+            std::int64_t records) {
+    for (rd_kafka_t* producer : producers) {
+        if (rd_kafka_flush(producer, wait_ms_max) != RD_KAFKA_RESP_ERR_NO_ERROR)
+            fail("not everything was acknowledged within a minute");
+    }
     if (delivered.count != records)
         fail(std::to_string(delivered.count) + " acknowledged of " + std::to_string(records));
-    rd_kafka_destroy(producer);
+}
+
+// The client knows the leaders when the load begins.
+rd_kafka_t* ready_producer(const Options& options, Delivered* delivered) {
+    rd_kafka_t* producer = open_producer(options, delivered);
+    rd_kafka_topic_t* topic =
+        rd_kafka_topic_new(producer, text_of(options, "topic").c_str(), nullptr);
+    const rd_kafka_metadata_t* metadata = nullptr;
+    if (const auto error = rd_kafka_metadata(producer, 0, topic, &metadata, wait_ms_max))
+        fail(rd_kafka_err2str(error));
+    rd_kafka_metadata_destroy(metadata);
+    if (options.contains("transaction")) check(rd_kafka_init_transactions(producer, wait_ms_max));
+    return producer;
 }
 
 void print(std::int64_t records, std::int64_t size, Nanoseconds took, const std::string& more) {
@@ -162,32 +191,53 @@ void print(std::int64_t records, std::int64_t size, Nanoseconds took, const std:
 }
 
 void produce(const Options& options) {
+    constexpr std::int64_t variety_bytes = 4 << 20;
     const auto records = number_of(options, "records");
     const auto partitions = number_of(options, "partitions");
+    const auto size = number_of(options, "size");
+    const auto rate = number_or(options, "rate", 0);
+    const auto transaction = number_or(options, "transaction", 0);
     const auto& topic = text_of(options, "topic");
-    std::vector<char> value = noise(static_cast<std::size_t>(number_of(options, "size")));
+    std::string values = events(variety_bytes + size);
     Delivered delivered;
-    rd_kafka_t* producer = open_producer(options, &delivered);
+    std::vector<rd_kafka_t*> producers(number_or(options, "producers", 1));
+    for (rd_kafka_t*& producer : producers)
+        producer = ready_producer(options, &delivered);
     const Nanoseconds began = now();
     for (std::int64_t i = 0; i < records; ++i) {
+        rd_kafka_t* producer = producers[i / partitions % producers.size()];
+        while (rate > 0 && now() - began < i * 1'000'000'000 / rate) {
+            rd_kafka_poll(producer, 0);
+            std::this_thread::sleep_for(std::chrono::microseconds(20));
+        }
+        if (transaction > 0 && i % transaction == 0) check(rd_kafka_begin_transaction(producer));
+        // In the first second, the producer waits for its id.
+        void* const sent = rate > 0 && i >= rate ? reinterpret_cast<void*>(now()) : nullptr;
         send(producer,
              topic,
-             {static_cast<std::int32_t>(i % partitions), value.data(), value.size(), nullptr});
-        if (i % 1024 == 0) rd_kafka_poll(producer, 0);
+             {static_cast<std::int32_t>(i % partitions),
+              &values[i * size % variety_bytes],
+              static_cast<std::size_t>(size),
+              sent});
+        if (transaction > 0 && (i + 1) % transaction == 0)
+            check(rd_kafka_commit_transaction(producer, wait_ms_max));
+        if (i % 256 == 0) rd_kafka_poll(producer, 0);
     }
-    finish(producer, delivered, records);
-    print(records, static_cast<std::int64_t>(value.size()), now() - began, "");
+    finish(producers, delivered, records);
+    print(records, size, now() - began, delivered.times.json("acknowledged"));
 }
 
 rd_kafka_t* open_consumer(const Options& options) {
     rd_kafka_t* client = open_client(RD_KAFKA_CONSUMER,
+                                     options,
                                      {{"bootstrap.servers", text_of(options, "bootstrap")},
                                       {"group.id", "unused"},
                                       {"enable.auto.commit", "false"},
                                       {"enable.auto.offset.store", "false"},
                                       {"auto.offset.reset", "error"},
                                       {"fetch.wait.max.ms", "100"},
-                                      {"queued.max.messages.kbytes", "65536"},
+                                      {"queued.max.messages.kbytes", "1000000"},
+                                      {"queued.min.messages", "1000000"},
                                       {"log_level", "3"}},
                                      nullptr);
     rd_kafka_poll_set_consumer(client);
@@ -252,7 +302,7 @@ void latency(const Options& options) {
         });
         close(consumer);
     });
-    std::vector<char> value = noise(static_cast<std::size_t>(number_of(options, "size")));
+    std::string value = events(static_cast<std::size_t>(number_of(options, "size")));
     Delivered delivered;
     rd_kafka_t* producer = open_producer(options, &delivered);
     const Nanoseconds began = now();
@@ -268,7 +318,7 @@ void latency(const Options& options) {
               value.size(),
               i < rate ? nullptr : reinterpret_cast<void*>(sent)});
     }
-    finish(producer, delivered, records);
+    finish({producer}, delivered, records);
     reader.join();
     print(records,
           static_cast<std::int64_t>(value.size()),
@@ -296,5 +346,7 @@ int main(int argc, char** argv) {
     } else {
         fail("the first word must be produce, consume or latency");
     }
-    return 0;
+    // The threads of the producers still run, so no library may be torn down.
+    std::fflush(stdout);
+    std::_Exit(0);
 }

@@ -18,15 +18,17 @@ install_missing() {
 
 missing=()
 [ -e /usr/include/librdkafka/rdkafka.h ] || missing+=(librdkafka-dev)
-command -v strace >/dev/null || missing+=(strace)
 install_missing "${missing[@]}"
 
 if [ "$here/load.cpp" -nt "$dir/load" ]; then
     g++ -std=c++20 -O2 -Wall -Wextra -o "$dir/load" "$here/load.cpp" -lrdkafka -pthread
 fi
+if [ "$here/floor.cpp" -nt "$dir/floor" ]; then
+    g++ -std=c++20 -O2 -Wall -Wextra -o "$dir/floor" "$here/floor.cpp" -lisal -llz4 -lz -lzstd -lssl -pthread
+fi
 "$here/../system/setup.sh" --python
-"${GLASSLOG_SYSTEM_DIR:-$here/../../build/system}/venv/bin/python" "$here/bench.py" --load-bin "$dir/load" "$@"
-for word in "$@"; do case $word in -h | --help | --replicated) exit 0 ;; esac; done
+"${GLASSLOG_SYSTEM_DIR:-$here/../../build/system}/venv/bin/python" "$here/bench.py" "$@"
+for word in "$@"; do case $word in -h | --help | --only*) exit 0 ;; esac; done
 
 # costs PROGRAM: the rows that a test of costs prints, if it passes.
 costs() {

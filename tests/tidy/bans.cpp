@@ -86,7 +86,7 @@ const std::vector<Ban>& word_bans() {
         {R"(\b(sleep_for|usleep|sleep)\()",
          "virtual time, or a condition",
          everything,
-         {},
+         {"tests/bench/load.cpp"},  // it paces a load in real time
          {"sleep"}},
     };
     return list;

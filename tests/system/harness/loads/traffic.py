@@ -146,12 +146,12 @@ class OurProducer(Producer):
 class Librdkafka(Producer):
     name_in_history = "librdkafka"
 
-    def __init__(self, *arguments, **options):
+    def __init__(self, *arguments, settings=None, **options):
         super().__init__(*arguments, **options)
         import confluent_kafka
         self.producer = confluent_kafka.Producer({
             "bootstrap.servers": self.address, "enable.idempotence": True, "acks": "all",
-            "linger.ms": 0, "error_cb": lambda error: None}, logger=quiet_log())
+            "linger.ms": 0, "error_cb": lambda error: None, **(settings or {})}, logger=quiet_log())
 
     def send(self, number, value):
         def delivered(error, message):
