@@ -19,35 +19,30 @@ inline constexpr std::string_view check_failed_mark = "CHECK failed";
 namespace glasslog::detail {
 
 // Prints the line of a failed assertion to standard error and aborts.
-[[noreturn]] void check_failed(const char* file,
-                               int line,
-                               const char* what,
-                               const std::string& detail);
+[[noreturn]] void check_failed(
+    const char* file, int line, const char* what, fmt::string_view format, fmt::format_args args);
 
-inline std::string check_detail() {
-    return {};
-}
+[[noreturn]] void fail_check(const char* file, int line, const char* what);
 
+// The text is made out of line, so that a small function with a CHECK can still be inlined.
 template <typename... Args>
-std::string check_detail(fmt::format_string<Args...> format, Args&&... args) {
-    return fmt::format(format, std::forward<Args>(args)...);
+[[noreturn, gnu::cold, gnu::noinline]] void fail_check(const char* file,
+                                                       int line,
+                                                       const char* what,
+                                                       fmt::format_string<Args...> format,
+                                                       Args&&... args) {
+    check_failed(file, line, what, format, fmt::make_format_args(args...));
 }
 
 }  // namespace glasslog::detail
 
 // CHECK(fact) or CHECK(fact, "offset {} end {}", a, b). One fact for each CHECK.
-#define CHECK(fact, ...)                                                                     \
-    do {                                                                                     \
-        if (!(fact)) [[unlikely]] {                                                          \
-            ::glasslog::detail::check_failed(__FILE__,                                       \
-                                             __LINE__,                                       \
-                                             #fact,                                          \
-                                             ::glasslog::detail::check_detail(__VA_ARGS__)); \
-        }                                                                                    \
+#define CHECK(fact, ...)                                                                          \
+    do {                                                                                          \
+        if (!(fact)) [[unlikely]] {                                                               \
+            ::glasslog::detail::fail_check(__FILE__, __LINE__, #fact __VA_OPT__(, ) __VA_ARGS__); \
+        }                                                                                         \
     } while (false)
 
-#define UNREACHABLE(...)                            \
-    ::glasslog::detail::check_failed(__FILE__,      \
-                                     __LINE__,      \
-                                     "unreachable", \
-                                     ::glasslog::detail::check_detail(__VA_ARGS__))
+#define UNREACHABLE(...) \
+    ::glasslog::detail::fail_check(__FILE__, __LINE__, "unreachable" __VA_OPT__(, ) __VA_ARGS__)

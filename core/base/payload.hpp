@@ -22,6 +22,10 @@ public:
     }
 
     void append(Payload tail) {
+        if (empty()) {
+            *this = std::move(tail);
+            return;
+        }
         for (Bytes& part : tail.parts_)
             append(std::move(part));
     }

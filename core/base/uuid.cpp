@@ -1,5 +1,6 @@
 #include "core/base/uuid.hpp"
 
+#include <array>
 #include <cstddef>
 
 namespace glasslog {
@@ -11,15 +12,18 @@ constexpr std::size_t text_length = 22;  // 21 digits of 6 bits, then 2 bits in 
 
 // Bits [begin, begin + 6) of the id, counted from the left; bits after 127 are 0.
 unsigned six_bits(const Uuid& id, unsigned begin) {
-    unsigned value = 0;
-    for (unsigned bit = begin; bit < begin + 6; ++bit) {
-        value <<= 1;
-        if (bit >= 128) continue;
-        const std::uint64_t word = bit < 64 ? id.high : id.low;
-        value |= static_cast<unsigned>(word >> (63 - bit % 64) & 1);
-    }
-    return value;
+    const std::uint64_t from_begin =
+        begin < 64 ? id.high << begin | id.low >> 1 >> (63 - begin) : id.low << (begin - 64);
+    return static_cast<unsigned>(from_begin >> 58);
 }
+
+// The position of each character in the alphabet, or -1.
+constexpr auto uuid_digits = [] {
+    std::array<std::int8_t, 256> digits{};
+    for (std::size_t c = 0; c < digits.size(); ++c)
+        digits[c] = static_cast<std::int8_t>(alphabet.find(static_cast<char>(c)));
+    return digits;
+}();
 
 }  // namespace
 
@@ -27,8 +31,9 @@ std::optional<Uuid> Uuid::parse(std::string_view text) {
     if (text.size() != text_length) return std::nullopt;
     Uuid id;
     for (std::size_t i = 0; i < text_length; ++i) {
-        const std::size_t digit = alphabet.find(text[i]);
-        if (digit == std::string_view::npos) return std::nullopt;
+        const auto digit =
+            static_cast<std::uint8_t>(uuid_digits[static_cast<std::uint8_t>(text[i])]);
+        if (digit >= alphabet.size()) return std::nullopt;
         if (i + 1 == text_length) {
             if ((digit & 15) != 0) return std::nullopt;
             id.high = id.high << 2 | id.low >> 62;
@@ -50,9 +55,9 @@ Uuid Uuid::version_4(std::uint64_t random_high, std::uint64_t random_low) {
 }
 
 std::string Uuid::text() const {
-    std::string out;
+    std::string out(text_length, ' ');
     for (std::size_t i = 0; i < text_length; ++i)
-        out += alphabet[six_bits(*this, static_cast<unsigned>(i) * 6)];
+        out[i] = alphabet[six_bits(*this, static_cast<unsigned>(i) * 6)];
     return out;
 }
 

@@ -219,7 +219,7 @@ void* AnyKind::find_field(std::string_view name, const protocol::Type& type) {
 Bytes encode_structure(const protocol::FieldTable& table, const void* fields) {
     protocol::Writer writer(only_version, is_flexible);
     writer.structure(table, fields);
-    return writer.finish().flatten();
+    return writer.finish_flat();
 }
 
 bool decode_structure(const protocol::FieldTable& table, const Bytes& bytes, void* fields) {

@@ -137,6 +137,7 @@ class Decompressor {
 public:
     Decompressor() {
         inflateInit2(&gzip_, MAX_WBITS + 16);
+        inflateValidate(&gzip_, 0);
         LZ4F_createDecompressionContext(&lz4_, LZ4F_VERSION);
     }
 
@@ -157,7 +158,9 @@ public:
         gzip_.avail_in = in_bytes;
         gzip_.next_out = out_.data();
         gzip_.avail_out = out_bytes;
-        return inflate(&gzip_, Z_FINISH) == Z_STREAM_END;
+        return inflate(&gzip_, Z_FINISH) == Z_STREAM_END &&
+               htonl(crc32_gzip_refl(0, out_.data(), gzip_.total_out)) ==
+                   number_at(batch, batch.size() - 8);
     }
 
 private:

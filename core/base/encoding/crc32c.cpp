@@ -16,4 +16,8 @@ std::uint32_t crc32c(ByteView bytes, std::uint32_t before) {
     return ~state;
 }
 
+std::uint32_t gzip_crc32(ByteView bytes) {
+    return crc32_gzip_refl(0, bytes.data(), bytes.size());
+}
+
 }  // namespace glasslog

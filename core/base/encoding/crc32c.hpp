@@ -12,4 +12,7 @@ namespace glasslog {
 // `before`: the checksum of the preceding bytes, 0 at the start.
 std::uint32_t crc32c(ByteView bytes, std::uint32_t before = 0);
 
+// CRC-32 with the polynomial 0x04C11DB7, the checksum of gzip. Source: RFC 1952, section 8.
+std::uint32_t gzip_crc32(ByteView bytes);
+
 }  // namespace glasslog

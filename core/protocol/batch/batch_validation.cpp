@@ -88,7 +88,7 @@ public:
     RecordCheck(const BatchView& batch, const BatchRules& rules)
         : base_timestamp_(batch.base_timestamp()), rules_(rules) {}
 
-    void look_at(const RecordView& record) {
+    [[gnu::always_inline]] void look_at(const RecordView& record) {
         const std::int64_t timestamp = wrapping_sum(base_timestamp_, record.timestamp_delta);
         if (record.offset_delta != index_) found_.needs_rebuild = true;
         if (timestamp > found_.max_timestamp) {

@@ -1,6 +1,7 @@
 #include "core/protocol/batch/compression_libraries.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/encoding/crc32c.hpp"
 
 #include <algorithm>
 #include <array>
@@ -35,13 +36,15 @@ public:
 
     void written(std::size_t count) { size_ += count; }
 
+    ByteView content() const { return {buffer_.get(), size_}; }
+
     std::size_t left() const { return bytes_max_ - size_; }
 
     // A reader may keep the result for long, so it must not hold a buffer that is mostly empty.
     Bytes finish() {
-        const ByteView content(buffer_.get(), size_);
-        if (size_ < capacity_ / 4) return Bytes::copy_of(content);
-        return Bytes::sharing(std::move(buffer_), content);
+        const ByteView all = content();
+        if (size_ < capacity_ / 4) return Bytes::copy_of(all);
+        return Bytes::sharing(std::move(buffer_), all);
     }
 
 private:
@@ -93,8 +96,26 @@ struct Inflater {
 
     ~Inflater() { inflateEnd(&stream); }
 
+    // zlib's CRC would take a twelfth of the time, so has_right_trailer() checks it. Only the rare
+    // checksum of a header is left to zlib.
+    void begin_member(ByteView member) {
+        constexpr std::size_t flags_at = 3;
+        constexpr std::uint8_t header_crc_flag = 2;
+        const bool has_header_crc =
+            member.size() > flags_at && (member[flags_at] & header_crc_flag) != 0;
+        CHECK(inflateReset(&stream) == Z_OK);
+        CHECK(inflateValidate(&stream, has_header_crc ? 1 : 0) == Z_OK);
+    }
+
     z_stream stream{};
 };
+
+// A member ends with the CRC and the size of its content, little-endian. Source: RFC 1952, 2.3.
+bool has_right_trailer(ByteView member, ByteView content) {
+    static_assert(std::endian::native == std::endian::little);
+    const std::array trailer{gzip_crc32(content), static_cast<std::uint32_t>(content.size())};
+    return std::memcmp(member.last(sizeof trailer).data(), trailer.data(), sizeof trailer) == 0;
+}
 
 // xerial: magic, version and compatible version, then repeatedly [i32 length][raw block].
 constexpr std::array<std::uint8_t, 16> xerial_header = {
@@ -141,6 +162,7 @@ struct ZstdDeleter {
 
 Unpacked gunzip(ByteView in, std::size_t bytes_max) {
     Inflater inflater;
+    inflater.begin_member(in);
     z_stream& stream = inflater.stream;
     Output out(in, bytes_max);
     std::size_t taken = 0;
@@ -160,8 +182,10 @@ Unpacked gunzip(ByteView in, std::size_t bytes_max) {
         if (is_full && found != 0) return too_large();
         if (!is_full) out.written(found);
         if (result == Z_STREAM_END) {
+            if (!has_right_trailer(in.first(taken), out.content().last(stream.total_out)))
+                return corrupt();
             if (taken == in.size()) return out.finish();
-            if (inflateReset(&stream) != Z_OK) return corrupt();  // another member follows
+            inflater.begin_member(in.subspan(taken));
         } else if (result != Z_OK) {
             return corrupt();  // also Z_BUF_ERROR: the input is truncated
         }

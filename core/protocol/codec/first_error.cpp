@@ -20,6 +20,7 @@ WireError first_error_in(const Type& type, const void* value) {
 
 WireError first_error_in(const FieldTable& table, const void* value) {
     for (const Field& field : table.fields) {
+        if (field.type->shape == Shape::number) continue;
         const WireError error = first_error_in(*field.type, at(value, field.at));
         if (error != WireError::none) return error;
     }

@@ -198,6 +198,7 @@ std::int64_t Reader::checked_length(std::string_view name, std::int64_t length, 
 
 std::uint32_t Reader::unsigned_varint(std::string_view name) {
     if (!ok()) return 1;  // as a compact length: empty
+    if (at_ < end_ && bytes_.data()[at_] < 0x80) return bytes_.data()[at_++];
     const auto number = read_unsigned_varint(bytes_.view().subspan(at_, left()));
     if (!number) {
         fail(fmt::format("{}: not a valid 32-bit varint", name));
@@ -220,7 +221,7 @@ bool Reader::reserve_elements(std::string_view name, std::size_t count, std::siz
 const std::uint8_t* Reader::take(std::string_view name, std::size_t size) {
     if (!ok()) return nullptr;
     if (size > left()) {
-        fail(fmt::format("{}: {} bytes expected, {} left", name, size, left()));
+        fail_as_short(name, size);
         return nullptr;
     }
     const std::uint8_t* at = bytes_.data() + at_;
@@ -242,6 +243,10 @@ void Reader::get_slice(std::string_view name, std::int64_t length, Bytes& value)
 
 void Reader::fail(std::string what) {
     if (!error_.has_value()) error_ = DecodeError{std::move(what), at_};
+}
+
+void Reader::fail_as_short(std::string_view name, std::size_t size) {
+    fail(fmt::format("{}: {} bytes expected, {} left", name, size, left()));
 }
 
 }  // namespace glasslog::protocol

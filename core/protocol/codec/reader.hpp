@@ -161,6 +161,7 @@ private:
     void for_each_tag(ReadField read_field);
 
     void fail(std::string what);
+    [[gnu::cold, gnu::noinline]] void fail_as_short(std::string_view name, std::size_t size);
 
     const Bytes& bytes_;
     std::size_t at_ = 0;

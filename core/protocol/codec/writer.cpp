@@ -197,4 +197,8 @@ Payload Writer::finish() {
     return out;
 }
 
+Bytes Writer::finish_flat() {
+    return chained_.empty() ? Bytes::from(std::exchange(buffer_, {})) : finish().flatten();
+}
+
 }  // namespace glasslog::protocol

@@ -38,6 +38,9 @@ public:
     // Returns the encoded bytes and clears the writer.
     Payload finish();
 
+    // Works like finish().flatten(), with fewer allocations.
+    Bytes finish_flat();
+
 private:
     struct Chained {
         std::size_t at;  // position in buffer_ at which the records are inserted

@@ -2,6 +2,7 @@
 
 #include "core/protocol/batch/compression.hpp"
 
+#include "core/base/encoding/crc32c.hpp"
 #include "core/base/random.hpp"
 #include "tests/support/allocations.hpp"
 #include "tests/support/golden.hpp"
@@ -169,6 +170,34 @@ TEST(CompressionTest, RefusesGzipThatOnlyALenientLibraryReads) {
     packed[12] = 3;
 
     EXPECT_EQ(decompress(Compression::gzip, packed, 1000).error(), DecompressFault::corrupt);
+}
+
+TEST(CompressionTest, ChecksTheTrailerOfEachGzipMember) {
+    const Bytes member = compress(Compression::gzip, content(5000));
+    std::vector<std::uint8_t> two(member.view().begin(), member.view().end());
+    two.insert(two.end(), member.view().begin(), member.view().end());
+    ASSERT_EQ(decompress(Compression::gzip, two, 10'000)->size(), 10'000U);
+
+    for (const std::size_t end : {member.size(), two.size()}) {
+        for (std::size_t at = end - 8; at < end; ++at) {
+            std::vector<std::uint8_t> wrong = two;
+            wrong[at] ^= 1;
+            EXPECT_FALSE(decompress(Compression::gzip, wrong, 10'000)) << at;
+        }
+    }
+}
+
+TEST(CompressionTest, ChecksTheChecksumOfAGzipHeader) {
+    const Bytes member = compress(Compression::gzip, content(5000));
+    std::vector<std::uint8_t> packed(member.view().begin(), member.view().end());
+    packed[3] = 2;
+    const std::uint32_t crc = gzip_crc32(ByteView(packed).first(10));
+    packed.insert(packed.begin() + 10, {std::uint8_t(crc), std::uint8_t(crc >> 8)});
+    ASSERT_TRUE(decompress(Compression::gzip, packed, 5000));
+
+    packed[10] ^= 1;
+
+    EXPECT_FALSE(decompress(Compression::gzip, packed, 5000));
 }
 
 TEST(CompressionTest, DecompressesAUsualBatchIntoOneBuffer) {
