@@ -305,7 +305,8 @@ void Client::Link::write_one_way(const protocol::RequestHeader& header, Payload 
 // --- receiving -----------------------------------------------------------------------------------
 
 void Client::Link::read_on() {
-    connection_->read(frames_.wanted_bytes(read_bytes_usual),
+    frames_.read_from(*connection_,
+                      SIZE_MAX,
                       connection_gate_.wrap(
                           [this](Expected<Bytes, IoError> chunk) { received(std::move(chunk)); }));
 }

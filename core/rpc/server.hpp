@@ -176,6 +176,9 @@ public:
 
     Duration throttle_time() const { return throttle_time_; }
 
+    // The memory that the server counts for the request: its frame, and what was decoded from it.
+    std::size_t charged_bytes() const { return charged_bytes_; }
+
     // False after a response was given.
     bool is_open() const { return static_cast<bool>(deliver_); }
 

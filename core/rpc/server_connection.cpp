@@ -160,13 +160,18 @@ void ServerConnection::observe_progress() {
 void ServerConnection::read_on() {
     if (is_reading_ || has_peer_ended_ || is_over_) return;
     is_reading_ = true;
-    std::size_t wanted = is_closing_ ? discard_bytes : frames_.wanted_bytes(read_bytes_usual);
-    if ((facts_.is_stranger || would_overtake()) && !is_closing_) wanted = free_bytes;
+    auto done = gate_.wrap([this](Expected<Bytes, IoError> chunk) { received(std::move(chunk)); });
     if (is_forced(context_.runtime, runtime::RarePath::short_socket_read))
-        wanted = std::min(wanted, short_read_bytes);
-    connection_->read(wanted, gate_.wrap([this](Expected<Bytes, IoError> chunk) {
-        received(std::move(chunk));
-    }));
+        return connection_->read(short_read_bytes, std::move(done));
+    if (is_closing_) return connection_->read(discard_bytes, std::move(done));
+    if (facts_.is_stranger || would_overtake())
+        return connection_->read(free_bytes, std::move(done));
+    // Guesses leave most of the memory to bytes that have arrived.
+    const MemoryBudget& budget = context_.budget;
+    frames_.read_from(*connection_,
+                      budget.left_bytes() - std::min(budget.left_bytes(), 3 * budget.used_bytes()),
+                      std::move(done));
+    account_buffer();
 }
 
 void ServerConnection::received(Expected<Bytes, IoError> chunk) {
@@ -196,7 +201,7 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
 }
 
 void ServerConnection::account_buffer() {
-    const std::size_t held = frames_.held_bytes();
+    const std::size_t held = frames_.charged_bytes();
     if (held > buffer_bytes_) context_.budget.take(*account_, held - buffer_bytes_);
     if (held < buffer_bytes_) context_.budget.release(*account_, buffer_bytes_ - held);
     const bool was_needed = context_.needs_overdraft();

@@ -39,6 +39,12 @@ struct MessageTag {
     bool is_response = false;
 };
 
+// Memory that a read may fill. `owner` keeps it alive.
+struct ReadBuffer {
+    std::shared_ptr<void> owner;
+    std::span<std::uint8_t> room;
+};
+
 // One end of a byte stream. Destruction without close() resets the connection: the peer gets
 // IoCode::reset, and unread data is lost.
 class Connection {
@@ -51,6 +57,9 @@ public:
     // Returns 1 to `max` bytes as soon as some have arrived; empty at the end of the stream.
     // One read at a time. A receiver that does not read slows the sender down.
     virtual void read(std::size_t max, ReadDone done) = 0;
+
+    // Works like read(), but the result is the start of `buffer`. By default it is copied there.
+    virtual void read_into(ReadBuffer buffer, ReadDone done);
 
     // Writes the whole payload, after earlier writes. `done` runs when the payload has been copied
     // to the system's buffers, so its memory can be freed. The caller must limit the bytes that

@@ -156,6 +156,55 @@ TEST_F(TransportTest, AReadWaitsForBytes) {
     EXPECT_EQ(answer.calls, 1);
 }
 
+runtime::ReadBuffer buffer_of(std::size_t size) {
+    const auto owner = std::make_shared<std::vector<std::uint8_t>>(size);
+    return {owner, *owner};
+}
+
+TEST_F(TransportTest, ReadsIntoTheStartOfAGivenBufferAndLeavesTheRest) {
+    Pair pair = connect();
+    const runtime::ReadBuffer buffer = buffer_of(1);
+    Answer<Bytes> answer;
+    pair.server->read_into(buffer, answer.callback());
+
+    write(*pair.client, "abc");
+
+    ASSERT_TRUE(await(answer));
+    EXPECT_EQ(answer.result->value().data(), buffer.room.data());
+    EXPECT_EQ(as_text(answer.result->value().view()), "a");
+    EXPECT_EQ(read_exactly(*pair.server, 2), "bc");
+}
+
+TEST_F(TransportTest, AReadIntoABufferSeesTheEndOfTheStreamAndAReset) {
+    Pair closed = connect();
+    Pair reset = connect();
+    Answer<Bytes> at_end;
+    Answer<Bytes> broken;
+    closed.server->read_into(buffer_of(10), at_end.callback());
+    reset.server->read_into(buffer_of(10), broken.callback());
+
+    closed.client->close();
+    reset.client.reset();
+
+    ASSERT_TRUE(await(at_end) && await(broken));
+    EXPECT_TRUE(at_end.result->value().empty());
+    EXPECT_EQ(broken.code(), IoCode::reset);
+}
+
+// A closed connection discards what still arrives, so the buffer must outlive the call.
+TEST_F(TransportTest, AReadIntoABufferEndsWithItsConnection) {
+    Pair pair = connect();
+    Answer<Bytes> answer;
+    pair.server->read_into(buffer_of(10), answer.callback());
+    pair.server->close();
+
+    pair.server.reset();
+    pair.client->write(payload_of("late"), {}, [](auto) {});
+    settle();
+
+    EXPECT_EQ(answer.calls, 0);
+}
+
 TEST_F(TransportTest, NeverAnswersAReadInsideTheCall) {
     Pair pair = connect();
     write(*pair.client, "abcdef");

@@ -8,6 +8,7 @@
 #include "core/rpc/frame_buffer.hpp"
 #include "tests/support/allocations.hpp"
 #include "tests/support/messages.hpp"
+#include "tests/support/scripted_connection.hpp"
 
 #include <algorithm>
 #include <variant>
@@ -78,12 +79,16 @@ void try_stream(ByteView bytes) {
         const std::size_t size = std::min(chunk_max, stream.size() - at);
         in_chunks.append(Bytes::copy_of(stream.subspan(at, size)));
         is_open = take_frames(in_chunks, frames, frame_max);
-        CHECK(in_chunks.wanted_bytes(chunk_max) <= std::max(chunk_max, 2 * (at + size)));
+        CHECK(in_chunks.charged_bytes() <= at + size);
     }
     CHECK((support::allocations() - before).bytes <= 256 * stream.size() + 4096);
     at_once.append(Bytes::copy_of(stream));
     CHECK(take_frames(at_once, same, frame_max) == is_open);
     CHECK(frames.size() == same.size());
+    rpc::FrameBuffer in_place(frame_max);
+    support::ScriptedConnection connection(Bytes::copy_of(stream), chunk_max * chunk_max);
+    CHECK(connection.drain(in_place) == same);
+    CHECK(connection.largest_read <= std::max(rpc::read_bytes_usual, 2 * stream.size()));
     for (std::size_t i = 0; i < frames.size(); ++i) {
         CHECK(std::ranges::equal(frames[i].view(), same[i].view()));
         try_request(frames[i]);

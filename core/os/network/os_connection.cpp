@@ -46,21 +46,29 @@ void ConnectionCore::read(std::size_t max, runtime::Connection::ReadDone done) {
     }
 }
 
-void ConnectionCore::need_buffer(std::size_t size) {
-    if (buffer_ != nullptr && buffer_size_ >= size && buffer_size_ <= 4 * size) return;
-    buffer_ = std::make_shared_for_overwrite<std::uint8_t[]>(size);
-    buffer_size_ = size;
+void ConnectionCore::read_into(runtime::ReadBuffer buffer, runtime::Connection::ReadDone done) {
+    given_ = std::move(buffer);
+    read(given_.room.size(), std::move(done));
+}
+
+// Returns the caller's buffer, or one of at least `size` bytes.
+std::span<std::uint8_t> ConnectionCore::room_for(std::size_t size) {
+    if (given_.owner != nullptr) return given_.room;
+    if (buffer_ == nullptr || buffer_size_ < size || buffer_size_ > 4 * size) {
+        buffer_ = std::make_shared_for_overwrite<std::uint8_t[]>(size);
+        buffer_size_ = size;
+    }
+    return {buffer_.get(), std::min(buffer_size_, read_max_)};
 }
 
 void ConnectionCore::read_at_once() {
     if (is_detached_) return;
     if (broken_) return finish_read(Unexpected{*broken_});
     if (is_at_end_) return finish_read(Bytes());
-    need_buffer(std::min(read_max_, burst_bytes_));
+    const std::span<std::uint8_t> room = room_for(std::min(read_max_, burst_bytes_));
     ssize_t got = 0;
     do {
-        const std::size_t wanted = std::min(buffer_size_, read_max_);
-        got = ::recv(socket_.native_handle(), buffer_.get(), wanted, MSG_DONTWAIT);
+        got = ::recv(socket_.native_handle(), room.data(), room.size(), MSG_DONTWAIT);
     } while (got < 0 && errno == EINTR);
     if (got > 0) return on_bytes(static_cast<std::size_t>(got));
     if (got == 0) return on_read_end(0);
@@ -72,9 +80,10 @@ void ConnectionCore::read_at_once() {
 void ConnectionCore::wait_for_bytes() {
     if (is_waiting_for_bytes_) return;
     is_waiting_for_bytes_ = true;
-    need_buffer(std::min({read_max_, burst_bytes_, waiting_buffer_bytes_max}));
+    const std::span<std::uint8_t> room =
+        room_for(std::min({read_max_, burst_bytes_, waiting_buffer_bytes_max}));
     socket_.async_read_some(
-        asio::buffer(buffer_.get(), std::min(buffer_size_, read_max_)),
+        asio::buffer(room.data(), room.size()),
         [self = shared_from_this()](const boost::system::error_code& error, std::size_t count) {
             self->is_waiting_for_bytes_ = false;
             if (error == asio::error::operation_aborted) return;
@@ -84,9 +93,16 @@ void ConnectionCore::wait_for_bytes() {
 }
 
 void ConnectionCore::on_bytes(std::size_t count) {
+    runtime::ReadBuffer given = std::exchange(given_, {});
     if (is_detached_) {  // closed by us: further bytes from the peer are discarded
         drained_bytes_ += count;
         return drained_bytes_ > drained_bytes_max ? end_lingering() : wait_for_bytes();
+    }
+    if (given.owner != nullptr) {
+        // The next read goes through the loop of events, so this frame is written while it is in
+        // the processor's cache.
+        may_have_more_ = false;
+        return finish_read(Bytes::sharing(std::move(given.owner), given.room.first(count)));
     }
     const std::size_t asked = std::min(buffer_size_, read_max_);
     may_have_more_ = count == asked;
@@ -103,10 +119,7 @@ Bytes ConnectionCore::take_bytes(std::size_t count) {
         const ByteView view(buffer_.get(), count);
         return Bytes::sharing(std::move(buffer_), view);
     }
-    auto copy = std::make_shared_for_overwrite<std::uint8_t[]>(count);
-    std::memcpy(copy.get(), buffer_.get(), count);
-    const ByteView view(copy.get(), count);
-    return Bytes::sharing(std::move(copy), view);
+    return Bytes::copy_of({buffer_.get(), count});
 }
 
 void ConnectionCore::on_read_end(int errno_value) {

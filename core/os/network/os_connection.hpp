@@ -31,7 +31,7 @@ struct ConnectionFacts {
 // Reading: a read begins with a small buffer, because most connections are idle. If a read fills
 // the buffer, more bytes may be available, and the next read uses a larger buffer immediately. A
 // buffer that is at least half full is returned without copying; otherwise the bytes are copied and
-// the buffer is reused.
+// the buffer is reused. read_into() needs no such buffer.
 //
 // Writing: a flush runs after the current task, so that all writes of one task are sent by one
 // system call.
@@ -40,6 +40,7 @@ public:
     ConnectionCore(OsExecutor& executor, boost::asio::ip::tcp::socket socket, std::string peer);
 
     void read(std::size_t max, runtime::Connection::ReadDone done);
+    void read_into(runtime::ReadBuffer buffer, runtime::Connection::ReadDone done);
     void write(Payload payload, runtime::Connection::WriteDone done);
     void close();
 
@@ -74,7 +75,7 @@ private:
     static constexpr std::size_t flush_bytes_max = 4 * 1024 * 1024;    // before other tasks run
     static constexpr std::size_t drained_bytes_max = 4 * 1024 * 1024;  // read after close()
 
-    void need_buffer(std::size_t size);
+    std::span<std::uint8_t> room_for(std::size_t size);
     void read_at_once();
     void wait_for_bytes();
     void on_bytes(std::size_t count);
@@ -105,6 +106,7 @@ private:
     // The state of reading.
     runtime::Connection::ReadDone read_done_;
     std::size_t read_max_ = 0;
+    runtime::ReadBuffer given_;  // by read_into(), for the current read
     std::shared_ptr<std::uint8_t[]> buffer_;
     std::size_t buffer_size_ = 0;
     std::size_t burst_bytes_ = first_buffer_bytes;  // buffer size, adapted to recent reads
@@ -136,6 +138,10 @@ public:
     ~OsConnection() override;
 
     void read(std::size_t max, ReadDone done) override { core_->read(max, std::move(done)); }
+
+    void read_into(runtime::ReadBuffer buffer, ReadDone done) override {
+        core_->read_into(std::move(buffer), std::move(done));
+    }
 
     void write(Payload payload, runtime::MessageTag /*tag*/, WriteDone done) override {
         core_->write(std::move(payload), std::move(done));

@@ -141,7 +141,8 @@ private:
     }
 
     void read() {
-        connection_->read(frames_.wanted_bytes(rpc::read_bytes_usual),
+        frames_.read_from(*connection_,
+                          SIZE_MAX,
                           connection_gate_.wrap([this](Expected<Bytes, IoError> chunk) {
                               if (!chunk) return lose_connection(chunk.error());
                               if (chunk->empty()) return lose_connection("closed by the server");

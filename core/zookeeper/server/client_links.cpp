@@ -119,7 +119,8 @@ void ClientLinks::admit(std::unique_ptr<runtime::Connection> connection) {
 
 void ClientLinks::read(Link& link) {
     if (std::exchange(link.is_reading, true)) return;
-    link.connection->read(link.frames.wanted_bytes(rpc::read_bytes_usual),
+    link.frames.read_from(*link.connection,
+                          0,
                           gate_.wrap([this, id = link.id](Expected<Bytes, IoError> chunk) {
                               received(id, std::move(chunk));
                           }));

@@ -1,5 +1,7 @@
 #include "core/rpc/frame_buffer.hpp"
 
+#include "tests/support/scripted_connection.hpp"
+
 #include <gtest/gtest.h>
 
 #include <string>
@@ -7,6 +9,8 @@
 
 namespace glasslog::rpc {
 namespace {
+
+using support::ScriptedConnection;
 
 Bytes framed(const std::string& body) {
     std::vector<std::uint8_t> bytes;
@@ -29,6 +33,59 @@ std::vector<std::string> all_frames(FrameBuffer& buffer) {
         frames.emplace_back(as_text(std::get<Bytes>(next).view()));
     }
     return frames;
+}
+
+TEST(FrameBufferTest, ReceivesFramesOfMixedSizesInAnySteps) {
+    std::vector<Bytes> sent;
+    for (const std::size_t size :
+         {300'000U, 0U, 40'000U, 7U, 900'000U, 508U, 2'500'000U, 65'532U}) {
+        std::string body;
+        while (body.size() < size)
+            body += std::to_string(body.size());
+        sent.push_back(framed(body.substr(0, size)));
+    }
+    for (const std::size_t step : {511U, 4096U, 70'001U, 10'000'000U}) {
+        FrameBuffer buffer(1 << 30);
+
+        const std::vector<Bytes> frames = ScriptedConnection(joined(sent), step).drain(buffer);
+
+        ASSERT_EQ(frames.size(), sent.size()) << step;
+        for (std::size_t i = 0; i < sent.size(); ++i)
+            EXPECT_TRUE(frames[i] == sent[i].slice(4, sent[i].size() - 4)) << step << " " << i;
+    }
+}
+
+TEST(FrameBufferTest, ReceivesTheSecondLargeFrameInItsPlace) {
+    const Bytes frame = framed(std::string(900'000, 'x'));
+    ScriptedConnection connection(joined({frame, frame}), SIZE_MAX);
+    FrameBuffer buffer(1 << 30);
+
+    const ByteView second = connection.drain(buffer).at(1).view();
+
+    const ByteView room = connection.rooms.back();
+    EXPECT_GT(room.size(), 899'000U);
+    EXPECT_EQ(room.data(), second.last(room.size()).data());
+}
+
+TEST(FrameBufferTest, ChargesAGuessAndMakesNoneWithoutSpareMemory) {
+    const Bytes frame = framed(std::string(900'000, 'x'));
+    for (const std::size_t spare_bytes : {1'000U, 1'000'000U}) {
+        FrameBuffer buffer(1 << 30);
+
+        ScriptedConnection(joined({frame, frame.slice(0, 100)}), SIZE_MAX)
+            .drain(buffer, spare_bytes);
+
+        EXPECT_EQ(buffer.charged_bytes(), spare_bytes > frame.size() ? frame.size() / 2 : 100);
+    }
+}
+
+TEST(FrameBufferTest, TheLastSmallFrameDoesNotKeepItsChunk) {
+    const Bytes chunk = joined({framed(std::string(1000, 'l')), framed("small")});
+    FrameBuffer buffer(10'000);
+
+    const Bytes last = ScriptedConnection(chunk, SIZE_MAX).drain(buffer).at(1);
+
+    EXPECT_NE(last.data(), chunk.view().last(5).data());
 }
 
 TEST(FrameBufferTest, ReturnsTheSameFramesForAllChunkSizes) {
@@ -73,14 +130,14 @@ TEST(FrameBufferTest, AcceptsAFrameOfTheMaximumSize) {
 TEST(FrameBufferTest, ReadsNoMoreThanHasArrivedForALargeLength) {
     std::vector<std::uint8_t> bytes;
     append_be(bytes, std::int32_t{1} << 30);
-    bytes.resize(1000);
+    bytes.resize(100'000);
     FrameBuffer buffer(std::size_t{1} << 31);
+    ScriptedConnection connection(Bytes::from(std::move(bytes)), 1000);
 
-    buffer.append(Bytes::from(std::move(bytes)));
+    EXPECT_TRUE(connection.drain(buffer).empty());
 
-    EXPECT_TRUE(std::holds_alternative<FrameBuffer::NeedsMore>(buffer.next()));
-    EXPECT_EQ(buffer.wanted_bytes(100), 1000U);
-    EXPECT_EQ(buffer.held_bytes(), 1000U);
+    EXPECT_LE(connection.largest_read, 100'000U);
+    EXPECT_EQ(buffer.charged_bytes(), 100'000U);
 }
 
 TEST(FrameBufferTest, CopiesOnlySmallFrames) {
