@@ -4,6 +4,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/batch/batch_validation.hpp"
+#include "core/replication/assigned_append.hpp"
 #include "core/replication/log_settings.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/next_request.hpp"
@@ -482,6 +483,7 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
         auto fresh = protocol::rebuilt(*format, wanted, rules.decompressed_bytes_max);
         if (!fresh) return refuse(refused(WireError::unknown_server_error, log_start));
         batch = *std::move(fresh);
+        request.frame_bytes = 0;
     }
     if (const WireError error = size_error(batch.size(), setup_.settings); error != WireError::none)
         return refuse(refused(error));
@@ -501,7 +503,8 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
                           .tenant = std::move(request.tenant)},
          .batch = std::move(batch),
          .assignment = {.timestamp_type = checked->timestamp_type,
-                        .max_timestamp = checked->max_timestamp}});
+                        .max_timestamp = checked->max_timestamp},
+         .frame_bytes = request.frame_bytes});
 }
 
 WireError Replica::error_before_batch(const AppendRequest& request) const {
@@ -568,10 +571,7 @@ void Replica::append_to_log(const Append& append, const Input& input) {
     protocol::BatchAssignment assignment = input.assignment;
     assignment.base_offset = append.base_offset;
     assignment.leader_epoch = append.leader_epoch;
-    // The log gets a copy, because the received bytes are shared with the request, and are freed
-    // with it.
-    const Bytes batch =
-        protocol::assigned_copy(*protocol::BatchView::read(input.batch.view()), assignment);
+    storage::AppendRequest request = assigned_append(input.batch, assignment, input.frame_bytes);
     log::BatchFacts facts = produce.facts;
     facts.base_offset = append.base_offset;
     facts.last_offset = append.base_offset + produce.facts.last_offset.value();
@@ -581,12 +581,18 @@ void Replica::append_to_log(const Append& append, const Input& input) {
     trace::note_use(runtime_,
                     trace::Limit::producers,
                     {state.admission.writer_count(), state.led_producers().active_max()});
-    if (observer_ != nullptr) observer_->on_append(*this, batch);
-    log_.append({.batches = batch, .facts = {&facts, 1}},
-                gate_.wrap([this, upto](Expected<void, IoError> written) {
-                    if (!written) return fail(written.error());
-                    run({Appended{upto}});
-                }));
+    if (observer_ != nullptr)
+        observer_->on_append(
+            *this,
+            request.header.empty()
+                ? request.batches
+                : protocol::assigned_copy(*protocol::BatchView::read(input.batch.view()),
+                                          assignment));
+    request.facts = {&facts, 1};
+    log_.append(request, gate_.wrap([this, upto](Expected<void, IoError> written) {
+        if (!written) return fail(written.error());
+        run({Appended{upto}});
+    }));
 }
 
 void Replica::answer_produce(const Reply& reply, const Input& input) {

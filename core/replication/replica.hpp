@@ -249,6 +249,7 @@ private:
         Event event;
         Bytes batch = {};
         protocol::BatchAssignment assignment = {};
+        std::size_t frame_bytes = 0;  // see AppendRequest
         UniqueFunction<void()> done = {};
     };
 

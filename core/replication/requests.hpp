@@ -42,6 +42,7 @@ struct AppendRequest {
     protocol::Version version;  // the version of the Produce request
     Guard guard = {};           // set for a transactional batch
     std::string tenant = {};
+    std::size_t frame_bytes = 0;  // of the request whose memory `records` shares; 0 if unknown
 };
 
 // What WriteTxnMarkers appends to one partition.
@@ -126,6 +127,16 @@ struct WaitRequest {
     Duration max_wait;
     IsolationLevel isolation = IsolationLevel::read_uncommitted;
 };
+
+// A partition that a consumer has read up to its high watermark, which is `read.offset`.
+struct IdlePartition {
+    PartitionRead read;
+    Offset log_start;  // as the consumer knows it
+    Reader reader;
+};
+
+// Reports to `watcher` that a read of these partitions may now have another result.
+using WakeIdle = UniqueFunction<void(ReactorId watcher, std::vector<PartitionId>)>;
 
 // A wait ends with enough_bytes when the missing bytes are committed. It ends with read_again if it
 // has timed out, a partition has an error, or too many Fetch requests wait. `stopping` means that

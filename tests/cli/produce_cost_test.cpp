@@ -1,5 +1,5 @@
-// Counts the allocations of a broker on real sockets per produced batch of 16 KiB. The client runs
-// on the same thread and allocates nothing.
+// Counts the allocations of a broker on real sockets per produced batch. The client runs on the
+// same thread and allocates nothing.
 
 #include "core/broker/broker.hpp"
 #include "core/os/os_node.hpp"
@@ -114,11 +114,24 @@ protected:
     broker::Broker broker_;
 };
 
-TEST_F(ProduceCostTest, CopiesABatchAtMostTwice) {
+struct BatchCost {
+    std::size_t kibibytes;
+    std::size_t allocated_percent_max;  // of the bytes of the request
+};
+
+class BatchCostTest : public ProduceCostTest, public testing::WithParamInterface<BatchCost> {};
+
+// The first size is the default of the Java producer. A batch of the second is not copied.
+INSTANTIATE_TEST_SUITE_P(Sizes,
+                         BatchCostTest,
+                         testing::Values(BatchCost{16, 300}, BatchCost{66, 125}));
+
+TEST_P(BatchCostTest, CopiesABatchRarely) {
+    const auto [kibibytes, allocated_percent_max] = GetParam();
     constexpr std::uint64_t rounds = 200;
     Client client(port_);
     ask(client, create_topic());
-    const Bytes request = produce(16 * 1024);
+    const Bytes request = produce(kibibytes * 1024);
     for (std::uint64_t i = 0; i < rounds; ++i)
         ask(client, request);
 
@@ -135,12 +148,14 @@ TEST_F(ProduceCostTest, CopiesABatchAtMostTwice) {
         protocol::decode<protocol::ProduceResponse>(frame->body, protocol::Version{9});
     ASSERT_TRUE(answer);
     EXPECT_EQ(answer->responses[0].partition_responses[0].base_offset, Offset(2 * rounds - 1));
-    support::row("allocations per produced batch of 16 KiB", spent.count, rounds);
+    support::row(fmt::format("allocations per produced batch of {} KiB", kibibytes).c_str(),
+                 spent.count,
+                 rounds);
     support::row("bytes allocated per byte produced (copies)",
                  spent.bytes,
                  rounds * request.size());
     EXPECT_LE(spent.count, 48 * rounds);
-    EXPECT_LT(spent.bytes, 3 * rounds * request.size());
+    EXPECT_LT(spent.bytes, rounds * request.size() * allocated_percent_max / 100);
 }
 
 // A copy of the name for each partition would take gigabytes for a request of 4 MB.

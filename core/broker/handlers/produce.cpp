@@ -145,6 +145,7 @@ private:
         part.acks = call_.body.acks;
         part.timeout = Duration::milliseconds(std::max(call_.body.timeout_ms, 0));
         part.version = call_.version;
+        part.frame_bytes = call_.responder.charged_bytes();
         part.tenant = call_.access.requester().tenant();
         const ReactorId owner =
             replication::reactor_of(part.partition, reactor_.runtime().reactor_count);

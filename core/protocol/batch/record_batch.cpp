@@ -4,6 +4,8 @@
 #include "core/base/encoding/crc32c.hpp"
 #include "core/base/encoding/varint.hpp"
 
+#include <algorithm>
+
 namespace glasslog::protocol {
 namespace {
 
@@ -14,8 +16,13 @@ constexpr std::int16_t log_append_time_bit = 0x08;
 // Reads the fields of a record in order. After the first error, is_ok is false and no bytes are
 // left. All functions are inlined, so that the cursor stays in registers.
 struct Cursor {
-    ByteView left;
+    const std::uint8_t* at;
+    const std::uint8_t* end;
     bool is_ok = true;
+
+    [[gnu::always_inline]] explicit Cursor(ByteView all) : at(all.data()), end(at + all.size()) {}
+
+    [[gnu::always_inline]] ByteView left() const { return {at, end}; }
 
     [[gnu::always_inline]] std::int32_t varint() { return number(read_varint); }
 
@@ -29,10 +36,10 @@ struct Cursor {
     }
 
     [[gnu::always_inline]] ByteView bytes(std::int32_t size) {
-        if (size < 0 || static_cast<std::size_t>(size) > left.size()) return fail<ByteView>();
-        const ByteView found = left.first(static_cast<std::size_t>(size));
-        left = left.subspan(found.size());
-        return found;
+        if (size < 0 || size > end - at) [[unlikely]]
+            return fail<ByteView>();
+        at += size;
+        return {at - size, at};
     }
 
     [[gnu::always_inline]] HeaderView header() {
@@ -44,27 +51,48 @@ private:
     // Most lengths and deltas are below 8192, and have one or two bytes.
     template <typename T>
     [[gnu::always_inline]] T number(std::optional<Decoded<T>> (*read_any)(ByteView)) {
-        if (!left.empty() && left[0] < 0x80) return short_number(left[0], 1);
-        if (left.size() > 1 && left[1] < 0x80)
-            return short_number((left[0] & 0x7F) | left[1] << 7, 2);
-        const std::optional<Decoded<T>> decoded = read_any(left);
+        if (at != end && at[0] < 0x80) [[likely]]
+            return short_number(at[0], 1);
+        if (end - at > 1 && at[1] < 0x80) [[likely]]
+            return short_number((at[0] & 0x7F) | at[1] << 7, 2);
+        const std::optional<Decoded<T>> decoded = read_any(left());
         if (!decoded.has_value()) return fail<T>();
-        left = left.subspan(decoded->size);
+        at += decoded->size;
         return decoded->value;
     }
 
     [[gnu::always_inline]] std::int32_t short_number(std::int32_t zigzag, std::size_t size) {
-        left = left.subspan(size);
+        at += size;
         return zigzag >> 1 ^ -(zigzag & 1);
     }
 
     template <typename T>
     [[gnu::always_inline]] T fail() {
         is_ok = false;
-        left = {};
+        at = end;
         return {};
     }
 };
+
+// Returns a copy of the first `size` bytes, which include the header.
+Bytes assigned_start(const BatchView& batch, const BatchAssignment& assignment, std::size_t size) {
+    auto owner = std::make_shared_for_overwrite<std::uint8_t[]>(size);
+    std::uint8_t* const copy = owner.get();
+    std::copy_n(batch.bytes().data(), size, copy);
+    store_be(copy, assignment.base_offset.value());
+    store_be(copy + 12, assignment.leader_epoch.value());
+    if (batch.timestamp_type() != assignment.timestamp_type ||
+        batch.max_timestamp() != assignment.max_timestamp) {
+        const bool is_appended = assignment.timestamp_type == TimestampType::log_append_time;
+        const int others = batch.attributes() & ~log_append_time_bit;
+        store_be(copy + 21,
+                 static_cast<std::int16_t>(others | (is_appended ? log_append_time_bit : 0)));
+        store_be(copy + 35, assignment.max_timestamp);
+        const std::uint32_t of_header = crc32c({copy + batch_crc_begin, copy + batch_header_size});
+        store_be(copy + 17, crc32c(batch.record_bytes(), of_header));
+    }
+    return Bytes::sharing(std::move(owner), {copy, size});
+}
 
 }  // namespace
 
@@ -114,12 +142,19 @@ bool BatchView::is_crc_right() const {
     return crc32c(bytes_.subspan(batch_crc_begin)) == crc();
 }
 
+BatchExtent extent_of(ByteView header) {
+    CHECK(header.size() >= batch_header_size);
+    const Offset base(load_be<std::int64_t>(header.data()));
+    return {batch_length_end + load_be<std::uint32_t>(header.data() + 8),
+            base + load_be<std::int32_t>(header.data() + 23) + 1};
+}
+
 bool HeaderIterator::next(HeaderView& header) {
     if (count_ == 0) return false;
     Cursor cursor{left_};
     header = cursor.header();
     CHECK(cursor.is_ok);
-    left_ = cursor.left;
+    left_ = cursor.left();
     --count_;
     return true;
 }
@@ -132,7 +167,7 @@ bool RecordIterator::fail(const char* what) {
 bool RecordIterator::next() {
     if (error_.has_value()) return false;
     Cursor rest{all_.subspan(at_)};
-    if (done_ == count_) return rest.left.empty() ? false : fail("bytes after the last record");
+    if (done_ == count_) return rest.left().empty() ? false : fail("bytes after the last record");
     const std::int32_t length = rest.varint();
     if (!rest.is_ok) return fail("missing length");
     if (length < 0) return fail("negative length");
@@ -144,13 +179,13 @@ bool RecordIterator::next() {
     record_.key = cursor.nullable_bytes();
     record_.value = cursor.nullable_bytes();
     record_.header_count = cursor.varint();
-    record_.header_bytes = cursor.left;
+    record_.header_bytes = cursor.left();
     if (!cursor.is_ok || record_.header_count < 0) return fail("invalid fields");
     for (std::int32_t i = 0; i < record_.header_count && cursor.is_ok; ++i)
         cursor.header();
     if (!cursor.is_ok) return fail("invalid headers");
-    if (!cursor.left.empty()) return fail("bytes after the last header");
-    at_ = all_.size() - rest.left.size();
+    if (!cursor.left().empty()) return fail("bytes after the last header");
+    at_ = all_.size() - rest.left().size();
     ++done_;
     return true;
 }
@@ -167,27 +202,12 @@ Expected<RecordSection, DecompressFault> RecordSection::open(const BatchView& ba
     return RecordSection(std::move(content), view, batch.record_count());
 }
 
-void assign(std::span<std::uint8_t> batch, const BatchAssignment& assignment) {
-    const auto view = BatchView::read(batch);
-    CHECK(view.has_value());
-    CHECK(view->size() == batch.size());
-    const bool same_times = view->timestamp_type() == assignment.timestamp_type &&
-                            view->max_timestamp() == assignment.max_timestamp;
-    store_be(batch.data(), assignment.base_offset.value());
-    store_be(batch.data() + 12, assignment.leader_epoch.value());
-    if (same_times) return;
-    const bool is_appended = assignment.timestamp_type == TimestampType::log_append_time;
-    const int others = view->attributes() & ~log_append_time_bit;
-    store_be(batch.data() + 21,
-             static_cast<std::int16_t>(others | (is_appended ? log_append_time_bit : 0)));
-    store_be(batch.data() + 35, assignment.max_timestamp);
-    store_be(batch.data() + 17, crc32c(batch.subspan(batch_crc_begin)));
+Bytes assigned_header(const BatchView& batch, const BatchAssignment& assignment) {
+    return assigned_start(batch, assignment, batch_header_size);
 }
 
 Bytes assigned_copy(const BatchView& batch, const BatchAssignment& assignment) {
-    std::vector<std::uint8_t> copy(batch.bytes().begin(), batch.bytes().end());
-    assign(copy, assignment);
-    return Bytes::from(std::move(copy));
+    return assigned_start(batch, assignment, batch.size());
 }
 
 }  // namespace glasslog::protocol

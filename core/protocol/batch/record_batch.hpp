@@ -1,7 +1,7 @@
 #pragma once
 
 // Record batches of magic 2: a view of the 61-byte header, an iterator over the records, and
-// functions that change header fields in place. Layout, big-endian, offsets in bytes:
+// functions that change header fields. Layout, big-endian, offsets in bytes:
 //    0 base offset i64            12 partition leader epoch i32   43 producer id i64
 //    8 length i32 (after it)      16 magic i8 (2)                 51 producer epoch i16
 //   17 CRC-32C u32 of 21..end     21 attributes i16               53 base sequence i32
@@ -122,6 +122,14 @@ private:
     ByteView bytes_;
 };
 
+struct BatchExtent {
+    std::size_t size = 0;  // with the header
+    Offset next_offset;
+};
+
+// Requires the header of a batch that BatchView::read() has accepted. Its records need not follow.
+BatchExtent extent_of(ByteView header);
+
 // A header of a record. Points into the bytes of the record.
 struct HeaderView {
     std::string_view key;
@@ -169,7 +177,7 @@ public:
     const std::optional<DecodeError>& error() const { return error_; }
 
 private:
-    bool fail(const char* what);
+    [[gnu::cold, gnu::noinline]] bool fail(const char* what);
 
     ByteView all_;
     std::size_t at_ = 0;
@@ -208,11 +216,11 @@ struct BatchAssignment {
     std::int64_t max_timestamp = -1;
 };
 
-// Sets header fields in place. `batch` is one whole batch. Computes a new CRC only if the type or
-// the maximum of the timestamps changes.
-void assign(std::span<std::uint8_t> batch, const BatchAssignment& assignment);
+// Returns the header of the batch with these fields. Computes a new CRC only if the type or the
+// maximum of the timestamps changes.
+Bytes assigned_header(const BatchView& batch, const BatchAssignment& assignment);
 
-// Like assign, on a copy.
+// Returns a copy of the whole batch with that header.
 Bytes assigned_copy(const BatchView& batch, const BatchAssignment& assignment);
 
 }  // namespace glasslog::protocol

@@ -2,29 +2,46 @@
 
 #include "core/protocol/batch/record_batch.hpp"
 
+#include <algorithm>
+
 namespace glasslog::replication {
 
-Payload batches_within(const Payload& records, std::size_t bytes_max) {
-    Payload kept;
+namespace {
+
+// Calls `visit` with the header of each batch, and the position in `records` at which it ends.
+template <typename Visit>
+void for_each_header(const Payload& records, Visit visit) {
+    std::size_t part_begin = 0;
+    std::size_t next = 0;
     for (const Bytes& part : records.parts()) {
-        std::size_t end = 0;
-        while (const auto batch = protocol::BatchView::read(part.view().subspan(end))) {
-            if (kept.size() + end + batch->size() > bytes_max) break;
-            end += batch->size();
+        while (next + protocol::batch_header_size <= part_begin + part.size()) {
+            CHECK(next >= part_begin, "a header is split");
+            const protocol::BatchExtent batch =
+                protocol::extent_of(part.view().subspan(next - part_begin));
+            next += batch.size;
+            visit(batch, next);
         }
-        kept.append(part.slice(0, end));
-        if (end < part.size()) break;
+        part_begin += part.size();
     }
+}
+
+}  // namespace
+
+Payload batches_within(const Payload& records, std::size_t bytes_max) {
+    std::size_t size = 0;
+    for_each_header(records, [&](const protocol::BatchExtent&, std::size_t end) {
+        if (end <= bytes_max) size = end;
+    });
+    Payload kept;
+    for (const Bytes& part : records.parts())
+        kept.append(part.slice(0, std::min(part.size(), size - kept.size())));
     return kept;
 }
 
 Offset next_fetch_offset(const Payload& records, Offset fetch_offset) {
-    if (records.empty()) return fetch_offset;
-    ByteView rest = records.parts().back().view();
-    while (const auto batch = protocol::BatchView::read(rest)) {
-        fetch_offset = batch->next_offset();
-        rest = rest.subspan(batch->size());
-    }
+    for_each_header(records, [&](const protocol::BatchExtent& batch, std::size_t) {
+        fetch_offset = batch.next_offset;
+    });
     return fetch_offset;
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // These functions work on the records that a Fetch has read from one partition. Each part of such a
-// payload consists of whole batches.
+// payload consists of whole batches, except that a header can be apart from its records.
 
 #include "core/base/ids.hpp"
 #include "core/base/payload.hpp"

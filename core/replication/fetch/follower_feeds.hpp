@@ -13,7 +13,6 @@
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
-#include <deque>
 #include <map>
 #include <set>
 #include <vector>
@@ -62,7 +61,7 @@ private:
     struct Feed {
         Reader follower;
         std::map<PartitionId, Entry> entries;
-        std::deque<PartitionId> due;    // must be read: another offset, or new records
+        std::vector<PartitionId> due;   // must be read: another offset, or new records
         std::set<PartitionId> quiet;    // only the high watermark or the log start may be new
         std::set<PartitionId> outside;  // the follower may be missing in their ISR
         std::set<PartitionId> held;     // were read, but had too few bytes for a response

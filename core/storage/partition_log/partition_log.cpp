@@ -219,6 +219,7 @@ void PartitionLog::State::trace_recovery(const OpenLog& how, const RecoveryRepor
 void PartitionLog::State::append(const AppendRequest& request, runtime::IoDone<void> done) {
     CHECK(is_open_ && !is_closed_);
     CHECK(!request.facts.empty());
+    CHECK(request.header.empty() || request.facts.size() == 1);
     if (refuse_change(done)) return;
     const Offset first = request.facts.front().base_offset;
     CHECK(first >= log_end_, "append at {}, log end {}", first, log_end_);
@@ -240,9 +241,10 @@ void PartitionLog::State::append(const AppendRequest& request, runtime::IoDone<v
                                 batches = request.batches,
                                 facts = std::vector(request.facts.begin(), request.facts.end()),
                                 kept_bytes = request.kept_bytes,
+                                header = request.header,
                                 done = std::move(done)]() mutable {
             waiting_bytes_ -= batches.size();
-            append({batches, facts, kept_bytes}, std::move(done));
+            append({batches, facts, kept_bytes, header}, std::move(done));
         });
         return;
     }
@@ -264,7 +266,9 @@ void PartitionLog::State::roll_and_write(const AppendRequest& request, runtime::
     record(request);
     seal_before_writing();
     if (is_forced(runtime_, runtime::RarePath::evicted_tail)) tail_.drop_below(log_end_);
-    write(request.batches, written_of(request), std::move(done));
+    Payload content(request.header);
+    content.append(request.batches.slice(content.size(), request.batches.size() - content.size()));
+    write(std::move(content), written_of(request), std::move(done));
 }
 
 // The seal gets a new epoch, or learns of gaps, before the batch is written. After a crash,
@@ -308,7 +312,8 @@ PartitionLog::State::Written PartitionLog::State::written_of(const AppendRequest
     if (!runtime_.trace.wants(runtime::TraceLevel::state)) return written;
     std::size_t at = 0;
     for (const log::BatchFacts& facts : request.facts) {
-        const ByteView batch = request.batches.view().subspan(at, facts.size_bytes);
+        const ByteView batch =
+            request.header.empty() ? request.batches.view().subspan(at) : request.header.view();
         written.push_back(
             {.topic = name_.topic,
              .partition = name_.index,
@@ -378,7 +383,7 @@ void PartitionLog::State::record(const AppendRequest& request) {
     tail_.append(request, config_);
 }
 
-void PartitionLog::State::write(Bytes batches, Written what, runtime::IoDone<void> done) {
+void PartitionLog::State::write(Payload batches, Written what, runtime::IoDone<void> done) {
     if (is_exclusive_ || !pipeline_.empty()) {
         waiting_bytes_ += batches.size();
         pipeline_.emplace_back(
@@ -391,7 +396,7 @@ void PartitionLog::State::write(Bytes batches, Written what, runtime::IoDone<voi
     }
     CHECK(!failure_, "the append would follow a hole");
     ++writes_in_flight_;
-    active_file_->append(Payload(std::move(batches)),
+    active_file_->append(std::move(batches),
                          gate_.wrap([this, what = std::move(what), done = std::move(done)](
                                         Expected<void, IoError> outcome) mutable {
                              --writes_in_flight_;

@@ -98,6 +98,7 @@ struct AppendRequest {
     Bytes batches;
     std::span<const log::BatchFacts> facts;  // used during the call only
     std::size_t kept_bytes = 0;
+    Bytes header = {};  // replaces that of a single batch, so that its records need no copy
 };
 
 struct ReadRequest {
@@ -107,7 +108,8 @@ struct ReadRequest {
     bool min_one_batch = false;  // the first batch, even if it is larger than max_bytes
 };
 
-// Has whole batches of one segment. It is empty if no batch in [from, upto) fits.
+// Has whole batches of one segment. A header can be a part of its own. It is empty if no batch in
+// [from, upto) fits.
 struct ReadResult {
     Payload batches;
     Offset first = no_offset;  // base offset of the first batch

@@ -128,7 +128,7 @@ private:
     bool must_roll(const AppendRequest& request) const;
     void roll_and_write(const AppendRequest& request, runtime::IoDone<void> done);
     void record(const AppendRequest& request);
-    void write(Bytes batches, Written what, runtime::IoDone<void> done);
+    void write(Payload batches, Written what, runtime::IoDone<void> done);
     void resume_reads();
     Written written_of(const AppendRequest& request) const;
     void run_exclusive(Job job, UniqueFunction<void(Expected<void, IoError>)> then);

@@ -5,14 +5,17 @@
 namespace glasslog::storage {
 
 void Tail::append(const AppendRequest& request, const LogConfig& config) {
+    const std::size_t replaced = request.header.size();
     std::size_t at = 0;
     for (const log::BatchFacts& facts : request.facts) {
         const std::size_t kept =
             std::max<std::size_t>(facts.size_bytes, request.kept_bytes / request.facts.size());
-        batches_.push_back({.base = facts.base_offset,
-                            .last = facts.last_offset,
-                            .bytes = request.batches.slice(at, facts.size_bytes),
-                            .kept_bytes = kept});
+        batches_.push_back(
+            {.base = facts.base_offset,
+             .last = facts.last_offset,
+             .header = request.header,
+             .bytes = request.batches.slice(at + replaced, facts.size_bytes - replaced),
+             .kept_bytes = kept});
         kept_bytes_ += kept;
         budget_->used_bytes += kept;
         at += facts.size_bytes;
@@ -47,10 +50,12 @@ std::optional<ReadResult> Tail::read(const ReadRequest& request) const {
     auto batch = std::lower_bound(batches_.begin(), batches_.end(), request.from, ends_before);
     for (; batch != batches_.end() && batch->last < request.upto; ++batch) {
         const bool is_first = result.batches.empty();
-        const bool fits = result.batches.size() + batch->bytes.size() <= request.max_bytes;
+        const std::size_t size = batch->header.size() + batch->bytes.size();
+        const bool fits = result.batches.size() + size <= request.max_bytes;
         if (!fits && !(is_first && request.min_one_batch)) break;
         if (is_first) result.first = batch->base;
         result.next = batch->last + 1;
+        result.batches.append(batch->header);
         result.batches.append(batch->bytes);
     }
     return result;

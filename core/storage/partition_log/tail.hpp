@@ -31,6 +31,7 @@ private:
     struct Batch {
         Offset base;
         Offset last;
+        Bytes header;  // empty if `bytes` begins with it
         Bytes bytes;
         std::size_t kept_bytes = 0;
     };

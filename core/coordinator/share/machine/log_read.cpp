@@ -72,20 +72,19 @@ LogRead split_read(const Payload& records,
                    const log::AbortedTransactions& aborted,
                    const OffsetRange& wanted) {
     LogRead read;
-    for (const Bytes& part : records.parts()) {
-        for (std::size_t at = 0; at < part.size();) {
-            const auto view = protocol::BatchView::read(part.view().subspan(at));
-            const auto batch = view ? log_batch_of(*view, aborted, wanted.last) : std::nullopt;
-            if (!batch) return read;
-            if (!read.batches.empty() && batch->range.first <= read.batches.back().range.last) {
-                drop_last_after_gap(read, wanted.first);
-                return read;
-            }
-            if (batch->range.last < wanted.first) return read;
-            read.batches.push_back(*batch);
-            read.contents.push_back(part.slice(at, view->size()));
-            at += view->size();
+    const Bytes all = records.flatten();
+    for (std::size_t at = 0; at < all.size();) {
+        const auto view = protocol::BatchView::read(all.view().subspan(at));
+        const auto batch = view ? log_batch_of(*view, aborted, wanted.last) : std::nullopt;
+        if (!batch) return read;
+        if (!read.batches.empty() && batch->range.first <= read.batches.back().range.last) {
+            drop_last_after_gap(read, wanted.first);
+            return read;
         }
+        if (batch->range.last < wanted.first) return read;
+        read.batches.push_back(*batch);
+        read.contents.push_back(all.slice(at, view->size()));
+        at += view->size();
     }
     return read;
 }

@@ -1,0 +1,27 @@
+#pragma once
+
+// A leader gives each batch its offsets, which changes the header but not the records.
+
+#include "core/protocol/batch/record_batch.hpp"
+#include "core/rpc/frame_buffer.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
+
+namespace glasslog::replication {
+
+// Returns the append of `batch`, without its facts. A large batch stays in its request, which has
+// `frame_bytes`, if it nearly fills that. Others are copied, because the tail cache would keep the
+// whole request in memory.
+inline storage::AppendRequest assigned_append(const Bytes& batch,
+                                              const protocol::BatchAssignment& assignment,
+                                              std::size_t frame_bytes) {
+    // A request that fits into one read can sit in a buffer of twice its size.
+    const bool has_own_buffer = frame_bytes != 0 && batch.size() > rpc::read_bytes_usual;
+    const protocol::BatchView view = *protocol::BatchView::read(batch.view());
+    if (!has_own_buffer || batch.size() < frame_bytes / 8 * 7)
+        return {.batches = protocol::assigned_copy(view, assignment)};
+    return {.batches = batch,
+            .kept_bytes = frame_bytes,
+            .header = protocol::assigned_header(view, assignment)};
+}
+
+}  // namespace glasslog::replication
