@@ -178,9 +178,10 @@ private:
                         directories_,
                         std::move(hooks),
                         config_.is_metadata_apart);
+        const auto stop_node = [this](IoError error) { lose(std::move(error)); };
         disks_.emplace(runtimes_.front(),
                        config_,
-                       DiskWatch::Parts{table_, directories_, *places_, metadata_disk_});
+                       DiskWatch::Parts{table_, directories_, *places_, metadata_disk_, stop_node});
         log(trace::LogLevel::info, opened_text(config_, *opened_));
         listen_here();
     }

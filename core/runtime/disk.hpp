@@ -37,7 +37,8 @@ namespace glasslog::runtime {
 template <typename T>
 using IoDone = UniqueFunction<void(Expected<T, IoError>)>;
 
-// An open file. Destruction closes it; operations in flight finish without their callbacks.
+// An open file. Destruction closes it; operations in flight finish without their callbacks. If
+// another reactor or program renames or removes it, operations can fail with IoCode::not_found.
 class File {
 public:
     virtual ~File() = default;
@@ -137,12 +138,17 @@ public:
 
     virtual void space(const std::string& path, IoDone<Space> done) = 0;
 
-    // The next two functions answer from memory, for all reactors, about the log directory that
+    // The next three functions answer from memory, for all reactors, about the log directory that
     // contains `path`. Directories on one disk may be counted together.
     virtual DiskProgress progress(const std::string& /*path*/) const { return {}; }
 
     // Returns what space() has found last, less the bytes of later appends; nothing before that.
     virtual std::optional<Space> estimate_space(const std::string& /*path*/) const { return {}; }
+
+    // Returns the first failure of a sync that nobody had asked for, such as that of an idle file.
+    virtual std::optional<IoError> background_error(const std::string& /*path*/) const {
+        return {};
+    }
 
     // How long the syncs of files have taken, if this disk measures that.
     virtual TimeHistogram sync_times() const { return {}; }

@@ -36,7 +36,7 @@ storage::Job probe_of(const std::string& directory) {
 DiskWatch::DiskWatch(const runtime::Runtime& runtime, const Config& config, Parts parts)
     : runtime_(runtime),
       config_(config),
-      parts_(parts),
+      parts_(std::move(parts)),
       timeout_(config.get(settings::disk_stall_timeout)),
       interval_(std::min(timeout_ / 10, Duration::seconds(1))),
       reserve_bytes_max_(static_cast<std::uint64_t>(config.get(settings::disk_reserve_bytes))) {
@@ -84,6 +84,18 @@ void DiskWatch::look() {
     if (channel_ == nullptr) return;
     tell_reactors();
     hand_over();
+    look_for_lost_writes();
+}
+
+// An idle replica makes no write that could fail. It would stay in its ISR, and count as a copy of
+// records that its disk has lost.
+void DiskWatch::look_for_lost_writes() {
+    for (std::size_t index = 0; index < health_.size(); ++index) {
+        std::optional<IoError> error = runtime_.disk.background_error(health_[index].path);
+        if (!error) continue;
+        if (index == 0) return parts_.stop_node(*std::move(error));
+        parts_.places.fail(index, *error);
+    }
 }
 
 void DiskWatch::look_for_stall(std::size_t index) {

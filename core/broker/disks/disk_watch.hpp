@@ -1,7 +1,7 @@
 #pragma once
 
 // DiskWatch looks at the log directories of a node about once a second, and acts when one has
-// stalled or is full (docs/how-to/manage-disks.md). It runs on reactor 0.
+// stalled, is full, or has lost a write (docs/how-to/manage-disks.md). It runs on reactor 0.
 //
 // While a directory is stalled, the watch keeps asking the controller to take its replicas out of
 // their ISRs (protocol::Handover). Nothing has to be undone when the disk continues: the
@@ -38,6 +38,7 @@ public:
         storage::LogDirectories& directories;
         replication::DirectorySet& places;
         const storage::PatientDisk& metadata_disk;
+        UniqueFunction<void(IoError)> stop_node;  // called when the first directory has failed
     };
 
     // The directories must be open. Begins to watch.
@@ -67,6 +68,7 @@ private:
     void measure(std::size_t index);
     void take_space(std::size_t index, const runtime::Disk::Space& space);
     void look_at_metadata();
+    void look_for_lost_writes();
     std::vector<protocol::Handover> handovers();
     void hand_over();
     void ask_again(const std::vector<protocol::Handover>& handovers);

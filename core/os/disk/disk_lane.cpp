@@ -75,6 +75,16 @@ runtime::DiskProgress DiskLane::progress() const {
     return progress;
 }
 
+void DiskLane::note_background_error(IoError error) {
+    const std::lock_guard guard(error_mutex_);
+    if (!background_error_) background_error_ = std::move(error);
+}
+
+std::optional<IoError> DiskLane::background_error() const {
+    const std::lock_guard guard(error_mutex_);
+    return background_error_;
+}
+
 void DiskLane::begin_append(std::uint64_t bytes) {
     if ((requested_bytes_ += bytes) < measure_at_ || measure_at_.exchange(UINT64_MAX) == UINT64_MAX)
         return;

@@ -38,6 +38,10 @@ public:
 
     runtime::DiskProgress progress() const;
 
+    // Keeps the first error; see Disk::background_error().
+    void note_background_error(IoError error);
+    std::optional<IoError> background_error() const;
+
     // Called when an append is requested. Others use the disk too, so a worker measures it again
     // whenever a part of the free space has been used.
     void begin_append(std::uint64_t bytes);
@@ -76,6 +80,8 @@ private:
     std::atomic<FileSystem> file_system_ = FileSystem::unknown;
     std::mutex ballast_mutex_;
     bool has_ballast_ = false;
+    mutable std::mutex error_mutex_;
+    std::optional<IoError> background_error_;
 };
 
 // True for the errors of a disk or a quota that has no block left.

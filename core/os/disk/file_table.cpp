@@ -12,9 +12,8 @@ namespace glasslog::os {
 
 namespace {
 
-FileIdentity identity_of(const struct stat& status) {
-    return {.device = status.st_dev, .inode = status.st_ino};
-}
+// Linux writes a dirty file back after 30 s, so a later sync has little left to do.
+constexpr std::uint64_t dirty_period_count = 7;
 
 }  // namespace
 
@@ -25,55 +24,92 @@ FileNode::~FileNode() {
 Expected<std::shared_ptr<FileNode>, IoError> FileTable::adopt(const std::string& path,
                                                               Descriptor descriptor,
                                                               Access access) {
-    struct stat status{};
-
-    if (::fstat(descriptor.get(), &status) != 0) return Unexpected{io_error(errno, path, "open")};
-    if (!S_ISREG(status.st_mode)) return Unexpected{io_error(EISDIR, path, "open as a file")};
-    const FileIdentity identity = identity_of(status);
+    const std::optional<FileStatus> status = status_of(descriptor);
+    if (!status) return Unexpected{io_error(errno, path, "open")};
+    if (!status->is_regular) return Unexpected{io_error(EISDIR, path, "open as a file")};
+    const FileIdentity identity = status->identity;
     std::shared_ptr<FileNode> node = nodes_[identity].lock();
     if (node == nullptr) {
         node = std::make_shared<FileNode>(*this, identity);
         node->path = path;
-        node->size = static_cast<std::uint64_t>(status.st_size);
+        node->size = status->size;
         node->readable_size = node->size;
         node->writer.file_end = node->size;
         node->is_poisoned = poisoned_.contains(identity);
         nodes_[identity] = node;
         by_path_.emplace(path, identity);
     }
-    const bool is_needed =
-        node->descriptor_ == nullptr || (access == Access::appending && !node->is_writable_);
+    // A reader's descriptor must not serve a file that also has a writer, whose appends would fail.
+    const bool is_needed = access == Access::appending
+                               ? node->descriptor_ == nullptr || !node->is_writable_
+                               : node->descriptor_ == nullptr && !node->is_writable_;
     if (access == Access::appending) node->is_writable_ = true;
-    if (is_needed) set_descriptor(*node, std::move(descriptor));
+    if (is_needed) set_descriptor(*node, std::make_shared<FileHandle>(std::move(descriptor)));
     return node;
 }
 
-Expected<std::shared_ptr<Descriptor>, IoError> FileTable::descriptor(FileNode& node) {
+Expected<std::shared_ptr<FileHandle>, IoError> FileTable::descriptor(FileNode& node) {
+    // Another thread may have taken the spare descriptor. This attempt can close other files.
+    if (node.descriptor_ != nullptr && node.descriptor_->has_failed()) close(node);
     if (node.descriptor_ != nullptr) {
         touch(node);
         return node.descriptor_;
     }
-    const int mode = node.is_writable_ ? O_RDWR : O_RDONLY;
-    Descriptor again(::open(node.path.c_str(), mode | O_CLOEXEC));
-    while (!again && is_out_of_descriptors(errno) && release_some())
-        again = Descriptor(::open(node.path.c_str(), mode | O_CLOEXEC));
-    if (!again) return Unexpected{io_error(errno, node.path, "reopen")};
-
-    struct stat status{};
-
-    if (::fstat(again.get(), &status) != 0 || identity_of(status) != node.identity_) {
-        return Unexpected{IoError{.code = IoCode::not_found,
-                                  .subject = node.path,
-                                  .detail = "the file was replaced by another one"}};
-    }
-    set_descriptor(node, std::move(again));
+    set_descriptor(node, TRY(reopen(node)));
     return node.descriptor_;
+}
+
+// Only the reactor can close other files, so it opens this one itself while descriptors are scarce.
+Expected<std::shared_ptr<FileHandle>, IoError> FileTable::reopen(const FileNode& node) {
+    const KnownFile file{node.path, node.is_writable_ ? O_RDWR : O_RDONLY, node.identity_};
+    if (node.was_idle_) {
+        if (Descriptor cached = node.lane->open_cached(file.path, file.flags))
+            return std::make_shared<FileHandle>(TRY(file.confirm(std::move(cached))));
+        if (Descriptor spare{::open("/", O_PATH | O_CLOEXEC)})
+            return std::make_shared<FileHandle>(file, std::move(spare));
+    }
+    Expected<Descriptor, IoError> again = file.reopen();
+    while (!again && is_out_of_descriptors(again.error().errno_value) && release_some())
+        again = file.reopen();
+    return std::make_shared<FileHandle>(TRY(std::move(again)));
+}
+
+std::vector<std::weak_ptr<FileNode>> FileTable::begin_period() {
+    std::vector<std::weak_ptr<FileNode>> idle;
+    ++period_;
+    for (const FileNode* const node : recent_) {
+        if (is_idle(*node)) idle.push_back(nodes_.at(node->identity_));
+    }
+    return idle;
+}
+
+// A descriptor keeps the inode from being reused, so a file without a time of birth keeps it.
+bool FileTable::is_idle(const FileNode& node) const {
+    return period_ - node.used_in_ > (node.is_dirty ? dirty_period_count : 1) && can_close(node) &&
+           node.writing_count == 0 && !node.is_syncing && !node.is_poisoned &&
+           node.identity_.born_ns != 0;
+}
+
+// A rename must find a pending handle, and open it first. The operation that waits with that handle
+// would otherwise look for the old path.
+bool FileTable::can_close(const FileNode& node) {
+    return node.descriptor_ != nullptr && node.pins_ == 0 && !node.descriptor_->is_pending();
+}
+
+void FileTable::close(FileNode& node) {
+    recent_.erase(node.recency_);
+    node.descriptor_.reset();
+}
+
+void FileTable::close_idle(FileNode& node) {
+    close(node);
+    node.was_idle_ = true;
 }
 
 Renamed FileTable::begin_rename(const std::string& from, const std::string& to) {
     Renamed renamed;
-    renamed.moving = pin_below(from);
-    renamed.replaced = pin_below(to);
+    renamed.moving = pin_below(from, renamed);
+    renamed.replaced = pin_below(to, renamed);
     return renamed;
 }
 
@@ -84,6 +120,8 @@ void FileTable::end_rename(const Renamed& renamed,
     for (const auto& node : renamed.moving) {
         --node->pins_;
         if (!has_happened) continue;
+        // A handle that could not be opened knows only the old path.
+        if (node->descriptor_ != nullptr && !node->descriptor_->is_open()) close_idle(*node);
         unlist(*node);
         node->path = to + node->path.substr(from.size());
         by_path_.emplace(node->path, node->identity_);
@@ -95,7 +133,7 @@ void FileTable::end_rename(const Renamed& renamed,
 
 Renamed FileTable::begin_remove(const std::string& path) {
     Renamed removed;
-    removed.replaced = pin_below(path);
+    removed.replaced = pin_below(path, removed);
     return removed;
 }
 
@@ -109,7 +147,8 @@ void FileTable::poison(FileNode& node) {
 }
 
 // The file `path`, or the files below this directory.
-std::vector<std::shared_ptr<FileNode>> FileTable::pin_below(const std::string& path) {
+std::vector<std::shared_ptr<FileNode>> FileTable::pin_below(const std::string& path,
+                                                            Renamed& change) {
     std::vector<std::shared_ptr<FileNode>> pinned;
     const auto add = [&](const FileIdentity& identity) {
         if (auto node = nodes_.at(identity).lock()) pinned.push_back(std::move(node));
@@ -124,14 +163,18 @@ std::vector<std::shared_ptr<FileNode>> FileTable::pin_below(const std::string& p
         add(at->second);
     for (const auto& node : pinned) {
         ++node->pins_;
-        ignore(descriptor(*node), "if it cannot be opened now, its next use fails");
+        // If it cannot be opened now, its next use fails.
+        const auto handle = descriptor(*node);
+        if (handle && !(*handle)->is_open()) change.handles.push_back(*handle);
     }
     return pinned;
 }
 
-void FileTable::set_descriptor(FileNode& node, Descriptor descriptor) {
+void FileTable::set_descriptor(FileNode& node, std::shared_ptr<FileHandle> descriptor) {
     const bool is_listed = node.descriptor_ != nullptr;
-    node.descriptor_ = std::make_shared<Descriptor>(std::move(descriptor));
+    node.descriptor_ = std::move(descriptor);
+    node.was_idle_ = false;
+    node.used_in_ = period_;
     if (is_listed) return touch(node);
     recent_.push_front(&node);
     node.recency_ = recent_.begin();
@@ -139,6 +182,7 @@ void FileTable::set_descriptor(FileNode& node, Descriptor descriptor) {
 }
 
 void FileTable::touch(FileNode& node) {
+    node.used_in_ = period_;
     recent_.splice(recent_.begin(), recent_, node.recency_);
 }
 
@@ -153,9 +197,8 @@ bool FileTable::release_some() {
 bool FileTable::close_oldest() {
     for (auto at = recent_.rbegin(); at != recent_.rend(); ++at) {
         FileNode& node = **at;
-        if (node.pins_ > 0 || &node == recent_.front()) continue;
-        recent_.erase(node.recency_);
-        node.descriptor_.reset();
+        if (!can_close(node) || &node == recent_.front()) continue;
+        close(node);
         return true;
     }
     return false;

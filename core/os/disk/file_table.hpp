@@ -2,11 +2,12 @@
 
 // The open files of one reactor. Handles of the same file share a FileNode, identified by device
 // and inode. The number of descriptors is limited: the least recently used one is closed, and
-// opened again when it is needed.
+// opened again when it is needed. So are those of idle files (idle_files.hpp).
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/os/disk/completion.hpp"
+#include "core/os/disk/file_handle.hpp"
 #include "core/os/process.hpp"
 
 #include <compare>
@@ -24,13 +25,6 @@ namespace glasslog::os {
 class DiskLane;
 class FileTable;
 
-struct FileIdentity {
-    std::uint64_t device = 0;
-    std::uint64_t inode = 0;
-
-    friend auto operator<=>(const FileIdentity&, const FileIdentity&) = default;
-};
-
 // One file. It is closed when its last handle is destroyed and its last operation has completed.
 class FileNode {
 public:
@@ -41,6 +35,8 @@ public:
     FileNode(const FileNode&) = delete;
     FileNode& operator=(const FileNode&) = delete;
 
+    const FileIdentity& identity() const { return identity_; }
+
     std::string path;                 // absolute; follows renames
     std::uint64_t size = 0;           // after all writes that were requested
     std::uint64_t readable_size = 0;  // after all writes that have completed
@@ -49,6 +45,7 @@ public:
     DiskLane* lane = nullptr;         // set when it is opened first
     bool is_poisoned = false;
     bool is_syncing = false;
+    bool is_dirty = false;  // it was changed since its last sync began
 
     // Only the thread that executes writes (FileWrite) uses this.
     struct Writer {
@@ -66,16 +63,19 @@ private:
 
     FileTable& table_;
     FileIdentity identity_;
-    std::shared_ptr<Descriptor> descriptor_;  // null: closed at the moment
+    std::shared_ptr<FileHandle> descriptor_;  // null: closed at the moment
     bool is_writable_ = false;
-    int pins_ = 0;  // while above 0, it cannot be opened again by its path
+    bool was_idle_ = false;      // that is why it has no descriptor
+    std::uint64_t used_in_ = 0;  // a period of the table
+    int pins_ = 0;               // while above 0, it cannot be opened again by its path
     std::list<FileNode*>::iterator recency_;  // in recent_, while it has a descriptor
 };
 
 // The files whose paths change because of a rename or remove in progress.
 struct Renamed {
-    std::vector<std::shared_ptr<FileNode>> moving;    // at or below the old name
-    std::vector<std::shared_ptr<FileNode>> replaced;  // at or below the new one
+    std::vector<std::shared_ptr<FileNode>> moving;     // at or below the old name
+    std::vector<std::shared_ptr<FileNode>> replaced;   // at or below the new one
+    std::vector<std::shared_ptr<FileHandle>> handles;  // must be opened before the names change
 };
 
 enum class Access : std::uint8_t { reading, appending };
@@ -89,8 +89,9 @@ public:
                                                        Descriptor descriptor,
                                                        Access access);
 
-    // Opens the file again if needed. The caller may keep the result during an operation.
-    Expected<std::shared_ptr<Descriptor>, IoError> descriptor(FileNode& node);
+    // Opens the file again if needed, or leaves that to FileHandle::open(). The caller may keep the
+    // result during an operation.
+    Expected<std::shared_ptr<FileHandle>, IoError> descriptor(FileNode& node);
 
     // Called before and after the system call that renames or removes a file. A removed file can
     // still be used through its open handles.
@@ -111,19 +112,33 @@ public:
     // if all are in use.
     bool release_some();
 
+    // Begins the next period, and returns the files for which is_idle() holds.
+    std::vector<std::weak_ptr<FileNode>> begin_period();
+
+    // True if the file has a descriptor that it has not needed for a whole period. A dirty file
+    // waits for several.
+    bool is_idle(const FileNode& node) const;
+
+    // Requires is_idle().
+    void close_idle(FileNode& node);
+
     std::size_t descriptor_count() const { return recent_.size(); }
 
 private:
     friend class FileNode;
 
-    std::vector<std::shared_ptr<FileNode>> pin_below(const std::string& path);
+    std::vector<std::shared_ptr<FileNode>> pin_below(const std::string& path, Renamed& change);
+    Expected<std::shared_ptr<FileHandle>, IoError> reopen(const FileNode& node);
     void unlist(const FileNode& node);
-    void set_descriptor(FileNode& node, Descriptor descriptor);
+    void set_descriptor(FileNode& node, std::shared_ptr<FileHandle> descriptor);
     void touch(FileNode& node);
+    static bool can_close(const FileNode& node);
+    void close(FileNode& node);
     bool close_oldest();
     void forget(FileNode& node);
 
     std::size_t descriptors_max_;
+    std::uint64_t period_ = 0;
     std::map<FileIdentity, std::weak_ptr<FileNode>> nodes_;
     // This second index of nodes_ finds those below a directory without a scan of all open files.
     std::multimap<std::string, FileIdentity> by_path_;

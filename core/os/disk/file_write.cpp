@@ -62,6 +62,7 @@ void FileWrite::execute() {
 }
 
 int FileWrite::append() {
+    if (const auto opened = descriptor->open(); !opened) return opened.error().errno_value;
     std::uint64_t& end = node->writer.file_end;
     const int fd = descriptor->get();
     int error = write_payload(fd, payload, end);
@@ -82,6 +83,7 @@ int FileWrite::append() {
 }
 
 int FileWrite::truncate() {
+    if (const auto opened = descriptor->open(); !opened) return opened.error().errno_value;
     std::uint64_t& end = node->writer.file_end;
     // It is above the end if an append has failed since the request.
     const std::uint64_t wanted = std::min(size, end);

@@ -21,7 +21,7 @@ struct FileWrite {
 
     Kind kind = Kind::append;
     std::shared_ptr<FileNode> node;  // execute() only uses `writer` and `lane`
-    std::shared_ptr<Descriptor> descriptor;
+    std::shared_ptr<FileHandle> descriptor;
     Payload payload;         // what an append writes
     std::uint64_t size = 0;  // the size of the file after a truncation
     Waiting<void> waiting;

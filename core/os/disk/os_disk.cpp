@@ -72,6 +72,11 @@ auto using_ballast(DiskLane& lane, Attempt attempt) {
     return attempt();
 }
 
+void open_all(const std::vector<std::shared_ptr<FileHandle>>& handles) {
+    for (const std::shared_ptr<FileHandle>& handle : handles)
+        ignore(handle->open(), "its next use fails");
+}
+
 Expected<void, IoError> rename_path(const std::string& source, const std::string& target) {
     if (::rename(source.c_str(), target.c_str()) == 0) return {};
     return Unexpected{io_error(errno, source, "rename to " + target)};
@@ -117,7 +122,9 @@ void OsDisk::open(const std::string& path,
             std::make_unique<OsFile>(*this, std::move(node), path, access));
     };
     // The way to a worker and back costs several times as much as the system call.
-    if (Descriptor cached = creates ? Descriptor(-1) : lane.open_cached(full, flags_of(mode))) {
+    const bool may_exist = mode != runtime::OpenMode::create;
+    if (Descriptor cached =
+            may_exist ? lane.open_cached(full, flags_of(mode) & ~O_CREAT) : Descriptor(-1)) {
         return executor_.post([file = adopt(std::move(cached)), done = std::move(done)]() mutable {
             done(std::move(file));
         });
@@ -137,16 +144,16 @@ void OsDisk::rename(const std::string& from, const std::string& to, IoDone<void>
     const std::string source = absolute(from);
     const std::string target = absolute(to);
     DiskLane& lane = lane_of(source);
+    Renamed renamed = files_.begin_rename(source, target);
+    auto handles = std::exchange(renamed.handles, {});
     run_job<Expected<void, IoError>>(
         {lane, DiskWork::name_change},
-        [&lane, source, target] {
+        [&lane, source, target, handles = std::move(handles)] {
+            open_all(handles);
             return using_ballast(lane, [&] { return rename_path(source, target); });
         },
-        [this,
-         source,
-         target,
-         renamed = files_.begin_rename(source, target),
-         done = std::move(done)](Expected<void, IoError> result) mutable {
+        [this, source, target, renamed = std::move(renamed), done = std::move(done)](
+            Expected<void, IoError> result) mutable {
             files_.end_rename(renamed, source, target, result.has_value());
             done(std::move(result));
         });
@@ -154,13 +161,16 @@ void OsDisk::rename(const std::string& from, const std::string& to, IoDone<void>
 
 void OsDisk::remove(const std::string& path, IoDone<void> done) {
     const std::string full = absolute(path);
+    Renamed removed = files_.begin_remove(full);
+    auto handles = std::exchange(removed.handles, {});
     run_job<Expected<void, IoError>>(
         {lane_of(full), DiskWork::name_change},
-        [full]() -> Expected<void, IoError> {
+        [full, handles = std::move(handles)]() -> Expected<void, IoError> {
+            open_all(handles);
             if (::remove(full.c_str()) == 0) return {};
             return Unexpected{io_error(errno, full, "remove")};
         },
-        [this, removed = files_.begin_remove(full), done = std::move(done)](
+        [this, removed = std::move(removed), done = std::move(done)](
             Expected<void, IoError> result) mutable {
             files_.end_remove(removed, result.has_value());
             done(std::move(result));
@@ -218,20 +228,17 @@ void OsDisk::lock(const std::string& path, IoDone<std::unique_ptr<runtime::Direc
         std::move(done));
 }
 
-// A file system answers this from memory, so it is not counted as progress of the disk.
 void OsDisk::space(const std::string& path, IoDone<Space> done) {
     const std::string full = absolute(path);
     DiskLane& lane = lane_of(full);
-    lane.workers().submit([&reactor = executor_,
-                           &lane,
-                           full,
-                           cause = executor_.cause(),
-                           done = std::move(done)]() mutable {
-        auto found = full == lane.directory() ? lane.measure() : free_space(full);
-        reactor.post_from_outside([found = std::move(found),
-                                   done = std::move(done)]() mutable { done(std::move(found)); },
-                                  cause);
-    });
+    run_job<Expected<Space, IoError>>(
+        {lane, std::nullopt},
+        [&lane, full] { return full == lane.directory() ? lane.measure() : free_space(full); },
+        std::move(done));
+}
+
+std::optional<IoError> OsDisk::background_error(const std::string& path) const {
+    return lane_of(absolute(path)).background_error();
 }
 
 runtime::DiskProgress OsDisk::progress(const std::string& path) const {
@@ -342,6 +349,7 @@ void OsDisk::complete(FileWrite& write) {
     node.readable_size = write.file_end;
     if (--node.writing_count == 0) node.size = write.file_end;
     if (write.kind == FileWrite::Kind::sync) return sync(write.node, std::move(write.waiting));
+    node.is_dirty = true;
     if (write.failure != 0) return fail(write);
     // A sync that failed while this write was waiting may have dropped its pages.
     if (!write.refusal && node.is_poisoned) write.refusal = poisoned_error(node);
@@ -406,27 +414,32 @@ void OsDisk::begin_sync(const std::shared_ptr<FileNode>& node) {
         node->is_syncing = false;
         return executor_.post([this, &queue = queue_of(*node->lane)] { end_turn(queue); });
     }
-    run_job<int>(
+    node->is_dirty = false;
+    run_job<Expected<int, IoError>>(
         {*node->lane, DiskWork::sync},
-        [descriptor = *std::move(descriptor)] {
+        [descriptor = *std::move(descriptor)]() -> Expected<int, IoError> {
+            TRY(descriptor->open());
             return ::fdatasync(descriptor->get()) == 0 ? 0 : errno;
         },
         [this, node, served = std::move(served), began = std::chrono::steady_clock::now()](
-            int errno_value) mutable {
+            Expected<int, IoError> outcome) mutable {
             const std::chrono::nanoseconds taken = std::chrono::steady_clock::now() - began;
             sync_times_.add(Duration::nanoseconds(taken.count()));
-            end_sync(node, std::move(served), errno_value);
+            end_sync(node, std::move(served), std::move(outcome));
         });
 }
 
+// `outcome` is 0 or the errno of the sync, unless the file could not be opened.
 void OsDisk::end_sync(const std::shared_ptr<FileNode>& node,
                       std::vector<Waiting<void>> served,
-                      int errno_value) {
+                      Expected<int, IoError> outcome) {
     node->is_syncing = false;
     std::optional<IoError> error;
-    if (errno_value != 0) {
+    if (!outcome) {
+        error = std::move(outcome).error();
+    } else if (*outcome != 0) {
         files_.poison(*node);
-        error = sync_error(errno_value, node->path);
+        error = sync_error(*outcome, node->path);
     }
     for (Waiting<void>& waiting : served)
         finish(std::move(waiting), error);

@@ -8,6 +8,7 @@
 #include "core/os/disk/completion.hpp"
 #include "core/os/disk/disk_lane.hpp"
 #include "core/os/disk/file_table.hpp"
+#include "core/os/disk/idle_files.hpp"
 #include "core/os/disk/worker_pool.hpp"
 #include "core/os/disk/write_queue.hpp"
 #include "core/os/io_error.hpp"
@@ -31,13 +32,15 @@ public:
     struct Options {
         std::string root;  // the base of relative paths; empty: the working directory
         std::size_t descriptors_max = 64;
-        std::vector<DiskLane*> lanes = {};  // their directories begin with `root`
+        std::vector<DiskLane*> lanes = {};            // their directories begin with `root`
+        Duration idle_period = Duration::seconds(5);  // see IdleFiles
     };
 
     // Says where a job runs, and how it is counted.
     struct Work {
         DiskLane& lane;
-        runtime::DiskWork kind;
+        // Empty for a job that a stalled disk may answer from memory, which is no progress.
+        std::optional<runtime::DiskWork> kind;
     };
 
     // `workers` serve the paths that belong to no lane.
@@ -64,6 +67,7 @@ public:
     void space(const std::string& path, runtime::IoDone<Space> done) override;
     runtime::DiskProgress progress(const std::string& path) const override;
     std::optional<Space> estimate_space(const std::string& path) const override;
+    std::optional<IoError> background_error(const std::string& path) const override;
 
     TimeHistogram sync_times() const override { return sync_times_; }
 
@@ -90,14 +94,14 @@ public:
     // Runs `job` in a worker thread, then `then` with its result on the reactor.
     template <typename T>
     void run_job(Work work, UniqueFunction<T()> job, UniqueFunction<void(T)> then) {
-        work.lane.begin(work.kind);
+        if (work.kind) work.lane.begin(*work.kind);
         work.lane.workers().submit([&reactor = executor_,
                                     work,
                                     cause = executor_.cause(),
                                     job = std::move(job),
                                     then = std::move(then)]() mutable {
             T outcome = job();
-            work.lane.end(work.kind);
+            if (work.kind) work.lane.end(*work.kind);
             reactor.post_from_outside(
                 [result = std::move(outcome), then = std::move(then)]() mutable {
                     then(std::move(result));
@@ -194,7 +198,7 @@ private:
     void begin_sync(const std::shared_ptr<FileNode>& node);
     void end_sync(const std::shared_ptr<FileNode>& node,
                   std::vector<Waiting<void>> served,
-                  int errno_value);
+                  Expected<int, IoError> outcome);
     void schedule_finished();
     void run_finished();
 
@@ -208,6 +212,7 @@ private:
     TimeHistogram sync_times_;
     bool is_finishing_scheduled_ = false;
     WriteQueue writes_;
+    IdleFiles idle_files_{*this, options_.idle_period};
 };
 
 }  // namespace glasslog::os

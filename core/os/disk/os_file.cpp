@@ -15,7 +15,7 @@ namespace {
 
 // A read and its progress.
 struct Reading {
-    std::shared_ptr<Descriptor> descriptor;
+    std::shared_ptr<FileHandle> descriptor;
     std::string path;
     std::shared_ptr<std::uint8_t[]> buffer;
     std::uint64_t position = 0;
@@ -74,6 +74,7 @@ void OsFile::drop_cache(runtime::IoDone<void> done) {
     disk_.run_job<int>(
         {*node_->lane, runtime::DiskWork::read},
         [file = *std::move(descriptor)] {
+            if (const auto opened = file->open(); !opened) return opened.error().errno_value;
             return ::posix_fadvise(file->get(), 0, 0, POSIX_FADV_DONTNEED);
         },
         [&disk = disk_, path = node_->path, call = waiting(std::move(done))](int failure) mutable {
@@ -96,7 +97,7 @@ void OsFile::read_at(std::uint64_t position, std::size_t max, runtime::IoDone<By
                     .buffer = std::make_shared_for_overwrite<std::uint8_t[]>(wanted),
                     .position = position,
                     .wanted = wanted};
-    if (reading.continue_read(RWF_NOWAIT) == 0)
+    if (reading.descriptor->is_open() && reading.continue_read(RWF_NOWAIT) == 0)
         return disk_.finish(waiting(std::move(done)), reading.bytes());
     reading.path = node_->path;
     // The data is not in the page cache, or the file system does not support RWF_NOWAIT, so a
@@ -104,6 +105,7 @@ void OsFile::read_at(std::uint64_t position, std::size_t max, runtime::IoDone<By
     disk_.run_job<Expected<Bytes, IoError>>(
         {*node_->lane, runtime::DiskWork::read},
         [reading = std::move(reading)]() mutable -> Expected<Bytes, IoError> {
+            TRY(reading.descriptor->open());
             const int failure = reading.continue_read(0);
             if (failure != 0) return Unexpected{io_error(failure, reading.path, "read")};
             return reading.bytes();

@@ -125,6 +125,9 @@ private:
             located_.position,
             static_cast<std::size_t>(wanted_),
             log_.gate_.wrap([self = shared_from_this()](Expected<Bytes, IoError> bytes) {
+                // IoCode::not_found would make a consumer reset its position.
+                if (!bytes && bytes.error().code == IoCode::not_found)
+                    return self->damaged(0, "the file is missing");
                 if (!bytes) return self->fail(bytes.error());
                 self->parse(std::move(*bytes));
             }));
@@ -326,6 +329,9 @@ private:
             wants.position,
             wants.max_bytes,
             log_.gate_.wrap([self = shared_from_this()](Expected<Bytes, IoError> bytes) {
+                if (!bytes && bytes.error().code == IoCode::not_found &&
+                    self->written_end_ == Offset(INT64_MAX))
+                    return self->refuse({self->scanner_.position(), "the file is missing"});
                 if (!bytes)
                     return self->log_.answer<Found>(std::move(self->done_),
                                                     Unexpected{bytes.error()});

@@ -68,6 +68,11 @@ class OsDiskTest : public TemporaryDirectoryTest {
 protected:
     static constexpr std::size_t descriptors_max = 4;
 
+    explicit OsDiskTest(Duration idle_period = Duration::seconds(3600))
+        : disk_(executor_,
+                workers_,
+                {.root = root(), .descriptors_max = descriptors_max, .idle_period = idle_period}) {}
+
     ~OsDiskTest() override {
         files_.clear();
         workers_.stop();
@@ -113,19 +118,18 @@ protected:
         return code;
     }
 
-    void poison(const std::string& name) {
-        auto node = disk_.files().adopt(path(name),
-                                        Descriptor(::open(path(name).c_str(), O_RDONLY)),
-                                        Access::reading);
-        ASSERT_TRUE(node.has_value());
-        disk_.files().poison(**node);
+    std::shared_ptr<FileNode> node_of(const std::string& name) {
+        Descriptor file(::open(path(name).c_str(), O_RDONLY));
+        return disk_.files().adopt(path(name), std::move(file), Access::reading).value();
     }
+
+    void poison(const std::string& name) { disk_.files().poison(*node_of(name)); }
 
     OsClock clock_;
     NullTrace trace_;
     WorkerPool workers_{2};
     OsExecutor executor_{clock_, trace_, {}};
-    OsDisk disk_{executor_, workers_, {.root = root(), .descriptors_max = descriptors_max}};
+    OsDisk disk_;
     std::vector<std::unique_ptr<runtime::File>> files_;
 };
 
@@ -310,6 +314,135 @@ TEST_F(OsDiskTest, LeavesOtherFileSystemsToTheWorkers) {
 
     EXPECT_FALSE(local.open_cached(path("link"), O_RDONLY));
     EXPECT_FALSE(other.open_cached("/proc/version", O_RDONLY));
+}
+
+TEST_F(OsDiskTest, AReaderDoesNotLeaveItsDescriptorToAWriter) {
+    runtime::File& writer = open("file");
+    for (int i = 0; i < 10; ++i)
+        open(fmt::format("other-{}", i));
+
+    open("file", OpenMode::read);
+
+    EXPECT_EQ(append(writer, "content"), std::nullopt);
+}
+
+class IdleFilesTest : public OsDiskTest {
+protected:
+    IdleFilesTest() : OsDiskTest(Duration::milliseconds(5)) {}
+
+    void SetUp() override {
+        if (status_at(root())->identity.born_ns == 0) GTEST_SKIP() << "it needs times of birth";
+    }
+
+    void rest(std::size_t descriptor_count = 0) {
+        run_until([&] { return disk_.files().descriptor_count() <= descriptor_count; });
+    }
+
+    runtime::File& idle_file(const std::string& name) {
+        runtime::File& file = open(name);
+        append(file, "content");
+        rest();
+        return file;
+    }
+};
+
+TEST_F(IdleFilesTest, SyncsAChangedFileBeforeClosingIt) {
+    runtime::File& file = idle_file("file");
+    read(file);
+    rest();
+
+    EXPECT_EQ(disk_.progress("file").of(runtime::DiskWork::sync).ended, 1U);
+}
+
+// It would hide a disk whose reads hang from the StallDetector.
+TEST_F(IdleFilesTest, ClosingIsNoProgressOfTheDisk) {
+    idle_file("file");
+
+    EXPECT_EQ(disk_.progress("file").of(runtime::DiskWork::read).ended, 0U);
+}
+
+TEST_F(IdleFilesTest, ARenameOpensAPendingHandleAlthoughOtherFilesCrowdItOut) {
+    idle_file("old");
+    const auto pending = *disk_.files().descriptor(*node_of("old"));
+    for (int i = 0; i < 10; ++i)
+        open(fmt::format("other-{}", i));
+
+    ASSERT_EQ(code_of([&](auto done) { disk_.rename("old", "new", std::move(done)); }),
+              std::nullopt);
+
+    EXPECT_TRUE(pending->open());
+}
+
+TEST_F(IdleFilesTest, AHandleThatGotNoDescriptorIsReplaced) {
+    idle_file("file");
+    const auto node = node_of("file");
+    const auto first = *disk_.files().descriptor(*node);
+    {
+        const Limit none(RLIMIT_NOFILE, 0);
+        ASSERT_FALSE(first->open());
+    }
+
+    EXPECT_TRUE((*disk_.files().descriptor(*node))->is_open());
+}
+
+TEST_F(IdleFilesTest, EachOperationOpensTheFileAgain) {
+    runtime::File& file = idle_file("file");
+
+    EXPECT_EQ(append(file, " and more"), std::nullopt);
+    rest();
+    EXPECT_EQ(code_of([&](auto done) { file.truncate(11, std::move(done)); }), std::nullopt);
+    rest();
+    EXPECT_EQ(code_of([&](auto done) { file.sync(std::move(done)); }), std::nullopt);
+    rest();
+    EXPECT_EQ(code_of([&](auto done) { file.drop_cache(std::move(done)); }), std::nullopt);
+    rest();
+    EXPECT_EQ(read(file), "content and");
+}
+
+TEST_F(IdleFilesTest, AFileCanBeReadAfterItsRenameAndRemoval) {
+    runtime::File& file = idle_file("old");
+
+    ASSERT_EQ(code_of([&](auto done) { disk_.rename("old", "new", std::move(done)); }),
+              std::nullopt);
+    EXPECT_EQ(read(file), "content");
+    rest();
+    ASSERT_EQ(code_of([&](auto done) { disk_.remove("new", std::move(done)); }), std::nullopt);
+    EXPECT_EQ(read(file), "content");
+}
+
+TEST_F(IdleFilesTest, AFileThatHasLostItsNameKeepsItsDescriptor) {
+    runtime::File& file = open("file");
+    std::filesystem::remove(path("file"));
+    append(file, "content");
+
+    for (int i = 0; i < 2; ++i) {
+        append(open("later"), "x");
+        rest(1);
+    }
+
+    EXPECT_EQ(read(file), "content");
+}
+
+// ext4 gives the new file the inode of the old one.
+TEST_F(IdleFilesTest, ANewFileDoesNotPassForARemovedOne) {
+    runtime::File& old = idle_file("file");
+    std::filesystem::remove(path("file"));
+
+    EXPECT_EQ(open("file").size(), 0U);
+    EXPECT_EQ(append(old, "lost"), IoCode::not_found);
+}
+
+TEST_F(IdleFilesTest, FilesThatWakeTogetherMakeRoomForTheirDescriptors) {
+    runtime::File& first = idle_file("first");
+    runtime::File& second = idle_file("second");
+    open("other");
+    Descriptor last(::open("/dev/null", O_RDONLY));
+    const NoDescriptors limit;
+    last.close();
+
+    first.append(Bytes::copy_of(as_bytes("!")), [](const auto& outcome) { EXPECT_TRUE(outcome); });
+
+    EXPECT_EQ(append(second, "!"), std::nullopt);
 }
 
 }  // namespace
