@@ -73,7 +73,11 @@ SessionLimits session_limits_of(const Config& config) {
     limits.session_count_max =
         share_of_reactor(config, config.get(settings::max_incremental_fetch_session_cache_slots));
     limits.evictable_after = config.get(settings::glasslog_fetch_session_eviction);
-    limits.memory_bytes_max /= static_cast<std::size_t>(config.reactor_count);
+    // However many reactors there are, each has room for one session of the largest size.
+    constexpr std::size_t memory_bytes_min = 4 << 20;
+    limits.memory_bytes_max =
+        std::max(limits.memory_bytes_max / static_cast<std::size_t>(config.reactor_count),
+                 memory_bytes_min);
     return limits;
 }
 
@@ -111,6 +115,7 @@ void Reactor::open_replicas(replication::DirectorySet& directories,
     replicas_ =
         std::make_unique<replication::ReplicaManager>(runtime_, directories, std::move(options));
     replicas_->on_missing_metadata_topic([this] { prepare_remote_metadata_topic(*this); });
+    connect_idle_watches(*this);
     verifier_ = std::make_unique<Verifier>(*this);
     groups_ = std::make_unique<coordinator::Service>(runtime_,
                                                      config_.node_id,
@@ -131,11 +136,12 @@ void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, B
 }
 
 void Reactor::set_image(metadata::ImagePtr image) {
-    image_ = std::move(image);
+    const metadata::ImagePtr before = std::exchange(image_, std::move(image));
     if (authorizer_) authorizer_->apply(image_);
     quotas_->apply(image_->security);
     activity_->apply(*image_);
     if (!is_ready_ || is_stopping_) return;
+    review_sessions(*this, *before);
     replicas_->apply(image_);
     groups_->apply(image_);
     transactions_->apply(image_);
@@ -334,6 +340,11 @@ void Reactor::tell(ReactorId target, UniqueFunction<void(Reactor& there)> task) 
     if (target == runtime_.reactor) return runtime_.executor.post(std::move(message));
     outbox_.push_back({target, std::move(message)});
     flush_outbox();
+}
+
+void Reactor::run_on(ReactorId target, UniqueFunction<void(Reactor& there)> task) {
+    if (target == runtime_.reactor) return task(*this);
+    tell(target, std::move(task));
 }
 
 void Reactor::run_in_turn(const Payer& payer, runtime::Task task) {

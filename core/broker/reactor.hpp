@@ -129,6 +129,9 @@ public:
     // full, so the caller must limit the number of tasks.
     void tell(ReactorId target, UniqueFunction<void(Reactor& there)> task);
 
+    // Works like tell(), but runs the task at once if `target` is this reactor.
+    void run_on(ReactorId target, UniqueFunction<void(Reactor& there)> task);
+
     // Runs `task` when the connection closes, instead of the task of an earlier call.
     // Requires is_connected().
     void on_close(std::uint64_t connection, UniqueFunction<void()> task);

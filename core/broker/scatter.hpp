@@ -5,6 +5,7 @@
 
 #include "core/broker/reactor.hpp"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
@@ -92,11 +93,16 @@ bool scatter(Reactor& here,
         return true;
     }
     const std::size_t count = parts.size();
-    auto groups = group_by_owner(std::move(parts));
-    if (groups.size() == 1 && groups.begin()->first == here.runtime().reactor) {
-        gather<Part, Result>(here, std::move(groups.begin()->second.parts), work, std::move(done));
+    if (std::ranges::count(parts, here.runtime().reactor, &Owned<Part>::owner) ==
+        std::ssize(parts)) {
+        std::vector<Part> own;
+        own.reserve(count);
+        for (Owned<Part>& one : parts)
+            own.push_back(std::move(one.part));
+        gather<Part, Result>(here, std::move(own), work, std::move(done));
         return true;
     }
+    auto groups = group_by_owner(std::move(parts));
     const std::uint64_t token = here.parked().park<GroupResult<Result>>(
         groups.size(),
         [results = std::vector<Result>(count), left = groups.size(), done = std::move(done)](

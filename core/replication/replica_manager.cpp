@@ -6,6 +6,7 @@
 #include "core/replication/fetch/fetch_join.hpp"
 #include "core/replication/fetch/fetch_waits.hpp"
 #include "core/replication/fetch/follower_feeds.hpp"
+#include "core/replication/fetch/idle_watches.hpp"
 #include "core/replication/follower/replica_fetchers.hpp"
 #include "core/replication/maintenance/log_maintenance.hpp"
 #include "core/replication/maintenance/repairs.hpp"
@@ -261,6 +262,12 @@ public:
         if (Replica* const replica = replicas_.find(partition)) replica->isr_altered(answer);
     }
 
+    void watch_idle(ReactorId watcher, const IdlePartition& idle) {
+        idle_.watch(watcher, idle, replicas_.find(idle.read.partition));
+    }
+
+    void on_wake_idle(WakeIdle wake) { idle_.on_wake(std::move(wake)); }
+
     FollowerFeeds& feeds() { return feeds_; }
 
     RemoteTasks& remote_tasks() { return remote_tasks_; }
@@ -272,6 +279,7 @@ public:
     void set_disks(DiskNews news) {
         if (is_stopping_) return;
         const bool has_changed = news != guard_.news();
+        if (has_changed) idle_.wake_all();
         guard_.set_news(std::move(news));
         replicas_.for_each_mutable([&](Replica& replica) {
             if (has_changed) fetchers_.update(replica.id());
@@ -381,6 +389,7 @@ public:
 
     void on_readable(const Replica& replica) override {
         feeds_.on_readable(replica);
+        idle_.review(replica);
         maintenance_.notice(replica);
         shards_.report(replica.id(), *replica.state());
         if (replica.has_failed() && !replica.is_leader()) shards_.report_closed(replica.id());
@@ -391,7 +400,10 @@ public:
         maintenance_.notice(replica);
     }
 
-    void on_following(const Replica& replica) override { fetchers_.update(replica.id()); }
+    void on_following(const Replica& replica) override {
+        fetchers_.update(replica.id());
+        idle_.review(replica);
+    }
 
     void save_checkpoint(const Replica& replica,
                          storage::CheckpointKind kind,
@@ -559,6 +571,7 @@ private:
     RemoteReads remote_reads_;
     FetchJoin fetches_;
     FetchWaits waits_;
+    IdleWatches idle_{runtime_.executor};
     FollowerFeeds feeds_;
     ReplicaFetchers fetchers_;
     ReplicaSet replicas_;
@@ -647,6 +660,14 @@ void ReplicaManager::cancel_wait(WaitId id) {
 
 void ReplicaManager::end_waits() {
     core_->end_waits();
+}
+
+void ReplicaManager::watch_idle(ReactorId watcher, const IdlePartition& idle) {
+    core_->watch_idle(watcher, idle);
+}
+
+void ReplicaManager::on_wake_idle(WakeIdle wake) {
+    core_->on_wake_idle(std::move(wake));
 }
 
 void ReplicaManager::list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {

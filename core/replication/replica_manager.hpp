@@ -103,6 +103,10 @@ public:
     // Ends all waits with WaitEnd::stopping, and answers all followers.
     void end_waits();
 
+    // These serve the idle partitions of fetch sessions; see idle_watches.hpp.
+    void watch_idle(ReactorId watcher, const IdlePartition& idle);
+    void on_wake_idle(WakeIdle wake);
+
     void list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done);
     void delete_records(const PartitionId& partition,
                         Offset offset,

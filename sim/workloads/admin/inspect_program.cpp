@@ -23,6 +23,27 @@ constexpr Duration question_timeout = Duration::seconds(2);
 // The filters of DescribeAcls have this value for "any".
 constexpr std::int8_t any_acl = 1;
 
+constexpr std::int32_t following_poll_count = 16;
+
+// Returns a request of the same session that skips to the high watermarks in the response.
+protocol::FetchRequest poll_after(const protocol::FetchRequest& last,
+                                  const protocol::FetchResponse& response) {
+    protocol::FetchRequest poll{.session_id = response.session_id};
+    poll.min_bytes = 1;
+    poll.isolation_level = last.isolation_level;
+    poll.rack_id = last.rack_id;
+    for (const protocol::FetchResponse::Topic& topic : response.responses) {
+        for (const protocol::FetchResponse::Partition& result : topic.partitions) {
+            if (result.error_code != protocol::WireError::none) continue;
+            protocol::FetchRequest::Partition wanted{.partition = result.partition_index};
+            wanted.fetch_offset = std::max(result.high_watermark, Offset(0));
+            wanted.partition_max_bytes = 2'000;
+            poll.topics.push_back({topic.topic, topic.topic_id, {wanted}});
+        }
+    }
+    return poll;
+}
+
 }  // namespace
 
 InspectProgram::InspectProgram(const runtime::Runtime& runtime,
@@ -220,17 +241,31 @@ void InspectProgram::fetch() {
         session.partitions.erase(target_.partition);
         request.forgotten_topics_data.push_back({topic, target_.topic_id, {index}});
     }
+    const bool follows = runtime_.random.draw("follow", name_) % 4 == 0;
+    fetch_in_session(std::move(request), follows ? following_poll_count : 0);
+}
+
+// Then polls `poll_count` times like a consumer at the end of its partitions. Only under such
+// steady requests do they become idle in the session, and have to be woken.
+void InspectProgram::fetch_in_session(protocol::FetchRequest request, std::int32_t poll_count) {
+    using Answer = Expected<rpc::Answered<protocol::FetchResponse>, rpc::RpcError>;
+    FetchSession& session = sessions_[target_.broker];
+    auto answered = [this, &session, request, poll_count](const Answer& answer) {
+        const bool is_fine = answer && answer->response.error_code == protocol::WireError::none;
+        session.id = is_fine ? answer->response.session_id : 0;
+        ++session.epoch;
+        if (poll_count == 0 || session.id == 0 || is_finished_)
+            return end_round(answer.has_value());
+        protocol::FetchRequest poll = poll_after(request, answer->response);
+        poll.session_epoch = session.epoch;
+        poll.max_wait_ms = draw(2) * draw(30);
+        fetch_in_session(std::move(poll), poll_count - 1);
+    };
     cluster_.send<protocol::FetchResponse>(
         target_.broker,
         std::move(request),
         {.timeout = question_timeout, .version_max = session.version},
-        [this,
-         &session](const Expected<rpc::Answered<protocol::FetchResponse>, rpc::RpcError>& answer) {
-            const bool is_fine = answer && answer->response.error_code == protocol::WireError::none;
-            session.id = is_fine ? answer->response.session_id : 0;
-            ++session.epoch;
-            end_round(answer.has_value());
-        });
+        std::move(answered));
 }
 
 // --- all other questions ------------------------------------------------------------------------

@@ -9,6 +9,7 @@
 // behind.
 
 #include "core/client/cluster.hpp"
+#include "core/protocol/messages/partitions/fetch.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/workloads/load_program.hpp"
 
@@ -67,6 +68,7 @@ private:
     void list_offsets();
     void read_near(Offset offset);
     void fetch();
+    void fetch_in_session(protocol::FetchRequest request, std::int32_t poll_count);
     void ask_about_partition();
     void ask_about_topics();
     void ask_about_settings();

@@ -1,5 +1,7 @@
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 
+#include "core/base/random.hpp"
+
 #include <algorithm>
 
 namespace glasslog::broker {
@@ -8,6 +10,21 @@ namespace {
 using protocol::FetchRequest;
 using protocol::FetchResponse;
 using protocol::WireError;
+
+// Becoming idle and waking cost about as much as this many reads of a partition.
+constexpr std::int32_t quiet_count_min = 3;
+
+FetchManner manner_of(const SessionUser& user,
+                      const FetchRequest& request,
+                      protocol::Version version) {
+    const bool is_consumer =
+        request.replica_id == no_node && request.replica_state.replica_id == no_node;
+    return {user.connection,
+            version,
+            request.isolation_level,
+            is_consumer && request.max_bytes >= 0,
+            StableHash().add(request.rack_id).value()};
+}
 
 std::int32_t epoch_after(std::int32_t epoch) {
     return epoch == INT32_MAX ? 1 : epoch + 1;
@@ -31,6 +48,11 @@ bool may_be_stored(const FetchRequest& request, const SessionLimits& limits) {
 
 }  // namespace
 
+SessionPartitions::~SessionPartitions() {
+    for (const auto& [id, entry] : idle_)
+        index_.erase({id, session_});
+}
+
 void SessionPartitions::update(const FetchRequest& request) {
     for (const FetchRequest::Topic& topic : request.topics) {
         Key key{.topic_id = topic.topic_id, .topic = topic.topic};
@@ -38,8 +60,10 @@ void SessionPartitions::update(const FetchRequest& request) {
             key.index = partition.partition;
             const auto [at, is_new] = entries_.try_emplace(key);
             at->second.requested = partition;
+            if (const auto id = at->second.idle_as) wake(*id);
+            at->second.quiet_count = 0;
             if (!is_new) continue;
-            at->second.turn = ++last_turn_;
+            take_turn(at);
             memory_bytes_ += bytes_of(key);
         }
     }
@@ -48,9 +72,20 @@ void SessionPartitions::update(const FetchRequest& request) {
         Key key{.topic_id = topic.topic_id, .topic = topic.topic};
         for (const PartitionIndex index : topic.partitions) {
             key.index = index;
-            if (entries_.erase(key) > 0) memory_bytes_ -= bytes_of(key);
+            const auto at = entries_.find(key);
+            if (at == entries_.end()) continue;
+            if (const auto id = at->second.idle_as) wake(*id);
+            awake_.erase(at->second.turn);
+            entries_.erase(at);
+            memory_bytes_ -= bytes_of(key);
         }
     }
+}
+
+// Puts the partition after all others.
+void SessionPartitions::take_turn(Entries::iterator entry) {
+    awake_.erase(std::exchange(entry->second.turn, ++last_turn_));
+    awake_.emplace_hint(awake_.end(), last_turn_, entry);
 }
 
 void SessionPartitions::keep_changes(std::vector<FetchResponse::Topic>& topics) {
@@ -60,7 +95,7 @@ void SessionPartitions::keep_changes(std::vector<FetchResponse::Topic>& topics) 
         for (FetchResponse::Partition& result : topic.partitions) {
             key.index = result.partition_index;
             const auto found = entries_.find(key);
-            if (found == entries_.end() || record_change(found->second, result))
+            if (found == entries_.end() || record_change(found, result))
                 changed.push_back(std::move(result));
         }
         topic.partitions = std::move(changed);
@@ -69,7 +104,9 @@ void SessionPartitions::keep_changes(std::vector<FetchResponse::Topic>& topics) 
 }
 
 // Returns false if the consumer already has everything that is in `result`.
-bool SessionPartitions::record_change(Entry& entry, const FetchResponse::Partition& result) {
+bool SessionPartitions::record_change(Entries::iterator found,
+                                      const FetchResponse::Partition& result) {
+    Entry& entry = found->second;
     const bool has_failed = result.error_code != WireError::none;
     const bool has_records = result.records && !result.records->empty();
     const bool has_new_offsets = entry.high_watermark == no_offset ||
@@ -77,20 +114,57 @@ bool SessionPartitions::record_change(Entry& entry, const FetchResponse::Partiti
                                  entry.log_start != result.log_start_offset;
     entry.high_watermark = has_failed ? no_offset : result.high_watermark;
     entry.log_start = result.log_start_offset;
-    if (has_failed || has_records) entry.turn = ++last_turn_;
-    return has_failed || has_records || has_new_offsets ||
-           result.preferred_read_replica != no_node ||
-           result.diverging_epoch != FetchResponse::EpochEndOffset();
+    if (has_failed || has_records) take_turn(found);
+    const bool has_news = has_failed || has_records || has_new_offsets ||
+                          result.preferred_read_replica != no_node ||
+                          result.diverging_epoch != FetchResponse::EpochEndOffset();
+    const bool is_quiet = !has_news && entry.requested.fetch_offset == result.high_watermark;
+    entry.quiet_count = is_quiet ? std::min(entry.quiet_count + 1, quiet_count_min) : 0;
+    return has_news;
+}
+
+std::vector<replication::IdlePartition> SessionPartitions::rest(FindTopicId& find_id) {
+    std::vector<replication::IdlePartition> resting;
+    std::erase_if(awake_, [&](const auto& turn) {
+        auto& [key, entry] = *turn.second;
+        if (entry.quiet_count < quiet_count_min) return false;
+        const replication::PartitionId id{
+            key.topic_id.is_zero() ? find_id(key.topic) : key.topic_id,
+            key.index};
+        if (!idle_.emplace(id, turn.second).second) return false;
+        index_.emplace(id, session_);
+        entry.idle_as = id;
+        const FetchRequest::Partition& asked = entry.requested;
+        resting.push_back(
+            {{id, asked.fetch_offset, asked.current_leader_epoch, asked.last_fetched_epoch},
+             entry.log_start});
+        return true;
+    });
+    return resting;
+}
+
+void SessionPartitions::wake(const replication::PartitionId& id) {
+    const auto woken = idle_.extract(id);
+    CHECK(!woken.empty());
+    index_.erase({woken.key(), session_});
+    Entry& entry = woken.mapped()->second;
+    entry.idle_as.reset();
+    entry.quiet_count = 0;
+    awake_.emplace(entry.turn, woken.mapped());
+}
+
+void SessionPartitions::wake_all() {
+    while (!idle_.empty())
+        wake(idle_.begin()->first);
+    // A Fetch that is under way must not make its partitions idle on the strength of an earlier
+    // read.
+    for (const auto& [turn, entry] : awake_)
+        entry->second.quiet_count = 0;
 }
 
 std::vector<FetchRequest::Topic> SessionPartitions::list() const {
-    std::vector<const std::pair<const Key, Entry>*> in_turn;
-    in_turn.reserve(entries_.size());
-    for (const auto& one : entries_)
-        in_turn.push_back(&one);
-    std::ranges::sort(in_turn, {}, [](const auto* one) { return one->second.turn; });
     std::vector<FetchRequest::Topic> topics;
-    for (const auto* one : in_turn) {
+    for (const auto& [turn, one] : awake_) {
         const auto& [key, entry] = *one;
         const bool is_same_topic = !topics.empty() && topics.back().topic_id == key.topic_id &&
                                    topics.back().topic == key.topic;
@@ -102,7 +176,7 @@ std::vector<FetchRequest::Topic> SessionPartitions::list() const {
 
 // This avoids sizeof, so that all platforms evict the same sessions.
 std::size_t SessionPartitions::bytes_of(const Key& key) {
-    constexpr std::size_t node_bytes = 200;
+    constexpr std::size_t node_bytes = 360;
     return node_bytes + key.topic.size();
 }
 
@@ -126,9 +200,11 @@ WireError ConsumerSessions::expand(const SessionUser& user,
     Session session = extract(id);
     session.next_epoch = epoch_after(session.next_epoch);
     session.used_at = now;
+    const FetchManner manner = manner_of(user, request, version);
+    if (std::exchange(session.manner, manner) != manner) session.partitions.wake_all();
     if (!store(std::move(session), request)) return WireError::fetch_session_id_not_found;
-    request.topics = sessions_.at(id).partitions.list();
-    if (request.topics.empty()) extract(id);
+    request.topics = relist({id, request.session_epoch});
+    if (sessions_.at(id).partitions.size() == 0) extract(id);
     return WireError::none;
 }
 
@@ -143,7 +219,9 @@ std::int32_t ConsumerSessions::open(const SessionUser& user,
                     .principal = std::string(user.principal),
                     .tenant = std::string(user.tenant),
                     .has_topic_ids = has_topic_ids(version),
-                    .used_at = now};
+                    .used_at = now,
+                    .partitions = {idle_, id},
+                    .manner = manner_of(user, request, version)};
     if (!store(std::move(session), request)) return 0;
     latest_[user.connection] = id;
     return id;
@@ -160,6 +238,72 @@ void ConsumerSessions::reduce(std::int32_t epoch, FetchResponse& response) {
         // would never receive them.
         response = {.error_code = WireError::invalid_fetch_session_epoch};
     }
+}
+
+std::vector<replication::IdlePartition> ConsumerSessions::rest(SessionRequest request,
+                                                               FindTopicId find_id,
+                                                               std::int32_t reactor_count) {
+    if (!is_current(request)) return {};
+    Session& session = sessions_.at(request.id);
+    session.on_wake = {};
+    if (!session.manner.is_usual) return {};
+    if (!session.partitions.has_idle()) session.idle_owners.clear();
+    std::vector<replication::IdlePartition> resting = session.partitions.rest(find_id);
+    for (const replication::IdlePartition& idle : resting)
+        session.idle_owners.insert(replication::reactor_of(idle.read.partition, reactor_count));
+    return resting;
+}
+
+void ConsumerSessions::wake(const replication::PartitionId& partition) {
+    auto next = idle_.lower_bound({partition, 0});
+    while (next != idle_.end() && next->first == partition) {
+        Session& session = sessions_.at((next++)->second);
+        session.partitions.wake(partition);
+        session.note_wake();
+    }
+}
+
+void ConsumerSessions::wake_session(std::int32_t id) {
+    const auto found = sessions_.find(id);
+    if (found == sessions_.end()) return;
+    if (found->second.partitions.has_idle()) found->second.note_wake();
+    found->second.partitions.wake_all();
+}
+
+void ConsumerSessions::wake_all() {
+    for (const auto& [id, session] : sessions_)
+        wake_session(id);
+}
+
+void ConsumerSessions::Session::note_wake() {
+    has_woken = true;
+    if (on_wake) std::exchange(on_wake, {})();
+}
+
+bool ConsumerSessions::is_current(SessionRequest request) const {
+    const auto found = sessions_.find(request.id);
+    return found != sessions_.end() && found->second.next_epoch == epoch_after(request.epoch);
+}
+
+std::vector<ReactorId> ConsumerSessions::idle_owners(SessionRequest request) const {
+    if (!is_current(request)) return {};
+    const Session& session = sessions_.at(request.id);
+    if (!session.partitions.has_idle()) return {};
+    return {session.idle_owners.begin(), session.idle_owners.end()};
+}
+
+bool ConsumerSessions::has_woken(SessionRequest request) const {
+    return sessions_.at(request.id).has_woken;
+}
+
+std::vector<FetchRequest::Topic> ConsumerSessions::relist(SessionRequest request) {
+    Session& session = sessions_.at(request.id);
+    session.has_woken = false;
+    return session.partitions.list();
+}
+
+void ConsumerSessions::on_wake(SessionRequest request, UniqueFunction<void()> notify) {
+    sessions_.at(request.id).on_wake = std::move(notify);
 }
 
 void ConsumerSessions::end(std::int32_t id, std::string_view principal) {
@@ -226,6 +370,7 @@ bool ConsumerSessions::store(Session session, const FetchRequest& request) {
 
 ConsumerSessions::Session ConsumerSessions::extract(std::int32_t id) {
     Session session = std::move(sessions_.at(id));
+    session.note_wake();
     sessions_.erase(id);
     by_use_.erase({session.used_at, id});
     counts_.add(session.tenant, -1);

@@ -39,6 +39,10 @@ constexpr std::size_t waiting_entries_max = 10'000;
 // is not counted: it ends with the connection, and max.connections limits its sum.
 constexpr std::size_t narrow_bytes_max = 16 * 1024;
 
+// After so many idle partitions have woken one by one, a Fetch reads all. Otherwise one with a
+// large min_bytes would read its first partition again for each further one.
+constexpr int replan_count_max = 4;
+
 // The partitions of one reactor, and the places of their results in the response.
 struct Group {
     std::vector<PartitionRead> reads;
@@ -48,6 +52,7 @@ struct Group {
 struct FetchPlan {
     FetchResponse response;
     std::map<ReactorId, Group> groups;
+    std::int64_t reading_count = 0;  // the groups that have partitions
     std::vector<Place> places;
     bool has_error = false;
     bool may_wait = true;
@@ -60,14 +65,6 @@ FetchResponse::Partition blank(PartitionIndex index, WireError error) {
     out.high_watermark = no_offset;
     if (error != WireError::none) out.aborted_transactions.emplace();  // as in Kafka
     return out;
-}
-
-// Since KIP-392 a consumer may also read from a follower.
-replication::Reader reader_of(Reactor& reactor, const Call<FetchRequest>& call) {
-    constexpr Version reads_followers_from{11};
-    const NodeId node = verified_follower_of(reactor, call);
-    return {.node = node,
-            .accepts_followers = node.value() < -1 || call.version >= reads_followers_from};
 }
 
 class FetchPlanner {
@@ -91,6 +88,7 @@ public:
         repeats_.find();
         for (const FetchRequest::Topic& topic : call_.body.topics)
             add(topic);
+        plan_.reading_count = std::ssize(plan_.groups);
         return std::move(plan_);
     }
 
@@ -204,6 +202,27 @@ public:
           deadline_(reactor.runtime().clock.now() + max_wait()),
           near_(near_brokers()) {}
 
+    // Called once, unless the Fetch is throttled. The first read also visits the owners of idle
+    // partitions. Their empty results arrive after their reports of earlier changes, so the
+    // response has every record that was committed before the request.
+    void mind_idle_partitions() {
+        for (const ReactorId owner : sessions().idle_owners(in_session())) {
+            plan_.groups.try_emplace(owner);
+            minds_idle_ = is_unconfirmed_ = true;
+        }
+    }
+
+    // Called after each read. Returns false if it has left out partitions that the response needs.
+    bool end_reading() {
+        const bool was_first = std::exchange(is_unconfirmed_, false);
+        if (was_first) drop_empty_groups();
+        return !has_woken() || (!was_first && is_enough());
+    }
+
+    void on_wake(UniqueFunction<void()> notify) {
+        if (minds_idle_) sessions().on_wake(in_session(), std::move(notify));
+    }
+
     // The read on one reactor. Its bytes are reserved on this reactor, which sends the response.
     replication::FetchRequest request_for(const Group& group, std::vector<Reservation>& reserved) {
         // At most half of the free memory, so that concurrent reads get some too. Without free
@@ -226,6 +245,7 @@ public:
     }
 
     void begin_reading() {
+        if (has_woken()) replan();
         bytes_before_ = std::exchange(bytes_, 0);
         room_ = 0;
         unfilled_bytes_ = 0;
@@ -249,8 +269,8 @@ public:
     }
 
     bool is_enough() const {
-        const bool is_over = is_last_ || !plan_.may_wait || reactor_.is_stopping() ||
-                             !reactor_.is_connected(call_.connection) ||
+        const bool is_over = is_last_ || has_lost_session() || !plan_.may_wait ||
+                             reactor_.is_stopping() || !reactor_.is_connected(call_.connection) ||
                              deadline_ <= reactor_.runtime().clock.now();
         return is_over || plan_.has_error || missing_bytes() <= 0;
     }
@@ -296,6 +316,8 @@ public:
     }
 
     void answer() {
+        if (has_lost_session())
+            return call_.answer({.error_code = WireError::fetch_session_id_not_found});
         if (call_.body.isolation_level == IsolationLevel::read_committed)
             add_aborted_transactions();
         if (call_.version >= fetch_hints_from) add_leader_hints();
@@ -311,10 +333,35 @@ public:
     std::uint64_t connection() const { return call_.connection; }
 
 private:
+    ConsumerSessions& sessions() const { return reactor_.consumer_sessions(); }
+
+    SessionRequest in_session() const { return {call_.body.session_id, call_.body.session_epoch}; }
+
+    // Without its session, the Fetch would not notice records in the idle partitions.
+    bool has_lost_session() const { return minds_idle_ && !sessions().is_current(in_session()); }
+
+    bool has_woken() const {
+        return minds_idle_ && !has_lost_session() && sessions().has_woken(in_session());
+    }
+
+    void replan() {
+        if (++replan_count_ == replan_count_max) sessions().wake_session(call_.body.session_id);
+        call_.body.topics = sessions().relist(in_session());
+        plan_ = FetchPlanner(reactor_, call_).make();
+        drop_empty_groups();
+        bytes_ = 0;
+    }
+
+    // A Fetch whose partitions are all idle waits on its own reactor, for the timeout.
+    void drop_empty_groups() {
+        std::erase_if(plan_.groups, [](const auto& one) { return one.second.reads.empty(); });
+        if (plan_.groups.empty()) plan_.groups.try_emplace(reactor_.runtime().reactor);
+    }
+
     // What one reactor may read: its part of the limit, but enough for any one of its partitions,
     // and for min_bytes, because the other reactors may have no records.
     std::int64_t share_of(const Group& group) const {
-        const auto count = static_cast<std::int64_t>(plan_.groups.size());
+        const auto count = std::max<std::int64_t>(plan_.reading_count, 1);
         auto share = std::max<std::int64_t>((limit() + count - 1) / count, call_.body.min_bytes);
         for (const PartitionRead& read : group.reads)
             share = std::max<std::int64_t>(share, read.max_bytes);
@@ -427,6 +474,9 @@ private:
     std::int64_t bytes_before_ = 0;  // the size of the previous read
     std::int64_t room_ = 0;          // how many bytes the current read may return
     bool is_last_ = false;
+    bool minds_idle_ = false;      // the plan leaves out the idle partitions of the session
+    bool is_unconfirmed_ = false;  // reports about them may be on their way
+    int replan_count_ = 0;
 };
 
 using FetchPtr = std::unique_ptr<FetchCall>;
@@ -443,7 +493,7 @@ struct PartRead {
     std::vector<ReadResult> results;
 };
 
-// The wait on one reactor has ended, or the connection was closed.
+// The wait on one reactor has ended, an idle partition has woken, or the connection was closed.
 struct Signal {
     std::optional<ReactorId> from;
     replication::WaitEnd how = replication::WaitEnd::read_again;
@@ -458,12 +508,6 @@ void tell_home(Reactor& there, Home home, Answer answer) {
     there.tell(home.reactor, [home, answer = std::move(answer)](Reactor& it) mutable {
         it.parked().resume<Answer>(home.token, std::move(answer));
     });
-}
-
-// Runs on the reactor that has the partitions.
-void give(Reactor& here, ReactorId owner, UniqueFunction<void(Reactor& there)> work) {
-    if (owner == here.runtime().reactor) return work(here);
-    here.tell(owner, std::move(work));
 }
 
 void read_there(Reactor& there, replication::FetchRequest request, Home home) {
@@ -488,12 +532,16 @@ void read_all(FetchPtr fetch) {
             PartRead part) mutable {
             fetch->take(part.from, std::move(part.results));
             if (--left > 0) return;
+            if (!fetch->end_reading()) {
+                reserved.clear();
+                return read_all(std::move(fetch));
+            }
             if (fetch->is_enough() || !fetch->prepare_wait()) return fetch->answer();
             wait_for_any(std::move(fetch));
         });
     const Home home{reactor.runtime().reactor, token};
     for (auto& [owner, part] : parts) {
-        give(reactor, owner, [request = std::move(part), home](Reactor& there) mutable {
+        reactor.run_on(owner, [request = std::move(part), home](Reactor& there) mutable {
             read_there(there, std::move(request), home);
         });
     }
@@ -519,6 +567,7 @@ void wait_for_any(FetchPtr fetch) {
     Reactor& reactor = fetch->reactor();
     const replication::WaitId id = reactor.next_wait_id();
     const std::uint64_t connection = fetch->connection();
+    FetchCall& parked = *fetch;
     std::vector<std::pair<ReactorId, replication::WaitRequest>> parts;
     for (const auto& [owner, group] : fetch->groups())
         parts.emplace_back(owner, fetch->wait_for(group, id));
@@ -526,35 +575,40 @@ void wait_for_any(FetchPtr fetch) {
         reactor.parked().park<Signal>(1, [id, fetch = std::move(fetch)](Signal signal) mutable {
             for (const auto& [owner, group] : fetch->groups()) {
                 if (owner == signal.from) continue;
-                give(fetch->reactor(), owner, [id](Reactor& there) {
-                    there.replicas().cancel_wait(id);
-                });
+                fetch->reactor().run_on(owner,
+                                        [id](Reactor& there) { there.replicas().cancel_wait(id); });
             }
             go_on(std::move(fetch), signal.how);
         });
+    parked.on_wake([&reactor, token] {
+        reactor.tell(reactor.runtime().reactor, [token](Reactor& here) {
+            here.parked().resume(token, Signal{std::nullopt, replication::WaitEnd::enough_bytes});
+        });
+    });
     reactor.on_close(connection, [&reactor, token] {
         reactor.parked().resume(token, Signal{std::nullopt, replication::WaitEnd::stopping});
     });
     const Home home{reactor.runtime().reactor, token};
     for (auto& [owner, part] : parts) {
-        give(reactor, owner, [request = std::move(part), home](Reactor& there) mutable {
+        reactor.run_on(owner, [request = std::move(part), home](Reactor& there) mutable {
             wait_there(there, std::move(request), home);
         });
     }
 }
 
 // Limits a Fetch to the bytes that the quota of its consumer permits at once. Over the quota it
-// reads no partition and begins no session. Source: KIP-219.
-void limit_to_quota(Reactor& reactor, Call<FetchRequest>& call) {
+// reads no partition and begins no session, and the result is false. Source: KIP-219.
+bool limit_to_quota(Reactor& reactor, Call<FetchRequest>& call) {
     constexpr QuotaKind kind = QuotaKind::fetched_bytes;
     const ClientQuotas& quotas = reactor.quotas();
     call.body.max_bytes =
         std::min(call.body.max_bytes, quotas.burst_amount(kind, call.quota_client()));
     const Duration delay = quotas.delay(kind, call.quota_client());
-    if (delay == Duration()) return;
+    if (delay == Duration()) return true;
     call.responder.throttle(delay);
     call.body.topics.clear();
     if (!is_incremental(call.body)) end_session(reactor, call);
+    return false;
 }
 
 // As in Kafka, each partition reports it, with the error of a topic.
@@ -570,9 +624,10 @@ FetchResponse denied_replication(const FetchRequest& request) {
 }
 
 void read_partitions(Reactor& reactor, Call<FetchRequest>&& call) {
-    if (!is_from_broker(reactor, call)) limit_to_quota(reactor, call);
+    const bool may_read = is_from_broker(reactor, call) || limit_to_quota(reactor, call);
     FetchPlan plan = FetchPlanner(reactor, call).make();
     auto fetch = std::make_unique<FetchCall>(reactor, std::move(call), std::move(plan));
+    if (may_read) fetch->mind_idle_partitions();
     if (fetch->groups().empty()) return fetch->answer();
     read_all(std::move(fetch));
 }

@@ -226,9 +226,10 @@ void release_request(Reactor& reactor, Call<FetchRequest>& call) {
     call.body.topics = std::vector<FetchRequest::Topic>();
     call.body.forgotten_topics_data = std::vector<FetchRequest::ForgottenTopic>();
     call.body.cluster_id.reset();
-    // Only the proof of a follower is read again, which is a UUID.
+    // What still matters is whether there is a rack, and the proof of a follower, which is a UUID.
     constexpr std::size_t proof_bytes_max = 64;
-    if (call.body.rack_id.size() > proof_bytes_max) std::string().swap(call.body.rack_id);
+    std::string& rack = call.body.rack_id;
+    if (rack.size() > proof_bytes_max) rack.substr(0, proof_bytes_max).swap(rack);
     reactor.server().discharge(call.responder);
 }
 

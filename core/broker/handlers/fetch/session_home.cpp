@@ -1,6 +1,7 @@
 #include "core/broker/handlers/fetch/session_home.hpp"
 
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
+#include "core/broker/handlers/fetch/follower_fetch.hpp"
 #include "core/broker/reactor.hpp"
 
 namespace glasslog::broker {
@@ -22,12 +23,13 @@ void expand_elsewhere(Reactor& reactor,
     using Expanded = Expected<FetchRequest, WireError>;
     auto expand = [request = std::move(call.body),
                    version = call.version,
+                   connection = call.connection,
                    principal = call.access.requester().principal](
                       Reactor& there,
                       AnswerDone<Expanded> reply) mutable {
         const Instant now = there.runtime().clock.now();
         const WireError error =
-            there.consumer_sessions().expand({.principal = principal}, request, version, now);
+            there.consumer_sessions().expand({connection, principal}, request, version, now);
         if (error != WireError::none) return reply(Unexpected{error});
         reply(std::move(request));
     };
@@ -38,6 +40,31 @@ void expand_elsewhere(Reactor& reactor,
                               call.body = std::move(*expanded);
                               read(reactor, std::move(call));
                           });
+}
+
+// Only a Fetch at the home of its session learns of partitions that wake, so only that lets them
+// rest. A consumer that may be sent to a replica in its rack reads all partitions, because that
+// choice depends on the followers.
+void rest_quiet_partitions(Reactor& reactor, const Call<FetchRequest>& call) {
+    if (reactor.config().selects_near_replicas && !call.body.rack_id.empty()) return;
+    const auto find_id = [&](const std::string& name) {
+        const metadata::Topic* const topic = reactor.image().find_topic(name);
+        return topic == nullptr ? Uuid() : topic->id;
+    };
+    const runtime::Runtime& runtime = reactor.runtime();
+    std::map<ReactorId, std::vector<replication::IdlePartition>> by_owner;
+    const SessionRequest request{call.body.session_id, call.body.session_epoch};
+    for (auto& idle : reactor.consumer_sessions().rest(request, find_id, runtime.reactor_count)) {
+        idle.reader = reader_of(reactor, call);
+        by_owner[replication::reactor_of(idle.read.partition, runtime.reactor_count)].push_back(
+            idle);
+    }
+    for (auto& [owner, some] : by_owner) {
+        reactor.run_on(owner, [home = runtime.reactor, all = std::move(some)](Reactor& there) {
+            for (const replication::IdlePartition& idle : all)
+                there.replicas().watch_idle(home, idle);
+        });
+    }
 }
 
 // A cache without slots is turned off, and deserves no warning.
@@ -83,6 +110,7 @@ void answer_in_session(Reactor& reactor, Call<FetchRequest>&& call, FetchRespons
     const ReactorId home = home_of_session(reactor.runtime(), response.session_id);
     if (home == reactor.runtime().reactor) {
         reactor.consumer_sessions().reduce(epoch, response);
+        rest_quiet_partitions(reactor, call);
         return call.answer(response);
     }
     auto reduce = [epoch, whole = std::move(response)](Reactor& there,
@@ -94,6 +122,33 @@ void answer_in_session(Reactor& reactor, Call<FetchRequest>&& call, FetchRespons
         home,
         std::move(reduce),
         [call = std::move(call)](const FetchResponse& reduced) mutable { call.answer(reduced); });
+}
+
+replication::Reader reader_of(Reactor& reactor, const Call<FetchRequest>& call) {
+    constexpr protocol::Version reads_followers_from{11};
+    const NodeId node = verified_follower_of(reactor, call);
+    return {.node = node,
+            .accepts_followers = node.value() < -1 || call.version >= reads_followers_from};
+}
+
+// Each report ends a watch that needed several reads, which limits the number of these messages.
+void connect_idle_watches(Reactor& reactor) {
+    reactor.replicas().on_wake_idle(
+        [&reactor](ReactorId home, std::vector<replication::PartitionId> changed) {
+            reactor.run_on(home, [changed = std::move(changed)](Reactor& there) {
+                for (const replication::PartitionId& partition : changed)
+                    there.consumer_sessions().wake(partition);
+            });
+        });
+}
+
+void review_sessions(Reactor& reactor, const metadata::Image& before) {
+    bool has_other_rules = false;
+    decltype(before.security.access_rules)::for_each_change(
+        before.security.access_rules,
+        reactor.image().security.access_rules,
+        [&](const auto&...) { has_other_rules = true; });
+    if (has_other_rules) reactor.consumer_sessions().wake_all();
 }
 
 void end_session(Reactor& reactor, const Call<FetchRequest>& call) {

@@ -6,6 +6,7 @@
 
 #include "core/broker/call.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
+#include "core/replication/requests.hpp"
 
 namespace glasslog::broker {
 
@@ -18,13 +19,22 @@ std::int32_t draw_session_id(const runtime::Runtime& runtime);
 using ReadPartitions = void (*)(Reactor&, Call<protocol::FetchRequest>&&);
 
 // Begins, continues or ends the session of the request. Then responds with the error of the
-// session, or calls `read` with all partitions in the request (ConsumerSessions::expand).
+// session, or calls `read` with the partitions to read (ConsumerSessions::expand).
 void expand_in_session(Reactor& reactor, Call<protocol::FetchRequest>&& call, ReadPartitions read);
 
 // Responds with the partitions that have changed, or with all if the request has no session.
 void answer_in_session(Reactor& reactor,
                        Call<protocol::FetchRequest>&& call,
                        protocol::FetchResponse&& response);
+
+// Since KIP-392 a consumer may also read from a follower.
+replication::Reader reader_of(Reactor& reactor, const Call<protocol::FetchRequest>& call);
+
+// Lets the replicas of this reactor wake the idle partitions of all sessions. Called once.
+void connect_idle_watches(Reactor& reactor);
+
+// Wakes the idle partitions of this reactor's sessions if the ACLs have changed.
+void review_sessions(Reactor& reactor, const metadata::Image& before);
 
 // Ends the session that the request names, if it has one.
 void end_session(Reactor& reactor, const Call<protocol::FetchRequest>& call);

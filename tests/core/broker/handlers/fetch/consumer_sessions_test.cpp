@@ -1,6 +1,9 @@
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 
+#include "core/protocol/api_list.hpp"
 #include "tests/core/broker/broker_lab.hpp"
+
+#include <numeric>
 
 namespace glasslog::broker::test {
 namespace {
@@ -41,7 +44,7 @@ protected:
     }
 
     ConsumerSessions sessions_{
-        {.session_count_max = 2, .partition_count_max = 3, .memory_bytes_max = 1'100},
+        {.session_count_max = 2, .partition_count_max = 3, .memory_bytes_max = 2'000},
         [id = 0]() mutable { return ++id; }};
     std::string principal_ = "User:ana";
     FetchRequest expanded_;
@@ -226,6 +229,151 @@ TEST(FetchInASessionTest, ContinuesAndEndsOnOtherConnectionsOfAnyReactor) {
 
     EXPECT_EQ(lab.ask<FetchResponse>(first, in_session(id, 13))->error_code,
               WireError::fetch_session_id_not_found);
+}
+
+TEST(FetchInASessionTest, HoldsTheLargestSessionOnManyReactors) {
+    BrokerLab lab(32);
+    std::vector<std::int32_t> all(SessionLimits().partition_count_max);
+    std::iota(all.begin(), all.end(), 0);
+
+    EXPECT_NE(lab.ask<FetchResponse>(lab.connect(), in_session(0, 0, all))->session_id, 0);
+}
+
+// A session whose sixteen partitions, on two reactors, have all become idle.
+class IdleSessionTest : public testing::Test {
+protected:
+    IdleSessionTest() {
+        lab.create(writer, "t", 16);
+        std::vector<std::int32_t> all(16);
+        std::iota(all.begin(), all.end(), 0);
+        id = lab.ask<FetchResponse>(reader, in_session(0, 0, all))->session_id;
+        for (int i = 0; i < 3; ++i)
+            poll();
+    }
+
+    FetchResponse poll() { return lab.ask<FetchResponse>(reader, in_session(id, ++epoch)).value(); }
+
+    auto begin_waiting(std::int32_t min_bytes = 1) {
+        FetchRequest request = in_session(id, ++epoch);
+        request.max_wait_ms = 500'000;
+        request.min_bytes = min_bytes;
+        auto waiting = lab.begin<FetchResponse>(reader, request);
+        lab.run_for(Duration::seconds(1));
+        EXPECT_FALSE(waiting->is_over);
+        return waiting;
+    }
+
+    std::size_t awake_count() {
+        const auto topics =
+            lab.reactor(std::size_t(id % 2)).consumer_sessions().relist({id, epoch});
+        return topics.empty() ? 0 : topics.front().partitions.size();
+    }
+
+    BrokerLab lab{
+        2,
+        {{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+         {"allow.everyone.if.no.acl.found", "true"}}};
+    rpc::Client& reader = lab.connect();
+    rpc::Client& writer = lab.connect();
+    std::int32_t id = 0;
+    std::int32_t epoch = 0;
+};
+
+TEST_F(IdleSessionTest, ReadsOnlyPartitionsThatHaveChanged) {
+    for (const std::size_t owner : {0U, 1U}) {
+        EXPECT_EQ(awake_count(), owner);
+
+        lab.produce(writer, "t", lab.partition_on("t", owner), 100);
+
+        EXPECT_EQ(poll().responses.at(0).partitions.size(), owner + 1);
+    }
+}
+
+TEST_F(IdleSessionTest, AWaitingFetchAddsUpTheRecordsOfPartitionsThatWake) {
+    const auto waiting = begin_waiting(10'000);
+    for (std::int32_t partition = 0; partition < 10; ++partition) {
+        lab.run_for(Duration::seconds(1));
+        EXPECT_FALSE(waiting->is_over);
+        lab.produce(writer, "t", partition, 1000);
+    }
+
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }));
+    EXPECT_EQ(waiting->response->responses.at(0).partitions.size(), 10U);
+}
+
+TEST_F(IdleSessionTest, AWaitingFetchEndsWithItsTopic) {
+    const auto waiting = begin_waiting();
+
+    lab.ask<protocol::DeleteTopicsResponse>(writer,
+                                            protocol::DeleteTopicsRequest{.topic_names = {"t"}},
+                                            protocol::Version(5));
+
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }));
+    EXPECT_NE(waiting->response->responses.at(0).partitions.at(0).error_code, WireError::none);
+}
+
+TEST_F(IdleSessionTest, AWaitingFetchEndsWhenItsTopicIsForbidden) {
+    constexpr std::int8_t topic = 2, literal = 3, read = 3, deny = 2;
+    const auto waiting = begin_waiting();
+
+    lab.ask<protocol::CreateAclsResponse>(
+        writer,
+        protocol::CreateAclsRequest{{{topic, "t", literal, "User:*", "*", read, deny}}});
+
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }));
+    EXPECT_EQ(waiting->response->responses.at(0).partitions.at(0).error_code,
+              WireError::topic_authorization_failed);
+}
+
+TEST_F(IdleSessionTest, ReportsTheNewLogStartOfAnIdlePartition) {
+    lab.produce(writer, "t", 3, 100);
+    FetchRequest moved = in_session(id, ++epoch, {3});
+    moved.topics[0].partitions[0].fetch_offset = Offset(1);
+    lab.ask<FetchResponse>(reader, moved);
+    for (int i = 0; i < 3; ++i)
+        poll();
+    ASSERT_EQ(awake_count(), 0U);
+
+    lab.ask<protocol::DeleteRecordsResponse>(
+        writer,
+        protocol::DeleteRecordsRequest{.topics = {{"t", {{PartitionIndex(3), Offset(1)}}}},
+                                       .timeout_ms = 1'000});
+
+    EXPECT_EQ(poll().responses.at(0).partitions.at(0).log_start_offset, Offset(1));
+}
+
+TEST_F(IdleSessionTest, AWaitingFetchEndsWithItsSession) {
+    const auto waiting = begin_waiting();
+
+    lab.ask<FetchResponse>(writer, in_session(id, -1));
+
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }));
+    EXPECT_EQ(waiting->response->error_code, WireError::fetch_session_id_not_found);
+    EXPECT_EQ(lab.produce(writer, "t", 0, 100), WireError::none);
+}
+
+TEST_F(IdleSessionTest, ARequestMovesAndForgetsIdlePartitions) {
+    FetchRequest request = in_session(id, ++epoch, {3});
+    request.topics[0].partitions[0].fetch_offset = Offset(9);
+    request.forgotten_topics_data = {{.topic = "t", .partitions = {PartitionIndex(4)}}};
+
+    const auto moved = lab.ask<FetchResponse>(reader, request)->responses.at(0).partitions.at(0);
+    lab.produce(writer, "t", 4, 100);
+
+    EXPECT_EQ(moved.error_code, WireError::offset_out_of_range);
+    EXPECT_EQ(record_bytes(poll()), 0U);
+}
+
+TEST_F(IdleSessionTest, AnotherConnectionReadsAllPartitions) {
+    lab.ask<FetchResponse>(writer, in_session(id, ++epoch));
+
+    EXPECT_EQ(awake_count(), 16U);
+}
+
+TEST_F(IdleSessionTest, WaitsOnlyOnItsOwnReactor) {
+    const auto waiting = begin_waiting();
+
+    EXPECT_EQ(lab.waiting_fetches(), 1U);
 }
 
 }  // namespace
