@@ -88,6 +88,8 @@ public:
 
     Instant now() const { return world_.now(); }
 
+    std::uint64_t event_count() const { return world_.event_count(); }
+
     Reactor& reactor(std::size_t index = 0) { return broker_->reactor(index); }
 
     Broker& broker() { return *broker_; }

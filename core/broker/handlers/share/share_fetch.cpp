@@ -1,6 +1,7 @@
 // ShareFetch and ShareAcknowledge. A request first checks its session, then passes its
-// acknowledgements to the leaders. Meanwhile a ShareFetch asks one partition after another for
-// records, so that all together keep its limits, and waits if it has got none.
+// acknowledgements to the leaders. Meanwhile a ShareFetch acquires records from one partition.
+// If that does not fill it, it asks all reactors at once which others have records. It acquires
+// from these in turn, so that all together keep its limits, and waits if it has got none.
 // Sources: KIP-932, KIP-1206, KIP-1222.
 
 #include "core/broker/handlers/leader_hints.hpp"
@@ -9,6 +10,10 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/scatter.hpp"
+
+#include <optional>
+#include <set>
+#include <span>
 
 namespace glasslog::broker {
 namespace {
@@ -316,21 +321,61 @@ private:
         records_left_ = call_.body.max_records;
         reserved_bytes_ = static_cast<std::size_t>(std::min<std::int64_t>(bytes_left_, 1 << 20));
         reactor_.reserve_fetch_bytes(reserved_bytes_);
+        ready_.reset();
         acquire_from(0);
     }
 
+    coordinator::share::Demand demand() const {
+        const bool is_strict = call_.body.share_acquire_mode == 1;
+        return {ticket_.session,
+                member_.id,
+                records_left_,
+                bytes_left_,
+                is_strict,
+                ticket_.revision};
+    }
+
+    // Each reactor gets one message, as for a wait. With ask(), a few dozen requests on many
+    // reactors would count as overload.
+    void find_ready() {
+        using Partitions = std::vector<PartitionId>;
+        ready_.emplace();
+        std::map<ReactorId, Partitions> by_owner;
+        for (const PartitionId& id : std::span(round_).subspan(1))
+            by_owner[owner_of(id)].push_back(id);
+        unanswered_count_ = by_owner.size();
+        auto add = gate_.wrap([this](const Partitions& ready) {
+            ready_->insert(ready.begin(), ready.end());
+            if (--unanswered_count_ == 0) acquire_from(1);
+        });
+        const std::uint64_t token =
+            reactor_.parked().park<Partitions>(by_owner.size(), std::move(add));
+        const auto reply = [token, home = reactor_.runtime().reactor](Reactor& there,
+                                                                      Partitions ready) {
+            there.run_on(home, [token, ready = std::move(ready)](Reactor& back) mutable {
+                back.parked().resume(token, std::move(ready));
+            });
+        };
+        for (auto& [owner, some] : by_owner) {
+            auto work = [reply, group = member_.group, demand = demand(), own = std::move(some)](
+                            Reactor& there) mutable {
+                std::erase_if(own, [&](const PartitionId& id) {
+                    return !there.shares().leaders().join({group, id.topic, id.index}, demand);
+                });
+                reply(there, std::move(own));
+            };
+            reactor_.run_on(owner, std::move(work));
+        }
+    }
+
     void acquire_from(std::size_t next) {
+        while (ready_ && next < round_.size() && !ready_->contains(round_[next]))
+            ++next;
         if (next == round_.size() || records_left_ <= 0 || bytes_left_ <= 0 || is_cancelled_)
             return end_round();
+        if (next > 0 && !ready_) return find_ready();
         const PartitionId id = round_[next];
-        const bool is_strict = call_.body.share_acquire_mode == 1;
-        auto work = [key = ShareKey{member_.group, id.topic, id.index},
-                     demand = coordinator::share::Demand{ticket_.session,
-                                                         member_.id,
-                                                         records_left_,
-                                                         bytes_left_,
-                                                         is_strict,
-                                                         ticket_.revision}](
+        auto work = [key = ShareKey{member_.group, id.topic, id.index}, demand = demand()](
                         Reactor& there,
                         AnswerDone<coordinator::share::Fetched> reply) {
             there.shares().leaders().acquire(key, demand, std::move(reply));
@@ -438,6 +483,9 @@ private:
     ShareTicket ticket_;
     Instant deadline_;
     std::vector<PartitionId> round_;
+    // Those of round_ that have records or an error, once the reactors have been asked.
+    std::optional<std::set<PartitionId>> ready_;
+    std::size_t unanswered_count_ = 0;  // reactors that have yet to add theirs
     std::int64_t records_left_ = 0;
     std::int64_t bytes_left_ = 0;
     std::size_t reserved_bytes_ = 0;

@@ -111,13 +111,18 @@ void ShareLeader::begin(const Progress& stored) {
 
 // ----------------------------------------------------------------------------------------- reading
 
-void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
+bool ShareLeader::join(const Demand& demand) {
     const auto [session, is_new] = sessions_.try_emplace(demand.session, Session{demand.member});
     // An older fetch of the session may still wait. It must not cause one check after another.
     if (is_new || demand.revision > session->second.revision) {
         session->second.revision = demand.revision;
         if (partition_ && check_.hold(demand.session)) send_check();
     }
+    return error_ != WireError::none || has_records_for(demand.session);
+}
+
+void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
+    join(demand);
     readers_.push_back({std::move(demand), std::move(done)});
     read();
 }
@@ -164,12 +169,17 @@ std::optional<Offset> ShareLeader::next_offset() const {
     return partition_ ? partition_->next_offset() : std::nullopt;
 }
 
+bool ShareLeader::has_records_for(SessionId session) const {
+    const std::optional<Offset> from = next_offset();
+    return from && *from < readable_end() && sessions_.contains(session) &&
+           !is_checking_for(session);
+}
+
 void ShareLeader::read() {
     while (!is_reading_ && !readers_.empty()) {
         const Demand& demand = readers_.front().demand;
         const std::optional<Offset> from = next_offset();
-        if (!from || *from >= readable_end() || !sessions_.contains(demand.session) ||
-            is_checking_for(demand.session)) {
+        if (!from || !has_records_for(demand.session)) {
             reply(std::move(readers_.front()), {error_});
             readers_.pop_front();
             continue;

@@ -64,6 +64,10 @@ public:
     // Begins to load the state.
     ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch epoch);
 
+    // Notes that the session reads this partition. Returns false if acquire() would return nothing
+    // to it now.
+    bool join(const Demand& demand);
+
     // Yields no records while the state is being loaded. The callbacks of acquire() and
     // acknowledge() run once, never from inside the call, provided that fail() precedes the
     // leader's destruction.
@@ -108,6 +112,7 @@ private:
     void send_check();
     void checked(const StateResult& stored);
     void check_later(protocol::WireError error);
+    bool has_records_for(SessionId session) const;
     void read();
     Fetched offer(const Demand& demand, OffsetRange asked, const replication::ReadResult& result);
     void settle();

@@ -66,13 +66,22 @@ void ShareLeaders::acquire(const ShareKey& key, Demand demand, UniqueFunction<vo
             done({protocol::WireError::not_leader_or_follower});
         }));
     }
+    leader_in(key, *epoch).acquire(std::move(demand), std::move(done));
+}
+
+bool ShareLeaders::join(const ShareKey& key, const Demand& demand) {
+    const std::optional<LeaderEpoch> epoch = leader_epoch(key);
+    return !epoch || leader_in(key, *epoch).join(demand);
+}
+
+ShareLeader& ShareLeaders::leader_in(const ShareKey& key, LeaderEpoch epoch) {
     Entry& entry = entries_[key];
-    if (entry.leader == nullptr || entry.leader->epoch() != *epoch ||
+    if (entry.leader == nullptr || entry.leader->epoch() != epoch ||
         entry.reload_at <= surroundings_.runtime.clock.now()) {
-        entry.leader = std::make_unique<ShareLeader>(surroundings_, key, *epoch);
+        entry.leader = std::make_unique<ShareLeader>(surroundings_, key, epoch);
         entry.reload_at = Instant::never();
     }
-    entry.leader->acquire(std::move(demand), std::move(done));
+    return *entry.leader;
 }
 
 void ShareLeaders::acknowledge(const ShareKey& key,

@@ -21,6 +21,9 @@ public:
     // Must be called after the ReplicaManager has received the image.
     void apply(metadata::ImagePtr image);
 
+    // Returns false if acquire() would return neither records nor an error now.
+    bool join(const ShareKey& key, const Demand& demand);
+
     // These call the ShareLeader of the key. They fail with NOT_LEADER_OR_FOLLOWER unless this
     // reactor leads the partition.
     void acquire(const ShareKey& key, Demand demand, UniqueFunction<void(Fetched)> done);
@@ -58,6 +61,7 @@ private:
     };
 
     std::optional<LeaderEpoch> leader_epoch(const ShareKey& key) const;
+    ShareLeader& leader_in(const ShareKey& key, LeaderEpoch epoch);
     void note_change(const ShareKey& key);
     void review(const ShareKey& key);
     void wake(replication::WaitId id);

@@ -314,5 +314,21 @@ TEST_F(ShareFetchTest, LimitsThePartitionsOfAllSessionsTogether) {
     EXPECT_EQ(error, WireError::share_session_limit_reached);
 }
 
+TEST_F(ShareFetchTest, IdlePartitionsAreAskedTogether) {
+    lab.create(admin, "wide", 200);
+    ShareFetchRequest request{"g", "m", 0, 0, 1, 1 << 20, 100, 100};
+    request.topics.push_back({lab.reactor().image().find_topic("wide")->id});
+    for (int i = 0; i < 200; ++i)
+        request.topics[0].partitions.push_back({PartitionIndex(i)});
+    ask(worker, request);
+    lab.run_for(Duration::seconds(5));
+    const std::uint64_t before = lab.event_count();
+
+    const auto response = ask(worker, ShareFetchRequest{"g", "m", 1, 0, 1, 1 << 20, 100, 100});
+
+    EXPECT_TRUE(response.error_code == WireError::none && response.responses.empty());
+    EXPECT_LT(lab.event_count() - before, 100U);
+}
+
 }  // namespace
 }  // namespace glasslog::broker::test
