@@ -12,7 +12,7 @@ SOURCE = Path(__file__).resolve().parent.parent.parent
 OF_GLIBC = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util))\.so")
 
 # These are compiled into the programs, so their licences go along too.
-HEADER_LIBRARIES = [f"/usr/include/{name}" for name in ("CLI", "boost/version.hpp", "nlohmann", "valijson")]
+HEADER_LIBRARIES = [f"/usr/include/{name}" for name in ("CLI", "boost/version.hpp", "nlohmann", "valijson", "xxhash.h")]
 
 
 def output(*command):

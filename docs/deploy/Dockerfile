@@ -3,10 +3,10 @@
 
 FROM debian:12 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    g++ lld cmake ninja-build ccache pkg-config libfmt-dev libboost1.81-dev libzstd-dev liblz4-dev \
+    clang-19 lld-19 cmake ninja-build ccache pkg-config libfmt-dev libboost1.81-dev libzstd-dev liblz4-dev \
     libsnappy-dev zlib1g-dev libssl-dev libisal-dev libmicrohttpd-dev libre2-dev libcli11-dev nlohmann-json3-dev \
     libgsasl-dev libcjose-dev libjansson-dev libavro-dev libprotobuf-dev libprotoc-dev libvalijson-dev \
-    libcurl4-openssl-dev dpkg-dev file
+    libcurl4-openssl-dev libxxhash-dev libtcmalloc-minimal4 dpkg-dev file
 COPY . /source
 WORKDIR /source
 RUN cmake --preset release -B /build -DGLASSLOG_GUI=OFF -DGLASSLOG_TESTS=OFF && \

@@ -66,7 +66,7 @@ class Scratch:
         cache = base["cacheVariables"]["CMAKE_CXX_COMPILER_LAUNCHER"].replace("${sourceDir}", str(self.folder))
         self.output("cmake", "--preset", "release",
                     f"-DCMAKE_CXX_COMPILER_LAUNCHER={self.folder}/tests/planted/compile.sh;{cache}",
-                    f"-DCMAKE_UNITY_BUILD_BATCH_SIZE={batch}",
+                    f"-DCMAKE_UNITY_BUILD_BATCH_SIZE={batch}", "-DGLASSLOG_LTO=OFF",
                     "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -Wl,--strip-debug")
 
     @contextlib.contextmanager

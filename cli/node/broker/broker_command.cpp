@@ -23,6 +23,7 @@
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/driver/service.hpp"
+#include "core/os/heap.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
@@ -253,6 +254,7 @@ ExitCode serve(broker::Config config,
     config.creating_logs_max = creating_logs_max(config);
     std::vector<BrokerTrace*> traces;
     os::OsNode node(node_config(config, output, traces));
+    os::HeapTrimmer trimmer(node.runtimes().front(), 16 << 20);
     trace::emit(*traces.front(), start_of(config));
     std::optional<IoError> failure;
     {

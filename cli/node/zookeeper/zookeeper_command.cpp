@@ -7,6 +7,7 @@
 #include "cli/node/doctor/checks.hpp"
 #include "cli/node/zookeeper/security.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/os/heap.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
@@ -20,7 +21,6 @@
 #include <fmt/ranges.h>
 
 #include <filesystem>
-#include <malloc.h>
 #include <utility>
 
 namespace glasslog::cli {
@@ -168,23 +168,6 @@ void announce(const zookeeper::Listening& listening, runtime::Trace& trace, os::
     ignore(feed.open(ports), "the server runs without it, too");
 }
 
-// A snapshot needs more memory than the tree for a moment, and malloc would keep it.
-class HeapTrimmer {
-public:
-    explicit HeapTrimmer(const runtime::Runtime& runtime) : runtime_(runtime) { arm(); }
-
-private:
-    void arm() {
-        timer_ = runtime_.executor.at(runtime_.clock.now() + Duration::seconds(5), [this] {
-            ::malloc_trim(0);
-            arm();
-        });
-    }
-
-    runtime::Runtime runtime_;
-    runtime::Timer timer_;
-};
-
 // Otherwise the first server of an ensemble would log nothing while it rejects all clients.
 void announce_ensemble(const zookeeper::Config& config, runtime::Trace& trace) {
     std::vector<std::string> participants;
@@ -225,7 +208,7 @@ std::optional<IoError> serve(const zookeeper::Config& config,
     {
         const runtime::Runtime runtime = node.runtimes().front();
         const TraceFlusher flusher(runtime, *trace);
-        const HeapTrimmer trimmer(runtime);
+        os::HeapTrimmer trimmer(runtime, 0);
         std::optional<os::TlsTransport> tls;
         if (security.tls) tls.emplace(runtime, *security.tls);
         zookeeper::Server server(runtime, config, {}, tls ? &*tls : nullptr);

@@ -2,6 +2,7 @@
 
 #include "cli/sim/replay/trap.hpp"
 #include "cli/sim/workers.hpp"
+#include "core/os/heap.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
 #include "core/timeline/fold/fold.hpp"
@@ -49,12 +50,14 @@ public:
         plain_ = TRY(start({"TZ=UTC", "LC_ALL=C", "MALLOC_PERTURB_=0"}, os::executable_path()));
         report(trap());
         report(compare("memory", "other addresses, and other contents of new memory", [this] {
-            return start({"TZ=UTC",
-                          "LC_ALL=C",
-                          "MALLOC_PERTURB_=165",
-                          "MALLOC_MMAP_THRESHOLD_=8192",
-                          "GLIBC_TUNABLES=glibc.malloc.tcache_count=0"},
-                         os::executable_path());
+            Words variables{"TZ=UTC",
+                            "LC_ALL=C",
+                            "MALLOC_PERTURB_=165",
+                            "MALLOC_MMAP_THRESHOLD_=8192",
+                            "GLIBC_TUNABLES=glibc.malloc.tcache_count=0"};
+            // Only the allocator of the C library can fill new memory, so it must come first.
+            if (os::has_tcmalloc()) variables.emplace_back("LD_PRELOAD=libstdc++.so.6 libc.so.6");
+            return start(std::move(variables), os::executable_path());
         }));
         report(compare("environment", "another time zone, locale, user and directory", [this] {
             return start({"--chdir=/",

@@ -18,13 +18,14 @@ pytestmark = pytest.mark.timeout(1800)
 
 ENVIRONMENTS = {
     "plain": {"TZ": "UTC", "LANG": "C"},
-    # MALLOC_PERTURB_ changes what malloc leaves in memory.
+    # MALLOC_PERTURB_ changes what malloc leaves in memory. tcmalloc ignores it, so the C library comes first.
     "elsewhere": {"HOME": "/nowhere", "TZ": "Asia/Kathmandu", "LANG": "tr_TR.UTF-8",
-                  "MALLOC_PERTURB_": "165"},
+                  "MALLOC_PERTURB_": "165", "LD_PRELOAD": "libstdc++.so.6 libc.so.6"},
     "shifted": {"GLASSLOG_SEED_SHIFT": "1"}}
-BUILDS = ("release", "wasm")
+# Of these, only `headless` is from g++, which evaluates arguments in another order than clang.
+BUILDS = ("release", "wasm", "headless")
 # These are slow.
-SOAK_BUILDS = ("clang", "dev", "headless")
+SOAK_BUILDS = ("clang", "dev")
 
 
 class World(NamedTuple):

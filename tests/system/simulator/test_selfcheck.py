@@ -35,12 +35,12 @@ def banned_symbols(library):
 def other_build(programs, tmp_path_factory):
     """The program `leaky`, with some of its functions from another compiler."""
     leaky, folder = programs["leaky"], tmp_path_factory.mktemp("other-build")
-    if not shutil.which("clang++-19"):
-        pytest.skip("clang++-19 is missing")
+    compiler = "g++" if "clang" in Command("readelf")("-p", ".comment", leaky).stdout else "clang++-19"
+    if not shutil.which(compiler):
+        pytest.skip(f"{compiler} is missing")
     library, script = folder / "build_leaks.so", folder / "other-build"
-    Command("clang++-19")("-O2", "-ffast-math", "-ftrivial-auto-var-init=zero", "-fPIC", "-c",
-                          f"-I{ROOT}", ROOT / "tests/sim/leaks/build_leaks.cpp",
-                          "-o", folder / "leaks.o")
+    Command(compiler)("-O2", "-ffast-math", "-ftrivial-auto-var-init=pattern", "-fPIC", "-c",
+                      f"-I{ROOT}", ROOT / "tests/sim/leaks/build_leaks.cpp", "-o", folder / "leaks.o")
     Command("g++")("-shared", folder / "leaks.o", "-o", library)
     script.write_text(f'#!/bin/sh\nLD_PRELOAD={library} exec {leaky} "$@"\n')
     script.chmod(0o755)
