@@ -80,8 +80,10 @@ template <direct::Model M>
 std::string json_line_of(const direct::RandomRun<M>& run) {
     Json faults = Json::array();
     for (const direct::EffectCount& effect : run.effects) {
-        if (effect.is_planned)
-            faults.push_back({{"fault", effect.name}, {"effects", effect.count}});
+        if (!effect.is_planned) continue;
+        Json& one = faults.emplace_back();
+        one["fault"] = effect.name;
+        one["effects"] = effect.count;
     }
     return to_line({{"seed", run.seed},
                     {"strategy", run.strategy},
@@ -89,7 +91,7 @@ std::string json_line_of(const direct::RandomRun<M>& run) {
                     {"verdict", direct_verdict(run.finding)},
                     {"events", run.steps},
                     {"hash", fmt::format("{:016x}", run.digest)},
-                    {"faults", faults}});
+                    {"faults", std::move(faults)}});
 }
 
 template <direct::Model M>

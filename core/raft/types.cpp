@@ -19,8 +19,8 @@ VoterSet::VoterSet(std::vector<Voter> voters) : voters_(std::move(voters)) {
 }
 
 const Voter* VoterSet::find(NodeId id) const {
-    const auto at = std::lower_bound(voters_.begin(), voters_.end(), id, has_lower_id);
-    return at != voters_.end() && at->voter_id == id ? &*at : nullptr;
+    const auto at = std::ranges::find(voters_, id, &Voter::voter_id);
+    return at != voters_.end() ? &*at : nullptr;
 }
 
 bool VoterSet::contains(const ReplicaKey& key) const {

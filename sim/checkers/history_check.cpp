@@ -128,9 +128,11 @@ private:
     }
 
     jepsen::Key key_of(const TopicPartition& partition) {
+        if (!partitions_.empty() && partitions_[std::size_t(last_key_)] == partition)
+            return last_key_;
         const auto [at, is_new] = keys_.try_emplace(partition, std::ssize(partitions_));
         if (is_new) partitions_.push_back(partition);
-        return at->second;
+        return last_key_ = at->second;
     }
 
     const auto& final_logs() const {
@@ -143,7 +145,8 @@ private:
             const jepsen::Value value = value_of(entry.producer, entry.number);
             const std::string& topic = entry.partition.topic;
             if (entry.what == What::polled) locate(value, entry.partition);
-            if (entry.what == What::sent) places_[value] = key_of({topic, PartitionIndex(0)});
+            if (entry.what == What::sent)
+                places_.insert_or_assign(places_.end(), value, key_of({topic, PartitionIndex(0)}));
         }
         for (const auto& [partition, log] : final_logs()) {
             for (const AuditedRecord& record : log)
@@ -155,12 +158,14 @@ private:
     // Jepsen's logs keep everything, so records that were removed on purpose are left out.
     void omit_deleted() {
         for (const JournalEntry& entry : history_.journal().entries()) {
+            if (entry.what == What::answered) continue;  // The entry of its send has decided.
             const jepsen::Value value = value_of(entry.producer, entry.number);
             if (!places_.contains(value)) continue;
-            const Instant sent_at = history_.sent_at(entry.producer, entry.number);
             const auto gone =
                 entry.what == What::polled
-                    ? history_.promises().why_gone({entry.partition, entry.offset, sent_at})
+                    ? history_.promises().why_gone({entry.partition,
+                                                    entry.offset,
+                                                    history_.sent_at(entry.producer, entry.number)})
                     : history_.why_gone(entry.producer, entry.number);
             if (gone && is_intended(*gone)) places_.erase(value);
         }
@@ -256,7 +261,8 @@ private:
     }
 
     void locate(jepsen::Value value, const TopicPartition& partition) {
-        if (places_.contains(value)) places_[value] = key_of(partition);
+        if (const auto place = places_.find(value); place != places_.end())
+            place->second = key_of(partition);
     }
 
     Process begin_process(const std::string& client) {
@@ -265,11 +271,11 @@ private:
     }
 
     void perform(Operation operation) {
-        const std::vector<jepsen::MicroOperation> parts = operation.parts;
+        std::vector<jepsen::MicroOperation> parts = std::exchange(operation.parts, {});
         if (!parts.empty()) operation.parts = {jepsen::Poll()};
         emit_(operation);
         operation.type = Type::ok;
-        operation.parts = parts;
+        operation.parts = std::move(parts);
         emit_(operation);
     }
 
@@ -405,6 +411,7 @@ private:
     Instant now_;
     std::map<TopicPartition, jepsen::Key> keys_;
     std::vector<TopicPartition> partitions_;  // by key
+    jepsen::Key last_key_ = 0;  // the last result of key_of(), which is most often the next
     std::map<jepsen::Value, jepsen::Key> places_;
     std::map<jepsen::Key, std::string> disturbed_;  // with the excuse
     std::map<std::pair<Process, jepsen::Key>, std::int64_t> step_back_counts_;
@@ -412,6 +419,30 @@ private:
     std::vector<std::string> loads_;  // by process
     std::optional<Process> auditor_;
     std::string polling_;  // the client whose poll is being collected; may be empty
+};
+
+// Adds up what the checker compares, which it announces several times for each record.
+class ComparisonCounts {
+public:
+    void operator()(jepsen::AnomalyKind kind, Process process, std::int64_t count) {
+        std::vector<std::int64_t>& of_kind = counts_[kind];
+        const auto place = static_cast<std::size_t>(std::max<Process>(process, -1) + 1);
+        if (place >= of_kind.size()) of_kind.resize(place + 1);
+        of_kind[place] += count;
+    }
+
+    void report(const Translator& translator, const Reporter& reporter) const {
+        for (const auto& [kind, of_kind] : counts_) {
+            for (Process process = -1; process + 1 < std::ssize(of_kind); ++process) {
+                const std::int64_t count = of_kind[static_cast<std::size_t>(process + 1)];
+                if (count != 0 && translator.is_test_of(kind, process))
+                    reporter.compared(property_of(kind), count, translator.load_of(process));
+            }
+        }
+    }
+
+private:
+    std::map<jepsen::AnomalyKind, std::vector<std::int64_t>> counts_;  // from the process -1 on
 };
 
 bool needs_write_order(const Property& anomaly) {
@@ -458,12 +489,9 @@ void HistoryChecks::conclude() {
         at->second = {translator.evidence_of(anomaly), is_allowed};
         at->second.first.excuse = std::move(excuse);
     };
-    const Reporter reporter = expectations_.reporter();
-    const auto add_up = [&](jepsen::AnomalyKind kind, Process process, std::int64_t count) {
-        if (translator.is_test_of(kind, process))
-            reporter.compared(property_of(kind), count, translator.load_of(process));
-    };
-    const auto judged = checker.finish(keep_first, add_up);
+    ComparisonCounts counts;
+    const auto judged = checker.finish(keep_first, std::ref(counts));
+    counts.report(translator, expectations_.reporter());
     CHECK(judged.has_value(), "{}", judged.error());
     for (const auto& [sort, first] : found) {
         const auto& [evidence, is_allowed] = first;

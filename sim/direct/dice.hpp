@@ -5,9 +5,11 @@
 #include "core/base/random.hpp"
 #include "core/base/time.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <initializer_list>
+#include <iterator>
 #include <numeric>
 #include <vector>
 
@@ -50,7 +52,10 @@ public:
             weights_.push_back(row.weight);
     }
 
-    std::uint32_t& operator[](Choice choice) { return weights_.at(index_of(choice)); }
+    std::uint32_t& operator[](Choice choice) {
+        sums_.clear();
+        return weights_.at(index_of(choice));
+    }
 
     std::uint32_t operator[](Choice choice) const { return weights_.at(index_of(choice)); }
 
@@ -69,17 +74,17 @@ public:
 
     // Maps a random number to a choice. At least one weight must be positive.
     Choice pick(std::uint64_t draw) const {
-        std::uint32_t rest = below(draw, std::accumulate(weights_.begin(), weights_.end(), 0U));
-        std::size_t at = 0;
-        while (rest >= weights_[at])
-            rest -= weights_[at++];
-        return static_cast<Choice>(at);
+        if (sums_.empty())
+            std::partial_sum(weights_.begin(), weights_.end(), std::back_inserter(sums_));
+        return static_cast<Choice>(std::ranges::upper_bound(sums_, below(draw, sums_.back())) -
+                                   sums_.begin());
     }
 
 private:
     static std::size_t index_of(Choice choice) { return static_cast<std::size_t>(choice); }
 
     std::vector<std::uint32_t> weights_;
+    mutable std::vector<std::uint32_t> sums_;  // of the weights up to each; empty after a change
 };
 
 }  // namespace glasslog::sim::direct

@@ -11,29 +11,39 @@
 #include <charconv>
 #include <iterator>
 #include <utility>
+#include <xxhash.h>
 
 namespace glasslog::sim {
 
+// The checkers hash each record about ten times. XXH3 is the same on every machine, and several
+// times as fast as StableHash.
+std::uint64_t hash_of_part(const std::optional<ByteView>& part) {
+    return part ? XXH3_64bits(part->data(), part->size()) : 0;
+}
+
 std::uint64_t hash_of(const std::optional<Bytes>& bytes) {
-    return bytes ? StableHash().add(bytes->view()).value() : 0;
+    return bytes ? hash_of_part(bytes->view()) : 0;
 }
 
 std::uint64_t hash_with_header(std::uint64_t hash,
                                std::string_view key,
                                std::optional<ByteView> value) {
-    const std::uint64_t value_hash = value ? StableHash().add(*value).value() : 0;
-    return StableHash().add(hash).add(key).add(value_hash).value();
+    return StableHash().add(hash).add(key).add(hash_of_part(value)).value();
+}
+
+std::uint64_t hash_of_headers(const protocol::RecordView& record) {
+    std::uint64_t hash = 0;
+    protocol::HeaderIterator headers(record);
+    for (protocol::HeaderView header; headers.next(header);)
+        hash = hash_with_header(hash, header.key, header.value);
+    return hash;
 }
 
 RecordContent content_of(std::string topic, const protocol::RecordView& record) {
-    const auto hash_of_part = [](const std::optional<ByteView>& part) {
-        return part ? StableHash().add(*part).value() : 0;
-    };
-    RecordContent content{std::move(topic), hash_of_part(record.key), hash_of_part(record.value)};
-    protocol::HeaderIterator headers(record);
-    for (protocol::HeaderView header; headers.next(header);)
-        content.headers_hash = hash_with_header(content.headers_hash, header.key, header.value);
-    return content;
+    return {std::move(topic),
+            hash_of_part(record.key),
+            hash_of_part(record.value),
+            hash_of_headers(record)};
 }
 
 namespace {
@@ -83,10 +93,12 @@ RecordName record_name_in(std::string_view text) {
 }
 
 Bytes record_value(const std::string& producer, std::int64_t number, std::size_t size) {
-    std::string text = fmt::format("{}/{} ", producer, number);
+    constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyz";
+    fmt::memory_buffer text;
+    fmt::format_to(fmt::appender(text), "{}/{} ", producer, number);
     while (text.size() < size)
-        text += static_cast<char>('a' + text.size() % 26);
-    return Bytes::copy_of(as_bytes(text));
+        text.append(letters.substr(text.size() % letters.size(), size - text.size()));
+    return Bytes::copy_of(as_bytes({text.data(), text.size()}));
 }
 
 void History::on_change(UniqueFunction<void()> callback) {

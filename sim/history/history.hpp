@@ -58,6 +58,10 @@ using KeyTable = std::map<std::uint64_t, std::uint64_t>;
 
 // Hashes a key or a value. Returns 0 if it is null.
 std::uint64_t hash_of(const std::optional<Bytes>& bytes);
+std::uint64_t hash_of_part(const std::optional<ByteView>& part);
+
+// Returns 0 for a record without headers.
+std::uint64_t hash_of_headers(const protocol::RecordView& record);
 
 // Adds a header to the hash of the headers before it, which begins as 0.
 std::uint64_t hash_with_header(std::uint64_t hash,

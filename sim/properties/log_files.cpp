@@ -35,14 +35,15 @@ Expected<FileBatch, std::string> read_batch(ByteView bytes) {
     batch.facts = *facts;
     const auto section = protocol::RecordSection::open(*view, record_bytes_max);
     if (!section) return Unexpected{std::string("records that cannot be decompressed")};
+    batch.records.reserve(
+        std::min(static_cast<std::size_t>(view->record_count()), section->bytes().size()));
     protocol::RecordIterator records = section->records();
     while (records.next()) {
         const protocol::RecordView& record = records.record();
-        const RecordContent content = content_of({}, record);
         batch.records.push_back({facts->base_offset + record.offset_delta,
-                                 content.key_hash,
-                                 content.value_hash,
-                                 content.headers_hash,
+                                 hash_of_part(record.key),
+                                 hash_of_part(record.value),
+                                 record.header_count == 0 ? 0 : hash_of_headers(record),
                                  view->timestamp_of(record)});
         if (batch.writer.empty()) batch.writer = writer_of(record);
     }

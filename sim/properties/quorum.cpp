@@ -41,7 +41,7 @@ bool has_disjoint_majorities(const VoterMask& left,
 std::optional<std::string> CommittedPrefix::commit(LeaderEpoch by,
                                                    std::span<const LoggedBatch> log,
                                                    Offset upto) {
-    auto at = std::ranges::lower_bound(log, end(), {}, &LoggedBatch::base);
+    auto at = lower_bound_from_end(log, end(), &LoggedBatch::base);
     if (at != log.begin() && !entries_.empty()) {
         const LoggedBatch& before = *(at - 1);
         const bool is_last = before.end == end() && before.end <= upto;
@@ -52,24 +52,27 @@ std::optional<std::string> CommittedPrefix::commit(LeaderEpoch by,
     }
     for (; at != log.end() && at->end <= upto; ++at) {
         const std::uint64_t fold = entries_.empty() ? 0 : entries_.back().fold;
-        if (at->base == end()) entries_.push_back({*at, by, fold_after(fold, *at)});
+        if (at->base != end()) continue;
+        if (!entries_.empty() && entries_.back().committed_in == by) run_ends_.pop_back();
+        run_ends_.push_back(entries_.size());
+        entries_.push_back({*at, by, fold_after(fold, *at)});
     }
     return std::nullopt;
 }
 
 const CommittedPrefix::Entry* CommittedPrefix::ending_at(Offset end) const {
-    const auto found = std::ranges::lower_bound(entries_, end, {}, end_of);
+    const auto found = lower_bound_from_end(entries_, end, end_of);
     return found != entries_.end() && found->batch.end == end ? &*found : nullptr;
 }
 
 const CommittedPrefix::Entry* CommittedPrefix::beginning_at(Offset base) const {
-    const auto found = std::ranges::lower_bound(entries_, base, {}, base_of);
+    const auto found = lower_bound_from_end(entries_, base, base_of);
     return found != entries_.end() && found->batch.base == base ? &*found : nullptr;
 }
 
 const CommittedPrefix::Entry* CommittedPrefix::last_before(LeaderEpoch epoch) const {
-    for (auto at = entries_.rbegin(); at != entries_.rend(); ++at) {
-        if (at->committed_in < epoch) return &*at;
+    for (auto at = run_ends_.rbegin(); at != run_ends_.rend(); ++at) {
+        if (entries_[*at].committed_in < epoch) return &entries_[*at];
     }
     return nullptr;
 }

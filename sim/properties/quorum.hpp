@@ -65,6 +65,7 @@ private:
     static Offset base_of(const Entry& entry) { return entry.batch.base; }
 
     std::vector<Entry> entries_;
+    std::vector<std::size_t> run_ends_;  // the last of each run of entries with one committed_in
 };
 
 // --- election-safety

@@ -20,12 +20,13 @@ void Engine::clear() {
     for (std::size_t i = 0; i < slots_.size(); ++i) {
         const runtime::Task gone = std::move(slots_[i].task);
     }
-    heap_.clear();
+    near_.clear();
+    far_.clear();
 }
 
 bool Engine::is_idle() {
     drop_cancelled();
-    return heap_.empty();
+    return near_.empty() && far_.empty();
 }
 
 // --- the queue ----------------------------------------------------------------------------------
@@ -38,14 +39,17 @@ bool Engine::later(const Entry& a, const Entry& b) {
 
 // Unlike a pointer to later(), a lambda is inlined.
 void Engine::push(const Entry& entry) {
-    heap_.push_back(entry);
-    std::ranges::push_heap(heap_, [](const Entry& a, const Entry& b) { return later(a, b); });
+    constexpr Duration near_max = Duration::milliseconds(20);
+    std::vector<Entry>& heap =
+        entry.at - now_.nanoseconds() <= near_max.nanoseconds() ? near_ : far_;
+    heap.push_back(entry);
+    std::ranges::push_heap(heap, [](const Entry& a, const Entry& b) { return later(a, b); });
 }
 
-Engine::Entry Engine::take_first() {
-    std::ranges::pop_heap(heap_, [](const Entry& a, const Entry& b) { return later(a, b); });
-    const Entry entry = heap_.back();
-    heap_.pop_back();
+Engine::Entry Engine::take_first(std::vector<Entry>& heap) {
+    std::ranges::pop_heap(heap, [](const Entry& a, const Entry& b) { return later(a, b); });
+    const Entry entry = heap.back();
+    heap.pop_back();
     return entry;
 }
 
@@ -105,27 +109,31 @@ void Engine::cancel(Ticket ticket) {
     const runtime::Task gone = std::move(slot.task);
     empty_slot(ticket.slot);
     ++cancelled_;
-    if (cancelled_ > 1024 && cancelled_ > heap_.size() / 2) drop_cancelled();
+    if (cancelled_ > 128 && cancelled_ > (near_.size() + far_.size()) / 2) drop_cancelled();
 }
 
 void Engine::drop_cancelled() {
-    std::erase_if(heap_, [&](const Entry& entry) {
-        return slots_[entry.slot].generation != entry.generation;
-    });
-    std::ranges::make_heap(heap_, later);
+    for (std::vector<Entry>* const heap : {&near_, &far_}) {
+        std::erase_if(*heap, [&](const Entry& entry) {
+            return slots_[entry.slot].generation != entry.generation;
+        });
+        std::ranges::make_heap(*heap, later);
+    }
     cancelled_ = 0;
 }
 
 bool Engine::step(Instant limit) {
-    while (!heap_.empty()) {
-        const Entry& first = heap_.front();
+    while (!near_.empty() || !far_.empty()) {
+        const bool is_near = far_.empty() || (!near_.empty() && later(far_.front(), near_.front()));
+        std::vector<Entry>& heap = is_near ? near_ : far_;
+        const Entry& first = heap.front();
         if (slots_[first.slot].generation != first.generation) {
-            take_first();
+            take_first(heap);
             if (cancelled_ > 0) --cancelled_;
             continue;
         }
         if (first.at > limit.nanoseconds()) return false;
-        run(take_first());
+        run(take_first(heap));
         return true;
     }
     return false;

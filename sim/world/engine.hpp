@@ -170,7 +170,7 @@ private:
 
     static bool later(const Entry& a, const Entry& b);
     void push(const Entry& entry);
-    Entry take_first();
+    static Entry take_first(std::vector<Entry>& heap);
     std::uint32_t fill_slot(Owner owner, trace::EventId cause, runtime::Task task);
     void empty_slot(std::uint32_t slot);
     void drop_cancelled();
@@ -202,10 +202,13 @@ private:
     KeyedRandom random_;
 
     Instant now_;
-    std::vector<Entry> heap_;
+    // Most events are due within a moment, and most of the waiting ones are timeouts. In a heap of
+    // their own, these do not slow the others down.
+    std::vector<Entry> near_;
+    std::vector<Entry> far_;
     std::vector<Slot> slots_;
     std::vector<std::uint32_t> free_slots_;
-    std::size_t cancelled_ = 0;  // entries of heap_ that were cancelled
+    std::size_t cancelled_ = 0;  // entries of both heaps that were cancelled
     std::uint64_t sequence_ = 0;
     std::uint64_t event_count_ = 0;
     std::uint64_t events_at_now_ = 0;

@@ -29,6 +29,7 @@ NodeClock::NodeClock(Engine& engine,
 }
 
 std::int64_t NodeClock::elapsed(Instant world) const {
+    if (drift_ == 0) return anchor_local_ + (world - anchor_world_).nanoseconds();
     const Wide real = (world - anchor_world_).nanoseconds();
     return anchor_local_ + static_cast<std::int64_t>(real * (million + drift_) / million);
 }
@@ -61,7 +62,7 @@ Instant NodeClock::world_time_of(Instant local) const {
     const Wide ahead = Wide(local.nanoseconds()) + booted_at_local_ - jumped_ - anchor_local_;
     if (ahead <= 0) return engine_.now();
     const Wide pace = million + drift_;
-    const Wide real = (ahead * million + pace - 1) / pace;
+    const Wide real = drift_ == 0 ? ahead : (ahead * million + pace - 1) / pace;
     if (real > INT64_MAX - anchor_world_.nanoseconds()) return Instant::never();
     return anchor_world_ + Duration::nanoseconds(static_cast<std::int64_t>(real));
 }

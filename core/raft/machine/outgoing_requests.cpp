@@ -184,7 +184,7 @@ bool Stepper::send_voter_change(NodeId leader) {
 // ends at 8". After the first, this node truncates, and fetches and acknowledges new records 8 and
 // 9. The second would make it cut those, too. An id is never used twice, so the response to an
 // abandoned request matches nothing.
-void Stepper::send_request(NodeId to, Request request, bool after_sync) {
+void Stepper::send_request(NodeId to, Request&& request, bool after_sync) {
     CHECK(can_send_to(to), "a request goes to another node, which has none outstanding");
     const RequestId id(++state_.request_count);
     state_.outstanding.push_back({to,
@@ -198,9 +198,9 @@ void Stepper::send_request(NodeId to, Request request, bool after_sync) {
 
 bool Stepper::can_send_to(NodeId to) const {
     if (to == no_node || to == state_.self.id) return false;
-    const auto is_to = [&](const auto& one) { return one.to == to; };
-    return std::none_of(state_.outstanding.begin(), state_.outstanding.end(), is_to) &&
-           std::none_of(state_.backoffs.begin(), state_.backoffs.end(), is_to);
+    return std::ranges::find(state_.outstanding, to, &Outstanding::to) ==
+               state_.outstanding.end() &&
+           std::ranges::find(state_.backoffs, to, &Backoff::to) == state_.backoffs.end();
 }
 
 void Stepper::back_off(NodeId to) {
@@ -208,7 +208,7 @@ void Stepper::back_off(NodeId to) {
     state_.backoffs.push_back({to, now_ + options_.timing.retry_backoff});
 }
 
-void Stepper::reply(RequestToken token, Response response) {
+void Stepper::reply(RequestToken token, Response&& response) {
     effects_.reply.push_back({token, std::move(response)});
 }
 

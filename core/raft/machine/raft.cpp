@@ -95,21 +95,21 @@ Raft::Raft(Options options, Opened opened) : options_(std::move(options)) {
 }
 
 Effects Raft::step(Instant now, const Event& event) {
-    return Stepper(options_, state_, now).run(event);
+    Effects effects;
+    Stepper(options_, state_, now, effects).run(event);
+    return effects;
 }
 
-Effects Stepper::run(const Event& event) {
-    if (state_.is_failed) return {};
+void Stepper::run(const Event& event) {
+    if (state_.is_failed) return;
     std::visit([this](const auto& one) { on(one); }, event);
     if (state_.is_failed) {
-        Effects only;
-        only.fatal = effects_.fatal;
-        return only;
+        effects_ = {.fatal = effects_.fatal};
+        return;
     }
     end_loss_if_restored();
     send_due_requests();
     finish();
-    return std::move(effects_);
 }
 
 void Stepper::on(const Start&) {

@@ -11,10 +11,10 @@ namespace glasslog::raft {
 
 class Stepper {
 public:
-    Stepper(const Options& options, State& state, Instant now)
-        : options_(options), state_(state), now_(now) {}
+    Stepper(const Options& options, State& state, Instant now, Effects& effects)
+        : options_(options), state_(state), now_(now), effects_(effects) {}
 
-    Effects run(const Event& event);
+    void run(const Event& event);
 
 private:
     // --- raft.cpp: dispatch of events, timers
@@ -51,10 +51,10 @@ private:
     void send_fetch(NodeId to, Duration max_wait);
     void discover_leader();
     bool send_voter_change(NodeId leader);
-    void send_request(NodeId to, Request request, bool after_sync);
+    void send_request(NodeId to, Request&& request, bool after_sync);
     bool can_send_to(NodeId to) const;
     void back_off(NodeId to);
-    void reply(RequestToken token, Response response);
+    void reply(RequestToken token, Response&& response);
 
     // --- candidate.cpp
     void handle_role_timeout();
@@ -162,7 +162,7 @@ private:
     const Options& options_;
     State& state_;
     Instant now_;
-    Effects effects_;
+    Effects& effects_;
     // This step sends a vote or a vote request, which must wait until quorum-state is durable.
     bool needs_durable_quorum_state_ = false;
 };

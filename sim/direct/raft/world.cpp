@@ -100,11 +100,12 @@ std::optional<std::size_t> World::find(const MessageName& name) const {
     return std::nullopt;
 }
 
-World::Body World::take(std::size_t flight) {
+// The result is valid until the next message is sent.
+World::Body& World::take(std::size_t flight) {
     const std::uint32_t slot = flights_[flight].body;
     flights_.erase(flights_.begin() + static_cast<std::ptrdiff_t>(flight));
     free_bodies_.push_back(slot);
-    return std::move(bodies_[slot]);
+    return bodies_[slot];
 }
 
 bool World::apply_to_message(const Command& command) {
@@ -113,19 +114,20 @@ bool World::apply_to_message(const Command& command) {
     if (command.verb == Verb::deliver) return deliver(*at, command.at);
     const Flight flight = flights_[*at];
     if (command.verb == Verb::duplicate) {
-        put(flight, bodies_[flight.body]);
+        Body& copy = put(flight);
+        copy = bodies_[flight.body];
         count(fault_effects_, FaultEffect::duplicate);
         return true;
     }
     const bool is_answer = flight.name.kind >= first_answer_kind;
-    const Body body = take(*at);
+    const raft::RequestId request = take(*at).id;
     count(fault_effects_, command.verb == Verb::drop ? FaultEffect::drop : FaultEffect::failure);
     if (command.verb == Verb::drop) return true;
     Node& asker = node(is_answer ? flight.name.to : flight.name.from);
     const std::uint32_t life = is_answer ? flight.target_life : flight.sender_life;
     if (!asker.can_run() || asker.life != life) return true;
     asker.clock = std::max(asker.clock, command.at);
-    step(asker, raft::Failed{body.id});
+    step(asker, raft::Failed{request});
     return true;
 }
 
@@ -139,7 +141,7 @@ bool World::deliver(std::size_t flight, Instant at) {
         count(fault_effects_, FaultEffect::reorder);
         break;
     }
-    Body body = take(flight);
+    Body& body = take(flight);
     if (is_cut(message.name.from, message.name.to)) {
         count(fault_effects_, FaultEffect::cut);
         return true;
@@ -158,8 +160,7 @@ bool World::deliver(std::size_t flight, Instant at) {
     }
     if (receiver.life != message.target_life) return true;
     auto& response = *std::get_if<raft::Response>(&body.content);
-    const bool is_chunk = body.snapshot.has_value();
-    arriving_ = is_chunk ? std::move(body.snapshot) : std::nullopt;
+    arriving_ = std::move(body.snapshot);
     step(receiver, raft::Answered{body.id, std::move(response)});
     arriving_.reset();
     return true;

@@ -134,7 +134,7 @@ public:
     const std::optional<Finding>& finding() const { return finding_; }
 
     // Records the first violation of a watched property.
-    void note(const Property& property, std::optional<std::string> violation) {
+    void note(const Property& property, std::optional<std::string>&& violation) {
         if (!violation || finding_ || !options_.watched.contains(property)) return;
         finding_ = Finding{&property, std::move(*violation), steps_};
     }
@@ -166,7 +166,7 @@ private:
     bool apply_to_message(const Command& command);
     bool apply_to_node(Node& node, const Command& command);
     std::optional<std::size_t> find(const MessageName& name) const;
-    Body take(std::size_t flight);
+    Body& take(std::size_t flight);
     bool tick(Node& node, Instant at);
     bool complete_sync(Node& node, Instant at);
     bool crash(Node& node, NodeDisk::Kept kept);
@@ -186,18 +186,18 @@ private:
     void truncate(Node& node, Offset to);
     static void drop_waiting(Node& node, Offset to);
     static void queue_sync(Node& node, raft::Effects& effects);
-    void send(Node& node, raft::Send send);
-    void reply(Node& node, raft::Reply reply);
+    void send(Node& node, raft::Send&& send);
+    void reply(Node& node, raft::Reply&& reply);
     void answer(Node& node,
                 raft::RequestToken packed,
-                raft::Response response,
-                std::optional<Snapshot> snapshot);
+                raft::Response&& response,
+                std::optional<Snapshot>&& snapshot);
     void reply_from_log(Node& node, raft::ReplyFromLog& reply);
     void reply_from_snapshot(Node& node, raft::ReplyFromSnapshot& reply);
     void write_snapshot(Node& node, const raft::WriteSnapshot& write);
     void install(Node& node, const Snapshot& snapshot);
     void apply_records(Node& node, Offset upto);
-    void put(Flight flight, Body body);
+    Body& put(Flight flight);
     std::uint32_t config_of(const std::optional<raft::VoterSet>& voters,
                             std::optional<std::int16_t> kraft_version);
     raft::Batch batch_from(const LoggedBatch& logged) const;

@@ -162,34 +162,34 @@ raft::Batch World::batch_from(const LoggedBatch& logged) const {
 }
 
 void World::queue_sync(Node& node, raft::Effects& effects) {
-    PendingSync pending;
+    PendingSync& pending = node.pending.emplace_back();
     pending.point = node.disk.point();
     pending.upto = node.disk.log_end();
     if (!effects.append.empty()) pending.appended_end = effects.append.back().end;
-    pending.sends = std::exchange(effects.send_after_sync, {});
-    pending.replies = std::exchange(effects.reply_after_sync, {});
-    node.pending.push_back(std::move(pending));
+    pending.sends.swap(effects.send_after_sync);
+    pending.replies.swap(effects.reply_after_sync);
 }
 
 // -------------------------------------------------------------------------------------- network
 
-void World::put(Flight flight, Body body) {
+// Returns the body of the new message, all of which the caller must set.
+World::Body& World::put(Flight flight) {
     const std::size_t link =
         (flight.name.from - std::size_t{1}) * nodes_.size() + flight.name.to - 1;
     flight.name.n = ++sent_[link * 32 + flight.name.kind];
     flight.due = Instant{};
     if (free_bodies_.empty()) {
         flight.body = static_cast<std::uint32_t>(bodies_.size());
-        bodies_.push_back(std::move(body));
+        bodies_.emplace_back();
     } else {
         flight.body = free_bodies_.back();
         free_bodies_.pop_back();
-        bodies_[flight.body] = std::move(body);
     }
     flights_.push_back(flight);
+    return bodies_[flight.body];
 }
 
-void World::send(Node& node, raft::Send send) {
+void World::send(Node& node, raft::Send&& send) {
     const std::int32_t id = send.to.value();
     const std::int32_t number = id < -1 ? -1 - id : id;  // -2 is the first bootstrap server
     if (number < 1 || number > static_cast<std::int32_t>(nodes_.size())) return;
@@ -201,10 +201,13 @@ void World::send(Node& node, raft::Send send) {
     flight.name.to = static_cast<std::uint8_t>(number);
     flight.name.kind = static_cast<std::uint8_t>(send.request.index());
     flight.sender_life = node.life;
-    put(flight, Body{std::move(send.request), send.id, std::nullopt});
+    Body& body = put(flight);
+    body.content.emplace<raft::Request>(std::move(send.request));
+    body.id = send.id;
+    body.snapshot.reset();
 }
 
-void World::reply(Node& node, raft::Reply reply) {
+void World::reply(Node& node, raft::Reply&& reply) {
     if (auto* const response = std::get_if<raft::Response>(&reply.answer)) {
         return answer(node, reply.token, std::move(*response), std::nullopt);
     }
@@ -216,8 +219,8 @@ void World::reply(Node& node, raft::Reply reply) {
 
 void World::answer(Node& node,
                    raft::RequestToken packed,
-                   raft::Response response,
-                   std::optional<Snapshot> snapshot) {
+                   raft::Response&& response,
+                   std::optional<Snapshot>&& snapshot) {
     const Token token = unpack(packed);
     if (token.asker == client_number) return;
     const auto* const vote = std::get_if<raft::VoteResponse>(&response);
@@ -229,12 +232,15 @@ void World::answer(Node& node,
     flight.name.kind = static_cast<std::uint8_t>(first_answer_kind + response.index());
     flight.sender_life = node.life;
     flight.target_life = token.life;
-    put(flight, Body{std::move(response), raft::RequestId(token.request), std::move(snapshot)});
+    Body& body = put(flight);
+    body.content.emplace<raft::Response>(std::move(response));
+    body.id = raft::RequestId(token.request);
+    body.snapshot = std::move(snapshot);
 }
 
 void World::reply_from_log(Node& node, raft::ReplyFromLog& reply) {
     const std::span<const LoggedBatch> log = node.disk.log();
-    auto at = std::ranges::lower_bound(log, reply.offset, {}, &LoggedBatch::base);
+    auto at = lower_bound_from_end(log, reply.offset, &LoggedBatch::base);
     if (at == log.end() || at->base != reply.offset) {
         note(property::local_sanity,
              fmt::format("node {} sends records from {}, where no batch begins",
@@ -307,7 +313,7 @@ void World::install(Node& node, const Snapshot& snapshot) {
 void World::apply_records(Node& node, Offset upto) {
     note(property::only_committed_visible, only_committed_visible(node.id, upto, committed_.end()));
     const std::span<const LoggedBatch> log = node.disk.log();
-    auto at = std::ranges::lower_bound(log, node.applied, {}, &LoggedBatch::base);
+    auto at = lower_bound_from_end(log, node.applied, &LoggedBatch::base);
     for (; at != log.end() && at->end <= upto; ++at) {
         note(property::state_machine_safety, state_machine_safety(node.id, *at, committed_));
         node.fold = fold_after(node.fold, *at);

@@ -162,9 +162,11 @@ private:
     Id current() const { return static_cast<Id>(facts_.completions.size() - 1); }
 
     Id version_of(Key key, Value value) {
-        const auto [at, is_new] =
-            keys_[key].versions.try_emplace(value, static_cast<Id>(facts_.versions.size()));
-        if (is_new) facts_.versions.push_back({key, value});
+        std::map<Value, Id>& versions = keys_[key].versions;
+        const auto next = static_cast<Id>(facts_.versions.size());
+        // Values mostly grow, so the end is a good hint.
+        const auto at = versions.try_emplace(versions.end(), value, next);
+        if (at->second == next) facts_.versions.push_back({key, value});
         return at->second;
     }
 
