@@ -10,7 +10,7 @@ from harness.protocol.questions import Reader
 
 PRODUCE, FETCH, LIST_OFFSETS, METADATA = (0, 7), (1, 4), (2, 1), (3, 1)
 COMMIT, JOIN, HEARTBEAT, SYNC, LIST_GROUPS = (8, 3), (11, 3), (12, 1), (14, 1), (16, 1)
-CREATE_TOPICS, ALTER_CONFIGS = (19, 2), (44, 0)
+CREATE_TOPICS, ALTER_CONFIGS, FETCH_IN_SESSION = (19, 2), (44, 0), (1, 7)
 LATEST, EARLIEST = -1, -2
 WAIT_MS = 900_000
 SESSION_MS = 1_800_000
@@ -111,6 +111,16 @@ class Client:
     def fetch(self, topics):
         self.begin_fetch(topics, 0)
         self.end_fetch()
+
+    def poll(self, topics=None, offset=0):
+        """A Fetch without records that does not wait. With `topics` it opens a session, and otherwise continues it."""
+        self.session = (0, 0) if topics else self.session
+        response = self.ask(FETCH_IN_SESSION, struct.pack(">iiiibii", -1, 0, 1, 1 << 30, 0, *self.session),
+                            for_all(topics or {}, struct.pack(">qqi", offset, -1, 1 << 20)), array([]))
+        _, error, session, topic_count = response.take("ihii")
+        assert error == 0 and session != 0, f"polling: error {error}, session {session}"
+        assert topics or topic_count == 0, "polling: an idle partition has news"
+        self.session = (session, self.session[1] + 1)
 
     def offsets(self, topics, timestamp):
         """The offset of each partition; -1 after an error."""

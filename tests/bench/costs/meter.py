@@ -1,8 +1,10 @@
 """A cluster that records what its nodes spend on each action."""
 import contextlib
 import os
+import re
 import statistics
 import time
+from pathlib import Path
 from typing import NamedTuple
 
 from harness.cluster import Cluster
@@ -22,7 +24,7 @@ JOBS_EVERY_SECOND = {
 
 
 class Cost(NamedTuple):
-    """Seconds of one action; bytes and files of the largest node after it."""
+    """Seconds of one action; bytes of the largest node after it, and its most open files so far."""
     work: int
     cpu: float
     time: float | None
@@ -60,9 +62,15 @@ class MeteredCluster(Cluster):
     def open_files(self):
         return max(len(os.listdir(f"/proc/{node.process.pid}/fd")) for node in self.running())
 
+    def open_logs(self):
+        """Of the numbered topics, on all nodes."""
+        links = [link for node in self.running() for link in Path(f"/proc/{node.process.pid}/fd").iterdir()]
+        return sum(bool(re.search(r"/t\d+-\d+/", os.readlink(link))) for link in links)
+
     def record(self, action, work, cpu, seconds=None):
         memory = max(node.memory_kib() << 10 for node in self.running())
-        self.costs[action] = Cost(work, cpu, seconds, memory, self.open_files())
+        files = max([self.open_files(), *(cost.files for cost in self.costs.values())])
+        self.costs[action] = Cost(work, cpu, seconds, memory, files)
 
     @contextlib.contextmanager
     def once(self, action, work):
@@ -83,6 +91,8 @@ class MeteredCluster(Cluster):
     def idle_load(self):
         """CPU seconds per second, after every periodic job has handled the last change."""
         time.sleep(305 if self.options.default_intervals else 4)
+        if not self.options.kafka:
+            self.wait(lambda: self.open_logs() == 0, "closing the idle logs")
         read = self.stopwatch()
         time.sleep(self.options.idle_seconds)
         cpu, seconds = read()

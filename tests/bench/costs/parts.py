@@ -3,10 +3,11 @@ import contextlib
 import itertools
 
 from costs.calls import EARLIEST, LATEST, Client
-from costs.meter import CONSTANT, LINEAR, MeteredCluster
+from costs.meter import CONSTANT, LINEAR, ROUND_COUNT, MeteredCluster
 
 PROBE = {"probe": [0]}
 HEARTBEAT_MS = 10
+SESSION_PARTITIONS_MAX = 10_000
 # The cleaner runs only while a log can become due.
 COMPACTED = (("cleanup.policy", "compact"), ("max.compaction.lag.ms", "86400000"))
 
@@ -149,6 +150,9 @@ def partitions(options, count):
     with started(options, 1) as cluster:
         node = cluster.node(1)
         measure_topics(cluster, topics)
+        with Client(node) as client:
+            client.poll(topics_of(options, min(count, SESSION_PARTITIONS_MAX)), ROUND_COUNT)
+            cluster.repeat("poll of idle partitions", CONSTANT, client.poll)
         measure_requests(cluster)
         node.kill()
         cluster.shorten_intervals()
