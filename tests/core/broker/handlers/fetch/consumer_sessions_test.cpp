@@ -304,9 +304,10 @@ TEST_F(IdleSessionTest, AWaitingFetchAddsUpTheRecordsOfPartitionsThatWake) {
 TEST_F(IdleSessionTest, AWaitingFetchEndsWithItsTopic) {
     const auto waiting = begin_waiting();
 
-    lab.ask<protocol::DeleteTopicsResponse>(writer,
-                                            protocol::DeleteTopicsRequest{.topic_names = {"t"}},
-                                            protocol::Version(5));
+    const protocol::DeleteTopicsRequest request{.topic_names = {"t"}, .timeout_ms = 1'000};
+    const auto deleted =
+        lab.ask<protocol::DeleteTopicsResponse>(writer, request, protocol::Version(5));
+    EXPECT_EQ(deleted->responses.at(0).error_code, WireError::none);
 
     ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }));
     EXPECT_NE(waiting->response->responses.at(0).partitions.at(0).error_code, WireError::none);

@@ -318,8 +318,13 @@ TEST_F(ShareFetchTest, IdlePartitionsAreAskedTogether) {
     lab.create(admin, "wide", 200);
     ShareFetchRequest request{"g", "m", 0, 0, 1, 1 << 20, 100, 100};
     request.topics.push_back({lab.reactor().image().find_topic("wide")->id});
-    for (int i = 0; i < 200; ++i)
+    // A partition without a state would try to load it for each request.
+    protocol::AlterShareGroupOffsetsRequest start{"g", {{"wide"}}};
+    for (int i = 0; i < 200; ++i) {
         request.topics[0].partitions.push_back({PartitionIndex(i)});
+        start.topics[0].partitions.push_back({PartitionIndex(i), Offset(0)});
+    }
+    ask(admin, start);
     ask(worker, request);
     lab.run_for(Duration::seconds(5));
     const std::uint64_t before = lab.event_count();
