@@ -42,7 +42,7 @@ struct AppendRequest {
     protocol::Version version;  // the version of the Produce request
     Guard guard = {};           // set for a transactional batch
     std::string tenant = {};
-    std::size_t frame_bytes = 0;  // of the request whose memory `records` shares; 0 if unknown
+    std::size_t frame_bytes = 0;  // `records` shares a request of this size; 0 if unknown
 };
 
 // What WriteTxnMarkers appends to one partition.

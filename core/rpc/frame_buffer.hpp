@@ -82,7 +82,7 @@ private:
     std::size_t expected_bytes_ = 0;  // twice a recent frame: a producer sends many of one size
     std::shared_ptr<std::uint8_t[]> partial_;  // the start of a frame, with its length
     std::size_t partial_bytes_ = 0;
-    std::size_t capacity_ = 0;        // of partial_
+    std::size_t capacity_ = 0;        // partial_ has room for so many bytes
     Bytes chunk_;                     // the bytes after partial_
     std::size_t appended_bytes_ = 0;  // the size of chunk_ before frames were taken from it
 };

@@ -84,7 +84,7 @@ private:
     static std::size_t index_of(Choice choice) { return static_cast<std::size_t>(choice); }
 
     std::vector<std::uint32_t> weights_;
-    mutable std::vector<std::uint32_t> sums_;  // of the weights up to each; empty after a change
+    mutable std::vector<std::uint32_t> sums_;  // running totals of weights_; empty after a change
 };
 
 }  // namespace glasslog::sim::direct

@@ -116,7 +116,7 @@ protected:
 
 struct BatchCost {
     std::size_t kibibytes;
-    std::size_t allocated_percent_max;  // of the bytes of the request
+    std::size_t allocated_percent_max;  // 100 is the size of the request
 };
 
 class BatchCostTest : public ProduceCostTest, public testing::WithParamInterface<BatchCost> {};

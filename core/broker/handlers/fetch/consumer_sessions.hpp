@@ -128,7 +128,7 @@ struct FetchManner {
     std::uint64_t connection = 0;
     protocol::Version version;
     protocol::IsolationLevel isolation{};
-    bool is_usual = false;  // of a consumer, with a valid max_bytes
+    bool is_usual = false;  // a consumer has sent it, with a valid max_bytes
     std::uint64_t rack_hash = 0;
 
     friend bool operator==(const FetchManner&, const FetchManner&) = default;
