@@ -1,5 +1,6 @@
 """Shows how the work of 32 producers on 64 partitions divides among reactors: the CPU time of a record,
-and the share of reactor 0. Throughput would need more cores than reactors.
+and the share of the busiest thread, which reactor 0 cannot exceed. That reactor leaves the main thread
+after a slow write. Throughput would need more cores than reactors.
 It uses the load that `./run bench` has built.
 
   build/system/venv/bin/python tests/bench/reactors.py
@@ -20,25 +21,20 @@ LOADS = {
     "one record a request": {"records": 40_000, "size": 100, **bench.AT_ONCE, "batch.num.messages": 1}}
 
 
-def clocks(node, reactor_count):
-    """Nanoseconds of CPU time: of the process, and of reactor 0.
-
-    After a slow write, a second thread runs the reactor in place of the main thread. OsNode::run starts
-    it after all other threads but the pairs of the further reactors."""
-    pid = node.node(1).process.pid
-    threads = list(Path(f"/proc/{pid}/task").iterdir())  # Linux lists them in the order of their start.
-    own = [threads[0], threads[1 - 2 * reactor_count]]
-    return node.cpu_seconds() * 1e9, sum(int((thread / "schedstat").read_text().split()[0]) for thread in own)
+def thread_clocks(node):
+    """Nanoseconds of CPU time, by thread."""
+    threads = Path(f"/proc/{node.node(1).process.pid}/task").iterdir()
+    return {thread.name: int((thread / "schedstat").read_text().split()[0]) for thread in threads}
 
 
-def measure(node, reactor_count, load):
+def measure(node, load):
     topic = bench.new_topic(node.address, PARTITION_COUNT, 1)
     bench.wait_until_quiet(node)
     bench.touch_free_memory(2 * load["records"] * load["size"])
-    before = clocks(node, reactor_count)
+    before = thread_clocks(node)
     bench.run_load(node.address, "produce", {"topic": topic, "partitions": PARTITION_COUNT, "producers": 32, **load})
-    whole, first = (now - then for now, then in zip(clocks(node, reactor_count), before))
-    return whole / load["records"], first / whole
+    spent = [now - before.get(thread, 0) for thread, now in thread_clocks(node).items()]
+    return sum(spent) / load["records"], max(spent) / sum(spent)
 
 
 def main():
@@ -48,13 +44,12 @@ def main():
     options = parser.parse_args()
     if not (bench.TOOLS / "load").exists():
         parser.error("the load is not built; run ./run bench --help first")
-    print("load", "reactors", "ns a record", "share of reactor 0", sep="\t")
+    print("load", "reactors", "ns a record", "share of the busiest thread", sep="\t")
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(servers.Nodes(1, options.broker_bin, config={"glasslog.reactors": count}))
                  for count in options.reactors]
         for name, load in LOADS.items():
-            rounds = [[measure(node, count, load) for node, count in zip(nodes, options.reactors)]
-                      for _ in range(ROUND_COUNT)]
+            rounds = [[measure(node, load) for node in nodes] for _ in range(ROUND_COUNT)]
             for count, samples in zip(options.reactors, zip(*rounds)):
                 cost, share = map(statistics.median, zip(*samples))
                 print(name, count, f"{cost:,.0f}", f"{share:.2f}", sep="\t", flush=True)
