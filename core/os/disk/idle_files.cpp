@@ -10,30 +10,40 @@ IdleFiles::IdleFiles(OsDisk& disk, Duration period) : disk_(disk), period_(perio
 
 void IdleFiles::wait() {
     timer_ = disk_.executor().after(period_, [this] {
-        due_ = disk_.files().begin_period();
-        continue_pass();
+        begin_passes();
+        wait();
     });
 }
 
-void IdleFiles::continue_pass() {
-    for (; !due_.empty(); due_.pop_back()) {
-        std::shared_ptr<FileNode> node = due_.back().lock();
-        if (node == nullptr || !disk_.files().is_idle(*node)) continue;
-        return node->is_dirty ? sync(std::move(node)) : close_some(*node->lane);
+void IdleFiles::begin_passes() {
+    std::map<DiskLane*, Files> idle;
+    for (std::weak_ptr<FileNode>& node : disk_.files().begin_period())
+        idle[node.lock()->lane].push_back(std::move(node));
+    for (auto& [lane, files] : idle) {
+        if (due_.try_emplace(lane, std::move(files)).second) continue_pass(*lane);
     }
-    wait();
+}
+
+void IdleFiles::continue_pass(DiskLane& lane) {
+    for (Files& due = due_.at(&lane); !due.empty(); due.pop_back()) {
+        std::shared_ptr<FileNode> node = due.back().lock();
+        if (node == nullptr || !disk_.files().is_idle(*node)) continue;
+        return node->is_dirty ? sync(std::move(node)) : close_some(lane);
+    }
+    due_.erase(&lane);
 }
 
 // Linux can forget a failed write-back once a file has no descriptor. A later sync would then
 // succeed, and confirm records that are not on the disk. A failure here poisons the file, and
 // the broker gives up its directory. After a success, a later pass closes the file.
 void IdleFiles::sync(std::shared_ptr<FileNode> node) {
-    due_.pop_back();
-    auto synced = [this, weak = std::weak_ptr(node)](Expected<void, IoError> outcome) {
+    DiskLane& lane = *node->lane;
+    due_.at(&lane).pop_back();
+    auto synced = [this, &lane, weak = std::weak_ptr(node)](Expected<void, IoError> outcome) {
         const std::shared_ptr<FileNode> file = weak.lock();
         if (!outcome && file != nullptr && file->is_poisoned)
-            file->lane->note_background_error(std::move(outcome).error());
-        continue_pass();
+            lane.note_background_error(std::move(outcome).error());
+        continue_pass(lane);
     };
     disk_.write(
         {.kind = FileWrite::Kind::sync, .node = std::move(node), .waiting = {alive_, synced}});
@@ -45,9 +55,10 @@ void IdleFiles::close_some(DiskLane& lane) {
     constexpr std::size_t count_max = 64;
     using Candidates = std::vector<std::pair<std::weak_ptr<FileNode>, KnownFile>>;
     Candidates candidates;
-    for (; !due_.empty() && candidates.size() < count_max; due_.pop_back()) {
-        const std::shared_ptr<FileNode> node = due_.back().lock();
-        if (node == nullptr || node->is_dirty || node->lane != &lane) break;
+    for (Files& due = due_.at(&lane); !due.empty() && candidates.size() < count_max;
+         due.pop_back()) {
+        const std::shared_ptr<FileNode> node = due.back().lock();
+        if (node == nullptr || node->is_dirty) break;
         candidates.emplace_back(node, KnownFile{.path = node->path, .identity = node->identity()});
     }
     auto keep_named = [candidates = std::move(candidates)]() mutable {
@@ -59,13 +70,13 @@ void IdleFiles::close_some(DiskLane& lane) {
     };
     disk_.run_job<Candidates>({lane, std::nullopt},
                               std::move(keep_named),
-                              [this](const Candidates& named) {
+                              [this, &lane](const Candidates& named) {
                                   for (const auto& [weak, file] : named) {
                                       const std::shared_ptr<FileNode> node = weak.lock();
                                       if (node != nullptr && disk_.files().is_idle(*node))
                                           disk_.files().close_idle(*node);
                                   }
-                                  continue_pass();
+                                  continue_pass(lane);
                               });
 }
 

@@ -1,11 +1,13 @@
 #pragma once
 
 // IdleFiles closes the descriptors of files that are open but unused, so that an idle partition
-// needs none. It has one job in flight, and so hardly delays other work of the disk.
+// needs none. It has one job in flight for each log directory, so it hardly delays other work,
+// and a directory that hangs does not hold up the others.
 
 #include "core/os/disk/file_table.hpp"
 #include "core/runtime/executor.hpp"
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -19,14 +21,17 @@ public:
     IdleFiles(OsDisk& disk, Duration period);
 
 private:
+    using Files = std::vector<std::weak_ptr<FileNode>>;
+
     void wait();
-    void continue_pass();
+    void begin_passes();
+    void continue_pass(DiskLane& lane);
     void sync(std::shared_ptr<FileNode> node);
     void close_some(DiskLane& lane);
 
     OsDisk& disk_;
     Duration period_;
-    std::vector<std::weak_ptr<FileNode>> due_;  // in the current pass
+    std::map<DiskLane*, Files> due_;  // what is left of the running passes
     runtime::Timer timer_;
     std::shared_ptr<char> alive_ = std::make_shared<char>();
 };

@@ -361,6 +361,20 @@ TEST_F(IdleFilesTest, ClosingIsNoProgressOfTheDisk) {
     EXPECT_EQ(disk_.progress("file").of(runtime::DiskWork::read).ended, 0U);
 }
 
+TEST_F(IdleFilesTest, ADirectoryThatHangsDoesNotHoldUpTheOthers) {
+    WorkerPool nobody(0);
+    DiskLane hanging(path("hanging"), nobody);
+    open("stuck");
+    node_of("stuck")->lane = &hanging;
+
+    for (int i = 0; i < 3; ++i) {
+        append(open(fmt::format("file-{}", i)), "content");
+        rest(1);
+        ASSERT_EQ(disk_.files().descriptor_count(), 1U);
+    }
+    files_.clear();
+}
+
 TEST_F(IdleFilesTest, ARenameOpensAPendingHandleAlthoughOtherFilesCrowdItOut) {
     idle_file("old");
     const auto pending = *disk_.files().descriptor(*node_of("old"));
