@@ -299,6 +299,9 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.is_compacted = settings.is_compacting;
         setup.how.clean_end = folder->clean_end;
         setup.how.is_foreign = folder->is_foreign;
+        // A sole replica that syncs its records lets no file lag; see Replica::configure_log().
+        const bool syncs = settings.flush_messages != INT64_MAX || settings.flush_ms != INT64_MAX;
+        setup.how.is_synced = folder->is_synced && (setup.how.has_replicas || !syncs);
         setup.high_watermark = folder->high_watermark;
         wishes_[id] = folder->directory;
     } else if (may_be_on_failed_disk(options_, *image_, name, has_started_) &&

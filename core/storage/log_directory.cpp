@@ -369,6 +369,7 @@ void LogDirectory::State::sort_folders() {
         } else {
             OpenedDirectory& result = opening_->result;
             result.partitions.push_back(result.partition_in(folder->name, in(entry.name)));
+            result.partitions.back().is_synced = !result.clean_shutdown;
         }
     }
     std::sort(opening_->result.partitions.begin(),

@@ -56,6 +56,7 @@ struct FoundPartition {
     Offset clean_end{0};
     std::size_t directory = 0;  // the position of its log directory in log.dirs
     bool is_foreign = false;    // its log was written by a program that leaves no seal
+    bool is_synced = false;     // the start has synced all its files, as it does after a crash
 };
 
 // Every broker writes these three. The fourth file exists only after a compaction.

@@ -124,7 +124,7 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
         });
 }
 
-// Replaces the state by the result of the recovery job; all of it is durable.
+// Replaces the state by the result of the recovery job; all of its records are durable.
 void PartitionLog::State::adopt(RecoveredLog& recovered) {
     ++rewrite_count_;
     segments_.assign(std::make_move_iterator(recovered.segments.begin()),
@@ -161,6 +161,7 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     snapshot_end_ = recovered.snapshot_end;
     jitter_ = draw_jitter();
     seal_.reset(recovered.seal, recovered.has_seal_file);
+    if (recovered.unsaved_epochs) epochs_changed(*recovered.unsaved_epochs);
     adopt_damage(recovered);
 }
 

@@ -1,6 +1,7 @@
 #include "core/storage/recovery/recovery.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/overloaded.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/compaction/swap.hpp"
 #include "core/storage/integrity/directory_check.hpp"
@@ -67,12 +68,52 @@ std::vector<DiskOp> restore_folder(const std::string& folder, const Uuid& topic_
     return operations;
 }
 
+// Follows the operations of a job in a folder that was durable when it began.
+class Changes {
+public:
+    // True for a sync that has nothing to make durable.
+    bool is_needless(const DiskOp& operation) {
+        const auto name = [this] { has_changed_name_ = has_changed_file_ = true; };
+        std::visit(overloaded{
+                       [&](const OpenFile& open) {
+                           using enum runtime::OpenMode;
+                           if (open.mode != read && open.mode != append) name();
+                       },
+                       [&](const RenamePath&) { name(); },
+                       [&](const RemovePath&) { name(); },
+                       [&](const MakeDirectory&) { name(); },
+                       [&](const AppendFile&) { has_changed_file_ = true; },
+                       [&](const TruncateFile&) { has_changed_file_ = true; },
+                       [](const auto&) {},
+                   },
+                   operation);
+        return (std::holds_alternative<SyncFile>(operation) && !has_changed_file_) ||
+               (std::holds_alternative<SyncDirectory>(operation) && !has_changed_name_);
+    }
+
+private:
+    bool has_changed_file_ = false;
+    bool has_changed_name_ = false;
+};
+
+Job without_needless_syncs(Job job) {
+    return [job = std::move(job), changes = Changes()](Completion completion) mutable {
+        Step next = job(std::move(completion));
+        while (std::holds_alternative<DiskOp>(next) && changes.is_needless(std::get<DiskOp>(next)))
+            next = job({});
+        return next;
+    };
+}
+
 }  // namespace
 
 Job recover_log(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result) {
-    auto job = std::make_unique<RecoveryJob>(std::move(plan), std::move(result));
-    return
-        [job = std::move(job)](Completion completion) { return job->step(std::move(completion)); };
+    const bool is_synced = plan.open.is_synced;
+    auto machine = std::make_unique<RecoveryJob>(std::move(plan), std::move(result));
+    Job job = [machine = std::move(machine)](Completion completion) {
+        return machine->step(std::move(completion));
+    };
+    return is_synced ? without_needless_syncs(std::move(job)) : std::move(job);
 }
 
 RecoveryJob::RecoveryJob(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result)
@@ -225,6 +266,13 @@ Step RecoveryJob::list_segments(Completion& completion) {
         const auto name = parse_segment_file_name(entry.name);
         if (name && name->kind == SegmentFile::log) found_.push_back({name->base, entry.size});
         if (name && name->kind == SegmentFile::snapshot) snapshots_.insert(name->base);
+    }
+    // A failed write-back can have left lines in the page cache that the disk lacks. If the seal
+    // were extended, a power loss would take them, and with them the epoch of a synced batch.
+    if (plan_.open.is_synced && has_seal_file_) {
+        queue_.emplace_back(OpenFile{scratch_slot, path(std::string(seal_file_name))});
+        queue_.emplace_back(DropCache{scratch_slot});
+        queue_.emplace_back(CloseFile{scratch_slot});
     }
     return go(Phase::seal);
 }
@@ -596,7 +644,7 @@ Step RecoveryJob::finish_log() {
     must_write_epochs_ |=
         log.epochs.truncate_from_start(start_of_kept_epochs(topic_id, first, log.log_end));
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
-    write_epochs_if_changed();
+    if (!postpone_epochs()) write_epochs_if_changed();
     remove_snapshots();
     if (doubt_) result_->findings.push_back(*std::exchange(doubt_, std::nullopt));
     // The log will count its names as durable, but a new log that is truncated before its first
@@ -628,12 +676,37 @@ Step RecoveryJob::finish_or_repeat() {
 }
 
 Step RecoveryJob::repeat() {
+    plan_.open.is_synced = false;
     result_->segments.clear();
     result_->damages.clear();
     result_->epochs = {};
     *this = RecoveryJob(plan_, result_);
     queue_.emplace_back(CloseFile{active_slot});
     return go(Phase::list);
+}
+
+bool RecoveryJob::is_intact_and_synced() const {
+    const RecoveredLog& log = *result_;
+    return plan_.open.is_synced && plan_.checks_integrity && has_seal_ && is_seal_current_ &&
+           !plan_.restart_at && !doubt_ && log.report.reason.empty() && log.findings.empty() &&
+           log.damages.empty();
+}
+
+// Returns true if leader-epoch-checkpoint can stay behind, because the seal has all epochs, and the
+// file differs only for records that the next recovery scans again. The log then holds its recovery
+// point back until it has written the file.
+bool RecoveryJob::postpone_epochs() {
+    RecoveredLog& log = *result_;
+    const Offset from = std::max(plan_.open.recovery_point, log.segments.back().base);
+    log::EpochCache saved = file_epochs_;
+    log::EpochCache found = log.epochs;
+    saved.truncate_from_end(from);
+    found.truncate_from_end(from);
+    const bool may_lag = is_intact_and_synced() && !must_write_epochs_ && from < log.log_end &&
+                         saved == found && saved_.epochs == log.epochs;
+    log.unsaved_epochs.reset();
+    if (may_lag && log.epochs != file_epochs_) log.unsaved_epochs = from;
+    return may_lag;
 }
 
 void RecoveryJob::write_epochs_if_changed() {

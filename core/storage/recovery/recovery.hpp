@@ -32,7 +32,8 @@
 //    changing the rest (judge_break).
 // 5. Snapshots and epochs of records that are gone are neither used nor kept (next_snapshot,
 //    accept, remove_snapshots).
-// 6. What is kept is synced before the log is used (scan_ended, finish_log).
+// 6. What is kept is synced before the log is used (scan_ended, finish_log). A start does that for
+//    all logs at once, so an intact one needs no sync of its own (OpenLog::is_synced).
 // 7. A log that is emptied saves its new start before it deletes anything (mark_restart).
 //
 // Rule 1 relies on the recovery point, which PartitionLog advances only over durable segments
@@ -85,6 +86,9 @@ struct OpenLog {
     // Set if the whole folder may be lost. It is then made again, and the log is incomplete until
     // it has the records below this offset.
     std::optional<Offset> former_end = {};
+    // The whole folder was synced after its last change. If the log is intact, recovery then leaves
+    // its epoch file and its seal as far behind as a running log may, and waits for no sync.
+    bool is_synced = false;
 };
 
 // Holds what a log needs from the records of [log_start, end), which are only in the store.
@@ -127,7 +131,8 @@ struct RecoveredLog {
     log::ProducerState producers;
     Offset log_start;
     Offset log_end;
-    Offset snapshot_end;  // covered by the newest producer snapshot
+    Offset snapshot_end;                   // covered by the newest producer snapshot
+    std::optional<Offset> unsaved_epochs;  // leader-epoch-checkpoint is behind from here on
     RecoveryReport report;
 
     DecodedSeal seal;

@@ -102,6 +102,8 @@ private:
     Step finish_log();
     Step finish_or_repeat();
     Step repeat();
+    bool is_intact_and_synced() const;
+    bool postpone_epochs();
     void write_epochs_if_changed();
     void remove_snapshots();
     void enqueue(std::vector<DiskOp> operations);
@@ -111,6 +113,7 @@ private:
     Step sealed_finished(const Completion& completion);
     bool has_claimed_indexes();
     Step begin_pass(Pass pass);
+    Step read_index(SegmentFile kind, Phase then);
     Step tail_indexes();
     Step tail_opened(const Completion& completion);
     Step scan_opened(const Completion& completion);
@@ -156,6 +159,7 @@ private:
     void withdraw_claims(Offset end);
     void withdraw_seal();
     void finish_seal();
+    bool extend_seal();
     void write_seal();
 
     std::size_t holding(Offset offset) const;

@@ -459,9 +459,37 @@ void RecoveryJob::finish_seal() {
     if (seal.closed && (seal.closed->base != active.base || seal.closed->end != log.log_end))
         seal.closed.reset();
     if (seal.closed) seal.closed->has_snapshot &= snapshots_.contains(log.log_end);
-    if (!log.is_new || has_seal_file_) return write_seal();
+    if (extend_seal()) return;
+    // A log gets its first seal with its first record.
+    const bool is_unused = log.is_new || (plan_.open.is_synced && log.log_end == Offset(0));
+    if (!is_unused || has_seal_file_) return write_seal();
     seal.topic_id = plan_.open.topic_id;
     result_->seal = file_;
+}
+
+// Returns true if the seal only lacks claims that can be appended, and appends them. Like those of
+// a running log, they need no sync, because a seal without them is weaker, but not wrong.
+bool RecoveryJob::extend_seal() {
+    const Seal& seal = file_.seal;
+    Seal extended = saved_;
+    extended.epoch_file = seal.epoch_file;
+    extended.synced_end = seal.synced_end;
+    extended.closed.reset();
+    if (!is_intact_and_synced() || seal.topic_id != plan_.open.topic_id ||
+        seal.synced_end <= saved_.synced_end || !(extended == seal))
+        return false;
+    std::string lines;
+    if (seal.epoch_file != saved_.epoch_file) lines = epoch_file_line(epoch_file_sum_, file_.crc);
+    lines += synced_line(seal.synced_end, file_.crc);
+    file_.line_count += static_cast<std::size_t>(std::ranges::count(lines, '\n'));
+    queue_.emplace_back(
+        OpenFile{scratch_slot, path(std::string(seal_file_name)), runtime::OpenMode::append});
+    queue_.emplace_back(AppendFile{scratch_slot, Payload(Bytes::copy_of(as_bytes(lines)))});
+    queue_.emplace_back(CloseFile{scratch_slot});
+    saved_ = seal;
+    result_->has_seal_file = true;
+    result_->seal = file_;
+    return true;
 }
 
 void RecoveryJob::write_seal() {

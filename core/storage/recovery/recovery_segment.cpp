@@ -67,9 +67,7 @@ bool RecoveryJob::has_claimed_indexes() {
 Step RecoveryJob::begin_pass(Pass pass) {
     const Found& found = found_[current_];
     pass_ = pass;
-    if (pass == Pass::tail)
-        return read_file(segment_file_name(found.base, SegmentFile::offset_index),
-                         Phase::tail_offset_index);
+    if (pass == Pass::tail) return read_index(SegmentFile::offset_index, Phase::tail_offset_index);
     indexes_ = std::make_unique<SegmentIndexes>(found.base, plan_.limits);
     const bool may_cut = pass == Pass::recover;
     return ask(OpenFile{active_slot,
@@ -77,6 +75,14 @@ Step RecoveryJob::begin_pass(Pass pass) {
                         may_cut ? runtime::OpenMode::append : runtime::OpenMode::read,
                         IfMissing::fail},
                Phase::scan_open);
+}
+
+// The file has the claimed size, and that of a small segment is empty.
+Step RecoveryJob::read_index(SegmentFile kind, Phase then) {
+    if (claim_of(current_)->sum_for(kind).size_bytes > 0)
+        return read_file(segment_file_name(found_[current_].base, kind), then);
+    content_ = std::make_shared<std::vector<std::uint8_t>>();
+    return go(then);
 }
 
 Step RecoveryJob::tail_indexes() {
@@ -91,8 +97,7 @@ Step RecoveryJob::tail_indexes() {
         indexes_ = std::make_unique<SegmentIndexes>(std::move(*offsets),
                                                     TimeIndex(found.base),
                                                     plan_.limits);
-        return read_file(segment_file_name(found.base, SegmentFile::time_index),
-                         Phase::tail_time_index);
+        return read_index(SegmentFile::time_index, Phase::tail_time_index);
     }
     auto times = decode_time_index(*content_, found.base, Padding::none);
     if (!times) return recover_last_segment(kind, times.error().what);
@@ -204,11 +209,10 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     // the replica has since replaced those records by some of epoch 4. If the entry stayed, they
     // would count as epoch 5, and a leader of that epoch would take them for its own.
     if (pass_ == Pass::recover && latest > facts.leader_epoch)
-        must_write_epochs_ |= result_->epochs.truncate_from_end(facts.base_offset);
+        result_->epochs.truncate_from_end(facts.base_offset);
     const bool is_new_epoch =
         facts.leader_epoch >= LeaderEpoch(0) && result_->epochs.latest() < facts.leader_epoch;
-    if (is_new_epoch)
-        must_write_epochs_ |= result_->epochs.assign(facts.leader_epoch, facts.base_offset);
+    if (is_new_epoch) result_->epochs.assign(facts.leader_epoch, facts.base_offset);
     return std::nullopt;
 }
 
@@ -344,10 +348,9 @@ Step RecoveryJob::scan_ended() {
         RecoveryReport& report = result_->report;
         report.scanned_bytes += scanner_->position();
         ++report.scanned_segment_count;
-        // The log will count all that is kept as durable. LogDirectory has synced the files at the
-        // start, but a truncation keeps appends that nobody has synced, and a power loss would take
-        // them. It could also undo the cut, and bring the removed records back. The property
-        // `synced-is-durable` checks it.
+        // The log will count all that is kept as durable. A truncation keeps appends that nobody
+        // has synced, and a power loss would take them. It could also undo the cut, and bring the
+        // removed records back. The property `synced-is-durable` checks it.
         queue_.emplace_back(SyncFile{active_slot});
         write_aborted();
     }
@@ -466,12 +469,16 @@ void RecoveryJob::write_indexes() {
         enqueue(write_atomically(times, std::move(unwritten.time_entries), scratch_slot));
         return;
     }
-    for (const std::string& file : {offsets, times}) {
-        queue_.emplace_back(
-            OpenFile{scratch_slot, file, runtime::OpenMode::create_or_append, IfMissing::fail});
+    const auto empty = [this](const std::string& file, std::optional<std::uint64_t> size_bytes) {
+        using enum runtime::OpenMode;
+        const bool is_durable = plan_.open.is_synced && size_bytes.has_value();
+        if (is_durable && size_bytes == 0U) return;
+        queue_.emplace_back(OpenFile{scratch_slot, file, is_durable ? append : create_or_append});
         queue_.emplace_back(TruncateFile{scratch_slot, 0});
         queue_.emplace_back(CloseFile{scratch_slot});
-    }
+    };
+    empty(offsets, found_[current_].offset_index_bytes);
+    empty(times, found_[current_].time_index_bytes);
 }
 
 // The last segment is not as a clean shutdown leaves it, and is recovered as after an unclean one.

@@ -343,12 +343,13 @@ private:
         model_.start = log().log_start();
     }
 
-    void open(Shutdown shutdown) {
-        must<Loaded>([&](auto done) {
-            lab_.open_with(
-                {.shutdown = shutdown, .recovery_point = saved_point_, .log_start = saved_start_},
-                std::move(done));
-        });
+    void open(Shutdown shutdown, bool syncs_first = false) {
+        OpenLog how{.shutdown = shutdown,
+                    .recovery_point = saved_point_,
+                    .log_start = saved_start_};
+        how.is_synced = syncs_first && lab_.sync_folder();
+        if (lab_.lab().has_crashed()) return;
+        must<Loaded>([&](auto done) { lab_.open_with(how, std::move(done)); });
     }
 
     void restart() {
@@ -374,10 +375,10 @@ private:
         for (int i = 0; i < b / 64 - 1; ++i) {
             const auto delay = static_cast<unsigned>(a + i * 5) % 12;
             lab_.lab().crash_at(lab_.lab().boundaries() + delay, crash_model(a));
-            open(Shutdown::unclean);
+            open(Shutdown::unclean, b % 3 != 0);
             lab_.crash(crash_model(b));
         }
-        open(Shutdown::unclean);
+        open(Shutdown::unclean, b % 3 != 0);
         if (lab_.lab().has_crashed()) {  // by the fault
             lab_.crash({});
             open(Shutdown::unclean);

@@ -112,6 +112,13 @@ public:
         log_->open(how, std::move(done));
     }
 
+    // Does what a start does after a crash, before it opens the logs.
+    bool sync_folder() {
+        const auto synced = await<void>(
+            [&](auto done) { lab_.runtime().disk.sync_tree(log_folder, std::move(done)); });
+        return synced.has_value() && synced->has_value();
+    }
+
     bool has_log() const { return log_ != nullptr; }
 
     // Opens the log; fails the test on an error.

@@ -388,5 +388,62 @@ TEST_F(RecoveryTest, SurvivesEveryFlippedBitOfTheLastSegment) {
     }
 }
 
+// A log whose process was killed after one batch in each of the epochs 1 and 2.
+class SyncedStartTest : public testing::Test {
+protected:
+    SyncedStartTest() {
+        lab_.must_open(unclean);
+        EXPECT_TRUE(lab_.append({.base = 0, .epoch = 1}));
+        EXPECT_TRUE(lab_.append({.base = 1, .epoch = 2}));
+    }
+
+    // Returns the changes of the disk that recovery makes.
+    std::uint64_t restart() {
+        lab_.crash(std::nullopt);
+        // The first sync reports a failure of the killed process.
+        EXPECT_TRUE(lab_.sync_folder() || lab_.sync_folder());
+        const std::uint64_t before = lab_.lab().boundaries();
+        lab_.must_open({.is_synced = true});
+        return lab_.lab().boundaries() - before;
+    }
+
+    StorageLab lab_{LogConfig()};
+};
+
+TEST_F(SyncedStartTest, OnlyAppendsToTheSealOfAnIntactLog) {
+    EXPECT_EQ(restart(), 1U);
+    EXPECT_EQ(restart(), 0U);
+
+    const auto seal = lab_.lab().image().contents(std::string(log_folder) + "/seal.deleted");
+    EXPECT_EQ(decode_seal(seal->view())->seal.synced_end, Offset(2));
+}
+
+TEST_F(SyncedStartTest, HoldsTheRecoveryPointBackUntilTheEpochsAreSaved) {
+    restart();
+    EXPECT_EQ(lab_.log().recovery_point(), Offset(0));
+
+    ASSERT_TRUE(lab_.close());
+
+    const auto file =
+        lab_.lab().image().contents(std::string(log_folder) + "/leader-epoch-checkpoint");
+    EXPECT_EQ(as_text(file.value_or(Bytes()).view()), "0\n2\n1 0\n2 1\n");
+}
+
+TEST_F(SyncedStartTest, KeepsItsRecordsInAPowerLossAlthoughASyncOfTheSealHadFailed) {
+    sim::World& world = lab_.lab().world();
+    const sim::FaultId fault =
+        world.inject(sim::FailSync{NodeId(1), std::string(log_folder) + "/seal"});
+    ASSERT_FALSE(lab_.sync());
+    world.heal(fault);
+    restart();
+    const Offset end = lab_.log().log_end();
+
+    lab_.crash(sim::CrashModel{});
+
+    const Loaded loaded = lab_.must_open(unclean);
+    EXPECT_EQ(loaded.log_end, end);
+    EXPECT_FALSE(loaded.recovery.has_torn_seal);
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test
