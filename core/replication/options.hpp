@@ -47,6 +47,7 @@ struct ReplicaOptions {
     std::size_t parked_fetches_max = 10'000;           // above it, a Fetch does not wait
     std::size_t opening_logs_max = 16;                 // at a time, while the broker starts
     std::size_t creating_logs_max = 1'000;    // at a time, later: new logs need no recovery
+    std::size_t rewritten_lines_max = 256;    // with more replicas, a new one is listed apart
     std::size_t waiting_for_log_max = 1'000;  // requests per log that is being opened
     std::size_t waiting_inputs_max = 10'000;  // appends per replica that arrive during a step
 };

@@ -363,11 +363,27 @@ void ReplicaSet::open_log(Replica& replica) {
     replica.open([this, &replica] {
         placed(replica);
         note_opened(replica);
-        // Only its line in this checkpoint shows a later start that the folder is lost.
-        if (replica.state() != nullptr && !is_closing_)
-            listener_.save_checkpoint(replica, storage::CheckpointKind::recovery_point, [] {});
+        if (replica.state() != nullptr && !is_closing_) list(replica);
         opened_one();
     });
+}
+
+// Only its recovery point shows a later start that the folder is lost. The logs of a start share
+// one checkpoint, but a later log must not cost a rewrite of thousands of lines.
+void ReplicaSet::list(const Replica& replica) {
+    const auto save_all = [this](const Replica& one) {
+        listener_.save_checkpoint(one, storage::CheckpointKind::recovery_point, [] {});
+    };
+    const std::size_t line_count =
+        replicas_.size() * static_cast<std::size_t>(runtime_.reactor_count);
+    if (started_ || replica.recovery_point() > Offset(0) ||
+        line_count <= options_.rewritten_lines_max)
+        return save_all(replica);
+    auto listed = [this, save_all, id = replica.id()](const DirectoryReply& reply) {
+        const Replica* const one = find(id);
+        if (!reply.outcome && one != nullptr && !is_closing_) save_all(*one);
+    };
+    directory_.ask(&DirectorySet::list_new, {replica.id(), replica.name()}, gate_.wrap(listed));
 }
 
 // The directory can have failed before the replica was in it.

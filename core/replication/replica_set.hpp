@@ -112,6 +112,7 @@ private:
     void open_more();
     void make_folder(const PartitionId& id);
     void open_log(Replica& replica);
+    void list(const Replica& replica);
     void opened_one();
     void discard_old_folders();
     void closed(const Replica& replica);

@@ -135,9 +135,6 @@ public:
     void unmark(const std::string& folder);
     void remove_later(const std::string& folder);
     void discard_copy(const std::string& folder, runtime::IoDone<void> done);
-    void write_checkpoint(CheckpointKind kind,
-                          const OffsetCheckpoint& offsets,
-                          runtime::IoDone<void> done);
     void end_adoption();
     void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done);
 
@@ -146,6 +143,8 @@ public:
     }
 
     std::string in(std::string_view name) const { return path_ + "/" + std::string(name); }
+
+    SmallFiles& small_files() { return small_files_; }
 
     const std::string path_;
     std::set<PartitionName> still_listed_;  // their folders are about to be marked
@@ -613,12 +612,6 @@ void LogDirectory::State::remove_listed(const std::string& folder,
         });
 }
 
-void LogDirectory::State::write_checkpoint(CheckpointKind kind,
-                                           const OffsetCheckpoint& offsets,
-                                           runtime::IoDone<void> done) {
-    small_files_.write_checkpoint(kind, offsets, std::move(done));
-}
-
 // After an error, the next start ends the adoption.
 void LogDirectory::State::end_adoption() {
     std::vector<DiskOp> operations = small_files_.end_adoption();
@@ -688,7 +681,15 @@ void LogDirectory::unmark(const std::string& folder) {
 void LogDirectory::write_checkpoint(CheckpointKind kind,
                                     const OffsetCheckpoint& offsets,
                                     runtime::IoDone<void> done) {
-    state_->write_checkpoint(kind, offsets, std::move(done));
+    state_->small_files().write_checkpoint(kind, offsets, std::move(done));
+}
+
+void LogDirectory::list_new_partition(const PartitionName& name, runtime::IoDone<void> done) {
+    state_->small_files().list_new_partition(name, std::move(done));
+}
+
+std::size_t LogDirectory::new_partition_count() const {
+    return state_->small_files().new_partition_count();
 }
 
 void LogDirectory::end_adoption() {

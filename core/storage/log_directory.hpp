@@ -137,6 +137,13 @@ public:
                           const OffsetCheckpoint& offsets,
                           runtime::IoDone<void> done);
 
+    // Durably adds a recovery point of 0, without rewriting the others. The next checkpoint of
+    // recovery points replaces it. The time grows with new_partition_count().
+    void list_new_partition(const PartitionName& name, runtime::IoDone<void> done);
+
+    // The partitions that were listed in this way since the last such checkpoint.
+    std::size_t new_partition_count() const;
+
     // Called when all logs have been opened. From then on, a log without a seal is damaged.
     void end_adoption();
 

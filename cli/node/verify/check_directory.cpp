@@ -94,6 +94,7 @@ public:
                        report);
         check_quorum_memory(report);
         check_pair(in(storage::spare_log_starts_name), !has_seal_, report);
+        check_pair(in(storage::new_partitions_name), !has_seal_, report);
         check_bootstrap(report);
         check_folders_exist(*entries, report);
         if (!has_seal_ && authorship.has_unsealed_records) {
@@ -119,7 +120,11 @@ private:
     }
 
     storage::OffsetCheckpoint offsets(CheckpointKind kind) const {
-        const auto pair = read_pair_of(in(checkpoint_file_name(kind)));
+        return offsets_in(checkpoint_file_name(kind), kind);
+    }
+
+    storage::OffsetCheckpoint offsets_in(std::string_view file, CheckpointKind kind) const {
+        const auto pair = read_pair_of(in(file));
         const storage::PairVerdict verdict =
             pair ? judge_pair(*pair, !has_seal_) : storage::PairVerdict();
         if (!verdict.content) return {};
@@ -167,7 +172,9 @@ private:
     void check_folders_exist(const std::vector<runtime::DirectoryEntry>& entries,
                              VerifyReport& report) const {
         storage::OffsetCheckpoint listed = offsets(CheckpointKind::high_watermark);
-        const storage::OffsetCheckpoint points = offsets(CheckpointKind::recovery_point);
+        storage::OffsetCheckpoint points = offsets(CheckpointKind::recovery_point);
+        if (!is_foreign())
+            points.merge(offsets_in(storage::new_partitions_name, CheckpointKind::recovery_point));
         for (const runtime::DirectoryEntry& entry : entries) {
             if (const auto folder = storage::parse_partition_directory_name(entry.name))
                 listed.erase(folder->name);

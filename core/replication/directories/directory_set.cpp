@@ -152,6 +152,17 @@ void DirectorySet::mark_stray(const ReplicaFolder& folder, Done done) {
     member.host->mark_stray(folder.name, reply_of(*folder.directory, std::move(done)));
 }
 
+void DirectorySet::list_new(const ReplicaFolder& folder, Done done) {
+    // A mark on an earlier folder of this name would void the line, until a checkpoint removes it.
+    for (std::size_t index = 0; index < members_.size(); ++index) {
+        if (!directories_.at(index).marked_folders().empty())
+            return done({Unexpected{IoError{IoCode::exists, paths_[index], 0, "it has a mark"}}});
+    }
+    members_.front().host->list_new(reactor_of(folder.id, runtime_.reactor_count),
+                                    folder.name,
+                                    reply_of(0, std::move(done)));
+}
+
 // A checkpoint that begins after a folder was marked lacks its line. Once all directories have it,
 // the mark must go, or it would hide the loss of a later folder with that name.
 DirectorySet::Done DirectorySet::unmark_before(Done done) {

@@ -72,6 +72,9 @@ public:
     void remove(const ReplicaFolder& folder, Done done);
     void mark_stray(const ReplicaFolder& folder, Done done);
 
+    // Lists an empty log in the first directory. After an error, checkpoint() must do that.
+    void list_new(const ReplicaFolder& folder, Done done);
+
     // `offsets` has one entry for each directory. Except for the first, a stalled directory does
     // not hold up the reply; it gets its file when it responds.
     void checkpoint(ReactorId reactor,

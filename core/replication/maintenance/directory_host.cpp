@@ -12,6 +12,9 @@ namespace {
 // reported offsets take precedence.
 constexpr ReactorId at_start{INT32_MAX};
 
+// Each new partition rewrites the lines of the other new ones.
+constexpr std::size_t new_partition_count_max = 128;
+
 }  // namespace
 
 DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
@@ -160,6 +163,22 @@ void DirectoryHost::give_up_folder(const storage::PartitionName& name,
             (directory_.*rename)(name, gate_.wrap(std::move(finish)));
         };
     unlist_everywhere_(name, gate_.wrap(std::move(unlisted)));
+}
+
+void DirectoryHost::list_new(ReactorId reactor,
+                             const storage::PartitionName& name,
+                             runtime::IoDone<void> done) {
+    constexpr auto kind = storage::CheckpointKind::recovery_point;
+    if (directory_.new_partition_count() >= new_partition_count_max) {
+        const char* const reason = "too many partitions are new";
+        return done(Unexpected{IoError{IoCode::full, directory_.path(), 0, reason}});
+    }
+    // The line must be in the next write, whichever reactor asks for it. The writes that are
+    // running leave it in place, so unlist() must find it after them, too.
+    of(kind)[reactor].emplace(name, Offset(0));
+    for (storage::OffsetCheckpoint& content : in_files_.at(static_cast<std::size_t>(kind)))
+        content.emplace(name, Offset(0));
+    directory_.list_new_partition(name, gate_.wrap(std::move(done)));
 }
 
 void DirectoryHost::unlist(const storage::PartitionName& name, runtime::IoDone<void> done) {

@@ -53,6 +53,13 @@ public:
                 runtime::IoDone<void> done);
     void mark_stray(const storage::PartitionName& name, runtime::IoDone<void> done);
 
+    // Gives an empty log of `reactor` its recovery point, durably, in a time that does not depend
+    // on the other partitions. Fails with IoCode::full if too many are new; write() then makes
+    // room.
+    void list_new(ReactorId reactor,
+                  const storage::PartitionName& name,
+                  runtime::IoDone<void> done);
+
     // Removes the recovery point of a partition from its file, durably. Without a folder here, the
     // other offsets are forgotten, too.
     void unlist(const storage::PartitionName& name, runtime::IoDone<void> done);

@@ -29,6 +29,10 @@ inline constexpr std::string_view adoption_file_name = "adoption.pending";
 // them, has its own copy, and exists only once a log has had a start above 0.
 inline constexpr std::string_view spare_log_starts_name = "spare-log-start-offset-checkpoint";
 
+// A node with many partitions lists a new one here, and so need not rewrite all recovery points.
+// A start adds these lines to the recovery points, and the next write of those empties this file.
+inline constexpr std::string_view new_partitions_name = "new-partition-checkpoint";
+
 enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
 
 inline constexpr std::size_t checkpoint_kind_count = 4;

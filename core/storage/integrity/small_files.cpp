@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::storage {
@@ -177,7 +178,7 @@ void SmallFiles::adopt(runtime::IoDone<void> done) {
 void SmallFiles::read_checkpoint(std::size_t index,
                                  Checkpoints all,
                                  runtime::IoDone<Checkpoints> done) {
-    if (index == checkpoint_kind_count) return done(std::move(all));
+    if (index == checkpoint_kind_count) return read_new_partitions(std::move(all), std::move(done));
     auto loaded = [this, index, all = std::move(all), done = std::move(done)](
                       Expected<PairVerdict, IoError> verdict) mutable {
         if (!verdict) return done(Unexpected{std::move(verdict).error()});
@@ -196,6 +197,61 @@ void SmallFiles::read_checkpoint(std::size_t index,
         write_checkpoint(kind, offsets, std::move(next));
     };
     checkpoints_.at(index)->load(is_foreign_, std::move(loaded));
+}
+
+// Kafka does not keep this file up to date, so after its run the lines are void.
+void SmallFiles::read_new_partitions(Checkpoints all, runtime::IoDone<Checkpoints> done) {
+    has_new_partitions_file_ = std::ranges::any_of(entries_, [](const auto& entry) {
+        return !entry.is_directory && entry.name.starts_with(new_partitions_name);
+    });
+    if (!has_new_partitions_file_) return done(std::move(all));
+    auto loaded = [this, all = std::move(all), done = std::move(done)](
+                      Expected<PairVerdict, IoError> verdict) mutable {
+        if (!verdict) return done(Unexpected{std::move(verdict).error()});
+        if (verdict->content && !(is_foreign_ && authorship_.has_unsealed_records)) {
+            const Bytes& content = *verdict->content;
+            new_partitions_ = safe_offsets(content, verdict->rival.value_or(content), {});
+        }
+        all.at(static_cast<std::size_t>(CheckpointKind::recovery_point))
+            .insert(new_partitions_.begin(), new_partitions_.end());
+        write_new_partitions([all = std::move(all), done = std::move(done)](
+                                 const Expected<void, IoError>& written) mutable {
+            if (!unless_full(written)) return done(Unexpected{written.error()});
+            done(std::move(all));
+        });
+    };
+    new_partitions_file_.load(is_foreign_, std::move(loaded));
+}
+
+void SmallFiles::list_new_partition(const PartitionName& name, runtime::IoDone<void> done) {
+    has_new_partitions_file_ = true;
+    new_partitions_.emplace(name, Offset(0));
+    write_new_partitions(std::move(done));
+}
+
+void SmallFiles::write_new_partitions(runtime::IoDone<void> done) {
+    write_file(new_partitions_file_,
+               Bytes::copy_of(as_bytes(encode_offset_checkpoint(new_partitions_))),
+               std::move(done));
+}
+
+// Returns the callback for a write of the recovery points that begins now. The partitions that are
+// new at this moment are in that write, or are being given up. So their lines go when it is
+// durable, and before a folder is renamed. Otherwise a start would take a deleted replica for a
+// lost one. A failed write takes the same way, so that the callbacks stay in order. The test
+// `ADeletedOneDoesNotCountAsLostAfterAnyCrash` checks it.
+runtime::IoDone<void> SmallFiles::drop_new_partitions_before(runtime::IoDone<void> done) {
+    return [this, covered = new_partitions_, done = std::move(done)](
+               Expected<void, IoError> all) mutable {
+        if (all) {
+            for (const auto& [name, offset] : covered)
+                new_partitions_.erase(name);
+        }
+        write_new_partitions([all = std::move(all),
+                              done = std::move(done)](const Expected<void, IoError>& rest) mutable {
+            done(all ? rest : all);
+        });
+    };
 }
 
 // An unreadable checkpoint counts as empty: recovery then scans more, and the log starts at the
@@ -221,6 +277,8 @@ void SmallFiles::write_checkpoint(CheckpointKind kind,
                                   runtime::IoDone<void> done) {
     CheckedFile& file = *checkpoints_.at(static_cast<std::size_t>(kind));
     const Bytes content = Bytes::copy_of(as_bytes(encode_offset_checkpoint(offsets)));
+    if (kind == CheckpointKind::recovery_point && has_new_partitions_file_)
+        done = drop_new_partitions_before(std::move(done));
     if (kind == CheckpointKind::log_start && !offsets.empty()) has_spare_ = true;
     if (kind != CheckpointKind::log_start || !has_spare_)
         return write_file(file, content, std::move(done));

@@ -1,7 +1,7 @@
 #pragma once
 
 // SmallFiles reads, repairs and writes the files at the top of a data directory, each with its
-// checked copy: meta.properties, the marker of a clean shutdown, and the four checkpoints.
+// checked copy: meta.properties, the marker of a clean shutdown, and the checkpoints.
 //
 // In a directory that another program has written, the copies are stale. They are all replaced
 // before any log is opened, because from the first seal on a stale copy would be believed.
@@ -43,6 +43,11 @@ public:
                           const OffsetCheckpoint& offsets,
                           runtime::IoDone<void> done);
 
+    // See LogDirectory::list_new_partition().
+    void list_new_partition(const PartitionName& name, runtime::IoDone<void> done);
+
+    std::size_t new_partition_count() const { return new_partitions_.size(); }
+
     // Returns the operations that end the adoption, if there is one. Called when all logs are open.
     std::vector<DiskOp> end_adoption();
 
@@ -51,6 +56,9 @@ private:
 
     void list_folder(std::size_t index, Writers writers, runtime::IoDone<void> done);
     void read_checkpoint(std::size_t index, Checkpoints all, runtime::IoDone<Checkpoints> done);
+    void read_new_partitions(Checkpoints all, runtime::IoDone<Checkpoints> done);
+    void write_new_partitions(runtime::IoDone<void> done);
+    runtime::IoDone<void> drop_new_partitions_before(runtime::IoDone<void> done);
     void write_file(CheckedFile& file, Bytes content, runtime::IoDone<void> done);
     OffsetCheckpoint offsets_of(CheckpointKind kind, const PairVerdict& verdict);
     void adopt(runtime::IoDone<void> done);
@@ -68,6 +76,9 @@ private:
     CheckedFile spare_{runtime_, in(spare_log_starts_name)};
     std::optional<Bytes> spare_found_;  // by the start
     bool has_spare_ = false;
+    CheckedFile new_partitions_file_{runtime_, in(new_partitions_name)};
+    OffsetCheckpoint new_partitions_;
+    bool has_new_partitions_file_ = false;
     runtime::Gate gate_;
 };
 

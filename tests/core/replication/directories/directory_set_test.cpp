@@ -191,10 +191,12 @@ bool is_listed_without_folder(TwoDirectories& lab, int index) {
     bool is_listed = false;
     for (const std::string& directory : lab.log_directories) {
         if (disk.list(directory + "/orders-" + std::to_string(index))) return false;
-        const Bytes file =
-            disk.contents(directory + "/recovery-point-offset-checkpoint").value_or(Bytes());
-        const std::string line = "orders " + std::to_string(index);
-        is_listed = is_listed || as_text(file.view()).find(line) != std::string_view::npos;
+        for (const char* name :
+             {"/recovery-point-offset-checkpoint", "/new-partition-checkpoint"}) {
+            const Bytes file = disk.contents(directory + name).value_or(Bytes());
+            const std::string line = "orders " + std::to_string(index);
+            is_listed = is_listed || as_text(file.view()).find(line) != std::string_view::npos;
+        }
     }
     return is_listed;
 }
@@ -361,6 +363,118 @@ TEST(DirectorySetTest, ALaterFolderOfThatNameCountsAsLostAgain) {
     ASSERT_TRUE(lab.lab().image().sync_directory("data").has_value());
 
     EXPECT_EQ(count_lost_at_start(lab), 1U);
+}
+
+// A node that lists each new partition apart, as if it had thousands.
+class LargeNode : public TwoDirectories {
+public:
+    explicit LargeNode(std::uint64_t seed = 1) : TwoDirectories(seed, 2) {
+        options.rewritten_lines_max = 0;
+        EXPECT_TRUE(start());
+    }
+
+    std::string text_of(const std::string& name) {
+        return std::string(
+            as_text(lab().image().contents("data/" + name).value_or(Bytes()).view()));
+    }
+
+    void lose_folder(const std::string& name) {
+        for (const std::string& directory : log_directories) {
+            if (!lab().image().rename(directory + "/" + name, name)) continue;
+            EXPECT_TRUE(lab().image().sync_directory(directory).has_value());
+        }
+    }
+};
+
+TEST(NewPartitionsTest, AreListedApartUntilTheNextCheckpoint) {
+    LargeNode lab;
+    lab.create("orders", 2);
+    lab.pass();
+    EXPECT_EQ(lab.text_of("recovery-point-offset-checkpoint"), "");
+    EXPECT_EQ(lab.text_of("new-partition-checkpoint"), "0\n2\norders 0 0\norders 1 0\n");
+
+    lab.pass(Duration::seconds(61));
+
+    EXPECT_EQ(lab.text_of("recovery-point-offset-checkpoint"), "0\n2\norders 0 0\norders 1 0\n");
+    EXPECT_EQ(lab.text_of("new-partition-checkpoint"), "0\n0\n");
+}
+
+TEST(NewPartitionsTest, TooManyOfThemShareACheckpoint) {
+    LargeNode lab;
+    lab.create("orders", 200);
+    lab.pass(Duration::seconds(10));
+
+    EXPECT_THAT(lab.text_of("recovery-point-offset-checkpoint"), testing::StartsWith("0\n200\n"));
+    EXPECT_EQ(lab.text_of("new-partition-checkpoint"), "0\n0\n");
+}
+
+// The deletion of another topic moves the lines to the recovery points.
+TEST(NewPartitionsTest, ALostFolderIsNoticedAfterAnyCrash) {
+    bool has_crashed = true;
+    for (std::uint64_t k = 0; has_crashed; ++k) {
+        LargeNode lab(k + 1);
+        lab.create("other");
+        lab.create("orders", 2);
+        lab.pass();
+        lab.lab().crash_at(lab.lab().boundaries() + k, sim::CrashModel{});
+        lab.remove("other");
+        lab.pass();
+        has_crashed = lab.lab().has_crashed();
+        lab.crash(sim::CrashModel{});
+        lab.lose_folder("orders-0");
+        lab.lose_folder("orders-1");
+
+        ASSERT_EQ(count_lost_at_start(lab), 2U) << k;
+    }
+}
+
+TEST(NewPartitionsTest, ADeletedOneDoesNotCountAsLostAfterAnyCrash) {
+    bool has_crashed = true;
+    for (std::uint64_t k = 0; has_crashed; ++k) {
+        LargeNode lab(k + 1);
+        lab.create("orders", 2);
+        lab.pass();
+        lab.lab().crash_at(lab.lab().boundaries() + k, sim::CrashModel{});
+        lab.remove("orders");
+        lab.pass();
+        has_crashed = lab.lab().has_crashed();
+
+        ASSERT_EQ(count_lost_at_start(lab), 0U) << k;
+    }
+}
+
+TEST(NewPartitionsTest, OneThatAppearsDuringACheckpointStaysListed) {
+    for (std::uint64_t k = 0; k < 40; ++k) {
+        LargeNode lab(k + 1);
+        lab.create("other");
+        lab.pass();
+        const std::uint64_t until = lab.lab().boundaries() + k;
+        lab.lab().run_until([&] { return lab.lab().boundaries() >= until; }, Duration::seconds(61));
+        lab.create("orders");
+        lab.pass();
+        lab.crash(sim::CrashModel{});
+        lab.lose_folder("orders-0");
+
+        ASSERT_EQ(count_lost_at_start(lab), 1U) << k;
+    }
+}
+
+TEST(NewPartitionsTest, OneThatWasDeletedOnAFullDiskHidesNoLaterLoss) {
+    for (const bool returns : {false, true}) {
+        LargeNode lab;
+        lab.create("orders");
+        lab.pass();
+        const sim::FaultId fault = lab.lab().world().inject(sim::FullDisk{NodeId(1), 0});
+        lab.remove("orders");
+        lab.pass();
+        lab.lab().world().heal(fault);
+        if (returns) lab.create("orders");
+        lab.pass();
+        lab.crash(sim::CrashModel{});
+        lab.lose_folder("orders-0");
+
+        EXPECT_EQ(count_lost_at_start(lab), returns ? 1U : 0U);
+    }
 }
 
 TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
