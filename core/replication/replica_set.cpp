@@ -376,7 +376,7 @@ void ReplicaSet::list(const Replica& replica) {
     };
     const std::size_t line_count =
         replicas_.size() * static_cast<std::size_t>(runtime_.reactor_count);
-    if (started_ || replica.recovery_point() > Offset(0) ||
+    if (started_ || reopenings_.contains(replica.id()) || replica.recovery_point() > Offset(0) ||
         line_count <= options_.rewritten_lines_max)
         return save_all(replica);
     auto listed = [this, save_all, id = replica.id()](const DirectoryReply& reply) {

@@ -157,6 +157,7 @@ private:
         OpenedDirectory result;
         std::vector<runtime::DirectoryEntry> entries;
         std::size_t next_partition = 0;
+        bool is_synced = false;
     };
 
     // The content; empty when the file does not exist.
@@ -338,6 +339,8 @@ void LogDirectory::State::read_clean_marker() {
 // here; recovery removes what was lost.
 void LogDirectory::State::sync_all() {
     run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& first) {
+        // After an error, each log syncs its own files, which shows whose error it was.
+        opening_->is_synced = first.has_value();
         if (first) return read_checkpoints();
         run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& second) {
             if (!second) return fail_open(second.error());
@@ -368,7 +371,7 @@ void LogDirectory::State::sort_folders() {
         } else {
             OpenedDirectory& result = opening_->result;
             result.partitions.push_back(result.partition_in(folder->name, in(entry.name)));
-            result.partitions.back().is_synced = !result.clean_shutdown;
+            result.partitions.back().is_synced = opening_->is_synced;
         }
     }
     std::sort(opening_->result.partitions.begin(),

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <dirent.h>
 #include <fcntl.h>
+#include <set>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -41,6 +42,24 @@ Expected<void, IoError> sync_file_system_of(const std::string& path) {
     if (!directory) return Unexpected{io_error(errno, path, "open the directory")};
     if (::syncfs(directory.get()) != 0) return Unexpected{sync_error(errno, path)};
     return {};
+}
+
+// A folder that cannot be examined fails when it is used.
+Expected<std::vector<std::string>, IoError> folders_on_other_file_systems(const std::string& path) {
+    struct stat status{};
+
+    if (::stat(path.c_str(), &status) != 0)
+        return Unexpected{io_error(errno, path, "read the attributes")};
+    std::set<dev_t> devices{status.st_dev};
+    std::vector<std::string> folders;
+    const std::vector<runtime::DirectoryEntry> entries = TRY(list_directory(path));
+    for (const runtime::DirectoryEntry& entry : entries) {
+        std::string folder = path + "/" + entry.name;
+        if (entry.is_directory && ::stat(folder.c_str(), &status) == 0 &&
+            devices.insert(status.st_dev).second)
+            folders.push_back(std::move(folder));
+    }
+    return folders;
 }
 
 Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std::string& path) {

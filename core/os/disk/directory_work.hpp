@@ -17,6 +17,9 @@ Expected<void, IoError> sync_directory_at(const std::string& path);
 // Syncs the whole file system that contains the directory.
 Expected<void, IoError> sync_file_system_of(const std::string& path);
 
+// Returns one folder in the directory for each other file system that is mounted or linked there.
+Expected<std::vector<std::string>, IoError> folders_on_other_file_systems(const std::string& path);
+
 // Sorted by name, without "." and "..".
 Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std::string& path);
 

@@ -41,6 +41,16 @@ bool DiskLane::contains(const std::string& path) const {
            (path.size() == directory_.size() || path[directory_.size()] == '/');
 }
 
+Expected<void, IoError> DiskLane::sync_tree(const std::string& path) {
+    TRY(sync_file_system_of(path));
+    if (has_synced_tree_) return {};
+    const std::vector<std::string> others = TRY(folders_on_other_file_systems(path));
+    for (const std::string& folder : others)
+        TRY(sync_file_system_of(folder));
+    has_synced_tree_ = path == directory_;
+    return {};
+}
+
 // A link or a mount in the directory can lead to any file system, so the path must not leave this
 // one. O_NONBLOCK refuses to wait for a lease, and does not affect reads and writes of a file.
 Descriptor DiskLane::open_cached(const std::string& path, int flags) const {

@@ -54,6 +54,10 @@ public:
     Expected<runtime::Disk::Space, IoError> measure();
     void free_ballast();
 
+    // Implements Disk::sync_tree(), and can block. Folders that an operator has mounted or linked
+    // are synced only until the first success. Later calls are for folders that the node has made.
+    Expected<void, IoError> sync_tree(const std::string& path);
+
     // Opens an existing file if that needs no disk, as for a path that the kernel has cached. It
     // returns no descriptor otherwise, nor before a local file system has been detected.
     Descriptor open_cached(const std::string& path, int flags) const;
@@ -78,6 +82,7 @@ private:
     Counter full_at_ = 0;
     Counter measure_at_ = UINT64_MAX;
     std::atomic<FileSystem> file_system_ = FileSystem::unknown;
+    std::atomic<bool> has_synced_tree_ = false;
     std::mutex ballast_mutex_;
     bool has_ballast_ = false;
     mutable std::mutex error_mutex_;

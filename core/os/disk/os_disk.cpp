@@ -198,9 +198,10 @@ void OsDisk::sync_directory(const std::string& path, IoDone<void> done) {
 
 void OsDisk::sync_tree(const std::string& path, IoDone<void> done) {
     const std::string full = absolute(path);
+    DiskLane& lane = lane_of(full);
     run_opening_job<void>(
-        {lane_of(full), DiskWork::sync},
-        [full] { return sync_file_system_of(full); },
+        {lane, DiskWork::sync},
+        [&lane, full] { return lane.sync_tree(full); },
         std::move(done));
 }
 

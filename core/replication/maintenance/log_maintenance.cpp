@@ -324,9 +324,14 @@ void LogMaintenance::clean_next(WallTime now) {
         }
         replica->expire_producers(now);
         visited_ = id;
-        return replica->apply_retention(now, visit_gate_.wrap([this, id, now] {
+        const Offset point = replica->state() == nullptr ? no_offset : replica->recovery_point();
+        return replica->apply_retention(now, visit_gate_.wrap([this, id, now, point] {
             visited_.reset();
-            if (const Replica* const cleaned = replicas_.find(id)) plan_visit(*cleaned, now);
+            const Replica* const cleaned = replicas_.find(id);
+            if (cleaned != nullptr && cleaned->state() != nullptr) {
+                if (cleaned->recovery_point() != point) flushing_.emplace(id, point);
+                plan_visit(*cleaned, now);
+            }
             runtime_.executor.post(gate_.wrap([this, now] { clean_next(now); }));
         }));
     }
@@ -337,7 +342,6 @@ void LogMaintenance::clean_next(WallTime now) {
 // changes before.
 void LogMaintenance::plan_visit(const Replica& replica, WallTime now) {
     const State* const state = replica.state();
-    if (state == nullptr) return;
     const storage::PartitionLog& stored = replica.log();
     const std::vector<storage::SegmentSummary> segments = stored.segments();
     const bool has_producers =

@@ -210,10 +210,11 @@ void SmallFiles::read_new_partitions(Checkpoints all, runtime::IoDone<Checkpoint
         if (!verdict) return done(Unexpected{std::move(verdict).error()});
         if (verdict->content && !(is_foreign_ && authorship_.has_unsealed_records)) {
             const Bytes& content = *verdict->content;
-            new_partitions_ = safe_offsets(content, verdict->rival.value_or(content), {});
+            for (const auto& line : safe_offsets(content, verdict->rival.value_or(content), {})) {
+                new_partitions_[line.first] = listing_count_;
+                all.at(static_cast<std::size_t>(CheckpointKind::recovery_point)).insert(line);
+            }
         }
-        all.at(static_cast<std::size_t>(CheckpointKind::recovery_point))
-            .insert(new_partitions_.begin(), new_partitions_.end());
         write_new_partitions([all = std::move(all), done = std::move(done)](
                                  const Expected<void, IoError>& written) mutable {
             if (!unless_full(written)) return done(Unexpected{written.error()});
@@ -225,13 +226,16 @@ void SmallFiles::read_new_partitions(Checkpoints all, runtime::IoDone<Checkpoint
 
 void SmallFiles::list_new_partition(const PartitionName& name, runtime::IoDone<void> done) {
     has_new_partitions_file_ = true;
-    new_partitions_.emplace(name, Offset(0));
+    new_partitions_[name] = ++listing_count_;
     write_new_partitions(std::move(done));
 }
 
 void SmallFiles::write_new_partitions(runtime::IoDone<void> done) {
+    OffsetCheckpoint lines;
+    for (const auto& [name, number] : new_partitions_)
+        lines.emplace(name, Offset(0));
     write_file(new_partitions_file_,
-               Bytes::copy_of(as_bytes(encode_offset_checkpoint(new_partitions_))),
+               Bytes::copy_of(as_bytes(encode_offset_checkpoint(lines))),
                std::move(done));
 }
 
@@ -241,17 +245,14 @@ void SmallFiles::write_new_partitions(runtime::IoDone<void> done) {
 // lost one. A failed write takes the same way, so that the callbacks stay in order. The test
 // `ADeletedOneDoesNotCountAsLostAfterAnyCrash` checks it.
 runtime::IoDone<void> SmallFiles::drop_new_partitions_before(runtime::IoDone<void> done) {
-    return [this, covered = new_partitions_, done = std::move(done)](
-               Expected<void, IoError> all) mutable {
-        if (all) {
-            for (const auto& [name, offset] : covered)
-                new_partitions_.erase(name);
-        }
-        write_new_partitions([all = std::move(all),
-                              done = std::move(done)](const Expected<void, IoError>& rest) mutable {
-            done(all ? rest : all);
-        });
-    };
+    return
+        [this, last = listing_count_, done = std::move(done)](Expected<void, IoError> all) mutable {
+            if (all)
+                std::erase_if(new_partitions_, [last](auto& one) { return one.second <= last; });
+            write_new_partitions(
+                [all = std::move(all), done = std::move(done)](
+                    const Expected<void, IoError>& rest) mutable { done(all ? rest : all); });
+        };
 }
 
 // An unreadable checkpoint counts as empty: recovery then scans more, and the log starts at the

@@ -12,6 +12,7 @@
 #include "core/storage/integrity/directory_check.hpp"
 
 #include <array>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -77,7 +78,8 @@ private:
     std::optional<Bytes> spare_found_;  // by the start
     bool has_spare_ = false;
     CheckedFile new_partitions_file_{runtime_, in(new_partitions_name)};
-    OffsetCheckpoint new_partitions_;
+    std::map<PartitionName, std::uint64_t> new_partitions_;  // with the number of their listing
+    std::uint64_t listing_count_ = 0;
     bool has_new_partitions_file_ = false;
     runtime::Gate gate_;
 };

@@ -368,7 +368,13 @@ void PartitionLog::State::apply_retention(WallTime now,
     if (verdict.count() > 0) delete_oldest(verdict.count());
     const RetentionResult result{verdict, log_start_};
     in_order([this, result, done = std::move(done)]() mutable {
-        if (!refuse_failed(done)) answer<RetentionResult>(std::move(done), result);
+        auto finish = [this, result, done = std::move(done)]() mutable {
+            if (!refuse_failed(done)) answer<RetentionResult>(std::move(done), result);
+        };
+        // Until the recovery point moves on, only the seal knows that the recovered records are
+        // durable. Retention visits one log at a time, so these syncs do not crowd the disk.
+        const bool catches_up = has_postponed_epochs_ && !mover_ && !is_rebuilding_;
+        catches_up ? save_epochs(std::move(finish)) : finish();
     });
 }
 

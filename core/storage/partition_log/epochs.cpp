@@ -54,24 +54,26 @@ void PartitionLog::State::epochs_changed(Offset from) {
 // written, and the completion released the recovery point, it would pass records whose epoch a
 // crash loses. So unsaved_epochs_ is reset only if nothing has changed meanwhile.
 // `PartitionLog::recovery_point` asserts it.
-void PartitionLog::State::save_epochs() {
-    if (failure_ || unsaved_epochs_ == Offset(INT64_MAX)) return;
+void PartitionLog::State::save_epochs(Action then) {
+    has_postponed_epochs_ = false;
+    if (failure_ || unsaved_epochs_ == Offset(INT64_MAX)) return then();
     const std::string text = log::encode_epoch_checkpoint(stored_epochs_);
     ++epoch_writes_;
-    auto saved =
-        [this, at = epoch_changes_, sum = sum_of(as_bytes(text))](Expected<void, IoError> outcome) {
-            --epoch_writes_;
-            if (!outcome) fail(outcome.error());
-            if (outcome) saved_epoch_changes_ = std::max(saved_epoch_changes_, at);
-            if (at == epoch_changes_ && !failure_) unsaved_epochs_ = Offset(INT64_MAX);
-            if (epoch_writes_ == 0 && !failure_) {
-                seal_.add_epoch_file(sum);
-                write_seal(SealFile::Durability::written, [] {});
-            }
-            // In an idle log, no later flush would release the recovery point.
-            if (epoch_writes_ == 0 && recovery_point_ > unsaved_epochs_) save_epochs();
-            check_settled();
-        };
+    auto saved = [this, at = epoch_changes_, sum = sum_of(as_bytes(text)), then = std::move(then)](
+                     Expected<void, IoError> outcome) mutable {
+        --epoch_writes_;
+        if (!outcome) fail(outcome.error());
+        if (outcome) saved_epoch_changes_ = std::max(saved_epoch_changes_, at);
+        if (at == epoch_changes_ && !failure_) unsaved_epochs_ = Offset(INT64_MAX);
+        if (epoch_writes_ == 0 && !failure_) {
+            seal_.add_epoch_file(sum);
+            write_seal(SealFile::Durability::written, [] {});
+        }
+        // In an idle log, no later flush would release the recovery point.
+        if (epoch_writes_ == 0 && recovery_point_ > unsaved_epochs_) save_epochs();
+        then();
+        check_settled();
+    };
     epoch_file_.write(Bytes::copy_of(as_bytes(text)), gate_.wrap(std::move(saved)));
 }
 

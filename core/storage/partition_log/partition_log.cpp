@@ -161,7 +161,8 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     snapshot_end_ = recovered.snapshot_end;
     jitter_ = draw_jitter();
     seal_.reset(recovered.seal, recovered.has_seal_file);
-    if (recovered.unsaved_epochs) epochs_changed(*recovered.unsaved_epochs);
+    has_postponed_epochs_ = recovered.unsaved_epochs.has_value();
+    if (has_postponed_epochs_) epochs_changed(*recovered.unsaved_epochs);
     adopt_damage(recovered);
 }
 

@@ -62,7 +62,7 @@ public:
 
     // --- epochs.cpp, search.cpp
     void assign_epoch(LeaderEpoch epoch, Offset start);
-    void save_epochs();
+    void save_epochs(Action then = [] {});
     log::AbortedSearch find_aborted(const ReadRequest& request) const;
 
     // --- change.cpp
@@ -207,6 +207,7 @@ private:
     std::uint64_t epoch_changes_ = 0;
     std::uint64_t saved_epoch_changes_ = 0;  // how many of them are durable
     Offset last_epoch_change_{0};            // the first offset that the last of them affects
+    bool has_postponed_epochs_ = false;      // recovery has left the file behind
     Remover remover_{runtime_, directory_};
     std::uint64_t rewrite_count_ = 0;  // completed truncations and swaps of compaction
     std::unique_ptr<Mover> mover_;     // during a move

@@ -1,7 +1,6 @@
 #include "core/storage/recovery/recovery.hpp"
 
 #include "core/base/check.hpp"
-#include "core/base/overloaded.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/compaction/swap.hpp"
 #include "core/storage/integrity/directory_check.hpp"
@@ -71,27 +70,28 @@ std::vector<DiskOp> restore_folder(const std::string& folder, const Uuid& topic_
 // Follows the operations of a job in a folder that was durable when it began.
 class Changes {
 public:
+    // An operation that is not named here counts as a change of names and contents.
+    void note(const DiskOp& operation) {
+        using enum runtime::OpenMode;
+        const auto* const open = std::get_if<OpenFile>(&operation);
+        if (open != nullptr && (open->mode == read || open->mode == append)) return;
+        if (is_one_of<ReadFile, CloseFile, DropCache, ListDirectory, ModifiedAt>(operation)) return;
+        has_changed_file_ = true;
+        has_changed_name_ |= !is_one_of<AppendFile, TruncateFile, SyncFile>(operation);
+    }
+
     // True for a sync that has nothing to make durable.
-    bool is_needless(const DiskOp& operation) {
-        const auto name = [this] { has_changed_name_ = has_changed_file_ = true; };
-        std::visit(overloaded{
-                       [&](const OpenFile& open) {
-                           using enum runtime::OpenMode;
-                           if (open.mode != read && open.mode != append) name();
-                       },
-                       [&](const RenamePath&) { name(); },
-                       [&](const RemovePath&) { name(); },
-                       [&](const MakeDirectory&) { name(); },
-                       [&](const AppendFile&) { has_changed_file_ = true; },
-                       [&](const TruncateFile&) { has_changed_file_ = true; },
-                       [](const auto&) {},
-                   },
-                   operation);
-        return (std::holds_alternative<SyncFile>(operation) && !has_changed_file_) ||
-               (std::holds_alternative<SyncDirectory>(operation) && !has_changed_name_);
+    bool is_needless(const DiskOp& operation) const {
+        return (is_one_of<SyncFile>(operation) && !has_changed_file_) ||
+               (is_one_of<SyncDirectory>(operation) && !has_changed_name_);
     }
 
 private:
+    template <typename... Kinds>
+    static bool is_one_of(const DiskOp& operation) {
+        return (std::holds_alternative<Kinds>(operation) || ...);
+    }
+
     bool has_changed_file_ = false;
     bool has_changed_name_ = false;
 };
@@ -101,6 +101,7 @@ Job without_needless_syncs(Job job) {
         Step next = job(std::move(completion));
         while (std::holds_alternative<DiskOp>(next) && changes.is_needless(std::get<DiskOp>(next)))
             next = job({});
+        if (const auto* const operation = std::get_if<DiskOp>(&next)) changes.note(*operation);
         return next;
     };
 }
@@ -269,7 +270,7 @@ Step RecoveryJob::list_segments(Completion& completion) {
     }
     // A failed write-back can have left lines in the page cache that the disk lacks. If the seal
     // were extended, a power loss would take them, and with them the epoch of a synced batch.
-    if (plan_.open.is_synced && has_seal_file_) {
+    if (has_seal_file_ && !plan_.seal && plan_.open.shutdown == Shutdown::unclean) {
         queue_.emplace_back(OpenFile{scratch_slot, path(std::string(seal_file_name))});
         queue_.emplace_back(DropCache{scratch_slot});
         queue_.emplace_back(CloseFile{scratch_slot});
@@ -644,7 +645,7 @@ Step RecoveryJob::finish_log() {
     must_write_epochs_ |=
         log.epochs.truncate_from_start(start_of_kept_epochs(topic_id, first, log.log_end));
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
-    if (!postpone_epochs()) write_epochs_if_changed();
+    if (!try_postpone_epochs()) write_epochs_if_changed();
     remove_snapshots();
     if (doubt_) result_->findings.push_back(*std::exchange(doubt_, std::nullopt));
     // The log will count its names as durable, but a new log that is truncated before its first
@@ -694,8 +695,8 @@ bool RecoveryJob::is_intact_and_synced() const {
 
 // Returns true if leader-epoch-checkpoint can stay behind, because the seal has all epochs, and the
 // file differs only for records that the next recovery scans again. The log then holds its recovery
-// point back until it has written the file.
-bool RecoveryJob::postpone_epochs() {
+// point back until it has written the file, at the latest in the next pass of retention.
+bool RecoveryJob::try_postpone_epochs() {
     RecoveredLog& log = *result_;
     const Offset from = std::max(plan_.open.recovery_point, log.segments.back().base);
     log::EpochCache saved = file_epochs_;

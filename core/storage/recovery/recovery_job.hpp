@@ -103,7 +103,7 @@ private:
     Step finish_or_repeat();
     Step repeat();
     bool is_intact_and_synced() const;
-    bool postpone_epochs();
+    bool try_postpone_epochs();
     void write_epochs_if_changed();
     void remove_snapshots();
     void enqueue(std::vector<DiskOp> operations);
@@ -159,7 +159,7 @@ private:
     void withdraw_claims(Offset end);
     void withdraw_seal();
     void finish_seal();
-    bool extend_seal();
+    bool try_extend_seal();
     void write_seal();
 
     std::size_t holding(Offset offset) const;

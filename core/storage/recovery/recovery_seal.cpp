@@ -459,7 +459,7 @@ void RecoveryJob::finish_seal() {
     if (seal.closed && (seal.closed->base != active.base || seal.closed->end != log.log_end))
         seal.closed.reset();
     if (seal.closed) seal.closed->has_snapshot &= snapshots_.contains(log.log_end);
-    if (extend_seal()) return;
+    if (try_extend_seal()) return;
     // A log gets its first seal with its first record.
     const bool is_unused = log.is_new || (plan_.open.is_synced && log.log_end == Offset(0));
     if (!is_unused || has_seal_file_) return write_seal();
@@ -469,7 +469,7 @@ void RecoveryJob::finish_seal() {
 
 // Returns true if the seal only lacks claims that can be appended, and appends them. Like those of
 // a running log, they need no sync, because a seal without them is weaker, but not wrong.
-bool RecoveryJob::extend_seal() {
+bool RecoveryJob::try_extend_seal() {
     const Seal& seal = file_.seal;
     Seal extended = saved_;
     extended.epoch_file = seal.epoch_file;

@@ -1,5 +1,6 @@
 // OsDisk: what the conformance suite cannot test: descriptors, reads from disk, failed syncs.
 
+#include "core/os/disk/directory_work.hpp"
 #include "core/os/disk/os_disk.hpp"
 #include "core/os/trace/null_trace.hpp"
 #include "tests/core/os/support.hpp"
@@ -301,6 +302,14 @@ TEST_F(OsDiskTest, OpensACachedFileWithoutAWorker) {
     executor_.run_some(Duration());
 
     EXPECT_EQ(size, 7U);
+}
+
+TEST_F(OsDiskTest, FindsTheFoldersThatASyncOfItsFileSystemWouldMiss) {
+    std::filesystem::create_directory(path("own"));
+    std::filesystem::create_directory_symlink("/proc/sys", path("linked"));
+    std::filesystem::create_directory_symlink("/proc/self", path("linked-too"));
+
+    EXPECT_EQ(folders_on_other_file_systems(root()).value(), std::vector{path("linked")});
 }
 
 TEST_F(OsDiskTest, LeavesOtherFileSystemsToTheWorkers) {

@@ -181,6 +181,19 @@ TEST(GrowthTest, ARecoveryPointIsSavedThatAdvancesAfterTheLastAppend) {
     EXPECT_EQ(as_text(saved->view()), "0\n1\nt 0 2\n");
 }
 
+TEST(GrowthTest, AnIdleLogCatchesUpOnWhatItsRecoveryHasPostponed) {
+    Node node;
+    node.fill("t", 1, {});
+    node.lab.crash(std::nullopt);
+    ASSERT_TRUE(node.lab.start());
+    node.pass(Duration::seconds(120));
+    ASSERT_EQ(node.saved("recovery-point", "t"), Offset(0));
+
+    node.pass(Duration::seconds(245));
+
+    EXPECT_EQ(node.saved("recovery-point", "t"), Offset(1));
+}
+
 TEST(GrowthTest, RetentionOfAnIdlePartitionFollowsANewSetting) {
     Node node;
     node.fill("t", 1, {});

@@ -249,5 +249,64 @@ TEST(SmallFilesTest, AdoptsTheFilesOfKafkaDespiteAPowerLoss) {
     }
 }
 
+const PartitionName new_partition{"new", PartitionIndex(0)};
+const std::string new_partitions = "data/new-partition-checkpoint";
+
+void list_and_close(SealedDirectory& node) {
+    node.open();
+    const auto listed = node.storage.await<void>(
+        [&](auto done) { node.directory->list_new_partition(new_partition, std::move(done)); });
+    EXPECT_TRUE(listed && *listed);
+    node.close();
+}
+
+bool starts_with_new_partition(SealedDirectory& node) {
+    constexpr auto kind = static_cast<std::size_t>(CheckpointKind::recovery_point);
+    return node.open().checkpoints.at(kind).contains(new_partition);
+}
+
+TEST(SmallFilesTest, RestoresTheListOfNewPartitions) {
+    for (const std::string& path : {new_partitions, new_partitions + ".checked"}) {
+        SealedDirectory node;
+        list_and_close(node);
+        node.put(path, "garbage");
+
+        EXPECT_TRUE(starts_with_new_partition(node)) << path;
+        EXPECT_EQ(node.found_count, 1) << path;
+        EXPECT_EQ(node.get(new_partitions), "0\n1\nnew 0 0\n");
+    }
+}
+
+TEST(SmallFilesTest, ARunOfKafkaVoidsTheListOfNewPartitions) {
+    SealedDirectory node;
+    list_and_close(node);
+    ASSERT_TRUE(node.storage.lab().image().remove(seal_path).has_value());
+
+    EXPECT_FALSE(starts_with_new_partition(node));
+}
+
+// The first write gives the partition up, and it returns while the second one runs.
+TEST(SmallFilesTest, ACheckpointDoesNotDropALaterListingOfTheSameName) {
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+        SealedDirectory node(seed);
+        list_and_close(node);
+        node.open();
+        LogDirectory& directory = *node.directory;
+        OffsetCheckpoint many;
+        for (std::int32_t index = 0; index < 5000; ++index)
+            many[{"other", PartitionIndex(index)}] = Offset(index);
+        int left = 2;
+        const auto ended = [&](const auto&) { --left; };
+
+        directory.write_checkpoint(CheckpointKind::recovery_point, {}, [&](const auto&) {
+            directory.list_new_partition(new_partition, ended);
+        });
+        directory.write_checkpoint(CheckpointKind::recovery_point, many, ended);
+        node.storage.lab().run_until([&] { return left == 0; });
+
+        ASSERT_EQ(node.get(new_partitions), "0\n1\nnew 0 0\n") << seed;
+    }
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test

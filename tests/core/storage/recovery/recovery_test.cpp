@@ -429,6 +429,26 @@ TEST_F(SyncedStartTest, HoldsTheRecoveryPointBackUntilTheEpochsAreSaved) {
     EXPECT_EQ(as_text(file.value_or(Bytes()).view()), "0\n2\n1 0\n2 1\n");
 }
 
+TEST(UncleanStartTest, ReplacesASealWhoseSyncHadFailed) {
+    LogConfig config;
+    config.syncs_seal = config.saves_epochs_at_once = true;
+    StorageLab lab(config);
+    const std::string seal = std::string(log_folder) + "/seal.deleted";
+    lab.must_open(unclean);
+    ASSERT_TRUE(lab.append({.base = 0}) && lab.sync() && lab.append({.base = 1}));
+    lab.lab().run_until([] { return false; }, Duration::seconds(1));
+    const sim::FaultId fault = lab.lab().world().inject(sim::FailSync{NodeId(1), seal});
+    ASSERT_FALSE(lab.sync());
+    lab.lab().world().heal(fault);
+    lab.crash(std::nullopt);
+    lab.must_open(unclean);
+    ASSERT_TRUE(lab.append({.base = 2}) && lab.sync());
+
+    lab.crash(sim::CrashModel{});
+
+    EXPECT_EQ(decode_seal(lab.lab().image().contents(seal)->view())->seal.synced_end, Offset(3));
+}
+
 TEST_F(SyncedStartTest, KeepsItsRecordsInAPowerLossAlthoughASyncOfTheSealHadFailed) {
     sim::World& world = lab_.lab().world();
     const sim::FaultId fault =
