@@ -353,7 +353,9 @@ void DamageChecks::see_discarded(NodeId node, const TopicPartition& partition, O
         // The close before a deletion makes a lost index again, without reading it.
         const bool is_made_again = is_deleted && !known.precedes_start && wound.former_file &&
                                    wound.path.ends_with("index");
-        if (is_cut_off || is_made_again)
+        // A start lists the folder of a replica that has moved away, but deletes it unopened.
+        const bool is_unopened = is_deleted && known.is_opening;
+        if (is_cut_off || is_made_again || is_unopened)
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         if (disk.find(wound.path)) continue;
         if (known.synced_end <= next) known.synced_end.reset();
