@@ -55,9 +55,12 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
         batch.end = facts->last_offset + 1;
         batch.epoch = facts->leader_epoch;
         batch.digest = digest_of(rest.first(facts->size_bytes));
-        // A lost segment is still shown to the checkers when a snapshot has replaced the log.
-        const bool is_first =
-            batches_.empty() || (batches_.back().end < batch.base && !disk.wounds().empty());
+        // A lost segment is still shown to the checkers when a snapshot has replaced the log. It
+        // can end before the new log begins, or reach into it.
+        const bool follows_lost = !batches_.empty() && batches_.back().end != batch.base &&
+                                  (batches_.back().end < batch.base || position == 0) &&
+                                  !disk.wounds().empty();
+        const bool is_first = batches_.empty() || follows_lost;
         const auto* const below = is_first ? committed.ending_at(batch.base) : nullptr;
         const std::uint64_t before = below != nullptr   ? below->batch.chain
                                      : batches_.empty() ? 0
