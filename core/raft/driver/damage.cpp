@@ -78,12 +78,15 @@ void ReplicatedLog::Driver::tend_damage_later() {
     });
 }
 
-// Records that the node has applied are not lost, because its memory can replace them. The only
-// voter stays leader in any case, since nobody could succeed it.
+// Records that the node has applied are not lost, because its memory can replace them. Later ones
+// count even before the applier reaches them. A leader that cannot send an uncommitted record would
+// otherwise stay in office, and never commit again. The only voter stays leader in any case, since
+// nobody could succeed it.
 void ReplicatedLog::Driver::update_readability() {
     const auto& damage = log_.damage();
-    const bool lacks_records = damage && damage->extent != storage::DamageExtent::index &&
-                               (log_.is_incomplete() || applier_.is_blocked());
+    const bool lacks_records =
+        damage && damage->extent != storage::DamageExtent::index &&
+        (log_.is_incomplete() || applier_.is_blocked() || damage->offset >= applier_.applied());
     const bool is_unreadable = lacks_records && !log_.is_alone();
     if (is_unreadable != state().is_unreadable) step({Readability{!is_unreadable}});
 }
@@ -152,7 +155,7 @@ void ReplicatedLog::Driver::end_repair(const RepairFindings& findings) {
     update_readability();
     tend_damage_later();
     if (!log_.damage()) return;
-    if (!log_.is_incomplete() && !applier_.is_blocked()) {
+    if (!log_.is_incomplete() && !applier_.is_blocked() && !state().is_unreadable) {
         is_outgrowing_ = true;
         if (const auto end = log_.outgrow_damage()) want_snapshot(*end);
         return;
