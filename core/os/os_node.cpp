@@ -38,6 +38,11 @@ std::size_t descriptors_for(const OsNodeConfig& config) {
     return std::max<std::size_t>(share / static_cast<std::size_t>(config.reactors), 4);
 }
 
+// By default Linux allows a process 65,530 mappings (vm.max_map_count), and malloc needs some.
+std::size_t anchors_for(const OsNodeConfig& config) {
+    return 48'000 / static_cast<std::size_t>(config.reactors);
+}
+
 // Every message allocates and frees large buffers. By default malloc returns their memory to the
 // system, and the page faults of the next buffer cost more than handling the bytes in it.
 void keep_freed_memory() {
@@ -135,6 +140,7 @@ OsNode::OsNode(OsNodeConfig config) : parts_(std::make_unique<Parts>(std::move(c
             parts.workers,
             OsDisk::Options{.root = parts.config.root,
                             .descriptors_max = descriptors_for(parts.config),
+                            .anchors_max = anchors_for(parts.config),
                             .lanes = lanes});
     }
 }

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace glasslog::os {
 
@@ -173,6 +174,7 @@ std::vector<std::shared_ptr<FileNode>> FileTable::pin_below(const std::string& p
 void FileTable::set_descriptor(FileNode& node, std::shared_ptr<FileHandle> descriptor) {
     const bool is_listed = node.descriptor_ != nullptr;
     node.descriptor_ = std::move(descriptor);
+    drop_anchor(node);
     node.was_idle_ = false;
     node.used_in_ = period_;
     if (is_listed) return touch(node);
@@ -198,13 +200,35 @@ bool FileTable::close_oldest() {
     for (auto at = recent_.rbegin(); at != recent_.rend(); ++at) {
         FileNode& node = **at;
         if (!can_close(node) || &node == recent_.front()) continue;
+        if (node.is_dirty || node.writing_count > 0) keep_errors_of(node);
         close(node);
         return true;
     }
     return false;
 }
 
+// Linux can forget a failed write-back once nothing refers to the file. A later sync would then
+// succeed, and confirm records that are not on the disk. The sync here blocks the reactor, so it is
+// the last resort. The tests `ADirtyFile…` check both ways.
+void FileTable::keep_errors_of(FileNode& node) {
+    if (!node.descriptor_->is_open()) return;
+    if (anchor_count_ < anchors_max_) node.anchor_ = FileAnchor(node.descriptor_->get());
+    if (node.anchor_) {
+        ++anchor_count_;
+    } else if (::fdatasync(node.descriptor_->get()) == 0) {
+        node.is_dirty = false;
+    } else {
+        node.lane->note_background_error(sync_error(errno, node.path));
+        poison(node);
+    }
+}
+
+void FileTable::drop_anchor(FileNode& node) {
+    if (std::exchange(node.anchor_, {})) --anchor_count_;
+}
+
 void FileTable::forget(FileNode& node) {
+    drop_anchor(node);
     if (node.descriptor_ != nullptr) recent_.erase(node.recency_);
     // Closing a file that was removed frees its blocks, which waits for the disk.
     if (node.pins_ > 0 && node.descriptor_ != nullptr)

@@ -7,6 +7,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/os/disk/completion.hpp"
+#include "core/os/disk/file_anchor.hpp"
 #include "core/os/disk/file_handle.hpp"
 #include "core/os/process.hpp"
 
@@ -64,6 +65,7 @@ private:
     FileTable& table_;
     FileIdentity identity_;
     std::shared_ptr<FileHandle> descriptor_;  // null: closed at the moment
+    FileAnchor anchor_;                       // while it is dirty and has no descriptor
     bool is_writable_ = false;
     bool was_idle_ = false;      // that is why it has no descriptor
     std::uint64_t used_in_ = 0;  // a period of the table
@@ -82,7 +84,8 @@ enum class Access : std::uint8_t { reading, appending };
 
 class FileTable {
 public:
-    explicit FileTable(std::size_t descriptors_max) : descriptors_max_(descriptors_max) {}
+    FileTable(std::size_t descriptors_max, std::size_t anchors_max)
+        : descriptors_max_(descriptors_max), anchors_max_(anchors_max) {}
 
     // The node of the file that `descriptor`, just opened at `path`, refers to.
     Expected<std::shared_ptr<FileNode>, IoError> adopt(const std::string& path,
@@ -135,9 +138,13 @@ private:
     static bool can_close(const FileNode& node);
     void close(FileNode& node);
     bool close_oldest();
+    void keep_errors_of(FileNode& node);
+    void drop_anchor(FileNode& node);
     void forget(FileNode& node);
 
     std::size_t descriptors_max_;
+    std::size_t anchors_max_;
+    std::size_t anchor_count_ = 0;
     std::uint64_t period_ = 0;
     std::map<FileIdentity, std::weak_ptr<FileNode>> nodes_;
     // This second index of nodes_ finds those below a directory without a scan of all open files.

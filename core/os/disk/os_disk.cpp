@@ -94,7 +94,7 @@ OsDisk::OsDisk(OsExecutor& executor, WorkerPool& workers, Options options)
     : executor_(executor),
       other_paths_({}, workers),
       options_(std::move(options)),
-      files_(options_.descriptors_max),
+      files_(options_.descriptors_max, options_.anchors_max),
       writes_([this](WriteQueue::Writes writes) { send_back(std::move(writes)); }) {
     queues_.push_back({other_paths_});
     for (DiskLane* const lane : options_.lanes)
@@ -441,6 +441,9 @@ void OsDisk::end_sync(const std::shared_ptr<FileNode>& node,
     } else if (*outcome != 0) {
         files_.poison(*node);
         error = sync_error(*outcome, node->path);
+    } else if (node->is_poisoned) {
+        // Linux reports a failure once, and FileTable may have synced the same descriptor.
+        error = poisoned_error(*node);
     }
     for (Waiting<void>& waiting : served)
         finish(std::move(waiting), error);

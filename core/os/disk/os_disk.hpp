@@ -32,6 +32,7 @@ public:
     struct Options {
         std::string root;  // the base of relative paths; empty: the working directory
         std::size_t descriptors_max = 64;
+        std::size_t anchors_max = 1'024;              // see FileAnchor
         std::vector<DiskLane*> lanes = {};            // their directories begin with `root`
         Duration idle_period = Duration::seconds(5);  // see IdleFiles
     };

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <fcntl.h>
 #include <filesystem>
+#include <fstream>
 #include <sys/resource.h>
 
 namespace glasslog::os {
@@ -68,11 +69,15 @@ private:
 class OsDiskTest : public TemporaryDirectoryTest {
 protected:
     static constexpr std::size_t descriptors_max = 4;
+    static constexpr std::size_t anchors_max = 2;
 
     explicit OsDiskTest(Duration idle_period = Duration::seconds(3600))
         : disk_(executor_,
                 workers_,
-                {.root = root(), .descriptors_max = descriptors_max, .idle_period = idle_period}) {}
+                {.root = root(),
+                 .descriptors_max = descriptors_max,
+                 .anchors_max = anchors_max,
+                 .idle_period = idle_period}) {}
 
     ~OsDiskTest() override {
         files_.clear();
@@ -124,6 +129,18 @@ protected:
         return disk_.files().adopt(path(name), std::move(file), Access::reading).value();
     }
 
+    bool is_anchored(const std::string& name) {
+        std::ifstream mappings("/proc/self/maps");
+        return std::string(std::istreambuf_iterator<char>(mappings), {}).find(path(name)) !=
+               std::string::npos;
+    }
+
+    // Opens so many clean files that all others lose their descriptors.
+    void crowd_out() {
+        for (std::size_t i = 0; i < descriptors_max; ++i)
+            open(fmt::format("crowd-{}", i));
+    }
+
     void poison(const std::string& name) { disk_.files().poison(*node_of(name)); }
 
     OsClock clock_;
@@ -145,6 +162,32 @@ TEST_F(OsDiskTest, UsesMoreFilesThanDescriptors) {
     EXPECT_LE(disk_.files().descriptor_count(), descriptors_max);
     for (std::size_t i = 0; i < files_.size(); ++i)
         EXPECT_EQ(read(*files_[i]), fmt::format("{0}.0 {0}.1 {0}.2 ", i));
+}
+
+TEST_F(OsDiskTest, ADirtyFileWithoutADescriptorIsAnchoredUntilItsSync) {
+    runtime::File& file = open("dirty");
+    open("clean");
+    for (std::size_t round = 0; round <= anchors_max; ++round) {
+        append(file, "content");
+        crowd_out();
+        EXPECT_TRUE(is_anchored("dirty"));
+        EXPECT_FALSE(is_anchored("clean"));
+
+        EXPECT_EQ(code_of([&](auto done) { file.sync(std::move(done)); }), std::nullopt);
+        crowd_out();
+        EXPECT_FALSE(is_anchored("dirty"));
+    }
+}
+
+TEST_F(OsDiskTest, ADirtyFileIsSyncedIfNoAnchorIsLeft) {
+    for (const char* const name : {"first", "second", "third"})
+        append(open(name), "content");
+
+    crowd_out();
+
+    EXPECT_TRUE(is_anchored("second"));
+    EXPECT_FALSE(is_anchored("third"));
+    EXPECT_FALSE(node_of("third")->is_dirty);
 }
 
 // The limit of this process is lower than that of the disk.
