@@ -345,8 +345,7 @@ void PartitionLog::State::apply_retention(WallTime now,
     // A pass of compaction reads the oldest segments, and its swap would bring deleted ones back.
     // If retention cancelled it, a pass that takes longer than the interval of this check would
     // never end. So a later call deletes the segments. `delete_oldest` asserts it.
-    if (cleaner_.is_running() || repairer_)
-        return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
+    if (cleaner_.is_running() || repairer_) return end_retention({{}, log_start_}, std::move(done));
     std::vector<SegmentSummary> all = summaries();
     // A timestamp in the future keeps a segment in the store, but not on the disk (KAFKA-20609).
     for (std::size_t i = 0; config_.is_tiered && i < all.size(); ++i) {
@@ -368,14 +367,19 @@ void PartitionLog::State::apply_retention(WallTime now,
     if (verdict.count() > 0) delete_oldest(verdict.count());
     const RetentionResult result{verdict, log_start_};
     in_order([this, result, done = std::move(done)]() mutable {
-        auto finish = [this, result, done = std::move(done)]() mutable {
-            if (!refuse_failed(done)) answer<RetentionResult>(std::move(done), result);
-        };
-        // Until the recovery point moves on, only the seal knows that the recovered records are
-        // durable. Retention visits one log at a time, so these syncs do not crowd the disk.
-        const bool catches_up = has_postponed_epochs_ && !mover_ && !is_rebuilding_;
-        catches_up ? save_epochs(std::move(finish)) : finish();
+        end_retention(result, std::move(done));
     });
+}
+
+// Until the recovery point moves on, only the seal knows that the recovered records are durable.
+// Retention visits one log at a time, so saving the postponed epochs here does not crowd the disk.
+void PartitionLog::State::end_retention(const RetentionResult& result,
+                                        runtime::IoDone<RetentionResult> done) {
+    auto finish = [this, result, done = std::move(done)]() mutable {
+        if (!refuse_failed(done)) answer<RetentionResult>(std::move(done), result);
+    };
+    const bool catches_up = has_postponed_epochs_ && !mover_ && !is_rebuilding_;
+    catches_up ? save_epochs(std::move(finish)) : finish();
 }
 
 void PartitionLog::State::delete_oldest(std::size_t count) {

@@ -145,6 +145,7 @@ private:
     void rebuild(RecoveryPlan plan, Job change, runtime::IoDone<void> done);
     void run_rebuild(RecoveryPlan plan, Job change, runtime::IoDone<void> done);
     void rebuilt(RecoveredLog& recovered, bool is_repair);
+    void end_retention(const RetentionResult& result, runtime::IoDone<RetentionResult> done);
     void delete_oldest(std::size_t count);
     void rename_deleted(std::vector<Offset> bases);
     void close_now(runtime::IoDone<void> done);

@@ -695,7 +695,7 @@ bool RecoveryJob::is_intact_and_synced() const {
 
 // Returns true if leader-epoch-checkpoint can stay behind, because the seal has all epochs, and the
 // file differs only for records that the next recovery scans again. The log then holds its recovery
-// point back until it has written the file, at the latest in the next pass of retention.
+// point back until it has written the file; see PartitionLog::State::end_retention().
 bool RecoveryJob::try_postpone_epochs() {
     RecoveredLog& log = *result_;
     const Offset from = std::max(plan_.open.recovery_point, log.segments.back().base);

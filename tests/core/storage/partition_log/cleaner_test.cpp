@@ -416,6 +416,24 @@ TEST_F(CleanerTest, RetentionDoesNotCancelAPass) {
     EXPECT_EQ(lab_.text(), "2:b=2");
 }
 
+// The first pass of compaction and that of retention both come soon after a start.
+TEST_F(CleanerTest, RetentionSavesThePostponedEpochsDuringAPass) {
+    segment({"a=1", "a=2"});
+    lab_.epoch = LeaderEpoch(1);
+    lab_.write({.words = {"a=3"}});
+    lab_.crash(std::nullopt);
+    ASSERT_TRUE(lab_.sync_folder());
+    lab_.checkpoints.is_synced = true;
+    lab_.reopen(Shutdown::unclean);
+    ASSERT_EQ(lab_.log().recovery_point(), Offset(2));
+    lab_.begin_compaction();
+
+    lab_.log().apply_retention(lab_.request.now, Offset(3), [](const auto&) {});
+    lab_.lab().run();
+
+    EXPECT_EQ(lab_.log().recovery_point(), Offset(3));
+}
+
 TEST_F(CleanerTest, KeepsToTheRateLimit) {
     segment({"a=1", "b=1", "c=1", "d=1", "e=1", "f=1"});
     lab_.request.limits.bytes_per_second_max = 100;
