@@ -214,10 +214,11 @@ void respond_all(Call<protocol::ListGroupsRequest>& call, GroupResponses& result
         auto listed = result_or(result, protocol::ListGroupsResponse{});
         if (listed.error_code == WireError::not_coordinator) continue;
         if (listed.error_code != WireError::none) return call.answer(listed);
-        for (auto& group : listed.groups) {
-            if (states.passes(group.group_state) && types.passes(group.group_type))
-                response.groups.push_back(std::move(group));
-        }
+        std::erase_if(listed.groups, [&](const auto& group) {
+            return !states.passes(group.group_state) || !types.passes(group.group_type);
+        });
+        if (response.groups.empty()) std::swap(response.groups, listed.groups);
+        std::ranges::move(listed.groups, std::back_inserter(response.groups));
     }
     call.answer(response);
 }

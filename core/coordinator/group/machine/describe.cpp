@@ -70,6 +70,7 @@ Status handle(Step& step, const DescribeConsumerGroup&) {
 
 protocol::ListGroupsResponse list_groups(const State& state) {
     protocol::ListGroupsResponse response;
+    response.groups.reserve(state.groups.size());
     for (const auto& [id, group] : state.groups) {
         const bool is_classic = group.type() == GroupType::classic;
         response.groups.push_back({.group_id = id,
