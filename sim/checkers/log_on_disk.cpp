@@ -13,6 +13,11 @@ std::uint64_t digest_of(ByteView batch) {
     return StableHash().add(batch).value();
 }
 
+bool is_lost(const DiskImage& disk, InodeId file) {
+    return std::ranges::any_of(disk.wounds(),
+                               [file](const Wound& wound) { return wound.former_file == file; });
+}
+
 }  // namespace
 
 void LogOnDisk::note_last_place() {
@@ -58,8 +63,9 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
         // A lost segment is still shown to the checkers when a snapshot has replaced the log. It
         // can end before the new log begins, or reach into it.
         const bool follows_lost = !batches_.empty() && batches_.back().end != batch.base &&
-                                  (batches_.back().end < batch.base || position == 0) &&
-                                  !disk.wounds().empty();
+                                  (batches_.back().end < batch.base
+                                       ? !disk.wounds().empty()
+                                       : position == 0 && is_lost(disk, places_.back().file));
         const bool is_first = batches_.empty() || follows_lost;
         const auto* const below = is_first ? committed.ending_at(batch.base) : nullptr;
         const std::uint64_t before = below != nullptr   ? below->batch.chain
