@@ -81,14 +81,18 @@ std::vector<std::weak_ptr<FileNode>> FileTable::begin_period() {
     for (const FileNode* const node : recent_) {
         if (is_idle(*node)) idle.push_back(nodes_.at(node->identity_));
     }
+    for (const FileIdentity& identity : anchored_) {
+        const std::weak_ptr<FileNode>& node = nodes_.at(identity);
+        if (is_idle(*node.lock())) idle.push_back(node);
+    }
     return idle;
 }
 
 // A descriptor keeps the inode from being reused, so a file without a time of birth keeps it.
 bool FileTable::is_idle(const FileNode& node) const {
-    return period_ - node.used_in_ > (node.is_dirty ? dirty_period_count : 1) && can_close(node) &&
-           node.writing_count == 0 && !node.is_syncing && !node.is_poisoned &&
-           node.identity_.born_ns != 0;
+    return period_ - node.used_in_ > (node.is_dirty ? dirty_period_count : 1) &&
+           (can_close(node) || (node.anchor_ && node.is_dirty)) && node.writing_count == 0 &&
+           !node.is_syncing && !node.is_poisoned && node.identity_.born_ns != 0;
 }
 
 // A rename must find a pending handle, and open it first. The operation that waits with that handle
@@ -180,7 +184,9 @@ void FileTable::set_descriptor(FileNode& node, std::shared_ptr<FileHandle> descr
     if (is_listed) return touch(node);
     recent_.push_front(&node);
     node.recency_ = recent_.begin();
-    if (recent_.size() > descriptors_max_) ignore(close_oldest(), "all others are pinned");
+    while (recent_.size() > descriptors_max_) {
+        if (!close_oldest()) return;
+    }
 }
 
 void FileTable::touch(FileNode& node) {
@@ -199,8 +205,7 @@ bool FileTable::release_some() {
 bool FileTable::close_oldest() {
     for (auto at = recent_.rbegin(); at != recent_.rend(); ++at) {
         FileNode& node = **at;
-        if (!can_close(node) || &node == recent_.front()) continue;
-        if (node.is_dirty || node.writing_count > 0) keep_errors_of(node);
+        if (!can_close(node) || &node == recent_.front() || !try_keep_errors(node)) continue;
         close(node);
         return true;
     }
@@ -209,22 +214,26 @@ bool FileTable::close_oldest() {
 
 // Linux can forget a failed write-back once nothing refers to the file. A later sync would then
 // succeed, and confirm records that are not on the disk. The sync here blocks the reactor, so it is
-// the last resort. The tests `ADirtyFile…` check both ways.
-void FileTable::keep_errors_of(FileNode& node) {
-    if (!node.descriptor_->is_open()) return;
-    if (anchor_count_ < anchors_max_) node.anchor_ = FileAnchor(node.descriptor_->get());
+// the last resort. It cannot cover a write that waits, whose file must keep its descriptor. The
+// tests `ADirtyFile…` check each way.
+bool FileTable::try_keep_errors(FileNode& node) {
+    if (!node.descriptor_->is_open() || (!node.is_dirty && node.writing_count == 0)) return true;
+    if (anchored_.size() < anchors_max_) node.anchor_ = FileAnchor(node.descriptor_->get());
     if (node.anchor_) {
-        ++anchor_count_;
-    } else if (::fdatasync(node.descriptor_->get()) == 0) {
-        node.is_dirty = false;
-    } else {
+        anchored_.insert(node.identity_);
+        return true;
+    }
+    if (node.writing_count > 0) return false;
+    if (::fdatasync(node.descriptor_->get()) != 0) {
         node.lane->note_background_error(sync_error(errno, node.path));
         poison(node);
     }
+    node.is_dirty = false;
+    return true;
 }
 
 void FileTable::drop_anchor(FileNode& node) {
-    if (std::exchange(node.anchor_, {})) --anchor_count_;
+    if (std::exchange(node.anchor_, {})) anchored_.erase(node.identity_);
 }
 
 void FileTable::forget(FileNode& node) {

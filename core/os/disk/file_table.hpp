@@ -118,11 +118,11 @@ public:
     // Begins the next period, and returns the files for which is_idle() holds.
     std::vector<std::weak_ptr<FileNode>> begin_period();
 
-    // True if the file has a descriptor that it has not needed for a whole period. A dirty file
-    // waits for several.
+    // True if the file has a descriptor or an anchor that it has not needed for a whole period. A
+    // dirty file waits for several.
     bool is_idle(const FileNode& node) const;
 
-    // Requires is_idle().
+    // Requires is_idle(), and a file that is not dirty.
     void close_idle(FileNode& node);
 
     std::size_t descriptor_count() const { return recent_.size(); }
@@ -138,18 +138,18 @@ private:
     static bool can_close(const FileNode& node);
     void close(FileNode& node);
     bool close_oldest();
-    void keep_errors_of(FileNode& node);
+    bool try_keep_errors(FileNode& node);
     void drop_anchor(FileNode& node);
     void forget(FileNode& node);
 
     std::size_t descriptors_max_;
     std::size_t anchors_max_;
-    std::size_t anchor_count_ = 0;
     std::uint64_t period_ = 0;
     std::map<FileIdentity, std::weak_ptr<FileNode>> nodes_;
     // This second index of nodes_ finds those below a directory without a scan of all open files.
     std::multimap<std::string, FileIdentity> by_path_;
     std::set<FileIdentity> poisoned_;
+    std::set<FileIdentity> anchored_;
     std::list<FileNode*> recent_;  // nodes with a descriptor, the newest use first
 };
 

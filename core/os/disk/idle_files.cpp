@@ -68,16 +68,17 @@ void IdleFiles::close_some(DiskLane& lane) {
         });
         return std::move(candidates);
     };
-    disk_.run_job<Candidates>({lane, std::nullopt},
-                              std::move(keep_named),
-                              [this, &lane](const Candidates& named) {
-                                  for (const auto& [weak, file] : named) {
-                                      const std::shared_ptr<FileNode> node = weak.lock();
-                                      if (node != nullptr && disk_.files().is_idle(*node))
-                                          disk_.files().close_idle(*node);
-                                  }
-                                  continue_pass(lane);
-                              });
+    disk_.run_job<Candidates>(
+        {lane, std::nullopt},
+        std::move(keep_named),
+        [this, &lane](const Candidates& named) {
+            for (const auto& [weak, file] : named) {
+                const std::shared_ptr<FileNode> node = weak.lock();
+                if (node != nullptr && !node->is_dirty && disk_.files().is_idle(*node))
+                    disk_.files().close_idle(*node);
+            }
+            continue_pass(lane);
+        });
 }
 
 }  // namespace glasslog::os

@@ -190,6 +190,19 @@ TEST_F(OsDiskTest, ADirtyFileIsSyncedIfNoAnchorIsLeft) {
     EXPECT_FALSE(node_of("third")->is_dirty);
 }
 
+TEST_F(OsDiskTest, ADirtyFileWhoseWriteWaitsKeepsItsDescriptorIfNoAnchorIsLeft) {
+    for (std::size_t i = 0; i < 2 * descriptors_max; ++i)
+        open(fmt::format("file-{}", i));
+
+    for (const auto& file : files_)
+        file->append(Bytes::copy_of(as_bytes("content")), [](const auto&) {});
+
+    EXPECT_EQ(disk_.files().descriptor_count(), files_.size() - anchors_max);
+    EXPECT_EQ(append(open("later"), "content"), std::nullopt);
+    crowd_out();
+    EXPECT_EQ(disk_.files().descriptor_count(), descriptors_max);
+}
+
 // The limit of this process is lower than that of the disk.
 TEST_F(OsDiskTest, ClosesFilesWhenTheProcessHasNoDescriptorLeft) {
     for (int i = 0; i < 3; ++i)
@@ -404,6 +417,15 @@ TEST_F(IdleFilesTest, SyncsAChangedFileBeforeClosingIt) {
     rest();
 
     EXPECT_EQ(disk_.progress("file").of(runtime::DiskWork::sync).ended, 1U);
+}
+
+TEST_F(IdleFilesTest, AnAnchoredFileIsSyncedAndReleased) {
+    append(open("file"), "content");
+    crowd_out();
+
+    run_until([&] { return disk_.progress("file").of(runtime::DiskWork::sync).ended > 0; });
+
+    EXPECT_FALSE(is_anchored("file"));
 }
 
 // It would hide a disk whose reads hang from the StallDetector.
