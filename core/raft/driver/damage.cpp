@@ -55,6 +55,7 @@ void ReplicatedLog::Driver::tend_damage() {
                              [this](const RepairFindings& found) { end_repair(found); });
     }
     hopeless_count_ = 0;
+    last_unsent_ = no_offset;
     if (std::exchange(is_outgrowing_, false)) {
         storage::report_repair(runtime_.trace,
                                log_.path(),
@@ -80,13 +81,13 @@ void ReplicatedLog::Driver::tend_damage_later() {
 
 // Records that the node has applied are not lost, because its memory can replace them. Later ones
 // count even before the applier reaches them. A leader that cannot send an uncommitted record would
-// otherwise stay in office, and never commit again. The only voter stays leader in any case, since
-// nobody could succeed it.
+// otherwise stay in office, and never commit again. The log names only one damaged record, so those
+// that a Fetch has met count, too. The only voter stays leader, since nobody could succeed it.
 void ReplicatedLog::Driver::update_readability() {
     const auto& damage = log_.damage();
-    const bool lacks_records =
-        damage && damage->extent != storage::DamageExtent::index &&
-        (log_.is_incomplete() || applier_.is_blocked() || damage->offset >= applier_.applied());
+    const bool lacks_records = damage && damage->extent != storage::DamageExtent::index &&
+                               (log_.is_incomplete() || applier_.is_blocked() ||
+                                std::max(damage->offset, last_unsent_) >= applier_.applied());
     const bool is_unreadable = lacks_records && !log_.is_alone();
     if (is_unreadable != state().is_unreadable) step({Readability{!is_unreadable}});
 }

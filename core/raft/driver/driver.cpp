@@ -676,7 +676,7 @@ void ReplicatedLog::Driver::reply_from_snapshot(ReplyFromSnapshot what) {
 // If the records have been removed or cannot be read, the response has an error, and the replica
 // fetches again. Without the error, it would conclude that it has the leader's whole log.
 void ReplicatedLog::Driver::start_read(ReplyFromLog what, std::size_t bytes_max) {
-    auto read = [this, token = what.token, head = std::move(what.head)](
+    auto read = [this, token = what.token, from = what.offset, head = std::move(what.head)](
                     Expected<storage::ReadResult, IoError> result) mutable {
         // A truncation does not wait for reads, so the result may contain a later leader's records
         // (see queue_read). The test `SendsNoRecordsFromADiskReadThatOutlastsItsEpoch` checks it.
@@ -684,6 +684,7 @@ void ReplicatedLog::Driver::start_read(ReplyFromLog what, std::size_t bytes_max)
             head.error = WireError::fenced_leader_epoch;
             return finish_read(token, std::move(head), {});
         }
+        if (!result && log_.damage()) last_unsent_ = std::max(last_unsent_, from);
         if (!result || result->batches.empty()) head.error = WireError::request_timed_out;
         finish_read(token, std::move(head), result ? std::move(result->batches) : Payload());
     };

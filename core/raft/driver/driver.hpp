@@ -182,6 +182,7 @@ private:
     bool is_outgrowing_ = false;         // snapshots are taken to get rid of a damaged segment
     int hopeless_count_ = 0;             // attempts in a row in which an intact node could not help
     std::size_t repair_read_count_ = 0;  // disk reads for the repairs of other nodes
+    Offset last_unsent_ = no_offset;     // the highest one that the damage has kept from a Fetch
     Offset wanted_snapshot_end_ = unknown_end;
     runtime::Timer repair_timer_;
 

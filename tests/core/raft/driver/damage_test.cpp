@@ -3,6 +3,7 @@
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/raft/wire/wire.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/disk.hpp"
 #include "tests/core/raft/quorum_lab.hpp"
@@ -251,6 +252,30 @@ TEST(QuorumDamageTest, ALeaderReplacesItsDamagedSnapshotBeforeItServesIt) {
 
     lab.expect_everywhere({"alpha", "beta"});
     EXPECT_EQ(lab.repaired_counts, (std::map<NodeId, int>{{leader, 1}}));
+}
+
+TEST(QuorumDamageTest, ALeaderResignsIfAnUncommittedRecordIsDamagedBehindAnAppliedOne) {
+    DamagedQuorum lab({});
+    lab.write("alpha");
+    const NodeId leader = lab.leader();
+    const NodeId lagging = lab.follower(0);
+    const NodeId current = lab.follower(1);
+    const auto evicted_tail = static_cast<std::int64_t>(runtime::RarePath::evicted_tail);
+    lab.world().inject(
+        sim::ForceRarePath{.path = sim::ForceRarePath::first_named + evicted_tail, .every = 1});
+    lab.world().crash(lagging);
+    lab.write("beta");
+    lab.world().crash(current);
+    lab.propose(leader, {"unsent"});
+    lab.run_for(Duration::milliseconds(50));
+    lab.flip_value(leader, "beta");
+    lab.flip_value(leader, "unsent");
+
+    lab.world().restart(lagging);
+
+    EXPECT_TRUE(lab.run_until([&] { return lab.log(leader).state().is_unreadable; }));
+    lab.world().restart(current);
+    EXPECT_TRUE(lab.run_until([&] { return lab.has_leader_other_than(leader); }));
 }
 
 TEST(QuorumDamageTest, TheScrubberFindsWhatARunningNodeThenRepairs) {
