@@ -247,6 +247,7 @@ void DamageChecks::see_start(NodeId node) {
     for (const Wound& wound : disk.wounds()) {
         Case& known = cases_[node][wound.fault];
         known.is_opening = disk.is_open(wound) && partition_in_path(wound.path);
+        known.is_only_listed = known.is_opening;
         if (disk.is_open(wound) && !std::exchange(known.precedes_start, true) &&
             may_be_met_unused(wound))
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
@@ -307,6 +308,7 @@ void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition, Of
         if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
         known.is_opening = disk.is_open(wound);
+        known.is_only_listed = false;
         if (may_await_close(disk, wound) || may_await_flush(disk, wound, from))
             known.forgiven_effects = UINT64_MAX;
     }
@@ -318,7 +320,7 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
     for (const Wound& wound : world_.disk(node).wounds()) {
         if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
-        known.is_opening = false;
+        known.is_opening = known.is_only_listed = false;
         known.is_unread_by_start = effects_of(node, wound) <= known.forgiven_effects;
         const auto name = segment_file_of(wound);
         if (partition.topic == metadata::metadata_topic && wound.sort == Wound::Sort::missing &&
@@ -354,7 +356,7 @@ void DamageChecks::see_discarded(NodeId node, const TopicPartition& partition, O
         const bool is_made_again = is_deleted && !known.precedes_start && wound.former_file &&
                                    wound.path.ends_with("index");
         // A start lists the folder of a replica that has moved away, but deletes it unopened.
-        const bool is_unopened = is_deleted && known.is_opening;
+        const bool is_unopened = is_deleted && known.is_only_listed;
         if (is_cut_off || is_made_again || is_unopened)
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         if (disk.find(wound.path)) continue;

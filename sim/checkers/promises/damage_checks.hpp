@@ -37,6 +37,7 @@ private:
         bool is_reported = false;
         bool precedes_start = false;         // a process has started with it
         bool is_opening = false;             // the running one has not opened its log yet
+        bool is_only_listed = false;         // nor has it begun to recover the log
         bool is_unread_by_start = false;     // that log was opened without meeting it
         std::uint64_t forgiven_effects = 0;  // processes that met it have ended before a report
 
