@@ -217,8 +217,11 @@ void respond_all(Call<protocol::ListGroupsRequest>& call, GroupResponses& result
         std::erase_if(listed.groups, [&](const auto& group) {
             return !states.passes(group.group_state) || !types.passes(group.group_type);
         });
-        if (response.groups.empty()) std::swap(response.groups, listed.groups);
-        std::ranges::move(listed.groups, std::back_inserter(response.groups));
+        if (response.groups.empty()) {
+            response.groups = std::move(listed.groups);
+        } else {
+            std::ranges::move(listed.groups, std::back_inserter(response.groups));
+        }
     }
     call.answer(response);
 }
