@@ -12,7 +12,7 @@ the two largest sizes, and `work` the slope of what the action has to do: 0 if i
 the size, 1 if it is proportional. A slope above its work is flagged. The exit status is then 1 if
 it is one of CPU time, memory or open files; elapsed time depends too much on the machine's load.
 
-An idle second begins when no partition has a descriptor left. If it meets the scrubber's daily pass, it is repeated once.
+An idle second begins when no partition has a descriptor left. The scrubber's daily pass is turned off.
 Retention is checked every second. For the idle second with many partitions, checkpoints, cleaner and
 leader balance also run every second, so that a short measurement contains all of them.
 GLASSLOG_SYSTEM_SCRATCH names the folder for the data.

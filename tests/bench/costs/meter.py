@@ -13,9 +13,11 @@ from harness.cluster import Cluster
 CONSTANT, LINEAR = 0, 1
 TIMEOUT_S = 900
 ROUND_COUNT = 7
-IDLE_LOOK_COUNT = 4
+# The scrubber reads every log once a day, first a minute after the start. Only the largest sizes last
+# long enough to meet that pass, and would count it as the cost of some other action.
 CONFIG = {"offsets.topic.num.partitions": 1, "group.initial.rebalance.delay.ms": 0,
-          "max.connections": 1_000_000, "connections.max.idle.ms": 3_600_000}
+          "max.connections": 1_000_000, "connections.max.idle.ms": 3_600_000,
+          "glasslog.scrub.bytes.per.second": 0}
 RETENTION_EVERY_SECOND = {"log.retention.check.interval.ms": 1000}
 JOBS_EVERY_SECOND = {
     "replica.high.watermark.checkpoint.interval.ms": 1000,
@@ -92,22 +94,12 @@ class MeteredCluster(Cluster):
     def idle_load(self):
         """CPU seconds per second, after every periodic job has handled the last change."""
         time.sleep(305 if self.options.default_intervals else 4)
-        load, has_opened_logs = self.watch_idle()
-        # The scrubber's daily pass reads every log, first a minute after the start. Work that
-        # returns more often is in the second measurement, too.
-        return self.watch_idle()[0] if has_opened_logs else load
-
-    def watch_idle(self):
-        """Returns the CPU seconds per second, and whether Glasslog has opened a log meanwhile."""
         if not self.options.kafka:
             self.wait(lambda: self.open_logs() == 0, "closing the idle logs")
-        read, has_opened_logs = self.stopwatch(), False
-        for _ in range(IDLE_LOOK_COUNT):
-            time.sleep(self.options.idle_seconds / IDLE_LOOK_COUNT)
-            with contextlib.suppress(OSError):
-                has_opened_logs |= not self.options.kafka and self.open_logs() > 0
+        read = self.stopwatch()
+        time.sleep(self.options.idle_seconds)
         cpu, seconds = read()
-        return cpu / seconds, has_opened_logs
+        return cpu / seconds
 
     def idle(self, action="idle second"):
         self.record(action, CONSTANT, self.idle_load())
