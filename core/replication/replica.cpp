@@ -248,8 +248,7 @@ bool Replica::may_change_role() const {
 void Replica::configure_log() {
     storage::LogConfig config = log_config(setup_.settings, setup_.options);
     config.syncs_seal = is_sole_ && setup_.settings.flush_messages != INT64_MAX;
-    config.saves_epochs_at_once =
-        config.syncs_seal || (is_sole_ && setup_.settings.flush_ms != INT64_MAX);
+    config.saves_epochs_at_once = is_sole_ && setup_.settings.syncs_records();
     log_.set_config(config);
 }
 

@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/directories.hpp"
 #include "core/replication/partition/isr.hpp"
+#include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/disk.hpp"
 #include "core/trace/marks.hpp"
@@ -300,8 +301,8 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.clean_end = folder->clean_end;
         setup.how.is_foreign = folder->is_foreign;
         // A sole replica that syncs its records lets no file lag; see Replica::configure_log().
-        const bool syncs = settings.flush_messages != INT64_MAX || settings.flush_ms != INT64_MAX;
-        setup.how.is_synced = folder->is_synced && (setup.how.has_replicas || !syncs);
+        setup.how.is_synced =
+            folder->is_synced && (setup.how.has_replicas || !settings.syncs_records());
         setup.high_watermark = folder->high_watermark;
         wishes_[id] = folder->directory;
     } else if (may_be_on_failed_disk(options_, *image_, name, has_started_) &&
@@ -377,7 +378,8 @@ void ReplicaSet::list(const Replica& replica) {
     const std::size_t line_count =
         replicas_.size() * static_cast<std::size_t>(runtime_.reactor_count);
     if (started_ || reopenings_.contains(replica.id()) || replica.recovery_point() > Offset(0) ||
-        line_count <= options_.rewritten_lines_max)
+        (line_count <= options_.rewritten_lines_max &&
+         !is_forced(runtime_, runtime::RarePath::partition_listed_apart)))
         return save_all(replica);
     auto listed = [this, save_all, id = replica.id()](const DirectoryReply& reply) {
         const Replica* const one = find(id);

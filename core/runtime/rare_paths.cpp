@@ -121,6 +121,8 @@ constexpr RarePathKind rare_path_table[]{
 
     {RarePath::small_store_blocks, "small-store-blocks", "tiered storage", 1,
      "A small copy in the store is read in several blocks, as a large one is."},
+    {RarePath::partition_listed_apart, "partition-listed-apart", "replication", 0,
+     "A new partition goes into new-partition-checkpoint, as on a broker with hundreds."},
 };
 // clang-format on
 

@@ -66,6 +66,7 @@ enum class RarePath : std::uint8_t {
     last_idempotent_epoch,
     dropped_share_session,
     small_store_blocks,
+    partition_listed_apart,
 };
 
 // One row of the catalogue.

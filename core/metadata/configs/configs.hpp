@@ -130,6 +130,9 @@ struct TopicSettings {
     // With -2, retention_bytes applies.
     std::int64_t local_retention_bytes = settings::local_retention_bytes.default_value;
 
+    // True if flush.messages or flush.ms is set.
+    bool syncs_records() const { return flush_messages != INT64_MAX || flush_ms != INT64_MAX; }
+
     friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 
