@@ -11,15 +11,17 @@
 #include "core/replication/requests.hpp"
 
 #include <deque>
+#include <memory>
 
 namespace glasslog::coordinator {
 
 class MarkerSender {
 public:
-    // A coordinator: a partition of __transaction_state in one leader epoch.
+    // A coordinator: a partition of __transaction_state from one load to the next.
     struct Origin {
         replication::PartitionId partition;
         LeaderEpoch epoch;
+        std::weak_ptr<char> load;  // expires with the next one
     };
 
     struct Callbacks {

@@ -46,21 +46,25 @@ public:
         if (rules.marker_start == transaction::MarkerStart::after_append) send_markers();
     }
 
-    // The machine of a later epoch must not count the markers of an earlier one. Suppose that the
-    // response to a marker is delayed, while this broker loses the partition and leads it again,
-    // and the producer ends its next transaction. The old response would count for that one, which
-    // would complete without its own marker. The callback on_marked asserts the epoch.
+    // A later machine must not count the markers of an earlier one. Suppose that the response to a
+    // marker is delayed, while this broker loads the partition again, and the producer ends its
+    // next transaction. The old response would count for that one, which would complete without its
+    // own marker. The epoch does not tell the machines apart, because a failed log can be opened
+    // again within it. The scenario `marker-outlives-its-coordinator` checks it.
     bool is_active(const MarkerSender::Origin& origin) {
-        return origin.partition == id() && origin.epoch == shard().epoch() && shard().is_active();
+        return origin.partition == id() && origin.load.lock() == load_ && shard().is_active();
     }
 
 private:
-    void on_loaded() override { send_markers(); }
+    void on_loaded() override {
+        load_ = std::make_shared<char>();
+        send_markers();
+    }
 
     void send_markers() {
         if (!shard().is_active()) return;
         for (auto& markers : machine().coordinator().on_committed(committed_end_, now()))
-            sender_.send({id(), shard().epoch()}, std::move(markers));
+            sender_.send({id(), shard().epoch(), load_}, std::move(markers));
         wake_if_due();
     }
 
@@ -72,6 +76,7 @@ private:
 
     MarkerSender& sender_;
     Offset committed_end_{0};
+    std::shared_ptr<char> load_;  // stands for the present machine
 };
 
 TransactionService::TransactionService(const runtime::Runtime& runtime,
