@@ -442,6 +442,7 @@ public:
     }
 
     void on_replica_failure(const Replica& replica, const IoError& error) override {
+        remote_tasks_.note_failure(replica.id());
         replicas_.reopen_later(replica, error);
     }
 

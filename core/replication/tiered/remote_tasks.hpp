@@ -60,6 +60,9 @@ public:
     // Called before the replicas of deleted topics are removed.
     void note_deleted_topics(const metadata::Image& before, const metadata::Image& after);
 
+    // Called when the log of a replica has failed, and may be opened again.
+    void note_failure(const PartitionId& id);
+
 private:
     struct Task {
         bool is_active = false;  // in queue_, or running
@@ -70,6 +73,7 @@ private:
         std::uint64_t proven_load = 0;
         bool keeps_log_start = false;         // that proof has failed in this round
         bool has_failed_deleting = false;     // in this round; copying goes on
+        bool has_log_failed = false;          // since the last upload began
         std::optional<WallTime> disabled_at;  // when remote.storage.enable was seen turned off
         std::optional<RemoteSegment>
             given_up;         // an upload of this broker, until withdraw() succeeds

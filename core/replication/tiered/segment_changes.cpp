@@ -181,6 +181,7 @@ void RemoteTasks::upload(const RemoteSegment& segment,
         metadata_.append(update_of(segment.id, RemoteState::copied),
                          gate_.wrap(std::move(finished)));
     };
+    tasks_.at(segment.id.partition_id()).has_log_failed = false;
     const Replica* const source = replicas_.find(segment.id.partition_id());
     const std::uint64_t damage_count = source == nullptr ? 0 : source->log().damage_count();
     auto verify = [this, segment, damage_count, uploaded = std::move(uploaded)](
@@ -196,9 +197,15 @@ void RemoteTasks::upload(const RemoteSegment& segment,
     change_objects(std::move(objects), 1, std::move(verify));
 }
 
+void RemoteTasks::note_failure(const PartitionId& id) {
+    if (const auto task = tasks_.find(id); task != tasks_.end()) task->second.has_log_failed = true;
+}
+
 // All replicas delete a segment that the store has, so a damaged copy would replace their intact
 // ones. The files are verified after the upload, because damage stays: what is intact then, and was
-// not repaired since `damage_count`, was intact when it was read.
+// not repaired since `damage_count`, was intact when it was read. A log that was opened again has
+// a new count, and its recovery may have rebuilt an index. The scenario `upload-outlives-its-log`
+// checks it.
 void RemoteTasks::verify_source(const RemoteSegment& segment,
                                 Offset from,
                                 std::uint64_t damage_count,
@@ -207,6 +214,9 @@ void RemoteTasks::verify_source(const RemoteSegment& segment,
     if (replica == nullptr) return done({});  // the caller notices that
     if (replica->log().damage() || replica->log().damage_count() != damage_count)
         return done(Unexpected{IoError{IoCode::damaged, replica->log().directory()}});
+    if (tasks_.at(segment.id.partition_id()).has_log_failed)
+        return done(Unexpected{IoError{.subject = replica->log().directory(),
+                                       .detail = "the log has failed during the upload"}});
     if (from == no_offset || from >= segment.end()) return done({});
     auto scrubbed = [this, segment, damage_count, done = std::move(done)](
                         const Expected<storage::Scrubbed, IoError>& result) mutable {
