@@ -420,11 +420,9 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
         seal.log_start = start;
         seal.epochs.truncate_from_start(
             start_of_kept_epochs(seal.topic_id, std::min(start, first), seal.synced_end));
-        // After a crash, the segments can still be there, without their claims.
         seal.has_first_snapshot = false;
         while (!seal.segments.empty() && seal.segments.begin()->first < first) {
             const SegmentClaim claim = seal.segments.extract(seal.segments.begin()).mapped();
-            seal.has_gaps |= claim.is_compacted;
             seal.has_first_snapshot = claim.has_snapshot && claim.end == first;
         }
         seal.open_transactions = std::move(open);

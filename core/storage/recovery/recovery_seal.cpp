@@ -21,6 +21,11 @@ log::EpochCache epochs_between(log::EpochCache epochs, Offset begin, Offset end)
     return epochs;
 }
 
+bool has_outgrown(const auto& last_found, const SegmentClaim& closed) {
+    return std::pair(last_found.base, last_found.log_bytes) >
+           std::pair(closed.base, closed.log_bytes);
+}
+
 // True if `bytes` contain the header of a batch whose base offset is plausible after `end`.
 bool has_later_header(ByteView bytes, Offset end) {
     constexpr std::size_t magic_at = 16;
@@ -45,6 +50,13 @@ bool has_index_before(const std::vector<runtime::DirectoryEntry>& entries, Offse
 }
 
 }  // namespace
+
+// Retention drops the claims before the files, so the segments below first_base can be compacted.
+// If it set has_gaps for them, a flipped bit in the base offset of the active segment's last batch
+// would pass for a gap, and move its records to other offsets.
+bool allows_gaps(const Seal& seal, Offset segment) {
+    return seal.has_gaps || segment < seal.first_base;
+}
 
 Step RecoveryJob::load_seal() {
     if (plan_.seal) {
@@ -105,11 +117,8 @@ bool RecoveryJob::is_seal_outdated() const {
     };
     if (plan_.open.is_compacted && std::ranges::adjacent_find(found_, has_absorbed) != found_.end())
         return true;
-    if (plan_.open.shutdown == Shutdown::clean && seal.closed) {
-        return plan_.open.recovery_point > seal.closed->end &&
-               std::pair(last.base, last.log_bytes) >
-                   std::pair(seal.closed->base, seal.closed->log_bytes);
-    }
+    if (plan_.open.shutdown == Shutdown::clean && seal.closed)
+        return plan_.open.recovery_point > seal.closed->end && has_outgrown(last, *seal.closed);
     // Retention may have deleted all segments that it knows.
     const Offset first = found_.front().base;
     if (first > seal.synced_end && first <= plan_.open.recovery_point && !file_.has_broken_end)
@@ -282,7 +291,8 @@ std::optional<std::string> RecoveryJob::check_unprotected(const ScannedBatch& ba
     const bool is_first_read = pass_ == Pass::tail && segment_.end == segment_.base;
     const bool follows_gap = facts.base_offset > segment_.end && !is_first_read;
     const SegmentClaim* const claim = claim_of(current_);
-    const bool may_have_gaps = claim != nullptr ? claim->is_compacted : file_.seal.has_gaps;
+    const bool may_have_gaps =
+        claim != nullptr ? claim->is_compacted : allows_gaps(file_.seal, segment_.base);
     const Offset synced = file_.seal.synced_end;
     if (follows_gap && (!may_have_gaps || (segment_.end < synced && synced <= facts.last_offset)))
         return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
@@ -373,7 +383,7 @@ Step RecoveryJob::skip_damaged_segment() {
     if (claim_of(current_) == nullptr) {
         // With a lower time, retention could delete it early, and a search by time would skip it.
         segment_.largest = {WallTime::from_milliseconds(INT64_MAX / 2), segment_.base};
-        segment_.is_compacted = file_.seal.has_gaps;
+        segment_.is_compacted = allows_gaps(file_.seal, segment_.base);
     }
     return trust_segment();
 }
@@ -393,6 +403,10 @@ Step RecoveryJob::stop_at_damage(DamageExtent extent) {
     seal.synced_end = std::max({seal.synced_end, synced_end_, later, segment_.end});
     seal.log_start = plan_.open.log_start;
     seal.epoch_file = epoch_file_sum_;
+    // After a clean stop, a start would take a close that the log has outgrown for damage.
+    if (seal.closed &&
+        (seal.closed->end < seal.synced_end || has_outgrown(found_.back(), *seal.closed)))
+        seal.closed.reset();
     Damage damage = damage_here(extent);
     damage.end = seal.synced_end;
     damage.last_epoch = seal.epochs.epoch_at(damage.end - 1).value_or(no_leader_epoch);
