@@ -18,6 +18,30 @@ bool is_lost(const DiskImage& disk, InodeId file) {
                                [file](const Wound& wound) { return wound.former_file == file; });
 }
 
+// The checkers also see lost files. A lost segment is left out once a snapshot reaches the next
+// one, because the node cannot delete it, and it may end with records that were never committed.
+std::vector<InodeId> segments_in(const DiskImage& disk, const std::string& folder) {
+    constexpr std::size_t digit_count = 20;
+    std::vector<std::string> names;
+    std::string snapshot_end;
+    if (const auto entries = disk.list(folder)) {
+        for (const runtime::DirectoryEntry& entry : *entries) {
+            if (entry.name.ends_with(".log")) names.push_back(entry.name);
+            if (entry.name.ends_with(".checkpoint"))
+                snapshot_end = std::max(snapshot_end, entry.name.substr(0, digit_count));
+        }
+    }
+    std::ranges::sort(names);
+    std::vector<InodeId> files;
+    for (const std::string& name : names) {
+        if (!files.empty() && is_lost(disk, files.back()) &&
+            name.substr(0, digit_count) <= snapshot_end)
+            files.pop_back();
+        files.push_back(*disk.find(fmt::format("{}/{}", folder, name)));
+    }
+    return files;
+}
+
 }  // namespace
 
 void LogOnDisk::note_last_place() {
@@ -60,12 +84,9 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
         batch.end = facts->last_offset + 1;
         batch.epoch = facts->leader_epoch;
         batch.digest = digest_of(rest.first(facts->size_bytes));
-        // A lost segment is still shown to the checkers when a snapshot has replaced the log. It
-        // can end before the new log begins, or reach into it.
-        const bool follows_lost = !batches_.empty() && batches_.back().end != batch.base &&
-                                  (batches_.back().end < batch.base
-                                       ? !disk.wounds().empty()
-                                       : position == 0 && is_lost(disk, places_.back().file));
+        // A damaged log can lack segments.
+        const bool follows_lost =
+            !batches_.empty() && batches_.back().end < batch.base && !disk.wounds().empty();
         const bool is_first = batches_.empty() || follows_lost;
         const auto* const below = is_first ? committed.ending_at(batch.base) : nullptr;
         const std::uint64_t before = below != nullptr   ? below->batch.chain
@@ -82,17 +103,7 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
 
 std::size_t LogOnDisk::read(const DiskImage& disk, const CommittedPrefix& committed) {
     forget_what_changed(disk);
-    const auto entries = disk.list(folder_);
-    std::vector<std::string> names;
-    if (entries) {
-        for (const runtime::DirectoryEntry& entry : *entries) {
-            if (entry.name.ends_with(".log")) names.push_back(entry.name);
-        }
-    }
-    std::ranges::sort(names);
-    std::vector<InodeId> files;
-    for (const std::string& name : names)
-        files.push_back(*disk.find(fmt::format("{}/{}", folder_, name)));
+    const std::vector<InodeId> files = segments_in(disk, folder_);
     // A snapshot replaces the first file, and a repair any. A segment that was set aside keeps its
     // bytes under another name.
     auto listed = files.begin();

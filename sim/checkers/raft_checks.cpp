@@ -68,6 +68,7 @@ void RaftChecks::look(NodeId node) {
     planned_.erase(node);
     const raft::State* const state = quorum_.state_of(node);
     if (state == nullptr) return;
+    if (state->self.id != node) clones_[node] = state->self.id;
     look_at_log(node, *state);
     look_at_voters(node, *state);
     look_at_snapshot(node, *state);
@@ -170,19 +171,27 @@ void RaftChecks::look_at_snapshot(NodeId node, const raft::State& state) {
                         state.snapshot->end));
 }
 
+bool RaftChecks::has_synced(NodeId machine, const LoggedBatch& last) {
+    LogOnDisk& files = files_of(machine);
+    DiskImage& disk = world_.disk(machine);
+    const WithoutWounds sound(disk);
+    files.read(disk, committed_);
+    const auto durable = files.durable(disk);
+    const LoggedBatch* const own = batch_ending_at(durable, last.end);
+    const bool is_below = !durable.empty() && durable.front().base >= last.end;
+    return is_below || (own != nullptr && own->chain == last.chain);
+}
+
+// A clone has the id and the directory id of its voter, so no node can tell the two apart.
 Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& voters) {
     Backing backing{0, voters.majority()};
     for (const raft::Voter& voter : voters.all()) {
-        LogOnDisk& files = files_of(voter.voter_id);
-        DiskImage& disk = world_.disk(voter.voter_id);
-        const WithoutWounds sound(disk);
-        files.read(disk, committed_);
-        const auto durable = files.durable(disk);
-        const LoggedBatch* const own = batch_ending_at(durable, last.end);
-        const bool is_below = !durable.empty() && durable.front().base >= last.end;
+        const auto backs = [&](const auto& clone) {
+            return clone.second == voter.voter_id && has_synced(clone.first, last);
+        };
         // The voter may have had the batch on a disk that an operator has replaced.
         const bool is_forgotten = last.end <= promises_.forgotten_end(voter.voter_id);
-        if (is_below || is_forgotten || (own != nullptr && own->chain == last.chain))
+        if (has_synced(voter.voter_id, last) || is_forgotten || std::ranges::any_of(clones_, backs))
             ++backing.durable_count;
     }
     return backing;

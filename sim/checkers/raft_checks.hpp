@@ -57,6 +57,7 @@ private:
     void look_at_voters(NodeId node, const raft::State& state);
     void look_at_snapshot(NodeId node, const raft::State& state);
     Backing backing_of(const LoggedBatch& last, const raft::VoterSet& voters);
+    bool has_synced(NodeId machine, const LoggedBatch& last);
     LogOnDisk& files_of(NodeId node);
 
     World& world_;
@@ -64,6 +65,7 @@ private:
     Quorum quorum_;
     Reporter report_;
     std::map<NodeId, LogOnDisk> files_;
+    std::map<NodeId, NodeId> clones_;  // the node id of each machine that is a copy of another
     std::set<NodeId> planned_;
     std::set<LeaderEpoch> complete_;  // epochs whose leader was checked
 

@@ -236,7 +236,8 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
                        partition->fate.compacted_end,
                        world_.now(),
                        partition->loosest.delete_retention_ms,
-                       replica->missed.tombstone};
+                       replica->missed.tombstone,
+                       partition->fate.log_start};
     note(property::log_intact,
          found,
          partition->compaction_loss ? log_intact(without_lost_records(files, partition->fate))

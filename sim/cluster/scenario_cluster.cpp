@@ -288,7 +288,7 @@ void ScenarioCluster::add_copy(const std::string& name, const std::string& copy)
 void ScenarioCluster::end_clone(const std::string& name) {
     if (!has_running_copy(name)) return;
     ignore(world_.power_loss(*world_.find_node(name + copy_suffix), CrashModel{}),
-           "nothing reads the disk of a copy");
+           "no node starts from this disk again");
 }
 
 void ScenarioCluster::end_clones() {

@@ -131,6 +131,8 @@ std::optional<LossReason> Promises::why_gone(const WrittenRecord& record) const 
     if (!record.is_committed && was_overwritten(fate, record.offset))
         return LossReason::uncommitted;
     if (fate.may_be_compacted(record.offset)) return LossReason::compaction;
+    const std::optional<Loss>& astray = fate.astray_compaction;
+    if (astray && record.offset < astray->to && record.sent_at <= astray->at) return astray->reason;
     return why_void(record.partition);
 }
 

@@ -97,6 +97,10 @@ struct PartitionFate {
     Offset log_start{0};               // the highest of all replicas
     Offset compacted_end{0};           // no replica has compacted from here on
 
+    // A replica has compacted below `to` with records that were already lost. The older values that
+    // these replaced stay missing there, as in Kafka, whose truncation restores nothing.
+    std::optional<Loss> astray_compaction;
+
     // The batches whose producer the leader may have forgotten, by their base offsets.
     std::set<Offset> unrecognized;
 

@@ -161,7 +161,12 @@ std::optional<std::string> log_intact(const ReplicaFiles& files) {
             if (base < std::max(next, segment.base) || (base > next && base > files.compacted_end))
                 return fmt::format("a batch begins at {}, but {} was expected", base, next);
             next = batch.facts.last_offset + 1;
-            if (base < files.end && !is_part_of(batch, files.log.from(base).front()))
+            if (base >= files.end) continue;
+            // After a loss, the log can be committed again from a replica that had deleted this
+            // one.
+            const CommittedBatch& committed = files.log.from(base).front();
+            const bool is_unknown = next <= std::min(committed.facts.base_offset, files.log_start);
+            if (!is_unknown && !is_part_of(batch, committed))
                 return fmt::format("the batch at {} differs from the one that was committed", base);
         }
     }

@@ -117,6 +117,7 @@ std::vector<Problem> Settling::settle() {
     wait_for_replicas();
     const bool was_in_sync = cluster_.are_replicas_in_sync();
     const bool had_leader = checkers_.quorum != nullptr && checkers_.quorum->has_common_leader();
+    const bool had_ensemble = checkers_.zookeeper != nullptr && checkers_.zookeeper->has_settled();
     if (const Marks* const marks = context_.marks)
         context_.run_until([marks] { return marks->time_left() == Duration(); },
                            marks->time_left());
@@ -145,6 +146,7 @@ std::vector<Problem> Settling::settle() {
             return are_records_committed(true) && have_followers_truncated(context_.conditions) &&
                    (!was_in_sync || cluster_.are_replicas_in_sync()) &&
                    (!had_leader || checkers_.quorum->has_common_leader()) &&
+                   (!had_ensemble || checkers_.zookeeper->has_settled()) &&
                    (!owes_metadata || cluster_.is_metadata_quiet());
         },
         patience_.servers);
@@ -594,7 +596,7 @@ void Settling::audit() {
         is_done = true;
         problem = std::move(found);
     });
-    if (!wait([&] { return is_done; }, patience_.readers) && promises_.any_outage())
+    if (!wait([&] { return is_done; }, patience_.readers) && outage_of(Scope::all))
         wait([&] { return is_done || has_obstacle(); }, patience_.readers, Scope::unaffected);
     if (!is_done) {
         // Uploads may have added to what the brokers must read within their quota.

@@ -130,6 +130,32 @@ bool is_outdated_pair(const DiskImage& disk, const Wound& wound) {
            as_text(storage::encode_checked_copy(file->view()).view()) == as_text(copy->view());
 }
 
+bool has_open_wound(const DiskImage& disk, const std::string& path) {
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return wound.path == path && disk.is_open(wound);
+    });
+}
+
+// A voter that loses its last records together with their seal cannot tell that from a torn write.
+bool is_unsealed_quorum_tail(const DiskImage& disk, const Wound& wound) {
+    const auto partition = partition_in_path(wound.path);
+    const auto name = segment_file_of(wound);
+    if (!partition || partition->topic != metadata::metadata_topic || !name ||
+        name->kind != storage::SegmentFile::log || !disk.is_open(wound) ||
+        (wound.sort == Wound::Sort::changed && !wound.former_file))
+        return false;
+    const std::string folder = storage::parent_of(wound.path);
+    const auto bases = bases_in(disk, folder, storage::SegmentFile::log);
+    return (bases.empty() || bases.back() <= name->base) &&
+           has_open_wound(disk, fmt::format("{}/{}", folder, storage::seal_file_name));
+}
+
+// No other server has this file, so only its copy could restore it.
+bool is_identity_without_copy(const DiskImage& disk, const Wound& wound) {
+    return wound.path.ends_with(storage::meta_file_name) && disk.is_open(wound) &&
+           has_open_wound(disk, wound.path + std::string(storage::copy_suffix));
+}
+
 // A running server lists files that it does not need, and reads ahead in segments. So it meets
 // damage there without using it; the usual properties would show a use.
 bool may_be_met_unused(const Wound& wound) {
@@ -255,6 +281,7 @@ void DamageChecks::see_start(NodeId node) {
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound) + 1);
         if (may_pass_for_torn(replica_of(node, wound), wound)) known.forgiven_effects = UINT64_MAX;
         if (lacks_seal_for(disk, wound.path) || awaits_rename(disk, wound.path) ||
+            is_unsealed_quorum_tail(disk, wound) || is_identity_without_copy(disk, wound) ||
             is_outdated_pair(disk, wound) || has_torn_claim(disk, replica_of(node, wound), wound))
             known.forgiven_effects = UINT64_MAX;
         const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
@@ -436,6 +463,15 @@ bool DamageChecks::is_report_due(NodeId node, const Wound& wound) const {
     const TrackedReplica* const replica = replica_of(node, wound);
     if (replica != nullptr && replica->wounds.contains(wound.fault) &&
         replica->wounds.at(wound.fault).to <= replica->log_start)
+        return false;
+    // A segment is reported once. Its repair must rebuild the indexes.
+    const DiskImage& disk = world_.disk(node);
+    const auto covers_index = [&](const Wound& other) {
+        return other.path == wound.path.substr(0, wound.path.rfind('.')) + ".log" &&
+               cases_.at(node).at(other.fault).is_reported &&
+               (disk.is_open(other) || !disk.is_open(wound));
+    };
+    if (wound.path.ends_with("index") && std::ranges::any_of(disk.wounds(), covers_index))
         return false;
     return known.kind->use != FileUse::evidence && wound.was_synced;
 }

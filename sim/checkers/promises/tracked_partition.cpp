@@ -290,7 +290,12 @@ void TrackedPartition::compact(const TrackedReplica& replica, Offset end) {
     fate.compacted_end = std::max(fate.compacted_end, end);
     compacted_by_end_ = std::max(compacted_by_end_, replacing_end);
     const Loss* const loss = pending_loss(replica);
-    if (loss != nullptr && loss->from < replacing_end) compaction_loss = loss->reason;
+    if (loss == nullptr || loss->from >= replacing_end) return;
+    compaction_loss = loss->reason;
+    const Offset before = fate.astray_compaction ? fate.astray_compaction->to : Offset(0);
+    fate.astray_compaction = {.reason = loss->reason,
+                              .to = std::max(before, std::min(end, loss->from)),
+                              .at = loss->at};
 }
 
 }  // namespace glasslog::sim
