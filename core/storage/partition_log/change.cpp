@@ -415,7 +415,9 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
                      open = config_.is_tiered ? open_transactions_of(segments_, producers_)
                                               : OpenTransactions(),
                      rename = std::move(rename)]() mutable {
-        Seal seal = seal_.seal();
+        // A swap or another deletion may have begun, whose files still need has_gaps.
+        const bool is_overtaken = cleaner_.is_running() || segments_.front().base != first;
+        Seal seal = is_overtaken ? seal_.seal() : current_seal();
         seal.first_base = first;
         seal.log_start = start;
         seal.epochs.truncate_from_start(
