@@ -144,4 +144,14 @@ MUTANTS = {
         "if (std::none_of(first, records.end(), is_min_isr)) return;",
         "if (std::none_of(first, first, is_min_isr)) return;",
         "outage.scenario", "candidates-current"),
+    "an idle partition does not wake for a new record": (
+        "core/replication/fetch/idle_watches.cpp",
+        "return {state->high_watermark,",
+        "return {Offset(0),",
+        "idle-sessions.scenario", "fetch-matches-log"),
+    "a partition becomes idle although a record was committed since its read": (
+        "core/replication/fetch/idle_watches.cpp",
+        "    if (!is_same) return report(read.partition, {watcher});\n",
+        "",
+        "idle-sessions.scenario", "fetch-matches-log"),
 }
