@@ -415,10 +415,9 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
                      open = config_.is_tiered ? open_transactions_of(segments_, producers_)
                                               : OpenTransactions(),
                      rename = std::move(rename)]() mutable {
-        // A swap or another deletion may have begun, whose files still need has_gaps.
-        const bool is_overtaken = cleaner_.is_running() || segments_.front().base != first;
-        Seal seal = is_overtaken ? seal_.seal() : current_seal();
-        seal.first_base = first;
+        Seal seal = seal_.seal();
+        // A swap that has just begun may have withdrawn it, and restores it when it is over.
+        if (!cleaner_.is_swapping() || seal.first_base != withdrawn_base) seal.first_base = first;
         seal.log_start = start;
         seal.epochs.truncate_from_start(
             start_of_kept_epochs(seal.topic_id, std::min(start, first), seal.synced_end));
@@ -429,6 +428,7 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
         }
         seal.open_transactions = std::move(open);
         seal_.replace(std::move(seal));
+        forget_claimed_gaps();
         write_seal(SealFile::Durability::synced, std::move(rename));
     };
     in_order([this, withdraw = std::move(withdraw)]() mutable {

@@ -296,6 +296,15 @@ Seal PartitionLog::State::current_seal() const {
     return seal;
 }
 
+// While has_gaps is set, a flipped bit in the base offset of the last batch passes for a gap. But
+// during a swap or a deletion, and after one has failed, the disk has other segments than
+// `segments_`.
+void PartitionLog::State::forget_claimed_gaps() {
+    const bool is_deleting = seal_.seal().first_base != segments_.front().base;
+    if (!seal_.seal().has_gaps || cleaner_.is_swapping() || is_deleting || failure_) return;
+    if (Seal seal = current_seal(); !seal.has_gaps) seal_.replace(std::move(seal));
+}
+
 // `then` also runs after a failure.
 void PartitionLog::State::write_seal(SealFile::Durability durability, Action then) {
     if (failure_) return runtime_.executor.post(gate_.wrap(std::move(then)));

@@ -153,6 +153,7 @@ private:
     Duration draw_jitter();
     void seal_before_writing();
     Seal current_seal() const;
+    void forget_claimed_gaps();
     void write_seal(SealFile::Durability durability, Action then);
     bool has_room_for(std::uint64_t bytes) const;
     void notify_damage();

@@ -290,25 +290,30 @@ TEST(LogDamage, OfTheLastBaseOffsetWithoutASealIsNoGap) {
     EXPECT_EQ(copy.log().log_end(), Offset(copy.specs[8].base));
 }
 
-TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterRetentionOfCompactedSegments) {
-    Copy copy;
-    const BatchSpec after_gap{.base = copy.end.value() + 3, .epoch = 4};
-    const BatchSpec last{.base = after_gap.base + 1, .epoch = 4};
-    ASSERT_TRUE(copy.append(after_gap));
-    copy.await<void>([&](auto done) { copy.log().roll(std::move(done)); });
-    copy.lab().run();
-    copy.log().advance_log_start(Offset(last.base));
-    copy.log().apply_retention(WallTime::from_milliseconds(t0), Offset(last.base), [](const auto&) {
-    });
-    copy.lab().run();
-    ASSERT_TRUE(copy.append(last));
-    const OpenLog how = copy.stop(Shutdown::unclean);
-    copy.change(segment_file_name(Offset(last.base), SegmentFile::log),
-                [](Content& content) { content[6] ^= 1; });
+TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterASegmentWithGaps) {
+    for (const bool is_deleted : {false, true}) {
+        SCOPED_TRACE(is_deleted);
+        Copy copy;
+        const BatchSpec after_gap{.base = copy.end.value() + 3, .epoch = 4};
+        const BatchSpec last{.base = after_gap.base + 1, .epoch = 4};
+        const Offset active(last.base);
+        ASSERT_TRUE(copy.append(after_gap));
+        copy.await<void>([&](auto done) { copy.log().roll(std::move(done)); });
+        copy.lab().run();
+        if (is_deleted) {
+            copy.log().advance_log_start(active);
+            copy.log().apply_retention(WallTime::from_milliseconds(t0), active, [](const auto&) {});
+            copy.lab().run();
+        }
+        ASSERT_TRUE(copy.append(last));
+        const OpenLog how = copy.stop(Shutdown::unclean);
+        copy.change(segment_file_name(active, SegmentFile::log),
+                    [](Content& content) { content[6] ^= 1; });
 
-    copy.must_open(how);
+        copy.must_open(how);
 
-    EXPECT_EQ(copy.log().log_end(), Offset(last.base));
+        EXPECT_EQ(copy.log().log_end(), active);
+    }
 }
 
 TEST(LogDamage, AboveTheSyncedEndIsATornTailThatIsSetAside) {
