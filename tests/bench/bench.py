@@ -7,7 +7,7 @@ handles the batches that Glasslog has just stored, on one connection and without
 what it serves, which Kafka does not.
 
 The table has medians, and the range of the rounds' ratios. Loads include connecting. A run
-needs idle cores for about ten minutes.
+needs idle cores for about a quarter of an hour. Without Kafka, only the floor is compared.
 
     KAFKA_PEER=DIR ./run bench
     ./run bench --only lz4 --rounds 5
@@ -194,10 +194,11 @@ def compare(options, node_count, chosen):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--broker-bin", default=measurement.ROOT / "build/release/bin/glasslog")
+    parser.add_argument("--broker-bin", default=measurement.ROOT / "build/release/bin/glasslog", metavar="PROGRAM",
+                        help="the glasslog to measure (default: that of the release build)")
     parser.add_argument("--kafka-peer", default=os.environ.get("KAFKA_PEER"), metavar="DIR",
-                        help="the folder of an Apache Kafka (default: KAFKA_PEER)")
-    parser.add_argument("--rounds", type=int, default=3)
+                        help="an unpacked release of Apache Kafka 4, which needs Java 17 (default: KAFKA_PEER)")
+    parser.add_argument("--rounds", type=int, default=3, metavar="N", help="of each load (default: 3)")
     parser.add_argument("--only", default="", metavar="TEXT", help="the loads whose name contains this")
     options = parser.parse_args()
     chosen = [series for series in SERIES if any(options.only in load.name for load in series)]

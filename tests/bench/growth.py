@@ -6,8 +6,8 @@
   connections   one node
   groups        three nodes; classic groups with one member and one offset, all on one coordinator
 
-For each part it prints four tables: the CPU time of all nodes and the elapsed time of one action,
-the memory of the largest node after it, and its most open files so far. `slope` is the log-log slope between
+For each part it prints four tables: the CPU time of one action on all nodes, its elapsed time,
+the memory of the largest node after it, and the most open files so far. `slope` is the log-log slope between
 the two largest sizes, and `work` the slope of what the action has to do: 0 if it does not depend on
 the size, 1 if it is proportional. A slope above its work is flagged. The exit status is then 1 if
 it is one of CPU time, memory or open files; elapsed time depends too much on the machine's load.
@@ -16,6 +16,11 @@ An idle second begins when no partition has a descriptor left. The scrubber's da
 Retention is checked every second. For the idle second with many partitions, checkpoints, cleaner and
 leader balance also run every second, so that a short measurement contains all of them.
 GLASSLOG_SYSTEM_SCRATCH names the folder for the data.
+
+The sizes go from 10 to 10,000, and all parts need idle cores for about a quarter of an hour.
+
+    tests/system/setup.sh --python
+    build/system/venv/bin/python tests/bench/growth.py build/release/bin/glasslog --part groups
 """
 import argparse
 import json
