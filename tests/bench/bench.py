@@ -7,7 +7,7 @@ handles the batches that Glasslog has just stored, on one connection and without
 what it serves, which Kafka does not.
 
 The table has medians, and the range of the rounds' ratios. Loads include connecting. A run
-needs idle cores for about a quarter of an hour. Without Kafka, only the floor is compared.
+needs idle cores for about ten minutes. Without Kafka, only the floor is compared.
 
     KAFKA_PEER=DIR ./run bench
     ./run bench --only lz4 --rounds 5

@@ -17,7 +17,7 @@ Retention is checked every second. For the idle second with many partitions, che
 leader balance also run every second, so that a short measurement contains all of them.
 GLASSLOG_SYSTEM_SCRATCH names the folder for the data.
 
-The sizes go from 10 to 10,000, and all parts need idle cores for about a quarter of an hour.
+The sizes go from 10 to 10,000, and all parts need idle cores for about twelve minutes.
 
     tests/system/setup.sh --python
     build/system/venv/bin/python tests/bench/growth.py build/release/bin/glasslog --part groups
