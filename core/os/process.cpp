@@ -1,6 +1,7 @@
 #include "core/os/process.hpp"
 
 #include "core/base/check.hpp"
+#include "core/os/die_with_parent.hpp"
 #include "core/os/io_error.hpp"
 
 #include <algorithm>
@@ -11,7 +12,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -96,13 +96,14 @@ struct Prepared {
     int output = -1;
     int errors = -1;
     int failure = -1;  // errno is written to it when exec fails
+    pid_t parent = ::getpid();
     bool dies_with_parent = false;
     bool has_own_group = false;
 };
 
 [[noreturn]] void become(const Prepared& prepared) {
     reset_signals();
-    if (prepared.dies_with_parent) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (prepared.dies_with_parent) die_with_parent(prepared.parent);
     if (prepared.has_own_group) ::setpgid(0, 0);
     if (prepared.input >= 0) ::dup2(prepared.input, STDIN_FILENO);
     if (prepared.output >= 0) ::dup2(prepared.output, STDOUT_FILENO);
@@ -172,11 +173,12 @@ Expected<Spawned, IoError> spawn(const Command& command) {
 
 Expected<Forked, IoError> fork_worker(UniqueFunction<int(int output)> work) {
     Pipe pipe = TRY(make_pipe());
+    const pid_t parent = ::getpid();
     const pid_t pid = ::fork();
     if (pid < 0) return Unexpected{io_error(errno, "worker", "fork")};
     if (pid == 0) {
         reset_signals();
-        ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+        die_with_parent(parent);
         pipe.reading.close();
         ::_exit(work(pipe.writing.get()));
     }

@@ -1,5 +1,7 @@
 #include "sim/host/tracer.hpp"
 
+#include "core/os/die_with_parent.hpp"
+
 #include <fmt/format.h>
 
 #include <cstddef>
@@ -96,7 +98,6 @@ GuestRefusal refusal_of_setup(int status) {
                                const sock_fprog& filter,
                                int pages) {
     ::setsid();  // Ctrl-C is for the simulator.
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::dup2(pages, pages_descriptor);
     ::fcntl(pages_descriptor, F_SETFD, 0);
     for (int inherited = 0; inherited < pages_descriptor; ++inherited)
@@ -177,9 +178,12 @@ Expected<Tracee, GuestRefusal> Tracer::launch(const Command& command) {
     const std::vector<char*> variable_pointers = pointers_to(environment);
     std::vector<sock_filter> code = call_filter();
     const sock_fprog filter{static_cast<std::uint16_t>(code.size()), code.data()};
+    const pid_t simulator = ::getpid();
     const pid_t child = pages_.descriptor() < 0 ? -1 : ::fork();
-    if (child == 0)
+    if (child == 0) {
+        os::die_with_parent(simulator);
         become_guest(word_pointers.data(), variable_pointers.data(), filter, pages_.descriptor());
+    }
     if (child < 0) {
         return Unexpected{GuestRefusal{fmt::format("cannot start: {}", std::strerror(errno)),
                                        "free some memory, or use fewer --jobs"}};

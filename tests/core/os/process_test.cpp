@@ -1,5 +1,6 @@
 #include "core/os/process.hpp"
 
+#include "core/os/die_with_parent.hpp"
 #include "core/os/trace/file_sink.hpp"
 #include "tests/core/os/support.hpp"
 
@@ -108,6 +109,23 @@ TEST_F(ProcessTest, CollectsTheResultOfAForkedWorker) {
     EXPECT_EQ(wait_readable({worker->output.get()}, Duration::seconds(60)), 0u);
     EXPECT_EQ(read_to_end(worker->output.get()), "found it");
     EXPECT_EQ(worker->child.wait()->code, 4);
+}
+
+TEST_F(ProcessTest, AChildDiesWithAParentThatEndedRightAfterTheFork) {
+    auto worker = fork_worker([](int output) {
+        const pid_t parent = ::getpid();
+        if (::fork() != 0) return 0;
+        while (::getppid() == parent)
+            ::usleep(1'000);
+        ignore(write_all(output, as_bytes("orphaned")), "the test sees it");
+        die_with_parent(parent);
+        ignore(write_all(output, as_bytes(", and alive")), "the test sees it");
+        return 0;
+    });
+    ASSERT_TRUE(worker.has_value());
+
+    EXPECT_EQ(read_to_end(worker->output.get()), "orphaned");
+    EXPECT_TRUE(worker->child.wait()->is_success());
 }
 
 TEST_F(ProcessTest, WaitReadableReturnsAfterTheLimit) {
