@@ -416,8 +416,8 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
                                               : OpenTransactions(),
                      rename = std::move(rename)]() mutable {
         Seal seal = seal_.seal();
-        // A swap that has just begun may have withdrawn it, and restores it when it is over.
-        if (!cleaner_.is_swapping() || seal.first_base != withdrawn_base) seal.first_base = first;
+        // A swap that has just begun may have withdrawn it, and restores it only if it succeeds.
+        if (seal.first_base != withdrawn_base) seal.first_base = first;
         seal.log_start = start;
         seal.epochs.truncate_from_start(
             start_of_kept_epochs(seal.topic_id, std::min(start, first), seal.synced_end));

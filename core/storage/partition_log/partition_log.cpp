@@ -296,9 +296,9 @@ Seal PartitionLog::State::current_seal() const {
     return seal;
 }
 
-// While has_gaps is set, a flipped bit in the base offset of the last batch passes for a gap. But
-// during a swap or a deletion, and after one has failed, the disk has other segments than
-// `segments_`.
+// Clears has_gaps once every segment with gaps has a claim; the caller writes the seal. While it is
+// set, a flipped bit in the base offset of the last batch passes for a gap. But during a swap or a
+// deletion, and after one has failed, the disk has other segments than `segments_`.
 void PartitionLog::State::forget_claimed_gaps() {
     const bool is_deleting = seal_.seal().first_base != segments_.front().base;
     if (!seal_.seal().has_gaps || cleaner_.is_swapping() || is_deleting || failure_) return;

@@ -316,6 +316,25 @@ TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterASegmentWithGaps) {
     }
 }
 
+// The deletion begins before the flush ends, so the segment's claim cannot clear has_gaps.
+TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterRetentionOfAnUnflushedSegmentWithGaps) {
+    Copy copy;
+    ASSERT_TRUE(copy.append({.base = copy.end.value() + 3, .epoch = 4}));
+    const Offset active = copy.log().log_end();
+    copy.log().roll([](const auto&) {});
+    copy.log().advance_log_start(active);
+    copy.log().apply_retention(WallTime::from_milliseconds(t0), active, [](const auto&) {});
+    copy.lab().run();
+    ASSERT_TRUE(copy.append({.base = active.value(), .epoch = 4}));
+    const OpenLog how = copy.stop(Shutdown::unclean);
+    copy.change(segment_file_name(active, SegmentFile::log),
+                [](Content& content) { content[6] ^= 1; });
+
+    copy.must_open(how);
+
+    EXPECT_EQ(copy.log().log_end(), active);
+}
+
 TEST(LogDamage, AboveTheSyncedEndIsATornTailThatIsSetAside) {
     Copy copy;
     copy.config().segment_bytes = 1 << 20;
