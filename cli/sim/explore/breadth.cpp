@@ -75,7 +75,10 @@ std::vector<Breadth::Reach> Breadth::reaches(Properties properties) const {
         paths.note(std::string(path.name), marks_.contains(mark_of(path)));
     Reach checked{"properties", "properties were exercised"};
     for (const sim::Property* const property : sim::properties_of(sim::Simulation::scenario)) {
-        if (!is_checked_by_default(*property)) continue;
+        // No seed invents a guest, so a search that had to check one could never be complete.
+        const bool is_about_guests =
+            property->needs == sim::Need::guests || property->needs == sim::Need::last_guests;
+        if (!is_checked_by_default(*property) || is_about_guests) continue;
         checked.note(std::string(property->name),
                      std::ranges::count(properties, property, &sim::PropertyResult::property) > 0);
     }

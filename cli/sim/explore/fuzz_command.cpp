@@ -201,9 +201,11 @@ void add_fuzz_command(CLI::App& sim, Action& action) {
                      flags->shrink_seconds,
                      "Time for each kind of failure (default: 60)")
         ->check(CLI::Range(0, 3'000));
-    command->add_flag("--complete",
-                      flags->must_be_complete,
-                      "Exit with 4 if a pair, fault, event, rare path or property was not reached");
+    command
+        ->add_flag("--complete",
+                   flags->must_be_complete,
+                   "Exit with 4 if a pair, fault, event, rare path or property was not reached")
+        ->excludes("--guests");  // Scenarios with guests never have the feature `security`.
     command->footer(
         "Each kind of failure is shrunk to a scenario file in --out, or else in fuzz-failures.\n\n"
         "Examples:\n"

@@ -23,6 +23,14 @@ def test_parts_add_up_to_the_whole_search(terminal):
 
 
 @pytest.mark.quick
+def test_a_complete_search_needs_nothing_that_no_seed_can_reach(terminal):
+    missing = summary(terminal, "sim fuzz --seeds 1 --complete", code=4)["generated"]["properties"]["missing"]
+
+    assert missing and not {"guest-survives", "checker-passes", "guest-catches-up"} & set(missing)
+    assert "excludes" in terminal("sim fuzz --complete --guests my.scenario", code=2)
+
+
+@pytest.mark.quick
 def test_a_printed_scenario_repeats_the_run(terminal, tmp_path):
     terminal("sim fuzz --focus tiers --first-seed 3 --seeds 1 --out results")
     (tmp_path / "three.scenario").write_text(terminal("sim fuzz --focus tiers --print 3"))
