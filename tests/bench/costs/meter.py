@@ -13,6 +13,8 @@ from harness.cluster import Cluster
 CONSTANT, LINEAR = 0, 1
 TIMEOUT_S = 900
 ROUND_COUNT = 7
+# A round of quick calls lasts milliseconds. Without a pause, one periodic job could fall into most rounds.
+ROUND_PAUSE_S = 0.1
 # The scrubber reads every log once a day, first a minute after the start. Only the largest sizes last
 # long enough to meet that pass, and would count it as the cost of some other action.
 CONFIG = {"offsets.topic.num.partitions": 1, "group.initial.rebalance.delay.ms": 0,
@@ -85,6 +87,8 @@ class MeteredCluster(Cluster):
         """The median of several rounds of `count` calls, so that periodic jobs do not count."""
         rounds = []
         for _ in range(ROUND_COUNT):
+            if count > 1:  # A single call would pay for the caches that have cooled, which flattens its slope.
+                time.sleep(ROUND_PAUSE_S)
             read = self.stopwatch()
             for _ in range(count):
                 call()
