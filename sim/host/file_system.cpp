@@ -32,10 +32,16 @@ bool is_unlisted(std::string_view name) {
 
 // A run outside the simulator makes these, and a guest would read them. Python's own libraries keep
 // their caches, without which it starts slowly.
-bool is_hidden(std::string_view directory, std::string_view name) {
+bool is_left_over(std::string_view directory, std::string_view name) {
     return name.starts_with("hsperfdata_") ||
            (name == "__pycache__" && directory.find("/python3") == directory.npos &&
             directory.find("/site-packages") == directory.npos);
+}
+
+// ldd runs each loader that it finds, and a 32-bit program ends the simulation. Kafka Streams would
+// then fail on every machine with libc6-i386, because RocksDB calls ldd.
+bool is_32_bit_loader(std::string_view name) {
+    return name == "ld-linux.so.2" || name == "ld-linux-x32.so.2";
 }
 
 InodePtr real_inode(const std::string& path) {
@@ -142,7 +148,7 @@ InodePtr FileSystem::entry(const InodePtr& directory, const std::string& name) {
     if (const auto known = directory->entries.find(name); known != directory->entries.end())
         return known->second;
     const std::string& outer = directory->real_path;
-    if (outer.empty() || is_hidden(outer, name)) return nullptr;
+    if (outer.empty() || is_left_over(outer, name) || is_32_bit_loader(name)) return nullptr;
     const InodePtr inode = real_inode(outer + (outer == "/" ? "" : "/") + name);
     if (!inode) return nullptr;
     inode->parent = directory;

@@ -66,6 +66,11 @@ def test_files_ids_and_chance_depend_only_on_the_seed(terminal):
 
 
 @pytest.mark.quick
+def test_ldd_works_also_on_a_machine_with_a_32_bit_loader(terminal):
+    assert any("libc.so.6" in line for line in lines_of(run(terminal, "ldd /bin/sh")))
+
+
+@pytest.mark.quick
 def test_the_seed_decides_the_order_of_threads(terminal):
     source = """
         import os, threading
