@@ -27,7 +27,7 @@ def test_a_complete_search_needs_nothing_that_no_seed_can_reach(terminal):
     missing = summary(terminal, "sim fuzz --seeds 1 --complete", code=4)["generated"]["properties"]["missing"]
 
     assert missing and not {"guest-survives", "checker-passes", "guest-catches-up"} & set(missing)
-    assert "excludes" in terminal("sim fuzz --complete --guests my.scenario", code=2)
+    assert "cannot be used with" in terminal("sim fuzz --complete --guests my.scenario", code=2)
 
 
 @pytest.mark.quick
