@@ -201,11 +201,13 @@ void add_fuzz_command(CLI::App& sim, Action& action) {
                      flags->shrink_seconds,
                      "Time for each kind of failure (default: 60)")
         ->check(CLI::Range(0, 3'000));
+    // Guests rule out the feature `security`, and a focus can rule out KRaft or ZooKeeper.
     command
         ->add_flag("--complete",
                    flags->must_be_complete,
                    "Exit with 4 if a pair, fault, event, rare path or property was not reached")
-        ->excludes("--guests");  // Scenarios with guests never have the feature `security`.
+        ->excludes("--guests")
+        ->excludes("--focus");
     command->footer(
         "Each kind of failure is shrunk to a scenario file in --out, or else in fuzz-failures.\n\n"
         "Examples:\n"

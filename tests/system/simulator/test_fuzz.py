@@ -27,7 +27,8 @@ def test_a_complete_search_needs_nothing_that_no_seed_can_reach(terminal):
     missing = summary(terminal, "sim fuzz --seeds 1 --complete", code=4)["generated"]["properties"]["missing"]
 
     assert missing and not {"guest-survives", "checker-passes", "guest-catches-up"} & set(missing)
-    assert "cannot be used with" in terminal("sim fuzz --complete --guests my.scenario", code=2)
+    for narrowed in ("--guests my.scenario", "--focus zookeeper-mode"):
+        assert "cannot be used with" in terminal(f"sim fuzz --seeds 1 --complete {narrowed}", code=2)
 
 
 @pytest.mark.quick
