@@ -30,28 +30,38 @@ constexpr const char* overview =
 
 constexpr const char* main_examples =
     "Examples:\n"
-    "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:9092\n"
+    "  glasslog up --nodes 3\n"
     "  glasslog topic create orders --partitions 3\n"
     "  seq 1000 | glasslog produce orders\n"
     "  glasslog consume orders --from-beginning --exit-at-end\n"
-    "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
+    "  glasslog sim run power-loss --seed 7\n"
     "Run 'glasslog COMMAND --help' for the options of a command.\n"
     "Kafka's tools work too, as in: glasslog kafka-topics --list\n"
     "\n"
     "Exit codes: 0 success, 1 failure or violation, 2 invalid input, 3 nondeterministic run,\n"
     "4 a requested fault had no effect, 70 internal error, 130 interrupted.";
 
-// Lists the commands, and suggests the one with the most similar name.
+// Returns "trace why" for "why": a command of this name that is one level further down. Else empty.
+std::string command_below(const App& app, const std::string& word) {
+    for (const App* command : app.commands()) {
+        for (const App* below : command->commands()) {
+            if (below->get_name() == word) return command->get_name() + " " + word;
+        }
+    }
+    return {};
+}
+
+// Suggests the command that was probably meant.
 void explain_unknown_command(const App& app, const std::string& path, const std::string& word) {
     std::vector<std::string> commands;
     for (const App* command : app.commands())
         commands.push_back(command->get_name());
-    const std::string nearest = glasslog::nearest_word(word, commands);
+    std::string nearest = command_below(app, word);
+    if (nearest.empty()) nearest = glasslog::nearest_word(word, commands);
     fmt::print(stderr,
-               "{}: unknown command '{}'; expected one of {}{}\n",
+               "{0}: unknown command '{1}'{2}\nRun '{0} --help' for the list of commands.\n",
                path,
                word,
-               fmt::join(commands, ", "),
                nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest));
 }
 
@@ -85,39 +95,51 @@ ExitCode report_unwritable_output() {
 ExitCode run_command(const Words& given);
 
 void add_commands(App& app, glasslog::cli::Action& action) {
-    glasslog::cli::add_broker_command(app, action);
-    glasslog::cli::add_zookeeper_command(app, action);
-    glasslog::cli::add_container_command(app, action, run_command);
-    glasslog::cli::add_zk_command(app, action);
-    glasslog::cli::add_doctor_command(app, action);
-    glasslog::cli::add_up_command(app, action);
-    glasslog::cli::add_cluster_command(app, action);
-    glasslog::cli::add_status_command(app, action);
-    glasslog::cli::add_quorum_command(app, action);
-    glasslog::cli::add_topic_command(app, action);
-    glasslog::cli::add_elect_command(app, action);
-    glasslog::cli::add_reassign_command(app, action);
-    glasslog::cli::add_rebalance_command(app, action);
-    glasslog::cli::add_decommission_command(app, action);
-    glasslog::cli::add_restart_command(app, action);
-    glasslog::cli::add_produce_command(app, action);
-    glasslog::cli::add_consume_command(app, action);
-    glasslog::cli::add_offsets_command(app, action);
-    glasslog::cli::add_group_command(app, action);
-    glasslog::cli::add_txn_command(app, action);
-    glasslog::cli::add_config_command(app, action);
-    glasslog::cli::add_user_command(app, action);
-    glasslog::cli::add_acl_command(app, action);
-    glasslog::cli::add_perf_command(app, action);
-    glasslog::cli::add_backup_command(app, action);
-    glasslog::cli::add_restore_command(app, action);
-    glasslog::cli::add_dump_command(app, action);
-    glasslog::cli::add_verify_command(app, action);
-    glasslog::cli::add_storage_command(app, action);
-    glasslog::cli::add_wire_command(app, action);
-    glasslog::cli::add_sim_command(app, action);
-    glasslog::cli::add_reference_command(app, action);
-    glasslog::cli::add_completion_command(app, action);
+    namespace cli = glasslog::cli;
+    app.begin_section("Start servers");
+    cli::add_up_command(app, action);
+    cli::add_broker_command(app, action);
+    cli::add_zookeeper_command(app, action);
+    cli::add_container_command(app, action, run_command);
+
+    app.begin_section("Write and read records");
+    cli::add_produce_command(app, action);
+    cli::add_consume_command(app, action);
+    cli::add_offsets_command(app, action);
+    cli::add_perf_command(app, action);
+
+    app.begin_section("Manage topics, groups and access");
+    cli::add_topic_command(app, action);
+    cli::add_group_command(app, action);
+    cli::add_txn_command(app, action);
+    cli::add_config_command(app, action);
+    cli::add_user_command(app, action);
+    cli::add_acl_command(app, action);
+    cli::add_zk_command(app, action);
+
+    app.begin_section("Operate a cluster");
+    cli::add_status_command(app, action);
+    cli::add_cluster_command(app, action);
+    cli::add_quorum_command(app, action);
+    cli::add_elect_command(app, action);
+    cli::add_reassign_command(app, action);
+    cli::add_rebalance_command(app, action);
+    cli::add_decommission_command(app, action);
+    cli::add_restart_command(app, action);
+    cli::add_backup_command(app, action);
+    cli::add_restore_command(app, action);
+
+    app.begin_section("Check and repair a node");
+    cli::add_doctor_command(app, action);
+    cli::add_verify_command(app, action);
+    cli::add_storage_command(app, action);
+    cli::add_dump_command(app, action);
+
+    app.begin_section("Simulate, teach and look things up");
+    cli::add_sim_command(app, action);
+    cli::add_wire_command(app, action);
+    cli::add_reference_command(app, action);
+    cli::add_completion_command(app, action);
 }
 
 ExitCode run_command(const Words& given) {

@@ -62,16 +62,11 @@ void add_rebuild_command(CLI::App& storage, Action& action);
 void add_copy_command(CLI::App& txn, Action& action);
 
 // Commands of `glasslog sim`.
-void add_lessons_command(CLI::App& sim, Action& action);
-void add_message_command(CLI::App& sim, Action& action);
-void add_trace_command(CLI::App& sim, Action& action);
-void add_import_command(CLI::App& sim, Action& action);
 void add_exhibits_command(CLI::App& sim, Action& action);
 void add_play_command(CLI::App& sim, Action& action);
-void add_print_command(CLI::App& sim, Action& action);
 void add_direct_command(CLI::App& sim, Action& action);
-void add_bench_command(CLI::App& sim, Action& action);
-void add_elections_command(CLI::App& sim, Action& action);
-void add_history_command(CLI::App& sim, Action& action);
+
+// A command of `glasslog sim direct`.
+void add_elections_command(CLI::App& direct, Action& action);
 
 }  // namespace glasslog::cli

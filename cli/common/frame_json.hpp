@@ -1,6 +1,6 @@
 #pragma once
 
-// The frames of ZooKeeper's client protocol as JSON, for `glasslog sim message`.
+// The frames of ZooKeeper's client protocol as JSON, for `glasslog sim trace message`.
 
 #include "core/zookeeper/client/message_tag.hpp"
 

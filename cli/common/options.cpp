@@ -313,6 +313,11 @@ Option* Option::excludes(const std::string& name) {
     return this;
 }
 
+Option* Option::needs(Option* other) {
+    real_->needs(other->real_);
+    return this;
+}
+
 Option* Option::check(const Check& check) {
     real_->check([check](const std::string& text) { return problem(check, text); });
     // This is for choices_of(). The help does not show the names of types.
@@ -333,8 +338,12 @@ App::App(::CLI::App* real) : real_(real) {}
 
 App::~App() = default;
 
+void App::begin_section(std::string heading) {
+    heading_ = std::move(heading);
+}
+
 App* App::add_subcommand(const std::string& name, const std::string& about) {
-    ::CLI::App* command = real_->add_subcommand(name, about)->group("Commands");
+    ::CLI::App* command = real_->add_subcommand(name, about)->group(heading_);
     return commands_.emplace_back(std::make_unique<App>(command)).get();
 }
 

@@ -55,6 +55,9 @@ public:
     Option* excludes(Option* other);
     Option* excludes(const std::string& name);
 
+    // This option can only be used together with the other.
+    Option* needs(Option* other);
+
     Option* check(const Check& check);
 
 private:
@@ -70,6 +73,9 @@ public:
     App(const App&) = delete;
     App& operator=(const App&) = delete;
     ~App();
+
+    // The help lists the commands that are added from now on under this heading.
+    void begin_section(std::string heading);
 
     App* add_subcommand(const std::string& name, const std::string& about);
     App* add_option_group(const std::string& name);
@@ -106,6 +112,7 @@ public:
 private:
     std::unique_ptr<::CLI::App> root_;
     ::CLI::App* real_;
+    std::string heading_ = "Commands";
     std::vector<std::unique_ptr<App>> commands_;
     std::vector<std::unique_ptr<App>> groups_;
     std::vector<std::unique_ptr<Option>> options_;

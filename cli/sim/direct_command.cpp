@@ -355,11 +355,13 @@ void add_direct_command(CLI::App& sim, Action& action) {
         *command,
         action,
         {"Run the machines of a ZooKeeper ensemble, and its clients", "zk-local-expiry"});
+    add_elections_command(*command, action);
     command->footer(
         "Examples:\n"
         "  glasslog sim direct raft --exhaustive --depth 12\n"
         "  glasslog sim direct partitions --seeds 1..100 --mistake hw-truncation-loss\n"
-        "  glasslog sim direct zookeeper --list");
+        "  glasslog sim direct zookeeper --list\n"
+        "  glasslog sim direct elections --voters 3 --loss 10");
 }
 
 }  // namespace glasslog::cli

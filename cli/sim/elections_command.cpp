@@ -1,4 +1,5 @@
-// glasslog sim elections: plots how long leader elections take, and how many epochs they need.
+// glasslog sim direct elections: plots how long leader elections take, and how many epochs they
+// need.
 
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
@@ -122,8 +123,8 @@ ExitCode run_elections(const ElectionFlags& flags) {
 
 }  // namespace
 
-void add_elections_command(CLI::App& sim, Action& action) {
-    CLI::App* command = sim.add_subcommand("elections", "Plot how long leader elections take");
+void add_elections_command(CLI::App& direct, Action& action) {
+    CLI::App* command = direct.add_subcommand("elections", "Plot how long leader elections take");
     auto flags = std::make_shared<ElectionFlags>();
     command->add_option("--count N", flags->count, "Number of elections (default: 10000)")
         ->check(CLI::Range(1, 1'000'000));
@@ -137,9 +138,9 @@ void add_elections_command(CLI::App& sim, Action& action) {
     command->add_flag("--json", flags->is_json, "Print a JSON object for each election");
     command->footer(
         "Examples:\n"
-        "  glasslog sim elections\n"
-        "  glasslog sim elections --crash --voters 3 --loss 0\n"
-        "  glasslog sim elections --json --count 100000 > elections.jsonl");
+        "  glasslog sim direct elections\n"
+        "  glasslog sim direct elections --crash --voters 3 --loss 0\n"
+        "  glasslog sim direct elections --json --count 100000 > elections.jsonl");
     command->callback([flags, &action] { action = [flags] { return run_elections(*flags); }; });
 }
 

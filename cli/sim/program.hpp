@@ -7,8 +7,8 @@
 
 namespace glasslog::cli {
 
-// Offers `PROGRAM sim run|explore|report|shrink|replay|selfcheck|serve`, as glasslog does, for
-// scenarios whose `use` lines name these extensions. Returns the exit code.
+// Offers `PROGRAM sim run|explore|report|shrink|replay|trace`, as glasslog does, for scenarios
+// whose `use` lines name these extensions. Returns the exit code.
 int simulator_main(int argc, char** argv, const sim::Extensions& extensions);
 
 }  // namespace glasslog::cli

@@ -125,7 +125,7 @@ Expected<std::string, InputError> installed_path(const std::string& name) {
     return Unexpected{InputError{{},
                                  fmt::format("there is no installed scenario '{}'", name),
                                  "a name such as acks, twins/acks or exercises/one-copy",
-                                 meant.empty() ? "glasslog sim lessons lists them"
+                                 meant.empty() ? "glasslog sim course lessons lists them"
                                                : fmt::format("did you mean '{}'?", meant)}};
 }
 

@@ -12,28 +12,23 @@ void add_sim_command(CLI::App& app, Action& action) {
         app.add_subcommand("sim", "Run brokers in a deterministic simulator, and read traces");
     command->require_subcommand(1);
     add_testing_commands(*command, action, {});
-    add_play_command(*command, action);
-    add_exhibits_command(*command, action);
-    add_lessons_command(*command, action);
-    add_page_command(*command, action);
-    add_grade_command(*command, action);
-    add_trace_command(*command, action);
-    add_import_command(*command, action);
-    add_print_command(*command, action);
-    add_message_command(*command, action);
-    add_direct_command(*command, action);
+
+    command->begin_section("Test an election");
     add_lab_command(*command, action);
-    add_bench_command(*command, action);
-    add_elections_command(*command, action);
-    add_history_command(*command, action);
+    add_direct_command(*command, action);
+
+    command->begin_section("Teach a class");
+    add_play_command(*command, action);
+    add_course_command(*command, action);
+    add_exhibits_command(*command, action);
     command->footer(
         "Examples:\n"
-        "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
-        "  glasslog sim test -- python3 shop.py\n"
+        "  glasslog sim run power-loss --seed 7\n"
         "  glasslog sim fuzz --minutes 5\n"
-        "  glasslog sim explore scenarios/regressions --minutes 5\n"
-        "  glasslog sim exhibits run unclean-election\n"
-        "  glasslog sim direct raft --seeds 1..1000");
+        "  glasslog sim test -- python3 shop.py\n"
+        "  glasslog sim trace why run.trace\n"
+        "  glasslog sim lab mine.cpp --new\n"
+        "  glasslog sim play leader-crash --quiz");
 }
 
 }  // namespace glasslog::cli

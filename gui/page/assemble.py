@@ -3,7 +3,7 @@
 
 usage: assemble.py UNPACK.wasm PAGE.wasm.zst PAGE.wasm OUT.html
 
-`glasslog sim page` adds the scenarios. Needs esbuild and Debian's fonttools.
+`glasslog sim course page` adds the scenarios. Needs esbuild and Debian's fonttools.
 """
 
 import base64

@@ -57,7 +57,7 @@ Expected<std::string, QString> read_page(const Simulator& simulator) {
     QEventLoop loop;
     QObject::connect(&process, &QProcess::finished, &loop, &QEventLoop::quit);
     QTimer::singleShot(page_timeout_ms, &process, &QProcess::kill);
-    process.start(shown(simulator.program()), {"sim", "page", "--out", "-"});
+    process.start(shown(simulator.program()), {"sim", "course", "page", "--out", "-"});
     if (!process.waitForStarted()) return Unexpected{process.errorString()};
     loop.exec(QEventLoop::ExcludeUserInputEvents);
     if (process.exitStatus() != QProcess::NormalExit) return Unexpected{process.errorString()};

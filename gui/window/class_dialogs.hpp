@@ -13,7 +13,7 @@ namespace glasslog::gui {
 
 class MainWindow;
 
-// Gets the page from `glasslog sim page`, and opens the classroom with it. The window keeps
+// Gets the page from `glasslog sim course page`, and opens the classroom with it. The window keeps
 // drawing meanwhile. port: see Classroom::open().
 Expected<void, QString> open_class(MainWindow& window, std::optional<std::uint16_t> port = {});
 

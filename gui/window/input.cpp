@@ -82,8 +82,9 @@ Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
 }
 
 LessonListing::LessonListing(const Simulator& simulator) {
-    lessons_.start(shown(simulator.program()), {"sim", "lessons", "--json"});
-    exercises_.start(shown(simulator.program()), {"sim", "lessons", "--json", "--exercises"});
+    lessons_.start(shown(simulator.program()), {"sim", "course", "lessons", "--json"});
+    exercises_.start(shown(simulator.program()),
+                     {"sim", "course", "lessons", "--json", "--exercises"});
 }
 
 LessonListing::~LessonListing() {

@@ -37,7 +37,7 @@ struct Input {
 Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
                                                       const Simulator& simulator);
 
-// One line of `glasslog sim lessons`.
+// One line of `glasslog sim course lessons`.
 struct Lesson {
     QString name;
     QString path;

@@ -1,8 +1,8 @@
 #pragma once
 
 // HistoryReader: reads the history of a real cluster from text, so that the properties of the
-// simulator can check it (tests/system, `glasslog sim history`). One entry per line, names without
-// blanks, and the value is the rest of the line:
+// simulator can check it (tests/system, `glasslog sim trace history`). One entry per line, names
+// without blanks, and the value is the rest of the line:
 //
 //   producer java 2 idempotent            passed the records 0 and 1; or: plain
 //   acked java 0 orders 2 17              topic, partition, offset; offset -1 if unknown

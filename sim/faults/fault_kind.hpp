@@ -85,7 +85,8 @@ struct FaultParameter {
     std::span<const std::string_view> drawn_words = {};
 };
 
-// The state in which the first node must be. Otherwise `glasslog sim serve` skips the command.
+// The state in which the first node must be. Otherwise `glasslog sim trace serve` skips the
+// command.
 enum class NodeNeed : std::uint8_t {
     nothing,
     running,

@@ -1,7 +1,7 @@
 #pragma once
 
-// `glasslog sim serve`: reads lines of the scenario language and writes the trace. The caller reads
-// the lines and provides the Sink; nothing here uses files or pipes.
+// `glasslog sim trace serve`: reads lines of the scenario language and writes the trace. The caller
+// reads the lines and provides the Sink; nothing here uses files or pipes.
 //
 //   run until 3s | run for 20ms     runs up to this time, at most to the end of the scenario; then
 //                                   emits kinds::TimeReached, after all events up to this time

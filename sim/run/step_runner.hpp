@@ -35,8 +35,8 @@ public:
     // observers.
     void poke();
 
-    // Runs a step of a branch or of `sim serve` now; called within an event of the world. If the
-    // step is not possible, a log line reports that. Once a command has run, the steps of the
+    // Runs a step of a branch or of `sim trace serve` now; called within an event of the world. If
+    // the step is not possible, a log line reports that. Once a command has run, the steps of the
     // scenario are skipped in the same way.
     void command(const Step& step);
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Drafts a scenario from the trace of a real cluster, for `glasslog sim import`.
+// Drafts a scenario from the trace of a real cluster, for `glasslog sim trace import`.
 
 #include "core/trace/event.hpp"
 

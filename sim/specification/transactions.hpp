@@ -137,7 +137,8 @@ inline constexpr PropertySubject transaction_subject{
     .title = "Transactions",
     .introduction =
         "The first six compare what clients have seen with the final logs, so `glasslog sim "
-        "history` also checks them for a real cluster. The others compare each partition with the "
+        "trace history` also checks them for a real cluster. The others compare each partition "
+        "with the "
         "committed records of the coordinator.",
     .properties = property::transaction_list};
 

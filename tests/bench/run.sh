@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Runs the benchmarks, also with Apache Kafka when KAFKA_PEER=DIR names one. Then counts allocations
-# and copies, and measures the speed of the simulator. Arguments go to bench.py;
-# GLASSLOG_SIM_SECONDS is how long the simulator's load lasts (default 20 simulated seconds).
+# and copies, and measures the speed of the simulator. Arguments go to bench.py.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 dir="${GLASSLOG_BENCH_DIR:-$here/../../build/bench}"
@@ -41,4 +40,4 @@ bin="$here/../../build/release/bin"
 printf '\n| counted, on one thread | each |\n|---|---|\n'
 for program in produce_cost_test partition_cost_test os_cost_test; do costs "$program"; done
 printf '\nthe simulator:\n'
-"$bin/sim_bench" "${GLASSLOG_SIM_SECONDS:-20}"
+"$bin/sim_bench"

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Counts with valgrind the instructions of simulations, without the start of the program. All but
-`direct-election` run with their checks. Name the programs of two versions to compare them:
+`direct-election` run with their checks. Name the programs of two versions to compare them. Each
+needs its `sim_bench` beside it:
 
   tests/bench/simulator_cost.py OLD/bin/glasslog build/release/bin/glasslog
 """
@@ -12,8 +13,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-# These are the benchmarks `full-three-brokers` and `direct-election` of `glasslog sim bench`.
+# These are the benchmarks `full-three-brokers` and `direct-election` of `sim_bench`.
 SECONDS, EVENT_COUNT = 30, 200_000
 SCENARIO = f"""cluster brokers 3 controllers combined
 topic orders replicas 3
@@ -29,8 +31,7 @@ def count(program, *words):
     done = subprocess.run(["valgrind", "--tool=callgrind", "--callgrind-out-file=/dev/null", program, *words],
                           check=False, capture_output=True, text=True)
     counts = re.findall(r"Collected : (\d+)", done.stderr)
-    # `sim bench` exits with 1, because it misses its goal under valgrind.
-    assert counts and (done.returncode == 0 or "bench" in words), f"{program} has failed:\n{done.stderr}"
+    assert counts and done.returncode == 0, f"{program} has failed:\n{done.stderr}"
     return max(map(int, counts)), done
 
 
@@ -45,9 +46,10 @@ def simulated_second(program):
 
 
 def direct_event(program):
-    words = ("sim", "bench", "--only", "direct-election", "--seconds", "1", "--json")
-    assert json.loads(count(program, *words)[1].stdout)["value"] < EVENT_COUNT, "the benchmark has run twice"
-    return work(program, *words) / EVENT_COUNT
+    bench = Path(program).with_name("sim_bench")
+    words = ("--only", "direct-election", "--seconds", "1", "--json")
+    assert json.loads(count(bench, *words)[1].stdout)["value"] < EVENT_COUNT, "the benchmark has run twice"
+    return (count(bench, *words)[0] - count(bench, "--help")[0]) / EVENT_COUNT
 
 
 def direct_seed(model, program):

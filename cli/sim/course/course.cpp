@@ -47,7 +47,7 @@ Expected<Course, InputError> read_course(const std::string& directory) {
         return Unexpected{InputError{directory,
                                      error.message(),
                                      "a directory with .scenario files",
-                                     "for example glasslog sim lessons scenarios/lessons"}};
+                                     "for example glasslog sim course lessons scenarios/lessons"}};
     }
     std::ranges::sort(course.lessons, {}, course_order);
     return course;
@@ -67,6 +67,20 @@ Expected<void, IoError> write_output(const std::string& path, std::string_view t
     if (fs::exists(status) && !fs::is_regular_file(status))
         return os::write_file(path, as_bytes(text));
     return os::replace_file(path, as_bytes(text));
+}
+
+void add_course_command(CLI::App& sim, Action& action) {
+    CLI::App* const course =
+        sim.add_subcommand("course", "List the lessons, publish them, and grade answers");
+    course->require_subcommand(1);
+    add_lessons_command(*course, action);
+    add_page_command(*course, action);
+    add_grade_command(*course, action);
+    course->footer(
+        "Examples:\n"
+        "  glasslog sim course lessons\n"
+        "  glasslog sim course page --out course.html\n"
+        "  glasslog sim course grade answers --out grades.csv");
 }
 
 }  // namespace glasslog::cli

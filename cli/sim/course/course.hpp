@@ -1,7 +1,7 @@
 #pragma once
 
-// The commands of `glasslog sim` for a class, and what they share: reading a directory of lessons
-// or exercises, and writing the result.
+// The commands of `glasslog sim course`, and what they share: reading a directory of lessons or
+// exercises, and writing the result.
 
 #include "cli/common/commands.hpp"
 #include "cli/sim/scenario_file.hpp"
@@ -38,7 +38,11 @@ Expected<std::vector<Lesson>, InputError> read_valid_course(const std::string& d
 // Replaces a file atomically. "-" is standard output.
 Expected<void, IoError> write_output(const std::string& path, std::string_view text);
 
-void add_page_command(CLI::App& sim, Action& action);
-void add_grade_command(CLI::App& sim, Action& action);
+// Adds `course`, with the three commands below.
+void add_course_command(CLI::App& sim, Action& action);
+
+void add_lessons_command(CLI::App& course, Action& action);
+void add_page_command(CLI::App& course, Action& action);
+void add_grade_command(CLI::App& course, Action& action);
 
 }  // namespace glasslog::cli

@@ -1,4 +1,4 @@
-// glasslog sim grade: judges a directory of answers to exercises, and writes a table.
+// glasslog sim course grade: judges a directory of answers to exercises, and writes a table.
 
 #include "cli/sim/course/course.hpp"
 #include "cli/sim/course/grader.hpp"
@@ -141,7 +141,7 @@ std::string grades_json(const Grades& grades) {
 
 ExitCode grade_answers(const GradeFlags& flags) {
     if (!os::is_directory(flags.directory)) {
-        return complain("sim grade",
+        return complain("sim course grade",
                         InputError{flags.directory,
                                    "not a directory",
                                    "a directory with the answers",
@@ -149,13 +149,13 @@ ExitCode grade_answers(const GradeFlags& flags) {
     }
     auto grader = Grader::open(flags.exercises.empty() ? lessons_directory() + "/exercises"
                                                        : flags.exercises);
-    if (!grader) return complain("sim grade", grader.error());
+    if (!grader) return complain("sim course grade", grader.error());
     const Grades grades = grade_directory(*grader, flags);
     // Without a byte order mark, Excel does not read a file as UTF-8.
     const std::string mark = flags.out == "-" ? "" : "\xEF\xBB\xBF";
     const std::string table = flags.is_json ? grades_json(grades) : mark + grades_csv(grades);
     if (const auto written = write_output(flags.out, table); !written)
-        return complain("sim grade", fmt::format("--out: {}", written.error().text()));
+        return complain("sim course grade", fmt::format("--out: {}", written.error().text()));
     std::map<GradeResult, std::size_t> counts;
     for (const auto& [file, grade] : grades)
         ++counts[grade.result];
@@ -171,10 +171,10 @@ ExitCode grade_answers(const GradeFlags& flags) {
 
 }  // namespace
 
-void add_grade_command(CLI::App& sim, Action& action) {
+void add_grade_command(CLI::App& course, Action& action) {
     auto flags = std::make_shared<GradeFlags>();
     CLI::App* command =
-        sim.add_subcommand("grade", "Judge answers to exercises, and print a CSV table");
+        course.add_subcommand("grade", "Judge answers to exercises, and print a CSV table");
     command
         ->add_option("directory",
                      flags->directory,
@@ -190,8 +190,8 @@ void add_grade_command(CLI::App& sim, Action& action) {
         "  from exercises/one-copy\n"
         "  change orders partitions 3\n"
         "Examples:\n"
-        "  glasslog sim grade answers --out grades.csv\n"
-        "  glasslog sim grade answers --exercises my-exercises --json\n"
+        "  glasslog sim course grade answers --out grades.csv\n"
+        "  glasslog sim course grade answers --exercises my-exercises --json\n"
         "Exit codes: 0 the table was written, 2 invalid directory or exercise.");
     command->callback([flags, &action] { action = [flags] { return grade_answers(*flags); }; });
 }

@@ -1,4 +1,4 @@
-// glasslog sim page: writes lessons and exercises into one HTML file that plays them.
+// glasslog sim course page: writes lessons and exercises into one HTML file that plays them.
 
 #include "cli/sim/course/course.hpp"
 #include "core/base/text/json.hpp"
@@ -153,12 +153,12 @@ Expected<std::string, InputError> read_template(const std::string& path) {
 ExitCode write_page(const PageFlags& flags) {
     auto page =
         read_template(flags.template_path.empty() ? default_template() : flags.template_path);
-    if (!page) return complain("sim page", page.error());
+    if (!page) return complain("sim course page", page.error());
     const auto entries = read_entries(flags.lessons);
-    if (!entries) return complain("sim page", entries.error());
+    if (!entries) return complain("sim course page", entries.error());
     page->replace(page->find(marker), marker.size(), entries_json(*entries));
     if (const auto written = write_output(flags.out, *page); !written)
-        return complain("sim page", fmt::format("--out: {}", written.error().text()));
+        return complain("sim course page", fmt::format("--out: {}", written.error().text()));
     const bool is_piped = flags.out == "-";
     fmt::print(is_piped ? stderr : stdout,
                "wrote {}: {} scenario{}, {} bytes\n",
@@ -167,19 +167,20 @@ ExitCode write_page(const PageFlags& flags) {
                entries->size() == 1 ? "" : "s",
                page->size());
     if (page->size() > page_bytes_goal) {
-        fmt::print(stderr,
-                   "glasslog sim page: warning: the page is larger than {} bytes, so phones load "
-                   "it slowly; name fewer lessons\n",
-                   page_bytes_goal);
+        fmt::print(
+            stderr,
+            "glasslog sim course page: warning: the page is larger than {} bytes, so phones load "
+            "it slowly; name fewer lessons\n",
+            page_bytes_goal);
     }
     return ExitCode::done;
 }
 
 }  // namespace
 
-void add_page_command(CLI::App& sim, Action& action) {
+void add_page_command(CLI::App& course, Action& action) {
     auto flags = std::make_shared<PageFlags>();
-    CLI::App* command = sim.add_subcommand("page", "Write one HTML file that plays lessons");
+    CLI::App* command = course.add_subcommand("page", "Write one HTML file that plays lessons");
     command->add_option(
         "lesson",
         flags->lessons,
@@ -192,9 +193,9 @@ void add_page_command(CLI::App& sim, Action& action) {
                         "The page without scenarios (default: that of this program)");
     command->footer(
         "Examples:\n"
-        "  glasslog sim page --out course.html\n"
-        "  glasslog sim page acks leader-crash exercises/one-copy --out week-5.html\n"
-        "  glasslog sim page my.scenario exercises --out homework.html");
+        "  glasslog sim course page --out course.html\n"
+        "  glasslog sim course page acks leader-crash exercises/one-copy --out week-5.html\n"
+        "  glasslog sim course page my.scenario exercises --out homework.html");
     command->callback([flags, &action] { action = [flags] { return write_page(*flags); }; });
 }
 

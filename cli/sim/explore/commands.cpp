@@ -13,15 +13,19 @@
 namespace glasslog::cli {
 
 void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    sim.begin_section("Run scenarios, and search for failures");
     add_run_command(sim, action, extensions);
-    add_test_command(sim, action);
     add_explore_command(sim, action, extensions);
     add_fuzz_command(sim, action);
     add_report_command(sim, action);
+
+    sim.begin_section("Test your own programs");
+    add_test_command(sim, action);
+
+    sim.begin_section("Understand a failure");
     add_shrink_command(sim, action, extensions);
     add_replay_command(sim, action, extensions);
-    add_selfcheck_command(sim, action, extensions);
-    add_serve_command(sim, action, extensions);
+    add_trace_command(sim, action, extensions);
 }
 
 Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,

@@ -23,8 +23,12 @@ void add_fuzz_command(CLI::App& sim, Action& action);
 void add_report_command(CLI::App& sim, Action& action);
 void add_shrink_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_selfcheck_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_serve_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_trace_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+
+// Commands of `glasslog sim trace`.
+void add_message_command(CLI::App& trace, Action& action, const sim::Extensions& extensions);
+void add_history_command(CLI::App& trace, Action& action);
+void add_serve_command(CLI::App& trace, Action& action, const sim::Extensions& extensions);
 
 CLI::Option* add_strategy_option(CLI::App& command,
                                  std::string& strategy,

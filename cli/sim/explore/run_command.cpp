@@ -1,10 +1,11 @@
-// glasslog sim run|serve: runs scenarios in the deterministic simulator.
+// glasslog sim run, and glasslog sim trace serve: run scenarios in the deterministic simulator.
 
 #include "cli/common/commands.hpp"
 #include "cli/common/messages.hpp"
 #include "cli/sim/campaign.hpp"
 #include "cli/sim/course/course.hpp"
 #include "cli/sim/explore/commands.hpp"
+#include "cli/sim/replay/leaks.hpp"
 #include "cli/sim/scenario_file.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
@@ -38,7 +39,9 @@ struct SimFlags {
     std::string tape;
     bool is_json = false;
     bool lists_properties = false;
-    bool is_checked = false;  // --check-determinism
+    bool only_prints = false;
+    bool checks_determinism = false;
+    std::vector<std::string> other_builds;
     bool allows_guests = false;
     std::string language = "en";
     sim::Extensions extensions;
@@ -49,10 +52,11 @@ constexpr const char* run_examples =
     "  glasslog sim run power-loss\n"
     "  glasslog sim run my.scenario --seeds 1..1000 --jobs 2\n"
     "  glasslog sim run my.scenario --trace my.trace && glasslog-gui my.trace\n"
+    "  glasslog sim run acks --print >my.scenario\n"
     "  glasslog sim run my.scenario --seed 7 --check-determinism\n"
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
     "run,\n"
-    "4 a requested fault had no effect, or a named property was never exercised,\n"
+    "4 a requested fault had no effect, or a named property or a check was never exercised,\n"
     "5 a guest cannot be simulated, 70 an assertion failed.";
 
 // Lists the names that the steps and checks of a scenario can use.
@@ -131,16 +135,10 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
         };
     }
     if (!flags.is_json && sim::has_guests(scenario)) show_guest_output(flags, options);
-    const std::uint64_t seed = scenario.seed;
-    const sim::RunReport report = flags.is_checked
-                                      ? sim::check_determinism(scenario, seed)
-                                      : sim::run_scenario(scenario, seed, std::move(options));
+    const sim::RunReport report = sim::run_scenario(scenario, scenario.seed, std::move(options));
     const sim::Detail detail = flags.lists_properties ? sim::Detail::full : sim::Detail::brief;
     fmt::print("{}\n", flags.is_json ? sim::report_json(report) : sim::report_text(report, detail));
-    if (flags.is_checked && !flags.is_json && report.code != sim::RunCode::diverged)
-        fmt::print("  two runs of seed {} had the same events\n", seed);
-    if (report.code == sim::RunCode::violated && !flags.is_json && !flags.is_checked)
-        suggest_explanation(flags);
+    if (report.code == sim::RunCode::violated && !flags.is_json) suggest_explanation(flags);
     if (flags.tape.empty()) return exit_of(report);
     if (const auto saved = save_tape(recorder, flags.tape); !saved)
         return complain("sim", "--tape: " + saved.error());
@@ -148,12 +146,15 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
 }
 
 ExitCode run(const SimFlags& flags) {
-    const auto scenario = read_run(flags.file,
-                                   flags.strategy,
-                                   flags.seed,
-                                   flags.extensions,
-                                   GuestPolicy::unless_link);
+    const GuestPolicy policy = flags.only_prints ? GuestPolicy::inert : GuestPolicy::unless_link;
+    const auto scenario =
+        read_run(flags.file, flags.strategy, flags.seed, flags.extensions, policy);
     if (!scenario) return complain("sim", scenario.error());
+    if (flags.only_prints) {
+        fmt::print("{}", sim::print(*scenario));
+        return ExitCode::done;
+    }
+    if (flags.checks_determinism) return report_leaks(*scenario, flags.other_builds, flags.is_json);
     const bool has_tape = !flags.tape.empty();
     const auto apart = check_output(has_tape ? "--tape" : "--trace",
                                     has_tape ? flags.tape : flags.trace,
@@ -206,6 +207,28 @@ void add_action(CLI::App& command,
         [flags, &action, perform] { action = [flags, perform] { return perform(*flags); }; });
 }
 
+// Adds the options that do something else with the scenario than to judge a run.
+void add_other_modes(CLI::App& command, SimFlags& flags) {
+    auto* print = command.add_flag("--print",
+                                   flags.only_prints,
+                                   "Only check the scenario, and print it with its defaults");
+    auto* check = command.add_flag("--check-determinism",
+                                   flags.checks_determinism,
+                                   "Only repeat the run in circumstances that must not matter, and "
+                                   "show the first event that differs");
+    for (const char* other : {"--seeds", "--trace", "--tape", "--properties"}) {
+        print->excludes(other);
+        check->excludes(other);
+    }
+    print->excludes(check)->excludes("--json");
+    command
+        .add_option("--against PROGRAM",
+                    flags.other_builds,
+                    "With --check-determinism: also compare with this other build; can be repeated")
+        ->one_value_each()
+        ->needs(check);
+}
+
 }  // namespace
 
 void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
@@ -226,32 +249,25 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
     command->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
         ->check(CLI::Range(1, 256));
     auto* trace = command->add_option("--trace FILE", flags->trace, "Write all events to FILE");
-    auto* tape =
-        command
-            ->add_option("--tape FILE",
-                         flags->tape,
-                         "Write all events and random choices to FILE, for glasslog sim replay")
-            ->excludes(seeds)
-            ->excludes(trace);
+    command
+        ->add_option("--tape FILE",
+                     flags->tape,
+                     "Write all events and random choices to FILE, for glasslog sim replay")
+        ->excludes(seeds)
+        ->excludes(trace);
     command
         ->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));
     add_properties_flag(*command, flags->lists_properties);
     command->add_flag("--json", flags->is_json, "Print a JSON object for each run");
-    command
-        ->add_flag("--check-determinism",
-                   flags->is_checked,
-                   "Run the seed twice, and compare all events")
-        ->excludes(seeds)
-        ->excludes(trace)
-        ->excludes(tape);
+    add_other_modes(*command, *flags);
     command->footer(run_examples + scenario_words_help());
     add_action(*command, flags, action, run);
 }
 
-void add_serve_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+void add_serve_command(CLI::App& trace, Action& action, const sim::Extensions& extensions) {
     auto flags = std::make_shared<SimFlags>(SimFlags{.extensions = extensions});
-    CLI::App* command = sim.add_subcommand(
+    CLI::App* command = trace.add_subcommand(
         "serve",
         "Control a run by commands on standard input; write the trace to standard output");
     command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
@@ -260,7 +276,7 @@ void add_serve_command(CLI::App& sim, Action& action, const sim::Extensions& ext
     add_allow_guests_flag(*command, flags->allows_guests);
     command->footer(
         "Commands: run until 3s | run for 20ms | crash b1 | at 3.2s crash b1 | end\n"
-        "Example: printf 'run until 3s\\ncrash b1\\nend\\n' | glasslog sim serve my.scenario "
+        "Example: printf 'run until 3s\\ncrash b1\\nend\\n' | glasslog sim trace serve my.scenario "
         ">my.trace");
     add_action(*command, flags, action, serve);
 }

@@ -24,7 +24,8 @@ std::optional<std::string> objection_to_guests(const ScenarioOrigin& origin, Gue
     if (policy == GuestPolicy::on_request) return "if you trust this file, add --allow-guests";
     if (policy == GuestPolicy::allowed || !origin.is_link) return std::nullopt;
     return fmt::format(
-        "a link starts no guest; read it with glasslog sim print {}, and if you trust it, save "
+        "a link starts no guest; read it with glasslog sim run --print {}, and if you trust it, "
+        "save "
         "that text as a scenario",
         origin.path);
 }

@@ -1,9 +1,9 @@
-// glasslog sim history: checks what the clients of a real cluster sent and received, by the same
-// invariants as a simulated run, or by Jepsen's rules.
+// glasslog sim trace history: checks what the clients of a real cluster sent and received, by the
+// same invariants as a simulated run, or by Jepsen's rules.
 
-#include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/messages.hpp"
+#include "cli/sim/explore/commands.hpp"
 #include "core/os/process.hpp"
 #include "sim/checkers/history_reader.hpp"
 #include "sim/history/edn.hpp"
@@ -96,7 +96,7 @@ void print_judgement(const jepsen::Judgement& judgement) {
 
 ExitCode check_edn(const HistoryFlags& flags) {
     const auto judgement = judge_edn(flags);
-    if (!judgement) return complain("sim history", judgement.error());
+    if (!judgement) return complain("sim trace history", judgement.error());
     if (flags.is_json) {
         fmt::print("{}\n", to_line(json_of(*judgement)));
     } else {
@@ -138,10 +138,10 @@ ExitCode check_history_file(const HistoryFlags& flags) {
     const std::string& path = flags.file;
     if (flags.is_jepsen || path.ends_with(".edn")) return check_edn(flags);
     if (flags.is_json || flags.infers_write_order)
-        return complain("sim history", "--json and --write-order need a history of Jepsen");
+        return complain("sim trace history", "--json and --write-order need a history of Jepsen");
     sim::History history;
     const auto read = read_history(path, history);
-    if (!read) return complain("sim history", read.error());
+    if (!read) return complain("sim trace history", read.error());
     print_counts(history);
     ExitCode code = ExitCode::done;
     const sim::Reporter report(
@@ -158,9 +158,9 @@ ExitCode check_history_file(const HistoryFlags& flags) {
 
 }  // namespace
 
-void add_history_command(CLI::App& sim, Action& action) {
+void add_history_command(CLI::App& trace, Action& action) {
     CLI::App* command =
-        sim.add_subcommand("history", "Check the history of the clients of a real cluster");
+        trace.add_subcommand("history", "Check the history of the clients of a real cluster");
     auto flags = std::make_shared<HistoryFlags>();
     command->add_option("file", flags->file, "History file")->required();
     command->add_flag(
@@ -172,7 +172,7 @@ void add_history_command(CLI::App& sim, Action& action) {
                       "Also count cycles of writes, which Kafka allows");
     command->add_flag("--json", flags->is_json, "Print the anomalies and statistics as JSON");
     command->footer(
-        "Example: glasslog sim history store/latest/history.edn\n"
+        "Example: glasslog sim trace history store/latest/history.edn\n"
         "Other files have one entry per line; a value begins with PRODUCER/NUMBER and\n"
         "a blank:\n"
         "  producer NAME COUNT idempotent|plain\n"

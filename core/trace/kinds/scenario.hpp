@@ -188,7 +188,8 @@ struct Verdict {
 
 struct TimeReached {
     static constexpr KindFacts kind{145, "time_reached", Level::state, Interest::routine};
-    static constexpr auto about = "A run of `sim serve` has reached the time that was requested.";
+    static constexpr auto about =
+        "A run of `sim trace serve` has reached the time that was requested.";
 
     Sentence sentence() const { return tr_later("simulated up to here"); }
 

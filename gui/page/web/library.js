@@ -1,4 +1,4 @@
-// The scenarios that `glasslog sim page` has put into the file.
+// The scenarios that `glasslog sim course page` has put into the file.
 
 export const entries = JSON.parse(document.getElementById("scenarios").textContent);
 

@@ -137,7 +137,7 @@ QString InspectorPane::causes_html(trace::EventId id) {
     return html + "</p>";
 }
 
-// Shows the output of `glasslog sim message`.
+// Shows the output of `glasslog sim trace message`.
 class MessagePane final : public WidgetPane<QPlainTextEdit> {
 public:
     explicit MessagePane(Host& host) : WidgetPane(host) {
@@ -184,9 +184,12 @@ void MessagePane::refresh() {
     scenario_.write(scenario_text(session.branch().origin()).c_str());
     scenario_.close();
     widget_->setPlainText(tr("The simulator runs up to this message…"));
-    process_.start(
-        shown(host_.simulator().program()),
-        {"sim", "message", scenario_.fileName(), shown(std::string(name_in(session.selected)))});
+    process_.start(shown(host_.simulator().program()),
+                   {"sim",
+                    "trace",
+                    "message",
+                    scenario_.fileName(),
+                    shown(std::string(name_in(session.selected)))});
 }
 
 // Only the faults that apply to the selection are shown.

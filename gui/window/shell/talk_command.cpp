@@ -29,7 +29,7 @@ Expected<QStringList, QString> exported_paths(const Request& request, CourseFile
         paths << (lesson == nullptr ? course.installed_path(name.toStdString()) : lesson->path);
         if (!paths.back().isEmpty()) continue;
         return Unexpected{
-            QString("--lesson '%1': unknown; glasslog sim lessons lists them").arg(name)};
+            QString("--lesson '%1': unknown; glasslog sim course lessons lists them").arg(name)};
     }
     if (!request.part) return paths;
     for (const CourseEntry& entry : course.entries()) {

@@ -47,7 +47,7 @@ public:
                const std::string& path,
                std::optional<std::uint64_t> seed = {}) {
         path_ = path;
-        std::vector<std::string> arguments{"sim", "serve", path};
+        std::vector<std::string> arguments{"sim", "trace", "serve", path};
         if (seed) arguments.push_back("--seed=" + std::to_string(*seed));
         if (has_allowed_guests()) arguments.emplace_back("--allow-guests");
         auto child = os::spawn({.program = program,

@@ -10,8 +10,8 @@
 
 namespace glasslog::gui {
 
-// Starts `glasslog sim serve`. Each run goes to its end as fast as the window reads it. An invalid
-// scenario, a missing program or a crash is the problem of the last Batch.
+// Starts `glasslog sim trace serve`. Each run goes to its end as fast as the window reads it. An
+// invalid scenario, a missing program or a crash is the problem of the last Batch.
 class Simulator {
 public:
     using FindError = std::optional<InputError> (*)(const std::string& scenario);

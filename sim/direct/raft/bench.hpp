@@ -1,6 +1,6 @@
 #pragma once
 
-// Workloads for `glasslog sim bench` and `glasslog sim elections`, which measure them.
+// Workloads for `sim_bench` and `glasslog sim direct elections`, which measure them.
 
 #include "sim/direct/raft/pacer.hpp"
 

@@ -24,7 +24,7 @@ Expected<Scenario, InputError> parse_scenario(std::string_view text,
 // with_additions() in setup.hpp.
 Expected<Step, InputError> parse_step(std::string_view text, const Scenario& declared);
 
-// The commands of `glasslog sim serve`.
+// The commands of `glasslog sim trace serve`.
 struct RunUntil {
     Duration time;
 };

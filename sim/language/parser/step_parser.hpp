@@ -1,6 +1,7 @@
 #pragma once
 
-// Parses steps and conditions, which scenario files and the commands of `glasslog sim serve` share.
+// Parses steps and conditions, which scenario files and the commands of `glasslog sim trace serve`
+// share.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

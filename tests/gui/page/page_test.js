@@ -136,7 +136,7 @@ for (const size of sizes) {
         await student.look("exercise-solved");
         const answers = fs.mkdtempSync(path.join(scratch, "answers"));
         fs.writeFileSync(path.join(answers, "ana.txt"), await student.tab.evaluate(() => location.href));
-        assert.match(execFileSync(glasslog, ["sim", "grade", answers], { stdio: "pipe" }).toString(), /ana.txt,stalled-link,p1 acks=all,passed/);
+        assert.match(execFileSync(glasslog, ["sim", "course", "grade", answers], { stdio: "pipe" }).toString(), /ana.txt,stalled-link,p1 acks=all,passed/);
     });
 }
 

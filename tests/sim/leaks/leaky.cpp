@@ -1,5 +1,5 @@
-// A simulator with leaks of nondeterminism, for the test of `sim selfcheck`. With `use NAME`, the
-// world emits the log line "leaked VALUE" after one second.
+// A simulator with leaks of nondeterminism, for the test of --check-determinism. With `use NAME`,
+// the world emits the log line "leaked VALUE" after one second.
 
 #include "cli/sim/program.hpp"
 #include "core/trace/kinds/node.hpp"

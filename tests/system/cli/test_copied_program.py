@@ -22,7 +22,7 @@ def copied(terminal, programs, tmp_path, monkeypatch):
 def test_the_command_lists_and_runs_lessons(copied):
     glasslog = copied("glasslog")
 
-    lessons = glasslog("sim lessons")
+    lessons = glasslog("sim course lessons")
     assert "leader-crash" in lessons
     assert "restaurant" in lessons
     glasslog("sim play restaurant")
@@ -47,8 +47,8 @@ def test_unrelated_folders_are_not_taken_for_the_source_tree(copied, terminal, t
     copied("glasslog")
     program = (tmp_path / "glasslog").rename(tmp_path / "a/b/bin/glasslog")
 
-    assert "leader-crash" in terminal.of(program)("sim lessons")
-    assert "./run page" in terminal.of(program)("sim page acks --out page.html", code=2)
+    assert "leader-crash" in terminal.of(program)("sim course lessons")
+    assert "./run page" in terminal.of(program)("sim course page acks --out page.html", code=2)
 
 
 @pytest.fixture

@@ -44,7 +44,7 @@ def test_the_generated_pages_are_current(terminal):
     ("glasslog to", ["topic"]),
     ("glasslog topic de", ["delete", "describe"]),
     ("glasslog topic create orders --repli", ["--replica-assignment", "--replication-factor"]),
-    ("glasslog sim lessons --lang ", ["en", "pt_BR"]),
+    ("glasslog sim course lessons --lang ", ["en", "pt_BR"]),
     ("glasslog completion z", ["zsh"]),
     ("glasslog topic create --partitions ", []),
     ("glasslog up --rest", ["--restart"]),  # This option is in a group.

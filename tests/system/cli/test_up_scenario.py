@@ -1,4 +1,4 @@
-"""`glasslog up --scenario` plays faults on real processes, and `sim import` finds them again."""
+"""`glasslog up --scenario` plays faults on real processes, and `sim trace import` finds them again."""
 import json
 import re
 import socket
@@ -90,12 +90,12 @@ def test_leaders_are_replaced_and_no_record_is_lost(glasslog, spawn, command, po
     assert glasslog("consume", "orders", "--from-beginning", "--exit-at-end", "--request-timeout",
                     "30000", *servers).stdout == records
     stop(up)
-    draft = glasslog("sim", "import", tmp_path / "cluster").stdout
+    draft = glasslog("sim", "trace", "import", tmp_path / "cluster").stdout
     assert re.search(f"cut ({cut_off} . c1|c1 . {cut_off}) for ", draft)
     for step in (f"crash {crashed}\n", f"restart {crashed}\n", "pause c1\n"):
         assert step in draft
     (tmp_path / "draft.scenario").write_text(draft)
-    glasslog("sim", "print", tmp_path / "draft.scenario")
+    glasslog("sim", "run", "--print", tmp_path / "draft.scenario")
 
 
 def test_a_node_that_is_down_is_no_follower(spawn, command):

@@ -4,7 +4,7 @@ replicas.
 In every round the leader of a partition, a follower or the active controller is killed (kill -9),
 paused (SIGSTOP) or cut off from the other nodes. The clients can always reach every node. After the
 fault, all replicas must return to the ISR, every producer must continue, and the logs of the
-replicas must have the same batches. At the end, `glasslog sim history` applies the invariants of
+replicas must have the same batches. At the end, `glasslog sim trace history` applies the invariants of
 the simulator to everything that the clients sent and received.
 """
 import contextlib

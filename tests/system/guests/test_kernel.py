@@ -239,6 +239,7 @@ def test_explore_notices_a_guest_that_is_not_deterministic(terminal):
     scenario = 'cluster brokers 1\nguest g "cat changing"\nend at 1s\n'
     (terminal.folder / "changing").write_text("0\n")
     assert report_of(terminal, scenario)["code"] == 0
+    terminal("sim run guests.scenario --check-determinism")
 
     with subprocess.Popen([sys.executable, "-c", "import itertools, os\nfor n in itertools.count():\n"
                            " open('next', 'w').write(str(n)); os.rename('next', 'changing')"],
@@ -246,7 +247,9 @@ def test_explore_notices_a_guest_that_is_not_deterministic(terminal):
         try:
             output = terminal.soon("diverged", "sim explore guests.scenario --seeds 1", code=None)
             terminal.soon('"code":3', "sim explore guests.scenario --seeds 1 --json", code=None)
+            difference = terminal.soon("leak", "sim run guests.scenario --check-determinism", code=None)
         finally:
             writer.kill()
 
     assert "--check-determinism" in output
+    assert "guest_printed" in difference

@@ -26,29 +26,30 @@ def files(terminal):
 @pytest.mark.parametrize("line", [
     "sim run link.scenario", "sim explore link.scenario", "sim shrink link.scenario",
     "sim fuzz --guests link.scenario", "sim replay sent.tape", "sim replay sent.trace",
-    "sim replay sent.tape --scenario link.scenario", "sim serve sent.scenario", "sim play sent.scenario",
-    "sim message sent.scenario 1", "sim selfcheck sent.scenario", "sim trace export sent.trace --jepsen",
+    "sim replay sent.tape --scenario link.scenario", "sim trace serve sent.scenario", "sim play sent.scenario",
+    "sim trace message sent.scenario 1", "sim run link.scenario --check-determinism",
+    "sim trace export sent.trace --jepsen",
     "up --scenario sent.scenario --data data"])
 def test_a_command_refuses_guests(terminal, files, line):
     assert REFUSAL in terminal(line, code=2)
 
 
 def test_the_user_can_read_a_file_and_then_allow_it(terminal, files):
-    assert 'intruder "echo' in terminal("sim print link.scenario")
+    assert 'intruder "echo' in terminal("sim run --print link.scenario")
     assert "the replay equals the recording" in terminal("sim replay sent.tape --allow-guests")
 
 
 def test_an_answer_cannot_add_a_guest_to_an_exercise(terminal):
     (terminal.folder / "answer.scenario").write_text('from exercises/one-copy\nchange guest g "true"\n')
 
-    assert "passed" not in terminal("sim grade answer.scenario --json", code=None)
+    assert "passed" not in terminal("sim course grade answer.scenario --json", code=None)
 
 
 @pytest.mark.parametrize("step", ['at 1s add guest g "true"', 'change guest g "true"'])
 def test_no_line_smuggles_a_guest_into_a_received_scenario(terminal, step):
     (terminal.folder / "sent.scenario").write_text(f"cluster brokers 1\n{step}\n")
 
-    terminal("sim serve sent.scenario", input="end\n", code=2)
+    terminal("sim trace serve sent.scenario", input="end\n", code=2)
 
 
 @pytest.mark.parametrize(("name", "flags", "prints"), [

@@ -226,7 +226,7 @@ raise SystemExit(name)""")
 
     found = search(shop, "names.py", "--with=python3 till.py", code=1)
 
-    assert "guest    evil" not in shop("sim print", found["scenario"])
+    assert "guest    evil" not in shop("sim run --print", found["scenario"])
 
 
 def test_a_mistake_of_the_broker_is_found_through_a_guest(shop):

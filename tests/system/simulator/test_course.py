@@ -48,7 +48,7 @@ def error_of(sim, text):
 
 
 def page_of(sim, *lessons, template="<p>@SCENARIOS@</p>", out="-", code=0):
-    return sim("page", *lessons, "--template", write("template", template), "--out", out, code=code)
+    return sim("course", "page", *lessons, "--template", write("template", template), "--out", out, code=code)
 
 
 def entries_of(sim, *lessons):
@@ -60,7 +60,7 @@ def entries_of(sim, *lessons):
 def rows_of(sim, answers, *options):
     for name, content in answers.items():
         write("answers/" + name, content)
-    return list(csv.DictReader(io.StringIO(sim("grade", "answers", *options).stdout)))
+    return list(csv.DictReader(io.StringIO(sim("course", "grade", "answers", *options).stdout)))
 
 
 def results_of(sim, *answers):
@@ -155,7 +155,7 @@ def test_page_reports_the_size_and_warns_about_a_large_page(sim, tmp_path):
 
 
 def test_page_needs_a_template_with_one_marker(sim):
-    missing = sim("page", "acks", "--template", "missing", "--out", "-", code=2)
+    missing = sim("course", "page", "acks", "--template", "missing", "--out", "-", code=2)
 
     assert "./run page" in missing.stderr
     for template in ("", "@SCENARIOS@ @SCENARIOS@"):
@@ -167,7 +167,7 @@ def test_grade_writes_a_sorted_table_and_a_summary(sim, tmp_path):
     write("answers/Ana_2/a", FROM + RIGHT)
     write("answers/grades.csv", "of an earlier call")
 
-    done = sim("grade", "answers", "--out", "answers/grades.csv")
+    done = sim("course", "grade", "answers", "--out", "answers/grades.csv")
 
     lines = (tmp_path / "answers/grades.csv").read_text("utf-8").splitlines()
     assert lines[:2] == [
@@ -181,7 +181,7 @@ def test_grade_writes_a_sorted_table_and_a_summary(sim, tmp_path):
 def test_json_has_the_same_rows(sim):
     rows = rows_of(sim, {"a": FROM + WRONG, "b": ""})
 
-    assert json.loads(sim("grade", "answers", "--json").stdout) == rows
+    assert json.loads(sim("course", "grade", "answers", "--json").stdout) == rows
 
 
 def test_grade_accepts_every_form_of_an_answer(sim):
@@ -245,7 +245,7 @@ def test_grade_reads_own_exercises(sim):
 
 
 def test_grade_rejects_a_missing_directory(sim):
-    assert "not a directory" in sim("grade", "missing", code=2).stderr
+    assert "not a directory" in sim("course", "grade", "missing", code=2).stderr
 
 
 def test_message_decodes_the_race_for_the_controller(sim):
@@ -255,7 +255,7 @@ def test_message_decodes_the_race_for_the_controller(sim):
 
     def each(api_key, is_response):
         for event in re.findall(rf"api_key={api_key} .*is_response={is_response} [^#]*#(\d+)", sent):
-            yield json.loads(sim("message", lesson, event, "--json").stdout)
+            yield json.loads(sim("trace", "message", lesson, event, "--json").stdout)
 
     def first(*which):
         return next(each(*which))

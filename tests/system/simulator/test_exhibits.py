@@ -81,12 +81,12 @@ def test_the_history_of_a_replay_shows_the_lost_write(terminal, tmp_path):
     history = terminal.stdout("sim trace export --jepsen run.trace").splitlines()
 
     (tmp_path / "history.edn").write_text(lines(history))
-    assert "lost-write: " in terminal("sim history history.edn", code=1)
-    terminal("sim history --jepsen -", input=lines(history[:1]), code=4)
+    assert "lost-write: " in terminal("sim trace history history.edn", code=1)
+    terminal("sim trace history --jepsen -", input=lines(history[:1]), code=4)
 
     history[2] = re.sub(":value .*", "", history[2])
     (tmp_path / "history.edn").write_text(lines(history))
-    assert "history.edn:3" in terminal("sim history history.edn", code=2)
+    assert "history.edn:3" in terminal("sim trace history history.edn", code=2)
 
 
 @pytest.mark.usefixtures("scenarios")
@@ -97,4 +97,4 @@ def test_the_history_of_the_corrected_run_is_valid(terminal, tmp_path):
     terminal("sim run mended.scenario --trace run.trace")
     history = terminal.stdout("sim trace export --jepsen run.trace")
 
-    assert '"is_valid":true' in terminal("sim history --jepsen - --json", input=history)
+    assert '"is_valid":true' in terminal("sim trace history --jepsen - --json", input=history)

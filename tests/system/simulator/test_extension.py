@@ -33,7 +33,7 @@ def test_an_extension_finds_and_shrinks_a_violation(terminal, programs, tmp_path
     assert re.search("^use hold-fetches", small, re.M), "the fault is needed"
     assert not re.search("^use bursts", small, re.M), "the workload is not needed"
     assert "isr-at-least violated" in my_sim("sim run small.scenario", code=1)
-    my_sim("sim selfcheck my-sim/thin-isr.scenario")
+    my_sim("sim run my-sim/thin-isr.scenario --check-determinism")
 
     (tmp_path / "bursts.scenario").write_text(BURSTS)
     my_sim("sim run bursts.scenario")

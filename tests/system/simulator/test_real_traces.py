@@ -25,7 +25,7 @@ def write_and_read(client):
 
 def import_and_run(terminal, trace):
     """Returns the scenario that is drafted from the trace."""
-    draft = terminal("sim import", trace)
+    draft = terminal("sim trace import", trace)
     (terminal.folder / "draft.scenario").write_text(draft)
     terminal("sim run draft.scenario")
     return draft

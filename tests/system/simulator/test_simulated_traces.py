@@ -80,12 +80,12 @@ def test_shiviz_has_valid_vector_clocks(terminal, crash, events):
     assert len(clocks["b1"]) > 3
 
 
-def test_scenarios_survive_json_and_have_colours(terminal, tmp_path):
+def test_scenarios_survive_printing_and_have_colours(terminal, tmp_path):
     grammar = json.loads((ROOT / "docs/examples/simulator/scenario.tmLanguage.json").read_text())
     keyword = re.compile(grammar["repository"]["statement"]["match"])
 
     for path in sorted(ROOT.glob("scenarios/**/*.scenario")):
-        text = terminal.stdout("sim print", path)
-        (tmp_path / "scenario.json").write_text(terminal.stdout("sim print --json", path))
-        assert terminal.stdout("sim print scenario.json") == text, path
+        text = terminal.stdout("sim run --print", path)
+        (tmp_path / "printed.scenario").write_text(text)
+        assert terminal.stdout("sim run --print printed.scenario") == text, path
         assert all(keyword.match(line) for line in text.splitlines() if line), path

@@ -1,4 +1,4 @@
-// Each anomaly of transactions in a short history, written as for `glasslog sim history`.
+// Each anomaly of transactions in a short history, written as for `glasslog sim trace history`.
 
 #include "sim/checkers/history_reader.hpp"
 #include "sim/properties/clients.hpp"

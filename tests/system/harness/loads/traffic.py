@@ -1,5 +1,5 @@
 """Clients that continuously produce to and consume from one topic, and the history of what they
-sent and received, which `glasslog sim history` checks.
+sent and received, which `glasslog sim trace history` checks.
 
 Producers are idempotent, use acks=all and send small records at a constant rate. The value of a
 record is PRODUCER/NUMBER and a blank. Consumers begin at the first record.
@@ -323,7 +323,7 @@ def write_history(path, topic, producers, consumers, log):
 
 def check_history(binary, path):
     """Runs the invariants of the simulator; returns what they print."""
-    done = subprocess.run([binary, "sim", "history", str(path)], capture_output=True, text=True,
+    done = subprocess.run([binary, "sim", "trace", "history", str(path)], capture_output=True, text=True,
                           check=False, timeout=600)
     assert done.returncode == 0, (
         f"the history in {path} is wrong:\n{done.stdout[-2000:]}"

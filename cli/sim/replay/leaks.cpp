@@ -1,7 +1,10 @@
-#include "cli/sim/replay/selfcheck.hpp"
+#include "cli/sim/replay/leaks.hpp"
 
+#include "cli/common/json.hpp"
+#include "cli/common/messages.hpp"
 #include "cli/sim/replay/trap.hpp"
 #include "cli/sim/workers.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/os/heap.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
@@ -9,10 +12,12 @@
 #include "core/timeline/query/diff.hpp"
 #include "core/timeline/query/export.hpp"
 #include "core/trace/file/reader.hpp"
+#include "sim/language/parser/guest_parser.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>
 
+#include <array>
 #include <filesystem>
 #include <sys/mman.h>
 
@@ -46,6 +51,7 @@ public:
 
     Expected<void, IoError> run(const Words& other_builds,
                                 const std::function<void(const Detection&)>& report) {
+        if (sim::has_guests(scenario_)) return repeat_guests(other_builds, report);
         TRY(os::write_file(path("scenario"), as_bytes(print(scenario_))));
         plain_ = TRY(start({"TZ=UTC", "LC_ALL=C", "MALLOC_PERTURB_=0"}, os::executable_path()));
         report(trap());
@@ -88,6 +94,19 @@ private:
     enum class Tracing : std::uint8_t { off, on };
 
     std::string path(const char* name) const { return directory_ + "/" + name; }
+
+    Expected<void, IoError> repeat_guests(const Words& other_builds,
+                                          const std::function<void(const Detection&)>& report) {
+        plain_ = TRY(fork_run(0, Tracing::on));
+        report(compare("repetition", "a second time", [this] { return fork_run(0, Tracing::on); }));
+        for (const std::string& program : other_builds) {
+            report({.detector = "build",
+                    .about = "with " + program,
+                    .result = Detected::unavailable,
+                    .text = "a scenario with guests cannot be compared with another build"});
+        }
+        return {};
+    }
 
     // Returns the events, also those that a process has written before it crashed.
     Expected<Events, IoError> take_trace(const std::string& why_missing) const {
@@ -190,16 +209,44 @@ private:
     Events plain_;
 };
 
+void print_detection(const Detection& detection, bool is_json) {
+    constexpr std::array words{"same", "leak", "unavailable"};
+    const char* const word = words.at(static_cast<std::size_t>(detection.result));
+    if (is_json) {
+        Json json{{"detector", detection.detector}, {"result", word}, {"text", detection.text}};
+        json["event"] = detection.result == Detected::leak ? Json(detection.event) : Json();
+        return fmt::print("{}\n", to_line(json));
+    }
+    fmt::print("{:<12} {:<5} {}\n", detection.detector, word, detection.about);
+    for (const std::string_view line : split_list(detection.text, '\n'))
+        fmt::print("    {}\n", line);
+}
+
 }  // namespace
 
 Expected<void, IoError> check_for_leaks(const sim::Scenario& scenario,
                                         const std::vector<std::string>& other_builds,
                                         const std::function<void(const Detection&)>& report) {
-    const std::string directory = TRY(os::make_temporary_directory("glasslog-selfcheck"));
+    const std::string directory = TRY(os::make_temporary_directory("glasslog-leaks"));
     auto searched =
         LeakSearch(scenario, std::filesystem::absolute(directory)).run(other_builds, report);
     TRY(os::remove_tree(directory));
     return searched;
+}
+
+ExitCode report_leaks(const sim::Scenario& scenario,
+                      const std::vector<std::string>& other_builds,
+                      bool is_json) {
+    bool has_leak = false;
+    bool is_complete = true;
+    const auto checked = check_for_leaks(scenario, other_builds, [&](const Detection& detection) {
+        has_leak |= detection.result == Detected::leak;
+        is_complete &= detection.result != Detected::unavailable;
+        print_detection(detection, is_json);
+    });
+    if (!checked) return complain("sim run", checked.error().text());
+    if (has_leak) return ExitCode::nondeterminism;
+    return is_complete ? ExitCode::done : ExitCode::false_green;
 }
 
 }  // namespace glasslog::cli

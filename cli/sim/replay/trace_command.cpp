@@ -1,4 +1,4 @@
-// glasslog sim trace show|export|why|diff, and glasslog sim import: read trace files.
+// glasslog sim trace show|why|diff|export|import: read trace files.
 
 #include "cli/common/messages.hpp"
 #include "cli/sim/explore/commands.hpp"
@@ -47,6 +47,7 @@ struct TraceFlags {
     bool is_shiviz = false;
     bool is_jepsen = false;
     bool shows_all = false;
+    sim::Extensions extensions;
 };
 
 constexpr std::size_t trace_bytes_max = std::size_t{4} << 30;
@@ -206,12 +207,12 @@ ExitCode show(const TraceFlags& flags) {
 }
 
 // A trace has no values of records, so its scenario runs again.
-ExitCode export_history(const std::vector<std::string>& paths) {
+ExitCode export_history(const std::vector<std::string>& paths, const sim::Extensions& extensions) {
     const std::string command = "sim trace export";
     if (paths.size() > 1) return complain(command, "--jepsen: expected the trace of one scenario");
     const auto file = open_trace(paths.front());
     if (!file) return complain(command, file.error());
-    const auto scenario = recorded_run(file->header, paths.front());
+    const auto scenario = recorded_run(file->header, paths.front(), extensions);
     if (!scenario) return complain(command, scenario.error());
     std::string lines;
     std::int64_t index = 0;
@@ -232,7 +233,7 @@ ExitCode export_history(const std::vector<std::string>& paths) {
 }
 
 ExitCode export_events(const TraceFlags& flags) {
-    if (flags.is_jepsen) return export_history(flags.files);
+    if (flags.is_jepsen) return export_history(flags.files, flags.extensions);
     const auto file = open_traces(flags.files);
     if (!file) return complain("sim trace export", file.error());
     const auto print = [](const std::string& line) { fmt::print("{}\n", line); };
@@ -248,10 +249,10 @@ ExitCode export_events(const TraceFlags& flags) {
 
 ExitCode import_scenario(const TraceFlags& flags) {
     const auto file = open_traces(flags.files);
-    if (!file) return complain("sim import", file.error());
+    if (!file) return complain("sim trace import", file.error());
     const std::optional<std::string> text = sim::draft_scenario(file->events);
     if (!text) {
-        return complain("sim import",
+        return complain("sim trace import",
                         "no broker starts in this trace; record one with glasslog up --trace");
     }
     write_line(*text);
@@ -390,25 +391,8 @@ void add_why(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
     command->callback([flags, &action] { action = [flags] { return explain(*flags); }; });
 }
 
-}  // namespace
-
-void add_trace_command(CLI::App& sim, Action& action) {
-    CLI::App* trace = sim.add_subcommand("trace", "Read trace files");
-    trace->require_subcommand(1);
-    trace->footer(
-        "Examples:\n"
-        "  glasslog sim trace show run.trace --kind batch_appended\n"
-        "  glasslog sim trace show /tmp/cluster     all nodes of glasslog up --trace, joined\n"
-        "  glasslog sim trace why run.trace 1234\n"
-        "  glasslog sim trace diff a.trace b.trace\n"
-        "Exit codes: 0 success, 1 the file is damaged (events before the damage are shown),\n"
-        "2 not a trace file.");
-    auto flags = std::make_shared<TraceFlags>();
-    add_show(*trace, flags, action);
-    add_export(*trace, flags, action);
-    add_why(*trace, flags, action);
-
-    CLI::App* command = trace->add_subcommand("diff", "Show where the events of two runs differ");
+void add_diff(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
+    CLI::App* command = trace.add_subcommand("diff", "Show where the events of two runs differ");
     command->add_option("file", flags->file, "Trace file")->required();
     command->add_option("other", flags->other, "Trace file to compare with")->required();
     command->footer(
@@ -418,15 +402,43 @@ void add_trace_command(CLI::App& sim, Action& action) {
     command->callback([flags, &action] { action = [flags] { return compare(*flags); }; });
 }
 
-void add_import_command(CLI::App& sim, Action& action) {
-    auto flags = std::make_shared<TraceFlags>();
+void add_import(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
     CLI::App* command =
-        add_reader(sim, "import", "Draft a scenario from the traces of a real cluster", *flags);
+        add_reader(trace, "import", "Draft a scenario from the traces of a real cluster", *flags);
     command->footer(
         "Example:\n"
         "  glasslog up --trace --data /tmp/cluster\n"
-        "  glasslog sim import /tmp/cluster >my.scenario");
+        "  glasslog sim trace import /tmp/cluster >my.scenario");
     command->callback([flags, &action] { action = [flags] { return import_scenario(*flags); }; });
+}
+
+}  // namespace
+
+void add_trace_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    CLI::App* trace = sim.add_subcommand("trace", "Read, explain and convert the events of a run");
+    trace->require_subcommand(1);
+    trace->footer(
+        "Examples:\n"
+        "  glasslog sim trace show run.trace --kind batch_appended\n"
+        "  glasslog sim trace show /tmp/cluster     all nodes of glasslog up --trace, joined\n"
+        "  glasslog sim trace why run.trace 1234\n"
+        "  glasslog sim trace diff a.trace b.trace\n"
+        "Exit codes: 0 success, 1 the file is damaged (events before the damage are shown),\n"
+        "2 not a trace file.");
+    auto flags = std::make_shared<TraceFlags>(TraceFlags{.extensions = extensions});
+    trace->begin_section("Read a trace");
+    add_show(*trace, flags, action);
+    add_why(*trace, flags, action);
+    add_diff(*trace, flags, action);
+    add_message_command(*trace, action, extensions);
+
+    trace->begin_section("Learn from a real cluster");
+    add_import(*trace, flags, action);
+    add_history_command(*trace, action);
+
+    trace->begin_section("Work with other programs");
+    add_export(*trace, flags, action);
+    add_serve_command(*trace, action, extensions);
 }
 
 }  // namespace glasslog::cli

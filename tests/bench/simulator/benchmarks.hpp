@@ -1,6 +1,6 @@
 #pragma once
 
-// The benchmarks of `glasslog sim bench`, with their goals. docs/reference/results.md has the
+// The benchmarks of `sim_bench`, with their goals. docs/reference/results.md has the
 // recorded figures.
 
 #include "core/base/time.hpp"

@@ -1,5 +1,5 @@
-"""`sim selfcheck` names the first event of each seeded leak, and the libraries of the simulated
-code call nothing that could leak."""
+"""`sim run --check-determinism` names the first event of each seeded leak, and the libraries of
+the simulated code call nothing that could leak."""
 import json
 import re
 import shutil
@@ -13,6 +13,21 @@ DETECTORS = {
     "pointer-order": "memory", "new-memory": "memory", "steady-clock": "system", "time": "system",
     "entropy": "system", "thread": "system", "time-zone": "environment", "static": "repetition",
     "observer": "tracing", "stack": "build", "float": "build", "argument-order": "build"}
+
+# It has replication, a quorum, groups, transactions, compaction, and faults of processes, links and disks.
+BROAD_SCENARIO = """\
+scenario "Everything at once"
+cluster  brokers 3 controllers 3 reactors 2 log.cleaner.backoff.ms=500
+topic    orders partitions 2 replicas 3 min.insync.replicas=2
+topic    totals replicas 3 cleanup.policy=compact segment.ms=500
+load     p1 produce orders rate 50/s keys 20 idempotent
+load     t1 consume orders group billing writes totals timeout 3s
+load     c1 consume orders group audit protocol consumer
+chaos    from 3s to 8s { crash 0.5/s, power-loss 0.3/s, cut 0.5/s, slow-disk 0.5/s } on servers
+history  kafka
+always   replication-sound
+end      at 9s
+"""
 
 BANNED = re.compile(
     r"^(time|clock|clock_gettime|gettimeofday|localtime(_r)?|mktime|s?rand(om)?"
@@ -58,7 +73,7 @@ def check(programs, glasslog, other_build, tmp_path):
                             f"use {leak}\nend at 2s\n")
         leaky("sim", "run", scenario, "--trace", trace, code=None)
         event = re.search(r'leaked \d+"\s+#(\d+)', glasslog("sim", "trace", "show", trace).stdout)
-        done = leaky("sim", "selfcheck", scenario, "--against", other_build, "--json", code=None)
+        done = leaky("sim", "run", scenario, "--check-determinism", "--against", other_build, "--json", code=None)
         results = {one["detector"]: one for one in map(json.loads, done.stdout.splitlines())}
         return done.returncode, results, int(event[1])
     return run
@@ -70,12 +85,14 @@ def test_each_leak_is_found_at_its_event(check, leak, detector):
     assert (code, results[detector]["result"], results[detector]["event"]) == (3, "leak", event)
 
 
-def test_glasslog_has_no_leak(glasslog):
-    glasslog("sim", "selfcheck", timeout=500)
+def test_glasslog_has_no_leak(glasslog, tmp_path):
+    (tmp_path / "broad.scenario").write_text(BROAD_SCENARIO)
+
+    glasslog("sim", "run", tmp_path / "broad.scenario", "--check-determinism", timeout=500)
 
 
 def test_a_build_that_does_not_run_is_not_a_success(glasslog):
-    glasslog("sim", "selfcheck", "power-loss", "--against", "/bin/false", code=4)
+    glasslog("sim", "run", "power-loss", "--check-determinism", "--against", "/bin/false", code=4)
 
 
 def test_without_a_leak_nothing_is_found(check):

@@ -1,8 +1,7 @@
-// glasslog sim message: prints the fields and bytes of one message of a simulated run.
+// glasslog sim trace message: prints the fields and bytes of one message of a simulated run.
 
-#include "cli/common/commands.hpp"
 #include "cli/common/frame_json.hpp"
-#include "cli/sim/scenario_file.hpp"
+#include "cli/sim/explore/commands.hpp"
 #include "core/base/text/json.hpp"
 #include "core/protocol/frame.hpp"
 #include "sim/run/sent_message.hpp"
@@ -22,6 +21,7 @@ struct MessageFlags {
     std::optional<std::uint64_t> seed;
     std::uint64_t event = 0;
     bool is_json = false;
+    sim::Extensions extensions;
 };
 
 constexpr std::size_t shown_bytes_max = 4096;
@@ -95,13 +95,13 @@ void print_message(const sim::SentMessage& message,
 }
 
 ExitCode show_message(const MessageFlags& flags) {
-    const auto scenario = read_scenario(flags.file);
-    if (!scenario) return complain("sim message", scenario.error());
-    const std::uint64_t seed = flags.seed.value_or(scenario->seed);
+    const auto scenario = read_run(flags.file, "", flags.seed, flags.extensions);
+    if (!scenario) return complain("sim trace message", scenario.error());
+    const std::uint64_t seed = scenario->seed;
     const auto message = sim::find_sent_message(*scenario, seed, trace::EventId{flags.event});
     if (!message) {
         return complain(
-            "sim message",
+            "sim trace message",
             InputError{"EVENT",
                        fmt::format("no message has the id {} with seed {}", flags.event, seed),
                        "the id of a message_sent event",
@@ -109,7 +109,7 @@ ExitCode show_message(const MessageFlags& flags) {
     }
     const auto decoded = decode_message(*message);
     if (!decoded) {
-        fmt::print(stderr, "glasslog sim message: {}\n", decoded.error().text());
+        fmt::print(stderr, "glasslog sim trace message: {}\n", decoded.error().text());
         return ExitCode::failed;
     }
     print_message(*message, *decoded, flags);
@@ -118,10 +118,10 @@ ExitCode show_message(const MessageFlags& flags) {
 
 }  // namespace
 
-void add_message_command(CLI::App& sim, Action& action) {
-    auto flags = std::make_shared<MessageFlags>();
+void add_message_command(CLI::App& trace, Action& action, const sim::Extensions& extensions) {
+    auto flags = std::make_shared<MessageFlags>(MessageFlags{.extensions = extensions});
     CLI::App* command =
-        sim.add_subcommand("message", "Run a scenario again, and print one of its messages");
+        trace.add_subcommand("message", "Run a scenario again, and print one of its messages");
     command->add_option("scenario", flags->file, "Scenario file")->required();
     command
         ->add_option("event", flags->event, "Id of a message_sent event in the trace of this seed")
@@ -131,7 +131,7 @@ void add_message_command(CLI::App& sim, Action& action) {
     command->footer(
         "Examples:\n"
         "  glasslog sim trace show my.trace --kind message_sent\n"
-        "  glasslog sim message my.scenario --seed 7 1234");
+        "  glasslog sim trace message my.scenario --seed 7 1234");
     command->callback([flags, &action] { action = [flags] { return show_message(*flags); }; });
 }
 

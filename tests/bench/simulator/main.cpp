@@ -1,12 +1,12 @@
-// glasslog sim bench: measures the speed of the simulator.
+// The program sim_bench measures the speed of the simulator.
 
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
-#include "cli/sim/bench/benchmarks.hpp"
+#include "tests/bench/simulator/benchmarks.hpp"
 
 #include <fmt/format.h>
 
-#include <memory>
+#include <string>
 
 namespace glasslog::cli {
 namespace {
@@ -17,7 +17,8 @@ struct BenchFlags {
     bool is_json = false;
 };
 
-// Returns false if it has missed its goal.
+// Returns false if it could not run. A missed goal is only printed, because most depend on the
+// machine.
 bool run_benchmark(const Benchmark& benchmark, const BenchFlags& flags) {
     const auto value = benchmark.measure(Duration::seconds(flags.seconds));
     const auto& goal = benchmark.goal;
@@ -40,42 +41,39 @@ bool run_benchmark(const Benchmark& benchmark, const BenchFlags& flags) {
                    is_met ? "" : ", missed");
     }
     std::fflush(stdout);
-    return is_met;
+    return value.has_value();
 }
 
 ExitCode run_bench(const BenchFlags& flags) {
     bool is_known = flags.only.empty();
-    bool is_met = true;
+    bool have_all_run = true;
     for (const Benchmark& benchmark : benchmarks()) {
         if (!flags.only.empty() && flags.only != benchmark.name) continue;
         is_known = true;
-        is_met &= run_benchmark(benchmark, flags);
+        have_all_run &= run_benchmark(benchmark, flags);
     }
     if (!is_known) {
-        fmt::print(stderr, "glasslog sim bench: --only: unknown benchmark '{}'\n", flags.only);
+        fmt::print(stderr, "sim_bench: --only: unknown benchmark '{}'\n", flags.only);
         return ExitCode::unusable;
     }
-    return is_met ? ExitCode::done : ExitCode::failed;
+    return have_all_run ? ExitCode::done : ExitCode::failed;
 }
 
 }  // namespace
-
-void add_bench_command(CLI::App& sim, Action& action) {
-    CLI::App* command = sim.add_subcommand("bench", "Measure the speed of the simulator");
-    auto flags = std::make_shared<BenchFlags>();
-    command->add_option("--only NAME",
-                        flags->only,
-                        "Run one benchmark, by the name in the first column");
-    command
-        ->add_option("--seconds S",
-                     flags->seconds,
-                     "CPU time of each benchmark of speed (default: 2)")
-        ->check(CLI::Range(1, 600));
-    command->add_flag("--json", flags->is_json, "Print a JSON object for each benchmark");
-    command->footer(
-        "Example: glasslog sim bench --json --only direct-election\n"
-        "All of them take about two minutes. Exit codes: 0 all goals are met, 1 one is missed.");
-    command->callback([flags, &action] { action = [flags] { return run_bench(*flags); }; });
-}
-
 }  // namespace glasslog::cli
+
+int main(int argc, char** argv) {
+    namespace cli = glasslog::cli;
+    cli::BenchFlags flags;
+    glasslog::options::App app("Measure the speed of the simulator", "sim_bench");
+    app.add_option("--only NAME", flags.only, "Run one benchmark, by the name in the first column");
+    app.add_option("--seconds S", flags.seconds, "CPU time of each benchmark of speed (default: 2)")
+        ->check(glasslog::options::Range(1, 600));
+    app.add_flag("--json", flags.is_json, "Print a JSON object for each benchmark");
+    app.footer(
+        "Example: sim_bench --json --only direct-election\n"
+        "All of them take about two minutes. Exit codes: 0 success, 1 one could not run.");
+    const auto [is_parsed, exit_code] = app.parse(argc, argv);
+    if (!is_parsed) return exit_code == 0 ? 0 : static_cast<int>(cli::ExitCode::unusable);
+    return static_cast<int>(cli::run_bench(flags));
+}

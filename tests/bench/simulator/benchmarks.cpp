@@ -1,8 +1,8 @@
-#include "cli/sim/bench/benchmarks.hpp"
+#include "tests/bench/simulator/benchmarks.hpp"
 
 #include "cli/sim/exhibits/matrix.hpp"
 #include "cli/sim/explore/explorer.hpp"
-#include "cli/sim/replay/selfcheck.hpp"
+#include "cli/sim/replay/leaks.hpp"
 #include "cli/sim/workers.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/timeline/snapshot/timeline.hpp"

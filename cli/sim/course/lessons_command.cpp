@@ -1,4 +1,4 @@
-// glasslog sim lessons: lists the lessons in the order of the course.
+// glasslog sim course lessons: lists the lessons in the order of the course.
 
 #include "cli/common/commands.hpp"
 #include "cli/sim/course/course.hpp"
@@ -52,10 +52,10 @@ std::string lesson_line(const Lesson& lesson, const std::string& language) {
 ExitCode list_lessons(const LessonsFlags& flags) {
     const std::string directory = flags.directory.empty() ? lessons_directory() : flags.directory;
     const auto course = read_course(flags.lists_exercises ? directory + "/exercises" : directory);
-    if (!course) return complain("sim lessons", course.error());
+    if (!course) return complain("sim course lessons", course.error());
     // An invalid file is only reported, so that the other lessons can still be used.
     for (const InputError& error : course->errors)
-        complain("sim lessons", error);
+        complain("sim course lessons", error);
     std::vector<std::string> items;
     for (const Lesson& lesson : course->lessons)
         items.push_back(flags.is_json ? lesson_json(lesson) : lesson_line(lesson, flags.language));
@@ -69,10 +69,10 @@ ExitCode list_lessons(const LessonsFlags& flags) {
 
 }  // namespace
 
-void add_lessons_command(CLI::App& sim, Action& action) {
+void add_lessons_command(CLI::App& course, Action& action) {
     auto flags = std::make_shared<LessonsFlags>();
     CLI::App* command =
-        sim.add_subcommand("lessons", "List the lessons in the order of the course");
+        course.add_subcommand("lessons", "List the lessons in the order of the course");
     command->add_option("directory",
                         flags->directory,
                         "Directory of scenario files (default: the lessons of this program)");
@@ -84,8 +84,8 @@ void add_lessons_command(CLI::App& sim, Action& action) {
                       "Print a JSON array, with paths and both languages");
     command->footer(
         "Examples:\n"
-        "  glasslog sim lessons\n"
-        "  glasslog sim lessons my-lessons --lang pt_BR");
+        "  glasslog sim course lessons\n"
+        "  glasslog sim course lessons my-lessons --lang pt_BR");
     command->callback([flags, &action] { action = [flags] { return list_lessons(*flags); }; });
 }
 
